@@ -180,7 +180,7 @@ describe("a restarted daemon", () => {
     const next = await daemonOn(machine, leader.member(1));
     expect(await machine.executor.list()).toEqual([]);
     expect(next.part(JOB, 1)?.log("task-0")?.ended).toBe(true);
-    expect(machine.log.join()).not.toContain("ending attempt");
+    expect(machine.log.join()).not.toContain("stopping orphaned attempt");
   });
 
   it("reports in its hello all that the ledger holds, but only the newest of many stopped attempts", async () => {

@@ -96,7 +96,7 @@ describe("a daemon with a leader", () => {
     await rename(join(machine.dataDir, "ledger"), join(machine.dataDir, "moved"));
     line.prepare(await attemptOf(), jobSpec(1));
     await until(() => line.kinds().includes("refused"));
-    expect(line.reports.at(-1)?.reportJson).toMatch(/cannot write the order to its ledger: .*ENOENT/);
+    expect(line.reports.at(-1)?.reportJson).toMatch(/cannot record the attempt in its ledger file: .*ENOENT/);
     expect(await machine.executor.list()).toEqual([]);
   });
 
@@ -115,7 +115,9 @@ describe("a daemon with a leader", () => {
     line.prepare(attempt, jobSpec(1), 5);
     await line.reported("prepared");
     line.start(attempt, 4);
-    await until(() => machine.log.some((text) => text.includes("refused an order of term 4")));
+    await until(() =>
+      machine.log.some((text) => text.includes("refused an order from the old leader of term 4")),
+    );
     agent.stop();
     await daemonOn(machine, leader.member(1));
     const next = await leader.connection(2);
@@ -141,7 +143,7 @@ describe("a daemon with a leader", () => {
     const spec = jobSpec(1);
     line.prepare(attempt, { ...spec, priority: "someday" as typeof spec.priority });
     await line.reported("refused");
-    expect(line.reports.at(-1)?.reportJson).toContain("its spec does not parse: priority");
+    expect(line.reports.at(-1)?.reportJson).toContain("cannot parse the job's spec: priority");
     expect(await machine.executor.list()).toEqual([]);
   });
 
@@ -259,7 +261,7 @@ describe("a daemon over some seconds", () => {
     const ledger = join(machine.dataDir, "ledger");
     await rename(ledger, `${ledger}.away`);
     line.prepare(await attemptOf(), jobSpec(1));
-    await until(() => machine.log.some((text) => text.includes("is tried again")));
+    await until(() => machine.log.some((text) => text.includes("from the leader, retrying")));
     expect(line.reports).toEqual([]);
     await rename(`${ledger}.away`, ledger);
     vi.advanceTimersByTime(1_000);
@@ -274,7 +276,7 @@ describe("a daemon over some seconds", () => {
     const ledger = join(machine.dataDir, "ledger");
     await rename(ledger, `${ledger}.away`);
     line.start(attempt);
-    await until(() => machine.log.some((text) => text.includes("tried again with the next renewal")));
+    await until(() => machine.log.some((text) => text.includes("retrying at the next lease renewal")));
     expect(await commandsOf(machine.executor, "7.1")).toEqual([]);
     await rename(`${ledger}.away`, ledger);
     await machine.clock.advance(100);

@@ -263,9 +263,9 @@ export class Agent {
         if (message.prepare && tries === PREPARE_TRIES_MAX)
           return this.#refuse(
             message.prepare,
-            `this node cannot write the order to its ledger: ${String(error)}`,
+            `this node cannot record the attempt in its ledger file: ${String(error)}`,
           );
-        this.#options.log(`an order was not carried out and is tried again: ${String(error)}`, "warn");
+        this.#options.log(`cannot carry out an order from the leader, retrying: ${String(error)}`, "warn");
         return this.#later(() => this.#enqueue(message, session, tries + 1));
       });
   }
@@ -277,7 +277,7 @@ export class Agent {
     if (!order) return;
     if (!(await this.#ledger.acceptTerm(order.term))) {
       this.#options.log(
-        `refused an order of term ${order.term}: term ${this.#ledger.highestTerm()} was seen`,
+        `refused an order from the old leader of term ${order.term}: this node has seen term ${this.#ledger.highestTerm()}`,
         "warn",
       );
     } else if (message.prepare) {
@@ -307,7 +307,7 @@ export class Agent {
   async #assign(order: PrepareOrder__Output, session: Session | null): Promise<void> {
     const parsed = parseAttempt(order.attemptJson);
     if (parsed.kind === "malformed") {
-      this.#options.log(`job ${order.jobId}: its attempt does not parse: ${parsed.reason}`, "error");
+      this.#options.log(`job ${order.jobId}: cannot parse the attempt: ${parsed.reason}`, "error");
       return;
     }
     const attempt = parsed.value;
@@ -327,7 +327,9 @@ export class Agent {
     const partIndex = attempt.parts.findIndex((part) => part.node === this.#options.self);
     if (spec.kind === "malformed" || partIndex < 0) {
       const why =
-        spec.kind === "malformed" ? `its spec does not parse: ${spec.reason}` : "it has no part here";
+        spec.kind === "malformed"
+          ? `cannot parse the job's spec: ${spec.reason}`
+          : "this node is not one of the attempt's nodes";
       return this.#refuse(order, why);
     }
     const entry = { kind: "assigned", job, spec: spec.value, attempt, partIndex, exits: [] } as const;
@@ -368,7 +370,7 @@ export class Agent {
   #start(part: PartRunner): void {
     part.start().catch((error: unknown) => {
       this.#options.log(
-        `start of ${part.name}: ${String(error)}; it is tried again with the next renewal`,
+        `cannot start attempt ${part.name}: ${String(error)}; retrying at the next lease renewal`,
         "warn",
       );
       if (!part.isEnding) this.#waitingForLease.add(part);

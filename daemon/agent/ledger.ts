@@ -155,7 +155,7 @@ export class Ledger {
    */
   async forget(jobs: ReadonlySet<JobId>, term: number): Promise<ReadonlySet<JobId>> {
     if (!(await this.acceptTerm(term)))
-      throw new LedgerError(`the leader of term ${term} was replaced, so nothing was removed for it`);
+      throw new LedgerError(`no files were removed: the leader that asked (term ${term}) has been replaced`);
     const open = new Set<JobId>();
     for (const entry of this.#entries.values())
       if (jobs.has(entry.job) && !isOver(entry)) open.add(entry.job);
@@ -265,7 +265,7 @@ function parseTerm(text: string, path: string): number {
   if (/^\d+\n$/.test(text)) return Number(text);
   throw new LedgerError(
     `the ledger file ${path} cannot be read (it contains ${JSON.stringify(text.slice(0, 100))}). Without it this ` +
-      `node could obey a leader that was replaced. Once no job runs here, move the file away and start the daemon again`,
+      `node could obey a leader that was replaced. Once no job runs on this node, move the file away and start the daemon again`,
   );
 }
 
@@ -282,7 +282,7 @@ function parseEntry(text: string, path: string): LedgerEntry {
     throw damaged("not a JSON document");
   }
   const parsed = envelope.safeParse(document);
-  if (!parsed.success) throw damaged(parsed.error.issues[0]?.message ?? "does not fit");
+  if (!parsed.success) throw damaged(parsed.error.issues[0]?.message ?? "unexpected format");
   const entry = parsed.data;
   if (entry.kind === "tombstone") return { ...entry, job: jobId(entry.job) };
   const spec = parseJobSpec(JSON.stringify(entry.spec));
@@ -290,7 +290,8 @@ function parseEntry(text: string, path: string): LedgerEntry {
   const report = parsePartReport(JSON.stringify({ kind: "stopped", exits: entry.exits }));
   if (spec.kind === "malformed") throw damaged(spec.reason);
   if (attempt.kind === "malformed") throw damaged(attempt.reason);
-  if (report.kind === "malformed" || report.value.kind !== "stopped") throw damaged("exits do not fit");
+  if (report.kind === "malformed" || report.value.kind !== "stopped")
+    throw damaged("unexpected format of the exit records");
   return {
     kind: entry.kind,
     job: jobId(entry.job),

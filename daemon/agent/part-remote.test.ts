@@ -21,18 +21,18 @@ describe("remote commands of a part", () => {
 
   it("run once for each name, and only while the part runs", async () => {
     const node = await nodeWith();
-    await expect(node.part.runRemote("rsh-0001", "true")).rejects.toThrow("does not run on this node");
+    await expect(node.part.runRemote("rsh-0001", "true")).rejects.toThrow("is not running on this node");
     await node.part.start();
     await Promise.all([node.part.runRemote("rsh-0001", "true"), node.part.runRemote("rsh-0001", "true")]);
     expect(await commandsOf(node.executor, "7.1")).toEqual(["task-0", "rsh-0001"]);
     await node.part.stop(0);
-    await expect(node.part.runRemote("rsh-0002", "true")).rejects.toThrow("does not run on this node");
+    await expect(node.part.runRemote("rsh-0002", "true")).rejects.toThrow("is not running on this node");
   });
 
   it("are refused or attached to at once during the grace period", async () => {
     const { part } = await headWith(() => ({ ...RUNS, onTerm: "ignore" }));
     const stopped = part.stop(30_000);
-    await expect(part.runRemote("rsh-0002", "true")).rejects.toThrow("does not run on this node");
+    await expect(part.runRemote("rsh-0002", "true")).rejects.toThrow("is not running on this node");
     await part.runRemote("rsh-0001", "true");
     await Promise.all([stopped, part.stop(0)]);
   });

@@ -45,6 +45,6 @@ async function describeRisk(uid: number): Promise<string | null> {
   const options = { timeoutMs: 5_000, env: { PATH: systemPath } };
   const answer = await runCommand("busctl", ["get-property", ...LOGIND, "RemoveIPC"], options);
   return answer.kind === "exited" && answer.stdout.trim() === "b true"
-    ? `jobs of ${name} lose their shared memory when ${name} logs out there: set RemoveIPC=no in /etc/systemd/logind.conf, then run systemctl restart systemd-logind`
+    ? `jobs of ${name} lose their shared memory when ${name} logs out of this node: set RemoveIPC=no in /etc/systemd/logind.conf, then run systemctl restart systemd-logind`
     : null;
 }

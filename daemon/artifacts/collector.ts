@@ -34,8 +34,7 @@ export class Collector {
 
   /** Runs the passes from time to time. One that fails does not hold up the others. */
   static repeatUntil(signal: AbortSignal, passes: readonly (() => Promise<void>)[], log: Logger): void {
-    const onError = (error: unknown): void =>
-      log(`old files were not deleted: ${errorMessage(error)}`, "warn");
+    const onError = (error: unknown): void => log(`cannot delete old files: ${errorMessage(error)}`, "warn");
     const collect = async (): Promise<void> => {
       for (const pass of passes) await pass().catch(onError);
     };

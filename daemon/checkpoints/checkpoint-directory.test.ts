@@ -181,7 +181,7 @@ describe("between saves", () => {
       fs.mkdirSync(gang.path(0, ".."));
       fs.symlinkSync(home, gang.path(0, ""));
     };
-    expect(() => gang.restart(ship)).toThrow(/which gpumesh has not created/);
+    expect(() => gang.restart(ship)).toThrow(/outside the folders that gpumesh created/);
     expect(fs.readdirSync(home)).toEqual(["thesis"]);
   });
 

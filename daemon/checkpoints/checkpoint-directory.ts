@@ -332,8 +332,10 @@ export class CheckpointDirectory {
     while (!existsSync(existing)) existing = dirname(existing);
     const resolved = realpathSync(existing) + folder.slice(existing.length);
     if (resolved.startsWith(`${realpathSync(attemptDir)}/`)) return resolved;
-    const cure = "name a folder inside the working directory, and not a link";
-    throw new Error(`the checkpoint directory leads to ${resolved}, which gpumesh has not created: ${cure}`);
+    const cure = "use a folder inside the working directory, not a symlink";
+    throw new Error(
+      `the checkpoint directory resolves to ${resolved}, outside the folders that gpumesh created for the job: ${cure}`,
+    );
   }
 
   readonly #sample: Sampler = (path, size) => this.#withFile(path, (file) => sampleEnds(file, size));

@@ -110,7 +110,7 @@ export class Checkpoints implements JobCheckpoints {
     const { steps } = await reportCheckpoint(this.#options, entry, { problem: reason, isDamaged: true });
     return steps.some(({ name }) => name === entry.attempt.from?.name)
       ? { kind: "refused", reason: `${reason}; to begin from scratch: gpumesh job rerun ${entry.job}` }
-      : { kind: "refused", reason: `${reason}; the job goes back to an older one`, outage: "code" };
+      : { kind: "refused", reason: `${reason}; the job falls back to an older checkpoint`, outage: "code" };
   }
 
   watch(place: CheckpointLocation): void {
@@ -176,7 +176,7 @@ export class Checkpoints implements JobCheckpoints {
   /** Throws if the attempt does not run here. */
   directory(attempt: string): WatchedDirectory {
     const watch = this.#watches.get(attempt);
-    if (watch === undefined) throw new Error(`attempt ${attempt} does not run here`);
+    if (watch === undefined) throw new Error(`attempt ${attempt} is not running on this node`);
     return watch.directory;
   }
 
@@ -246,7 +246,7 @@ function hasSnapshots({ attempt }: AssignedEntry): boolean {
 function treeOfStep({ snapshot, parts: [tree] }: CheckpointRecord): CheckpointRecord["parts"][number] {
   if (snapshot === undefined || tree === undefined)
     throw new Error(
-      "gpumesh 0.2 has stored this checkpoint, and only a job can restore it: gpumesh job rerun --resume",
+      "this checkpoint was stored by gpumesh 0.2, so only a job can restore it: gpumesh job rerun --resume",
     );
   return tree;
 }

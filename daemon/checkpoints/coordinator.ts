@@ -10,7 +10,7 @@ const FAILURES_UNREPORTED = 1;
 const RETRY_FACTOR = 10;
 const OVERDUE_MS = 120_000;
 const OVERDUE =
-  "the checkpoint directory changes too much for a snapshot each minute: save less often, or leave out large, busy files with --checkpoint-exclude";
+  "the checkpoint directory changes too fast to snapshot every minute: save less often, or exclude large, frequently written files with --checkpoint-exclude";
 
 export interface CoordinatorOptions {
   readonly automatic: boolean;

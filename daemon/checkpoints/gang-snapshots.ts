@@ -26,7 +26,7 @@ const LOOK_EVERY_MS_PER_NODE = 10;
 const RELEASE_MS_MAX = 60_000;
 const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
-  "the directory is too large to freeze, so files that change all the time may be a moment newer than the save: leave them out with --checkpoint-exclude";
+  "the checkpoint directory is too large for an atomic snapshot, so constantly changing files may be slightly newer than the checkpoint: exclude them with --checkpoint-exclude";
 
 type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
@@ -250,7 +250,7 @@ export class GangSnapshots {
         faults.push(errorMessage(error));
       }
     }
-    if (faults.length > 0) throw new Error(`no other node takes a copy: ${faults.join("; ")}`);
+    if (faults.length > 0) throw new Error(`cannot replicate to any other node: ${faults.join("; ")}`);
     return [];
   }
 

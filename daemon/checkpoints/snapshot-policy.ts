@@ -68,7 +68,7 @@ export function decideSnapshot(input: PolicyInput): Decision {
     return staleMs >= STALE_MS_MAX.forced ? snapshot("forced", true) : { kind: "wait", problem: null };
   const [busiest] = nodes.toSorted((a, b) => a.quietMs - b.quietMs);
   const problem =
-    `the checkpoint directory has not been quiet for a minute (last change: ${busiest?.busyPath}): ` +
+    `the checkpoint directory has been changing nonstop for a minute (last change: ${busiest?.busyPath}): ` +
     "write such files elsewhere, or touch $GPUMESH_CHECKPOINT_MARK after each save";
   return { kind: "wait", problem: pendingMs > NEVER_QUIET_MS ? problem : null };
 }

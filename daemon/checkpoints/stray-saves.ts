@@ -22,7 +22,7 @@ export async function findStraySave(
     );
     if (save === undefined) continue;
     const better = save.path.includes("/") ? (save.path.split("/", 1)[0] ?? "") : ".";
-    return `${entry.spec.checkpoint?.path} has no save, but the job has written ${save.path}, which a restart would lose: if that is its checkpoint, use --checkpoint ${shellWord(better)}`;
+    return `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${save.path}, which a restart would lose: if that is its checkpoint, use --checkpoint ${shellWord(better)}`;
   }
   return "";
 }

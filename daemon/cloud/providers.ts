@@ -54,7 +54,7 @@ async function openAzure(account: AzureAccount, secret: string): Promise<Provide
   } catch (error) {
     if (!(error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND")) throw error;
     const remedy =
-      "run npm install @azure/arm-compute@25.3.0 beside gpumesh on each voter, and restart its daemon";
+      "run npm install @azure/arm-compute@25.3.0 in gpumesh's install folder on each voter, and restart its daemon";
     const refuse = () => Promise.resolve(failed("invalid", `the leader lacks Azure's SDK: ${remedy}`));
     return { listEveryMs: 60_000, settleMs: 0, create: refuse, delete: refuse, list: refuse };
   }

@@ -61,8 +61,8 @@ export class DiskWatch {
     const found = identityOf(folder);
     if (found === this.#identity) return null;
     const what =
-      found === null ? "has been moved away or removed" : "is not the one that this daemon started with";
-    return `its data folder ${folder} ${what}: put it back, or stop the daemon and let the machine join again`;
+      found === null ? "has been moved away or removed" : "has been replaced since the daemon started";
+    return `its data folder ${folder} ${what}: restore the folder, or stop the daemon and join the machine to the mesh again`;
   }
 
   #look(): void {

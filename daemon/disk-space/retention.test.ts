@@ -90,7 +90,7 @@ describe("the folder of ended jobs", () => {
     expect(await ledger.acceptTerm(4)).toBe(false);
     const other = await attempt(2, 1);
     await expect(retentionWith().remove(new Set([jobId(2)]), 4)).rejects.toThrow(
-      "the leader of term 4 was replaced",
+      "the leader that asked (term 4) has been replaced",
     );
     expect(existsSync(other)).toBe(true);
   });

@@ -170,7 +170,7 @@ export class Retention {
     const jobs = new Set(folders.flatMap((name) => jobOfKey(name) ?? []).filter((job) => !kept.has(job)));
     if (jobs.size > 0) {
       const bytes = await this.remove(jobs, term);
-      log(`removed the files of ${jobs.size} ended jobs (${mib(bytes)}), as --keep-job-files says`);
+      log(`removed the files of ${jobs.size} ended jobs (${mib(bytes)}), as set by --keep-job-files`);
     }
     if (outputs.length === 0) return;
     const gone = new Set(outputs);

@@ -27,7 +27,7 @@ export class Scratch {
     const old = before?.path ?? folder.path;
     if (old !== this.#path && STORES.some((name) => hasEntries(join(old, name))))
       throw new SetupError(
-        `the setting "scratch" has changed, but ${old} still has files of jobs. Restore it in daemon.json; to change it, run gpumesh node remove, and join again with --scratch`,
+        `the setting "scratch" has changed, but ${old} still holds job files. Restore the old value in daemon.json. To change the scratch folder, run gpumesh node remove, and join again with --scratch`,
       );
     if (given !== undefined || before !== null) {
       const mount = findMount(this.#path);
@@ -77,6 +77,6 @@ function makePrivate(path: string, node: string): string | null {
     if (owner !== node) throw new Error(`it belongs to node ${owner}, and each node needs a disk of its own`);
     return null;
   } catch (error) {
-    return `its scratch folder ${path} cannot be used (${errorMessage(error)}): correct that, and restart the daemon`;
+    return `its scratch folder ${path} cannot be used (${errorMessage(error)}): fix that and restart the daemon`;
   }
 }

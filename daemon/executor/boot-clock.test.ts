@@ -6,7 +6,7 @@ describe("the boot clock", () => {
     expect(parseUptimeMs("1318.07 2556.33\n")).toBe(1_318_070);
     expect(parseUptimeMs("0.00 0.00\n")).toBe(0);
     for (const text of ["", "1318 2556\n", "-1.00 2.00", "1.5 2", "x"]) {
-      expect(() => parseUptimeMs(text)).toThrow("no uptime");
+      expect(() => parseUptimeMs(text)).toThrow("not an uptime");
     }
   });
 

@@ -16,7 +16,7 @@ export function parseUptimeMs(text: string): number {
   const match = /^(\d{1,12})\.(\d{2})(?:\s|$)/.exec(text);
   if (match === null) {
     throw new Error(
-      `${UPTIME_FILE} holds ${JSON.stringify(text.slice(0, 64))}, which is no uptime: is /proc mounted?`,
+      `${UPTIME_FILE} holds ${JSON.stringify(text.slice(0, 64))}, which is not an uptime: is /proc mounted?`,
     );
   }
   return Number(match[1]) * 1000 + Number(match[2]) * 10;
@@ -27,7 +27,7 @@ export function readBootId(): string {
   const id = readFileSync(BOOT_ID_FILE, "utf8").trim();
   if (!/^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) {
     throw new Error(
-      `${BOOT_ID_FILE} holds ${JSON.stringify(id.slice(0, 64))}, which is no boot id: is /proc mounted?`,
+      `${BOOT_ID_FILE} holds ${JSON.stringify(id.slice(0, 64))}, which is not a boot id: is /proc mounted?`,
     );
   }
   return id;

@@ -25,7 +25,7 @@ it("names the limit when a command in a container was out of memory", async (con
   const part = await harness.openPart({ limits: { memoryMiB: 32 } });
   const greedy = "head -c 200000000 /dev/zero | tail -c 199999999 >/dev/null";
   await harness.executor.start(part, harness.shellCommand("task-0", greedy));
-  const reason = "out of memory: the job's limit is 32 MiB on a node";
+  const reason = "out of memory: the job's limit is 32 MiB per node";
   expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 137, reason });
 });
 

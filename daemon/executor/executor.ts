@@ -28,7 +28,7 @@ export interface Executor {
    */
   openContainer(part: PartHandle, signal?: AbortSignal, login?: RegistryLogin): Promise<ImageConfig | null>;
 
-  /** Progress of the image that is being pulled for this part: `pulls IMAGE: 1.2 of 4.0 GB`; null if none is. */
+  /** Progress of the image that is being pulled for this part: `is pulling IMAGE: 1.2 of 4.0 GB`; null if none is. */
   pullOf(part: PartHandle): string | null;
 
   /**
@@ -307,7 +307,8 @@ export function checkCommand(command: CommandSpec): void {
   }
   const variables = { ...command.env, ...command.secrets };
   for (const name of Object.keys(variables)) {
-    if (name === "" || name.includes("=")) refuse(`${JSON.stringify(name)} cannot be the name of a variable`);
+    if (name === "" || name.includes("="))
+      refuse(`${JSON.stringify(name)} is not a valid environment variable name`);
   }
   const strings = [...command.argv, ...Object.entries(variables).flat(), command.cwd];
   if ([...strings, command.stdoutPath, command.stderrPath].some((text) => text.includes("\0"))) {

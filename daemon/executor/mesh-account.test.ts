@@ -24,6 +24,8 @@ it("its uid alone is enough to clean up its files", () => {
 it.each([{ uid: 0 }, { uid: 54_321, gid: 0 }])(
   "a node refuses it if %j belongs to someone else",
   async (ids) => {
-    expect(await whyUnusable({ ...user, name: "ann", ...ids })).toContain("belongs to root on this node");
+    expect(await whyUnusable({ ...user, name: "ann", ...ids })).toContain(
+      "is already used by root on this node",
+    );
   },
 );

@@ -14,10 +14,12 @@ const NSCD_FOLDER = "/var/run/nscd";
 /** Why this node cannot run commands under the account; null if it can. */
 export async function whyUnusable({ name, uid, gid }: User): Promise<string | null> {
   const cure = `an owner can name an existing account instead: gpumesh user set ${name} --account NAME`;
-  if (!isMapped(uid)) return `the user namespace of this node lacks uid ${uid} of ${name}; ${cure}`;
+  if (!isMapped(uid)) return `uid ${uid} of ${name} is not mapped in this node's user namespace; ${cure}`;
   const holders = [findPasswdEntry(String(uid))?.name, (await findGroupNames([gid])).get(gid)];
   const other = holders.find((holder) => holder !== undefined && holder !== name);
-  return other === undefined ? null : `the id ${uid} of ${name} belongs to ${other} on this node; ${cure}`;
+  return other === undefined
+    ? null
+    : `the uid or gid of ${name} (${uid}) is already used by ${other} on this node; ${cure}`;
 }
 
 /** Makes the home, and in `folder` a copy of the node's user database that has the account. Safe to repeat. */

@@ -190,7 +190,8 @@ export class CommandFolder {
     const line = this.#line("exit");
     const match = line === undefined ? undefined : /^(\d+) (\S+) (\d+) (\d+) ?([^]*)$/.exec(line);
     if (match === undefined) return undefined;
-    if (match === null) throw new Error(`the exit record in ${this.path} reads ${JSON.stringify(line)}`);
+    if (match === null)
+      throw new Error(`cannot parse the exit record in ${this.path}: ${JSON.stringify(line)}`);
     const [, code, endedBy, startedAt, endedAt, reason] = match;
     return {
       code: Number(code),

@@ -145,7 +145,7 @@ describe("limits", () => {
     expect(exit).toMatchObject({
       code: 137,
       endedBy: "itself",
-      reason: "out of memory: the job's limit is 32 MiB on a node",
+      reason: "out of memory: the job's limit is 32 MiB per node",
     });
   });
 

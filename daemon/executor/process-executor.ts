@@ -166,9 +166,14 @@ export class ProcessExecutor implements Executor {
         case "not-started":
           if (this.#starting.has(folder.path) || bootClockMs() - beganMs < SHIM_APPEAR_MS_MAX)
             return undefined;
-          return this.#giveUp(part, folder, "no shim took the command up", signal);
+          return this.#giveUp(part, folder, "the command's supervisor (shim) never started it", signal);
         case "shim-lost":
-          return this.#giveUp(part, folder, "the shim was gone; the daemon ended the command", signal);
+          return this.#giveUp(
+            part,
+            folder,
+            "the command's supervisor (shim) died, so the daemon stopped the command",
+            signal,
+          );
       }
     };
     return untilFolderShows(folder.path, read, { pollMs: LOOK_INTERVAL_MS, signal });
@@ -359,8 +364,13 @@ export class ProcessExecutor implements Executor {
         if (folder.started() === undefined && state.exit.endedBy === "deadline") throw noDeadlineAhead(part);
         return state.exit.startedAtMs;
       case "shim-lost":
-        return (await this.#giveUp(part, folder, "the shim was gone; the daemon ended the command"))
-          .startedAtMs;
+        return (
+          await this.#giveUp(
+            part,
+            folder,
+            "the command's supervisor (shim) died, so the daemon stopped the command",
+          )
+        ).startedAtMs;
       case "not-started":
         // A shim that finds the command taken up by another one leaves it to that one.
         if (ended === null || folder.isTakenUp) return undefined;
@@ -407,7 +417,11 @@ export class ProcessExecutor implements Executor {
       const state = this.#state(folder);
       if (state.kind === "exited") return;
       if (state.kind === "shim-lost" || bootClockMs() >= giveUpAtMs) {
-        await this.#giveUp(part, folder, "the part was ended, and no shim recorded the exit");
+        await this.#giveUp(
+          part,
+          folder,
+          "the attempt was stopped, and the command's supervisor (shim) recorded no exit code",
+        );
         return;
       }
       await sleep(10);

@@ -95,7 +95,7 @@ export class FileChild {
       this.#process = null;
       this.#openFiles = 0;
       this.#rejectAll(
-        new Error(`the process that used the file system on ${this.#mount} has ended: try again`),
+        new Error(`the daemon's helper process for the file system on ${this.#mount} exited: try again`),
       );
       this.#setHangs(false);
     };

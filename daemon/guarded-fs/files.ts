@@ -114,7 +114,7 @@ export class Files {
       if (!("moved" in outcome)) return { value: valueOf(outcome), run };
       path = outcome.moved;
     }
-    throw new Error(`${path} leads from one file system to the next in a loop`);
+    throw new Error(`${path} has a symlink loop across file systems`);
   }
 
   readonly #runHere: Run = async (request) => ({ value: await perform(this.#local, request) });

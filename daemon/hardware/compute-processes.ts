@@ -33,7 +33,7 @@ export async function computeProcesses(
   }
   const apps = parseComputeApps(end.stdout);
   if (apps.kind === "processes") return { kind: "known", processes: apps.processes };
-  return { kind: "unknown", reason: `nvidia-smi did not list the compute processes but wrote: ${apps.text}` };
+  return { kind: "unknown", reason: `cannot list compute processes: nvidia-smi printed: ${apps.text}` };
 }
 
 /** Empty if nvidia-smi gives no answer. Never rejects. */

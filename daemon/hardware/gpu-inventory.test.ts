@@ -38,7 +38,7 @@ describe("gpuInventoryOf", () => {
     const mig_mode = "<current_mig>Enabled</current_mig><pending_mig>Enabled</pending_mig>";
     const report = parseNvidiaSmiQuery(sampleDocument([{ elements: { mig_mode } }]));
     expect(gpuInventoryOf({ kind: "gpus", report }).gpus).toMatchObject([
-      { healthy: false, reasons: [expect.stringContaining("MIG mode and shows no devices")] },
+      { healthy: false, reasons: [expect.stringContaining("MIG mode is on, but there are no MIG devices")] },
     ]);
   });
 
@@ -51,7 +51,7 @@ describe("gpuInventoryOf", () => {
       problems: [],
     });
     const failure = { kind: "failed", exitCode: 9, reason: "not loaded", nextStep: "load it" } as const;
-    expect(gpuInventoryOf(failure).problems).toEqual(["GPUs are not offered: not loaded; load it"]);
+    expect(gpuInventoryOf(failure).problems).toEqual(["GPUs are unavailable to jobs: not loaded; load it"]);
   });
 });
 

@@ -38,7 +38,7 @@ export function gpuInventoryOf(reading: GpuReading): GpuInventory {
     case "none":
       return { state: reading.isInstalled ? "none" : "absent", driver: null, gpus: [], problems: [] };
     case "failed": {
-      const problems = [`GPUs are not offered: ${reading.reason}; ${reading.nextStep}`];
+      const problems = [`GPUs are unavailable to jobs: ${reading.reason}; ${reading.nextStep}`];
       return { state: "failed", driver: null, gpus: [], problems };
     }
     case "gpus":
@@ -70,7 +70,8 @@ function offeredOf({ driver, gpus, problems }: NvidiaSmiReport): GpuInventory {
   const offered = new Map<string, Gpu>();
   const leftOut: string[] = [];
   for (const gpu of gpus) {
-    if (gpu.uuid === null) leftOut.push(`GPU ${gpu.index} is left out: ${gpu.health.reasons.join("; ")}`);
+    if (gpu.uuid === null)
+      leftOut.push(`GPU ${gpu.index} is unavailable to jobs: ${gpu.health.reasons.join("; ")}`);
     else if (!offered.has(gpu.uuid)) offered.set(gpu.uuid, gpuOf(gpu, gpu.uuid));
   }
   return {
@@ -101,7 +102,7 @@ function gpuOf(parsed: ParsedGpu, uuid: string): Gpu {
   const split =
     isSplit && devices.length === 0
       ? [
-          `it is in MIG mode and shows no devices: make some with nvidia-smi mig, or run gpumesh node reset-gpu NODE ${index} --mig off to offer it whole`,
+          `MIG mode is on, but there are no MIG devices: create them with nvidia-smi mig, or run gpumesh node reset-gpu NODE ${index} --mig off to use the whole GPU`,
         ]
       : [];
   return {

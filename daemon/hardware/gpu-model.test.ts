@@ -78,7 +78,7 @@ describe("gpuModelOf", () => {
 
   it("reports that a matrix belongs to another machine", () => {
     const model = gpuModelOf({ ...nothing, query: said(sampleDocument([{}])), topology: said(matrix) });
-    expect(model.problems).toEqual([expect.stringContaining("connects 2 GPUs, but there are 1")]);
+    expect(model.problems).toEqual([expect.stringContaining("lists 2 GPUs, but there are 1")]);
   });
 
   it.each<[string, CommandEnd, string]>([

@@ -76,7 +76,7 @@ export function gpuModelOf(answers: Answers): GpuModel {
     ...(links === null || links.places.length === gpus.length
       ? []
       : [
-          `nvidia-smi topo -m connects ${links.places.length} GPUs, but there are ${gpus.length}: run both commands on the same machine at the same time`,
+          `nvidia-smi topo -m lists ${links.places.length} GPUs, but there are ${gpus.length}: run both commands on the same machine at the same time`,
         ]),
   ];
   return {

@@ -45,7 +45,7 @@ describe("GpuSampler", () => {
     await install(`${header}; ${round("7 %")}; ${round("8 %")}; while :; do ${alone}; done`);
     sampler.start();
     await vi.waitFor(() => expect(changes).toHaveLength(2), waiting);
-    expect(changes).toEqual([`the health of ${one} changed`, `${two} no longer gives samples`]);
+    expect(changes).toEqual([`the health of ${one} changed`, `${two} no longer reports metrics`]);
     expect(sampler.latest(two)).toBeNull();
   });
 
@@ -54,16 +54,16 @@ describe("GpuSampler", () => {
     await install(`[ -e ${marker} ] || exit 15; ${header}; while :; do ${row(one, "7 %")}; sleep 0.02; done`);
     sampler.start();
     await vi.waitFor(async () => expect((await startedPids()).length).toBeGreaterThan(3), waiting);
-    expect(changes).toEqual(["nvidia-smi gives no samples: it ended with exit code 15"]);
+    expect(changes).toEqual(["nvidia-smi reports no GPU metrics: it ended with exit code 15"]);
     await writeFile(marker, "");
-    await vi.waitFor(() => expect(changes[1]).toBe("nvidia-smi gives samples again"), waiting);
+    await vi.waitFor(() => expect(changes[1]).toBe("nvidia-smi reports GPU metrics again"), waiting);
   });
 
   it("never calls a GPU idle while it has no samples", async () => {
     sampler = samplerWith({ ...timing, silenceMaxMs: 300 });
     await install(`${header}; ${row(one, "0 %")}; exec sleep 60`);
     sampler.start();
-    await vi.waitFor(() => expect(changes[1]).toBe("nvidia-smi gives samples again"), waiting);
+    await vi.waitFor(() => expect(changes[1]).toBe("nvidia-smi reports GPU metrics again"), waiting);
     await vi.waitFor(() => expect(sampler.latest(one)?.ageMs).toBeGreaterThan(50), waiting);
     expect(sampler.latest(one)?.idleMs).toBe(0);
   });

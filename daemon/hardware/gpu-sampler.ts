@@ -156,7 +156,7 @@ export class GpuSampler {
     this.#delayMs = this.#timing.restartDelayMinMs;
     if (this.#isSilent) {
       this.#isSilent = false;
-      this.#options.onChange("nvidia-smi gives samples again");
+      this.#options.onChange("nvidia-smi reports GPU metrics again");
     } else if (before !== undefined && healthDiffers(before, sample)) {
       this.#options.onChange(`the health of ${uuid} changed`);
     }
@@ -168,9 +168,9 @@ export class GpuSampler {
     for (const uuid of before) {
       if (present.has(uuid)) continue;
       this.#latest.delete(uuid);
-      this.#options.onChange(`${uuid} no longer gives samples`);
+      this.#options.onChange(`${uuid} no longer reports metrics`);
     }
-    for (const uuid of present) if (!before.has(uuid)) this.#options.onChange(`${uuid} gives samples`);
+    for (const uuid of present) if (!before.has(uuid)) this.#options.onChange(`${uuid} reports metrics`);
   }
 
   #ended(reason: string): void {
@@ -179,6 +179,6 @@ export class GpuSampler {
     this.#delayMs = Math.min(this.#delayMs * 2, this.#timing.restartDelayMaxMs);
     if (this.#isSilent) return;
     this.#isSilent = true;
-    this.#options.onChange(`nvidia-smi gives no samples: ${reason}`);
+    this.#options.onChange(`nvidia-smi reports no GPU metrics: ${reason}`);
   }
 }

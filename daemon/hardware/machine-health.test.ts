@@ -44,23 +44,20 @@ describe("checkMachineHealth", () => {
   });
 
   it.each([
-    [
-      { disk: { ...disk, freeMiB: 700.5 } },
-      "the disk of /data is full, 700 MiB are free: remove files there",
-    ],
+    [{ disk: { ...disk, freeMiB: 700.5 } }, "the disk of /data is full (700 MiB free): delete files"],
     [
       { disk: { ...disk, freeMiB: 0 }, diskFilledBy: "job 3 (90000 MiB in /data/jobs/3.1)" },
-      "the disk of /data is full, 0 MiB are free: remove files there, most are of job 3 (90000 MiB in /data/jobs/3.1)",
+      "the disk of /data is full (0 MiB free): delete files; the largest share belongs to job 3 (90000 MiB in /data/jobs/3.1)",
     ],
     [{ folderProblem: "the data folder is gone" }, "the data folder is gone"],
     [
       { disk: { ...disk, isReadOnly: true } },
       "the disk of /data is read-only: look for its errors in the kernel log (dmesg)",
     ],
-    [{ disk: { ...disk, freeFiles: 0 } }, "the disk of /data can take only 0 more files: remove some there"],
+    [{ disk: { ...disk, freeFiles: 0 } }, "the disk of /data has only 0 free inodes: delete files"],
     [
       { clockAheadMs: -47_100 },
-      "its clock is 47 s behind the leader's: let chronyd or systemd-timesyncd set both",
+      "its clock is 47 s behind the leader's: sync both clocks with chronyd or systemd-timesyncd",
     ],
     [
       { hanging: ["/mnt/a"] },

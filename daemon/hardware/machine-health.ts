@@ -78,7 +78,7 @@ export function checkMachineHealth(
   if (diskProblem !== null) found.push({ kind: "disk", stopsJobs: true, reason: diskProblem });
   if (Math.abs(clockAheadMs) > CLOCK_OFF_MAX_MS) {
     const off = `${Math.round(Math.abs(clockAheadMs) / 1_000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
-    const reason = `its clock is ${off} the leader's: let chronyd or systemd-timesyncd set both`;
+    const reason = `its clock is ${off} the leader's: sync both clocks with chronyd or systemd-timesyncd`;
     // Jobs may go on, because the wrong clock may be the leader's. Then all other machines seem to be off.
     found.push({ kind: "clock", stopsJobs: false, reason });
   }
@@ -94,10 +94,9 @@ function problemOf(disk: Disk, wasFull: boolean, filledBy: string | null): strin
   const { path, isReadOnly, freeMiB, freeFiles } = disk;
   if (isReadOnly) return `the disk of ${path} is read-only: look for its errors in the kernel log (dmesg)`;
   const { mib, files } = missingOn(disk, wasFull);
-  const most = filledBy === null ? "" : `, most are of ${filledBy}`;
-  if (mib > 0)
-    return `the disk of ${path} is full, ${Math.floor(freeMiB)} MiB are free: remove files there${most}`;
-  if (files > 0) return `the disk of ${path} can take only ${freeFiles} more files: remove some there${most}`;
+  const most = filledBy === null ? "" : `; the largest share belongs to ${filledBy}`;
+  if (mib > 0) return `the disk of ${path} is full (${Math.floor(freeMiB)} MiB free): delete files${most}`;
+  if (files > 0) return `the disk of ${path} has only ${freeFiles} free inodes: delete files${most}`;
   return null;
 }
 

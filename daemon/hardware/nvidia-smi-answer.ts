@@ -86,7 +86,7 @@ function meaningOf(exitCode: number, said: string): Meaning {
   if (said.includes("Failed to initialize NVML: Unknown Error")) {
     return {
       what: "this container has lost its GPU devices, usually because of systemctl daemon-reload",
-      nextStep: "create the container again",
+      nextStep: "recreate the container",
     };
   }
   return { what: "an unknown error", nextStep: BY_HAND };
@@ -137,13 +137,16 @@ const EXIT_CODE_MEANINGS: ReadonlyMap<number, Meaning> = new Map([
     },
   ],
   [14, { what: "the infoROM of a GPU is corrupt", nextStep: "plan to replace that GPU" }],
-  [15, { what: "a GPU is lost from the bus", nextStep: "reboot the node, and replace the GPU if it recurs" }],
+  [
+    15,
+    { what: "a GPU has fallen off the bus", nextStep: "reboot the node, and replace the GPU if it recurs" },
+  ],
   [16, { what: "a GPU requires a reset", nextStep: "run gpumesh node reset-gpu NODE, or reboot the node" }],
   [
     17,
     {
       what: "the operating system or a cgroup blocks the GPU",
-      nextStep: "check the device rules of the daemon's unit",
+      nextStep: "check the device rules of the daemon's systemd unit",
     },
   ],
   [

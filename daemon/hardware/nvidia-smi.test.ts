@@ -77,7 +77,7 @@ describe("readGpus", () => {
     [9, "NVIDIA-SMI has failed because it couldn't communicate with the NVIDIA driver.", "modprobe nvidia"],
     [15, "Unable to determine the device handle for GPU 0000:0B:00.0: GPU is lost.", "reboot the node"],
     [18, "Failed to initialize NVML: Driver/library version mismatch", "reboot the node"],
-    [255, "Failed to initialize NVML: Unknown Error", "create the container again"],
+    [255, "Failed to initialize NVML: Unknown Error", "recreate the container"],
     [99, "?", "run nvidia-smi by hand"],
   ])("explains exit code %i with the command's own text and a next step", async (exitCode, text, step) => {
     await install(`echo "${text}" >&2; exit ${exitCode}`);

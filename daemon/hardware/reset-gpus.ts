@@ -27,7 +27,7 @@ async function run(args: readonly string[]): Promise<void> {
   if (isComplete(end.exitCode)) return;
   const said = `${end.stdout} ${end.stderr}`.replaceAll(/\s+/g, " ").trim().slice(0, OUTPUT_LENGTH_MAX);
   const next = /in use|being used/i.test(said)
-    ? "stop the programs that fuser -v /dev/nvidia* lists there, such as DCGM, and try again"
+    ? "stop the programs that fuser -v /dev/nvidia* lists on the node, such as DCGM, and try again"
     : "a reset needs a daemon that runs as root and a GPU that supports it; otherwise reboot the node";
   throw new Error(`nvidia-smi ${args[0]} exited ${end.exitCode} (${said}): ${next}`);
 }

@@ -40,6 +40,6 @@ export class Boots {
     if (this.#leases.silentMs(id) >= (address === known.facts.address ? quietMs : SILENCE_MS + KILL_MS))
       return;
     this.#sinceMs.set(key, sinceMs);
-    throw new Error("it has a new boot id, and its earlier boot was heard a moment ago");
+    throw new Error("the node has a new boot id, but sent a heartbeat with its old boot id a moment ago");
   }
 }

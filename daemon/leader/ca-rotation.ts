@@ -69,7 +69,7 @@ async function update({ peers, now }: RotationOptions, keys: MeshKeys, node: Nod
   );
   const present = readIssued(authorities, shown.certificate);
   if (present?.identity.name !== node.id)
-    throw new Error(`node ${node.id}: it has no certificate of a trusted key`);
+    throw new Error(`node ${node.id}: its certificate is not signed by a trusted CA key`);
   const { authority, rotation } = keys;
   const request = {
     certificate: await renewed(authority, present, new Date(now())),

@@ -35,7 +35,7 @@ export function startEvictions({ store, now, log }: EvictionsOptions): () => voi
     }
   };
   return every(CHECK_INTERVAL_MS, check, {
-    onError: (error) => log(`jobs were not moved off an evicted node: ${String(error)}`, "warn"),
+    onError: (error) => log(`cannot move jobs off an evicted node: ${String(error)}`, "warn"),
   });
 }
 

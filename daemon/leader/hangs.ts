@@ -22,7 +22,7 @@ export function startHangs({ store, sessions, now, log }: HangsOptions): () => v
     for (const hang of findHangs(store.view(), sessions, now())) await store.propose(hang);
   };
   return every(CHECK_INTERVAL_MS, check, {
-    onError: (error) => log(`a hang was not recorded: ${String(error)}`, "warn"),
+    onError: (error) => log(`cannot record a hung job: ${String(error)}`, "warn"),
   });
 }
 

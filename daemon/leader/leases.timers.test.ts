@@ -311,11 +311,11 @@ describe("a node that the leader does not hear", () => {
     silentMs = { n2: LONG_MS, n3: LONG_MS, n4: 100, n5: 5_900 };
     await pass(5 * EXPIRY_MS);
     expect(stateOf()).toBe("ready");
-    expect(silence()).toContain("its jobs go on");
+    expect(silence()).toContain("its jobs keep running");
     leases.renewed(n1, sessionOf(), 1, () => {});
     await pass(1_000);
     expect(silence()).toBeNull();
-    expect(lines).toContain("node n1 is heard again");
+    expect(lines).toContain("node n1 sends heartbeats again");
   });
 
   it("is not declared lost on its own testimony, because a witness does not ping itself", async () => {
@@ -329,7 +329,7 @@ describe("a node that the leader does not hear", () => {
     await pass(5 * EXPIRY_MS);
     expect(stateOf()).toBe("ready");
     expect(silence()).toBe(
-      "not heard, and not proven dead: the proof takes 3 witnesses, 2 agree, and n4, n5 do not answer. " +
+      "no heartbeat, but not confirmed dead: 3 witnesses must confirm that it is down, but 2 did, and n4, n5 do not answer. " +
         "If its machine is off: gpumesh node confirm-dead n1",
     );
   });
@@ -345,7 +345,7 @@ describe("a node that the leader does not hear", () => {
     await pass(5 * EXPIRY_MS);
     expect(stateOf()).toBe("ready");
     expect(silence()).toBe(
-      "not heard, and not proven dead: it was the only witness until it fell silent, so no other node can tell. " +
+      "no heartbeat, but not confirmed dead: it was the only witness, so no other node can confirm that it is down. " +
         "If its machine is off: gpumesh node confirm-dead n1",
     );
   });

@@ -208,10 +208,12 @@ export class Leases {
   #deliver({ id, session, state }: NodeRecord, reason: string | null): void {
     if (state.kind !== "ready" || (state.silence?.reason ?? null) === reason) return;
     const { store, now, log } = this.#options;
-    log(reason === null ? `node ${id} is heard again` : `node ${id}: ${reason}`);
+    log(reason === null ? `node ${id} sends heartbeats again` : `node ${id}: ${reason}`);
     store
       .propose({ kind: "noteSilence", at: now(), node: id, session, reason })
-      .catch((error: unknown) => log(`the silence of node ${id} was not noted: ${String(error)}`, "warn"));
+      .catch((error: unknown) =>
+        log(`cannot record the heartbeat status of node ${id}: ${String(error)}`, "warn"),
+      );
   }
 
   async #expire({ id: node, session }: NodeRecord): Promise<void> {
@@ -226,7 +228,7 @@ export class Leases {
       log(`node ${node} is lost: ${reason}`, "warn");
       await store.propose({ kind: "expireNode", at: this.#options.now(), node, session, reason });
     } catch (error) {
-      log(`expiry of node ${node} was not committed: ${String(error)}`, "warn");
+      log(`cannot declare node ${node} lost: ${String(error)}`, "warn");
       const mayYetBe = error instanceof StoreError && error.code === "unknown-outcome";
       if (!mayYetBe) this.#expiring.delete(session);
     }
@@ -236,11 +238,11 @@ export class Leases {
 /** Why a silent node is not declared lost, and what would change that. */
 function whyNotLost({ id }: NodeRecord, { agree, needed, absent, alone }: Verdict): string {
   if (!alone && agree + absent.length < needed) {
-    return "the leader does not hear it, but other nodes do: its jobs go on, and it takes no new ones";
+    return "its heartbeats reach other nodes but not the leader: its jobs keep running, but it gets no new jobs";
   }
   const proof = alone
-    ? "it was the only witness until it fell silent, so no other node can tell"
-    : `the proof takes ${needed} witnesses, ${agree} agree, and ${absent.join(", ")} ` +
+    ? "it was the only witness, so no other node can confirm that it is down"
+    : `${needed} witnesses must confirm that it is down, but ${agree} did, and ${absent.join(", ")} ` +
       `${absent.length === 1 ? "does" : "do"} not answer`;
-  return `not heard, and not proven dead: ${proof}. If its machine is off: gpumesh node confirm-dead ${id}`;
+  return `no heartbeat, but not confirmed dead: ${proof}. If its machine is off: gpumesh node confirm-dead ${id}`;
 }

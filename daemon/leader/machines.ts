@@ -182,7 +182,7 @@ class Rounds {
     if (done.kind === "done")
       return this.#propose({ kind: "noteMachine", at: now(), machine: name, is: "made" });
     const { problem } = done;
-    log(`machine ${name} was not made: ${problem.kind}: ${problem.message}`, "warn");
+    log(`cannot create machine ${name}: ${problem.kind}: ${problem.message}`, "warn");
     // The provider may have made it all the same. Then the next list has it, and it is deleted.
     await this.#propose({
       kind: "giveUpMachine",
@@ -199,7 +199,7 @@ class Rounds {
     const done = await provider.delete(name, mesh, this.#signal);
     if (done.kind === "failed")
       this.#options.log(
-        `machine ${name} was not deleted: ${done.problem.kind}: ${done.problem.message}`,
+        `cannot delete machine ${name}: ${done.problem.kind}: ${done.problem.message}`,
         "warn",
       );
   }

@@ -49,7 +49,7 @@ export function startNodeTimeouts({ store, now, log }: NodeTimeoutsOptions): () 
     await Promise.all(proposals);
   };
   return every(TICK_INTERVAL_MS, tick, {
-    onError: (error) => log(`the wait for a lost node was not committed: ${String(error)}`, "warn"),
+    onError: (error) => log(`cannot record how long a node has been lost: ${String(error)}`, "warn"),
   });
 }
 

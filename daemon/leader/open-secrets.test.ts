@@ -65,7 +65,7 @@ it("a job gets the value that a secret of the mesh has at its start, or the reas
   });
   set(null);
   expect(opened()).toEqual({
-    fault: "the mesh no longer has a secret team-key: gpumesh secret set team-key",
+    fault: "secret team-key no longer exists: run gpumesh secret set team-key",
   });
 });
 

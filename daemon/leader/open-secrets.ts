@@ -69,6 +69,6 @@ function valueOf({ mesh }: StateView, secret: Secret, owner: string): string | n
 
 function whyMissing(secret: Secret): string {
   return "kept" in secret
-    ? `the mesh no longer has a secret ${secret.kept}: gpumesh secret set ${secret.kept}`
+    ? `secret ${secret.kept} no longer exists: run gpumesh secret set ${secret.kept}`
     : `the secret ${secret.name} can no longer be read: submit the job again`;
 }

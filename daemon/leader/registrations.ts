@@ -33,7 +33,7 @@ export class Registrations {
     if (absentMs > 0 || this.#unchangedSession(facts) === null) return this.#commit(facts, member, absentMs);
     await this.#store.readBarrier();
     const session = this.#unchangedSession(facts);
-    if (session === null) throw new Error("its record has just changed; it will call again");
+    if (session === null) throw new Error("the node's record has just changed; the node will retry");
     return session;
   }
 
@@ -74,7 +74,7 @@ export class Registrations {
 
 function factsOf(name: string, factsJson: string): NodeFacts {
   const facts = parseNodeFacts(factsJson);
-  if (facts.kind === "malformed") throw new Error(`its facts do not parse: ${facts.reason}`);
-  if (facts.value.id !== name) throw new Error(`its facts name node ${facts.value.id}`);
+  if (facts.kind === "malformed") throw new Error(`cannot parse the node's description: ${facts.reason}`);
+  if (facts.value.id !== name) throw new Error(`the node's description is for node ${facts.value.id}`);
   return facts.value;
 }

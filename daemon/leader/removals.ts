@@ -23,6 +23,6 @@ export function startRemovals({ store, now, log }: RemovalsOptions): () => void 
     }
   };
   return every(CHECK_INTERVAL_MS, check, {
-    onError: (error) => log(`a removed node was not forgotten: ${String(error)}`, "warn"),
+    onError: (error) => log(`cannot delete the record of a removed node: ${String(error)}`, "warn"),
   });
 }

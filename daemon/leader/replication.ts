@@ -100,7 +100,7 @@ export class Replication {
     this.#options.store
       .propose(command)
       .catch((error: unknown) =>
-        this.#options.log(`the holders of artifacts were not updated: ${String(error)}`, "warn"),
+        this.#options.log(`cannot record which nodes hold copies of artifacts: ${String(error)}`, "warn"),
       )
       .finally(() => {
         this.#isCommitting = false;

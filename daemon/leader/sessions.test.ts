@@ -100,13 +100,17 @@ describe("a connection", () => {
   });
 
   const faults: readonly [string, string, string][] = [
-    ["whose facts are no JSON", "{", "do not parse"],
-    ["whose facts are of another shape", JSON.stringify({ id: "n2", gpus: -1 }), "do not parse"],
-    ["whose facts are about another node", JSON.stringify(testFacts("n3")), "name node n3"],
+    ["whose facts are no JSON", "{", "cannot parse the node's description"],
+    [
+      "whose facts are of another shape",
+      JSON.stringify({ id: "n2", gpus: -1 }),
+      "cannot parse the node's description",
+    ],
+    ["whose facts are about another node", JSON.stringify(testFacts("n3")), "is for node n3"],
     [
       "whose facts are too large for a command",
       JSON.stringify({ ...testFacts("n2"), inventory: hugeInventory() }),
-      "takes",
+      "over the limit",
     ],
   ];
   for (const [what, facts, said] of faults) {
@@ -288,7 +292,9 @@ describe("orders and reports", () => {
     daemon.helloWith("{");
     daemon.report(job, 1, attemptOf(job).fence, { kind: "prepared" });
     await until(() => daemon.ended);
-    expect(lines.join()).toContain("its new facts were not accepted: Error: its facts do not parse");
+    expect(lines.join()).toContain(
+      "cannot update the node's description: Error: cannot parse the node's description",
+    );
     expect(attemptOf(job).parts.map(({ progress }) => progress.kind)).toEqual(["assigned", "assigned"]);
   });
 
@@ -320,7 +326,7 @@ describe("orders and reports", () => {
   it("an attempt with a fence above the newest known index is left alone", async () => {
     const daemon = server.dial("n2");
     daemon.hello({}, [statusOf(5, 1, { epoch: 0, index: 1_000_000 }, { kind: "prepared" })]);
-    await until(() => lines.some((line) => line.includes("5.1, which this mesh does not know")));
+    await until(() => lines.some((line) => line.includes("5.1, which is unknown to this mesh")));
     daemon.renew(1);
     await until(() => daemon.kinds.includes("renewalAccepted"));
     expect(daemon.kinds).not.toContain("stop");
@@ -350,7 +356,7 @@ describe("orders and reports", () => {
       malformed.map((reportJson) => ({ jobId: -1, attempt: -1, fence, reportJson })),
     );
     await daemon.welcomed();
-    expect(lines.filter((line) => line.includes("does not parse"))).toHaveLength(malformed.length);
+    expect(lines.filter((line) => line.includes("cannot parse its report"))).toHaveLength(malformed.length);
     daemon.renew(1);
     await until(() => daemon.kinds.includes("renewalAccepted"));
   });
@@ -383,7 +389,7 @@ describe("after a recovery of the mesh", () => {
     ];
     daemon.hello({}, [statusOf(5, 1, lost, null), statusOf(6, 1, ahead, null)]);
     await daemon.welcomed();
-    await until(() => lines.some((line) => line.includes("6.1, which this mesh does not know")));
+    await until(() => lines.some((line) => line.includes("6.1, which is unknown to this mesh")));
     await until(() => daemon.kinds.includes("stop"));
     expect(daemon.received.flatMap(({ stop }) => (stop ? [stop.jobId] : []))).toEqual([5]);
   });

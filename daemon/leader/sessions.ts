@@ -169,7 +169,7 @@ export class Sessions {
       store
         .propose(command)
         .catch((error: unknown) =>
-          log(`a rung of job ${job.id} was not committed: ${String(error)}`, "warn"),
+          log(`cannot record the early-stopping metric of job ${job.id}: ${String(error)}`, "warn"),
         );
     }
   }
@@ -213,7 +213,10 @@ export class Sessions {
         if (line.registering === registering) line.registering = null;
       },
       (error: unknown) => {
-        this.#options.log(`node ${line.node}: its new facts were not accepted: ${String(error)}`, "warn");
+        this.#options.log(
+          `node ${line.node}: cannot update the node's description: ${String(error)}`,
+          "warn",
+        );
         if (!this.#isOpen(line)) return;
         sayIfLeftBehind(line.stream, error);
         this.#close(line);
@@ -255,7 +258,7 @@ export class Sessions {
     const report = status.reportJson === "" ? null : parsePartReport(status.reportJson);
     if (report?.kind === "malformed") {
       this.#options.log(
-        `node ${line.node}: a report on job ${job} does not parse: ${report.reason}`,
+        `node ${line.node}: cannot parse its report on job ${job}: ${report.reason}`,
         "error",
       );
     } else if (!current) {
@@ -266,7 +269,7 @@ export class Sessions {
         this.#sendStop(line, job, status.attempt, fence);
       else {
         this.#options.log(
-          `node ${line.node} runs ${job}.${status.attempt}, which this mesh does not know`,
+          `node ${line.node} runs attempt ${job}.${status.attempt}, which is unknown to this mesh`,
           "warn",
         );
         if (report !== null) this.#settle(line, status, report.value.kind);
@@ -288,11 +291,11 @@ export class Sessions {
       store.propose(command).then(
         (result) => {
           if (result.kind === "refused" && result.code !== "stale")
-            this.#options.log(`a report of ${line.node} was refused: ${result.reason}`, "warn");
+            this.#options.log(`a status report from ${line.node} was refused: ${result.reason}`, "warn");
           this.#settle(line, status, report.value.kind);
         },
         (error: unknown) =>
-          this.#options.log(`a report of ${line.node} was not committed: ${String(error)}`, "warn"),
+          this.#options.log(`a status report from ${line.node} was not committed: ${String(error)}`, "warn"),
       );
     }
   }

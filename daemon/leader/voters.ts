@@ -35,7 +35,7 @@ export function startVoters(options: VotersOptions): () => void {
     else if (step.kind === "transferLeader") await store.transferLeader(step.to);
   };
   return every(CHECK_INTERVAL_MS, check, {
-    onError: (error) => logOnce(`the voters did not change: ${String(error)}`, "warn"),
+    onError: (error) => logOnce(`cannot change the voters: ${String(error)}`, "warn"),
   });
 }
 
@@ -44,7 +44,7 @@ function describeStep(step: VoterStep): string {
     case "change":
       return `voters: ${step.changes.map(({ kind, member }) => `${kind} ${member}`).join(", ")}`;
     case "transferLeader":
-      return `voters: handing the lead to member ${step.to}`;
+      return `voters: transferring leadership to member ${step.to}`;
     case "wait":
       return `voters: ${step.reason}`;
     case "done":

@@ -28,7 +28,7 @@ export function startWitnesses({ store, leases, now, log }: WitnessesOptions): (
     if (result?.kind === "refused" && result.code !== "stale") log(`witnesses: ${result.reason}`);
   };
   return every(CHECK_INTERVAL_MS, check, {
-    onError: (error) => log(`the witnesses did not change: ${String(error)}`, "warn"),
+    onError: (error) => log(`cannot change the witnesses: ${String(error)}`, "warn"),
   });
 }
 

@@ -47,7 +47,7 @@ export class LeaderClient {
     return new Promise((resolve, reject) => {
       send(this.connection(), { deadline: Date.now() + timeoutMs }, (error, reply) => {
         if (error === null && reply !== undefined) resolve(reply);
-        else reject(error ?? new Error("the leader answered nothing"));
+        else reject(error ?? new Error("the leader sent an empty reply"));
       });
     });
   }

@@ -28,7 +28,7 @@ export function serveRelay(
   call.once("data", ({ member }: RelayBytes__Output) => {
     const address = directory.byName(member)?.address ?? "";
     if (address === "") {
-      const details = `no address of ${JSON.stringify(member)} is known here`;
+      const details = `the relay node does not know the address of ${JSON.stringify(member)}`;
       call.emit("error", { code: grpc.status.NOT_FOUND, details });
     } else {
       joinStream(connect(hostAndPort(address)), call, relayed);

@@ -63,6 +63,7 @@ export async function* heldLog(
 }
 
 function outputIsGone(where: string): CallError {
-  const why = "its node removed it to free the disk (gpumeshd init --help: --keep-output, --output-share)";
+  const why =
+    "the node deleted it to free disk space (see --keep-output and --output-share in gpumeshd init --help)";
   return new LogIsGone(status.FAILED_PRECONDITION, `the output of ${where} is gone: ${why}`);
 }

@@ -129,5 +129,5 @@ export class LinkWatch {
 }
 
 function describeUnreachable(failure: string): string {
-  return `it can only dial out: ${failure}. Logs and checkpoints would be out of reach, so it gets no jobs, copies or vote. Open that port in the firewall; behind NAT, forward it and use --advertise, or use a VPN (docs/operating/networks.md)`;
+  return `it is unreachable from other nodes: ${failure}. It gets no jobs, replicas or vote, because its logs and checkpoints could not be fetched. Open that port in the firewall; behind NAT, forward the port and use --advertise, or use a VPN (docs/operating/networks.md)`;
 }

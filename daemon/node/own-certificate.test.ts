@@ -91,9 +91,9 @@ describe("a daemon's own certificate", () => {
     await after(0);
     expect(tries).toBeGreaterThanOrEqual(4);
     expect(log[0]).toContain(
-      "certificate ends at 2027-03-01T12:00:00.000Z, and nobody has renewed it yet: try 1",
+      "certificate expires at 2027-03-01T12:00:00.000Z and has not been renewed yet: try 1",
     );
-    expect(log.at(-1)).toContain("certificate ended at 2027-03-01T12:00:00.000Z");
+    expect(log.at(-1)).toContain("certificate expired at 2027-03-01T12:00:00.000Z");
     answer = renewedByMesh;
     await after(0);
     expect(used).toHaveLength(1);
@@ -107,6 +107,6 @@ describe("a daemon's own certificate", () => {
       vi.advanceTimersByTime(600_000);
     }
     expect(own.credentials).toBe(first);
-    expect(log.at(-1)).toContain("no certificate of this daemon");
+    expect(log.at(-1)).toContain("not a certificate for this daemon");
   });
 });

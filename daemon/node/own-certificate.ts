@@ -87,7 +87,7 @@ export class OwnCertificate {
   async install({ certificate, authorities }: Certified): Promise<void> {
     const credentials = withRenewed(this.#credentials, certificate, authorities);
     if (credentials === null)
-      throw new Error("that certificate is not for this daemon, or of an earlier CA key");
+      throw new Error("that certificate is not for this daemon, or is signed by an old CA key");
     this.#use(credentials);
     await this.#write();
   }
@@ -138,7 +138,7 @@ export class OwnCertificate {
     }
     const credentials = withRenewed(this.#credentials, answer.certificatePem, answer.authorities);
     if (credentials === null) {
-      this.#failed(["the answer is no certificate of this daemon"]);
+      this.#failed(["the reply is not a certificate for this daemon"]);
       return RETRY_MS;
     }
     this.#use(credentials);
@@ -171,10 +171,10 @@ export class OwnCertificate {
   }
 
   #failed(reasons: readonly string[]): void {
-    const verb = this.#options.now() < this.#life.endsAt ? "ends" : "ended";
+    const verb = this.#options.now() < this.#life.endsAt ? "expires" : "expired";
     const what = `this daemon's certificate ${verb} at ${this.#end}`;
     const why = reasons.length === 0 ? "no other daemon is known" : reasons.join("; ");
-    this.#deliver(`${what}, and nobody has renewed it yet: ${why}`);
+    this.#deliver(`${what} and has not been renewed yet: ${why}`);
   }
 
   get #end(): string {

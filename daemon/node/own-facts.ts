@@ -167,7 +167,7 @@ export class OwnFacts {
     const settings = parsePoolSettings(settingsJson);
     const { dataDir, log } = this.#options;
     if (settings.kind === "malformed")
-      return log(`the pool's settings do not parse: ${settings.reason}`, "error");
+      return log(`cannot parse the pool's settings: ${settings.reason}`, "error");
     // This module is loaded on first use, because most pools define no such tasks.
     const { PoolTasks } = await import("../agent/pool/pool-tasks.ts");
     if (this.#stopped) return;
@@ -220,7 +220,7 @@ export class OwnFacts {
 
   /** As `resetGpus`, while the GPUs are not sampled. Their Xid errors no longer count afterwards. */
   async resetGpus(gpus: readonly Gpu[], mig: boolean | undefined): Promise<void> {
-    if (this.#watch === null) throw new Error("its daemon is still starting: try again");
+    if (this.#watch === null) throw new Error("the node's daemon is still starting: try again");
     await this.#watch.pauseDuring(async () => {
       await resetGpus(gpus, mig);
       const pciBusIds = (gpus.length === 0 ? this.#gpus.gpus : gpus).map(({ pciBusId }) => pciBusId);

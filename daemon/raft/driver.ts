@@ -209,7 +209,7 @@ export class RaftDriver {
     const { readersMax } = this.#limits;
     if (this.#reads.size >= readersMax) {
       return Promise.reject(
-        new DriverError("dropped", `${readersMax} readers wait already; try again later`),
+        new DriverError("dropped", `${readersMax} reads are already waiting; try again later`),
       );
     }
     this.#loop.schedule();
@@ -362,7 +362,11 @@ export class RaftDriver {
     if (this.#loop.mute !== null) return mute(this.#loop.mute, leader);
     const { proposalsMax } = this.#limits;
     if (this.#proposals.size >= proposalsMax) {
-      return new DriverError("dropped", `${proposalsMax} proposals wait already; try again later`, leader);
+      return new DriverError(
+        "dropped",
+        `${proposalsMax} proposals are already waiting; try again later`,
+        leader,
+      );
     }
     if (bytes <= config.PROPOSAL_BYTES_MAX) return null;
     return new DriverError(

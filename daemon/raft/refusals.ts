@@ -2,7 +2,7 @@ import { DriverError } from "./driver-error.ts";
 
 export function notLeader(leader: number | null): DriverError {
   const next = leader === null ? "no leader is known: try again" : `ask member ${leader}`;
-  return new DriverError("not-leader", `this member does not lead; ${next}`, leader);
+  return new DriverError("not-leader", `this member is not the leader; ${next}`, leader);
 }
 
 export function unknownOutcome(leader: number | null): DriverError {
@@ -14,7 +14,7 @@ export function unknownOutcome(leader: number | null): DriverError {
 }
 
 export function ended(): DriverError {
-  return new DriverError("dropped", "this member has not started or has ended; try another one");
+  return new DriverError("dropped", "this member is not running; try another member");
 }
 
 /** Why a member sends nothing to its peers. */
@@ -23,7 +23,7 @@ export type MuteReason = "disk" | "refused";
 export function mute(reason: MuteReason, leader: number | null): DriverError {
   const why = {
     disk: "the disk of the raft log does not answer; try again later",
-    refused: "other members refuse the raft log of this one; ask another member",
+    refused: "other members refuse this member's raft log; ask another member",
   };
   return new DriverError("dropped", why[reason], leader);
 }

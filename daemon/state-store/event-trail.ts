@@ -18,7 +18,7 @@ export class EventTrail {
 
   static async open(path: string, log: Logger): Promise<EventTrail> {
     const lost = (error: unknown): void =>
-      log(`later, events of now will be missing: ${String(error)}`, "warn");
+      log(`cannot use the event history file, so the history will have a gap: ${String(error)}`, "warn");
     const file = new LineFile<MeshEvent>(path, FILE_BYTES_MAX, lost);
     let events: MeshEvent[] = [];
     for await (const event of file.notes()) {

@@ -112,7 +112,7 @@ export class ReplicatedState implements StateMachine {
           return;
         }
         const record = decode(value) as StateRecord;
-        if (recordKey(record) !== key) throw outdated(`the record ${key} is not known here`);
+        if (recordKey(record) !== key) throw outdated(`the record ${key} is unknown to this daemon`);
         events.restored(recordKey(record), record);
         const isEnded = record.kind === "job" && hasDetails(record.job);
         restoreRecord(state, isEnded ? { kind: "job", job: this.#inShort(record.job) } : record);

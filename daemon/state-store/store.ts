@@ -94,7 +94,7 @@ export function encodeCommand(command: Command): Buffer {
   if (bytes.length <= COMMAND_BYTES_MAX) return bytes;
   throw new StoreError(
     "too-large",
-    `the ${command.kind} command takes ${bytes.length} bytes; at most ${COMMAND_BYTES_MAX} fit: make it smaller`,
+    `the ${command.kind} command is ${bytes.length} bytes, over the limit of ${COMMAND_BYTES_MAX}: make it smaller`,
   );
 }
 

@@ -92,7 +92,7 @@ export class MountedVolume {
     const tool = toolFor(this.volume);
     const folder = OPTIONAL.get(this.volume.path);
     if (folder !== undefined && this.volume.kind === "node" && "missing" in tool) {
-      this.#whyNotShared = `has ${folder} of its own, not that of the other nodes: ${tool.missing}`;
+      this.#whyNotShared = `has ${folder} that is not shared with the other nodes: ${tool.missing}`;
       return null;
     }
     const helper = this.#helper;
@@ -129,7 +129,7 @@ export class MountedVolume {
       const hasEnded = this.#watching.signal.aborted || !(this.#isWatched || (await this.#isHelperAlive()));
       if (stillMs > stallMsMax || hasEnded) {
         this.#saving = null;
-        return this.#unsaved([first, ...others], hasEnded ? "what mounted it has ended" : saving.trouble);
+        return this.#unsaved([first, ...others], hasEnded ? "the mount process exited" : saving.trouble);
       }
       await sleep(LOOK_MS);
     }
@@ -166,7 +166,7 @@ export class MountedVolume {
   async #mount(): Promise<string | null> {
     const { place } = this.#options;
     const tool = toolFor(this.volume);
-    if ("missing" in tool) return `this node lacks what mounts it: ${tool.missing}`;
+    if ("missing" in tool) return `this node lacks the mount tool: ${tool.missing}`;
     const outOfReach = await whyOutOfReach(this.volume);
     if (outOfReach !== null) return outOfReach;
     await unmount(place.target);
@@ -180,7 +180,7 @@ export class MountedVolume {
     const done = await attempt(mounting.argv, MOUNT_MS_MAX, mounting.secrets);
     if (done === null) return `${mounting.argv[0]} does not end within ${MOUNT_MS_MAX / 1_000} s`;
     if (done.code !== 0) return done.said || `${mounting.argv[0]} exited with ${done.code}`;
-    return isMounted(place.target) ? null : `${mounting.argv[0]} ended, and mounted nothing`;
+    return isMounted(place.target) ? null : `${mounting.argv[0]} exited without mounting anything`;
   }
 
   /** Starts a helper, and waits until it serves the volume's files. */
@@ -206,7 +206,7 @@ export class MountedVolume {
         // sshfs mounts before it connects. If it has given up since, the empty mount point has answered.
         if (isMounted(place.target)) break;
       }
-      if (!(await this.#isHelperAlive())) return (await this.#lastError()) ?? `${argv[0]} ended at once`;
+      if (!(await this.#isHelperAlive())) return (await this.#lastError()) ?? `${argv[0]} exited immediately`;
       if (performance.now() > untilMs) return `${argv[0]} does not mount within ${MOUNT_MS_MAX / 1_000} s`;
       await sleep(LOOK_MS);
     }
@@ -229,13 +229,13 @@ export class MountedVolume {
       this.#isWatched = false;
       return;
     }
-    const why = (await this.#lastError()) ?? `it exited with ${exit.code}`;
-    this.#trouble = `mounts volume ${this.volume.path} again, which has ended: ${why}`;
+    const why = (await this.#lastError()) ?? `the mount process exited with ${exit.code}`;
+    this.#trouble = `is remounting volume ${this.volume.path}: ${why}`;
     log(`${part.id} ${this.#trouble}`, "warn");
     for (let fault: string | null = ""; fault !== null && !signal.aborted;) {
       fault = await this.#mount().catch(String);
       if (fault === null) break;
-      this.#trouble = `has lost volume ${this.volume.path}, and cannot mount it again: ${fault}`;
+      this.#trouble = `has lost volume ${this.volume.path} and cannot remount it: ${fault}`;
       await sleep(MOUNT_AGAIN_MS);
     }
     this.#trouble = null;
@@ -253,7 +253,7 @@ export class MountedVolume {
     const more = files.length > NAMED_MAX ? ` and ${files.length - NAMED_MAX} more` : "";
     const [{ copy, path: first }] = files;
     const folder = copy.slice(0, -first.length - 1);
-    return `volume ${this.volume.path} did not take ${named.join(", ")}${more}: ${why}. The node keeps them in ${folder}`;
+    return `cannot save ${named.join(", ")}${more} to volume ${this.volume.path}: ${why}. The node keeps the unsaved files in ${folder}`;
   }
 
   /** All that the helper has written, to the network and elsewhere (proc_pid_io(5)). */

@@ -3,7 +3,7 @@ const KNOWN_CAUSES = [
   [/didn't find backend called "smb"/, "this rclone is too old for SMB: apt-get install cifs-utils"],
   [
     /fusermount3: mount failed: Permission denied/,
-    "fusermount3 may not mount there: if AppArmor confines it, allow the folder in /etc/apparmor.d/local/fusermount3",
+    "fusermount3 has no permission to mount on this folder: if AppArmor confines it, allow the folder in /etc/apparmor.d/local/fusermount3",
   ],
 ] as const;
 

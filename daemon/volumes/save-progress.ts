@@ -36,13 +36,13 @@ export class SaveProgress {
   }
 
   get trouble(): string {
-    return lastErrorIn(this.#log) ?? "its server does not answer";
+    return lastErrorIn(this.#log) ?? "the volume's server does not answer";
   }
 
   get text(): string {
     const bytes = this.#files.reduce((sum, file) => sum + file.bytes, 0);
     const files = this.#files.length === 1 ? "1 file" : `${this.#files.length} files`;
     const error = failedTriesIn(this.#log) > 0 ? `, after an error: ${lastErrorIn(this.#log)}` : "";
-    return `saves ${files} (${(bytes / 1e6).toFixed(1)} MB) to volume ${this.#path}${error}`;
+    return `is saving ${files} (${(bytes / 1e6).toFixed(1)} MB) to volume ${this.#path}${error}`;
   }
 }

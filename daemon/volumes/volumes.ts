@@ -201,9 +201,9 @@ async function whyForbidden({ volumes, user }: PartVolumes): Promise<string | nu
     const start = `volume ${path} cannot be mounted: `;
     // rclone and commands would do on this node whatever their settings say, with the rights of the daemon.
     if (kind === "rclone" || kind === "command")
-      return `${start}this node runs the job as ${user}, and ${kind} works with the rights of root. Use a URL`;
+      return `${start}this node runs the job as ${user}, but ${kind} volumes are mounted as root. Give the volume as a URL instead`;
     if (kind === "folder" && !(await mayEnter(source, user)))
-      return `${start}user ${user} may not enter ${source} on this node, or it does not exist`;
+      return `${start}${source} does not exist on this node, or user ${user} has no permission to enter it`;
   }
   return null;
 }

@@ -108,7 +108,7 @@ describe("a server that stops", () => {
     const saved = volumes.save(wanted);
     await expect
       .poll(() => volumes.activity(wanted))
-      .toMatch(/^saves 1 file \(1\.0 MB\) to volume data\/set, after/);
+      .toMatch(/^is saving 1 file \(1\.0 MB\) to volume data\/set, after/);
     await server.start();
     expect(await saved).toBeNull();
     expect(existsSync(join(server.folder, "bucket/weights._S3rver_object"))).toBe(true);
@@ -119,7 +119,7 @@ describe("a server that stops", () => {
     writeFileSync(findNote("torn"), "");
     volumes = open(500);
     await mount(server.volume, "S3RVER");
-    const kept = /did not take bucket\/torn: .* keeps them in (.*)$/.exec(
+    const kept = /cannot save bucket\/torn to volume \S+: .* keeps the unsaved files in (.*)$/.exec(
       (await volumes.save(wanted)) ?? "",
     )?.[1];
     expect(readFileSync(`${kept}/bucket/torn`, "utf8")).toBe("the only copy");
@@ -160,9 +160,9 @@ describe("a server that stops", () => {
     server.freeze();
     try {
       const fault = (await volumes.save(wanted)) ?? "";
-      expect(fault).toMatch(/^volume data\/set did not take bucket\/late: /);
+      expect(fault).toMatch(/^cannot save bucket\/late to volume data\/set: /);
       await volumes.unmount(wanted);
-      const kept = /The node keeps them in (.*)$/.exec(fault)?.[1] ?? "";
+      const kept = /The node keeps the unsaved files in (.*)$/.exec(fault)?.[1] ?? "";
       expect(readFileSync(join(kept, "bucket/late"), "utf8")).toBe("the only copy");
     } finally {
       server.thaw();

@@ -150,7 +150,11 @@ async function findUnlisted({ uuid, name, memoryMiB }: Gpu, reading: Reading): P
   if (now === undefined || now.processes.length > 0 || (now.memoryUsedMiB ?? 0) <= idleMiB) return [];
   // The exact amount would change the node's facts with each reading.
   return [
-    { gpuUuid: uuid, kind: "unlisted", who: `an unlisted process with over ${Math.floor(idleMiB)} MiB` },
+    {
+      gpuUuid: uuid,
+      kind: "unlisted",
+      who: `an unidentified process that holds over ${Math.floor(idleMiB)} MiB`,
+    },
   ];
 }
 

@@ -65,7 +65,7 @@ describe("the GPUs of an attempt", () => {
 
   it.each([
     ["releases them", null],
-    ["does not die", "attempt 1.1 has not ended here"],
+    ["does not die", "attempt 1.1 has not ended on this node"],
   ])("are awaited through the grace period of an earlier holder that then %s", async (_, expected) => {
     vi.useFakeTimers();
     const { machine, watch, changes } = node();
@@ -99,7 +99,7 @@ describe("the GPUs of an attempt", () => {
     [
       "the driver names a process that is not there",
       { kind: "known", users: [{ ...bob, kind: "unseen", who: "python (pid 7)" }] },
-      "python (pid 7), which runs in a container that cannot be seen from here, or has died",
+      "python (pid 7), which either runs in a container that the daemon cannot see, or has died",
     ],
     [
       "another attempt uses them without permission",
@@ -107,7 +107,7 @@ describe("the GPUs of an attempt", () => {
         kind: "known",
         users: [bob, { ...bob, kind: "part", attempt: "3.1", who: "python (pid 8) of attempt 3.1" }],
       },
-      "used by python (pid 8) of attempt 3.1, to which it is not allocated",
+      "used by python (pid 8) of attempt 3.1, which was not allocated this GPU",
     ],
   ])("are in quarantine when %s", async (_, users, reason) => {
     const { machine, watch, changes } = node();

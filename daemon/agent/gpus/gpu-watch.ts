@@ -135,10 +135,10 @@ export class GpuWatch {
     for (;;) {
       const earlier = this.#earlierHolder(holder);
       if (earlier === undefined) break;
-      if (signal.aborted) return "it was told to stop";
+      if (signal.aborted) return "the attempt was stopped";
       const waitMs = earlier.isEnding === true ? ENDING_HOLDER_MS_MAX : EARLIER_HOLDER_MS_MAX;
       if (performance.now() - beganMs >= waitMs) {
-        const reason = `attempt ${earlier.name} has not ended here`;
+        const reason = `attempt ${earlier.name} has not ended on this node`;
         this.quarantine(holder, reason);
         return reason;
       }
@@ -362,19 +362,19 @@ function thousandthsOf({ gpuPart }: GpuHolder): number {
  */
 function whyWithheld(uuid: string, users: GpuUsers, sharers: ReadonlySet<string> | null): Withheld | null {
   if (users.kind === "unknown") {
-    return { kind: "quarantined", reason: `its users are unknown: ${users.reason}` };
+    return { kind: "quarantined", reason: `cannot tell which processes use it: ${users.reason}` };
   }
   const here = users.users.filter((user) => user.gpuUuid === uuid && !isAllowed(user, sharers ?? new Set()));
   if (here.length === 0) return null;
   const unseen = here.filter(({ kind }) => kind === "unseen" || kind === "unlisted");
   if (unseen.length > 0) {
     const why =
-      "which runs in a container that cannot be seen from here, or has died and left the GPU in use";
+      "which either runs in a container that the daemon cannot see, or has died and left the GPU in use";
     return { kind: "quarantined", reason: `used by ${names(unseen)}, ${why}` };
   }
   const parts = here.filter(({ kind }) => kind === "part");
   if (parts.length > 0)
-    return { kind: "quarantined", reason: `used by ${names(parts)}, to which it is not allocated` };
+    return { kind: "quarantined", reason: `used by ${names(parts)}, which was not allocated this GPU` };
   return { kind: "foreign", reason: `used by ${names(here)}` };
 }
 

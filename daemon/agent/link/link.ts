@@ -157,7 +157,7 @@ export class Link {
   #open({ name, through }: Callee, line: PeerConnection | null): void {
     if (line === null) return this.#redial();
     if (through !== null)
-      this.#options.log(`${name} does not answer directly: calling it through ${through}`);
+      this.#options.log(`${name} does not answer directly: connecting through ${through}`);
     const stream = line.peer.session();
     this.#stream = stream;
     // Silence counts from now on, so that the link also leaves a member that accepts the call and never answers.

@@ -46,7 +46,7 @@ describe("a job whose nodes have no network in common", () => {
 
 it("a gang starts without a search if a node is too old for it", async () => {
   expect(await find("older")).toEqual({ kind: "prepared" });
-  expect(lines.join()).toMatch(/^the search for a network of 7.1 failed: .*UNIMPLEMENTED/);
+  expect(lines.join()).toMatch(/^cannot find a network for attempt 7.1: .*UNIMPLEMENTED/);
 });
 
 it("a gang starts without a search if its node cannot open a port, and the daemon goes on", async () => {
@@ -57,5 +57,5 @@ it("a gang starts without a search if its node cannot open a port, and the daemo
     });
   };
   expect(await find("n2", {}, failToListen)).toEqual({ kind: "prepared" });
-  expect(lines.at(-1)).toBe("the search for a network of 7.1 failed: Error: EMFILE");
+  expect(lines.at(-1)).toBe("cannot find a network for attempt 7.1: Error: EMFILE");
 });

@@ -61,7 +61,7 @@ export async function findNetwork(
       ...(interfaces === null || areOwn(attempt, interfaces) ? {} : { interfaces }),
     };
   } catch (error) {
-    log(`the search for a network of ${job}.${attempt.number} failed: ${String(error)}`, "warn");
+    log(`cannot find a network for attempt ${job}.${attempt.number}: ${String(error)}`, "warn");
     return READY;
   } finally {
     over.abort();

@@ -78,7 +78,7 @@ describe("nodes that look for a network", () => {
         { from: 1, to: 2 },
       ],
     });
-    await expect(open("n2", "n4")).rejects.toThrow(/no address of n4 is known/);
+    await expect(open("n2", "n4")).rejects.toThrow(/the address of n4 is not known/);
   });
 
   it("notice that another machine has a node's address", async () => {
@@ -106,7 +106,7 @@ describe("nodes that look for a network", () => {
     const [eager] = await open("n2");
     const calls = [{ ...callTo(here), to: "192.0.2.1" }];
     const both = Promise.all([eager.call(calls), eager.call(calls)]);
-    await expect(both).rejects.toThrow("at most 32 calls at one time");
+    await expect(both).rejects.toThrow("at most 32 at a time");
   });
 
   it("give up on a node that leaves", async () => {

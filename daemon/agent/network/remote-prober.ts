@@ -56,7 +56,7 @@ export function serveProbe(
     const prober = await probers[caller];
     if (prober === undefined) throw new Error(`there is no prober with number ${caller}`);
     if (calls.length > PROBES_MAX || busy.has(prober))
-      throw new Error(`a node makes at most ${PROBES_MAX} calls at one time`);
+      throw new Error(`too many network probes: a node runs at most ${PROBES_MAX} at a time`);
     busy.add(prober);
     const faults = await prober.call(calls);
     busy.delete(prober);
@@ -67,7 +67,12 @@ export function serveProbe(
     const { others, caller } = request;
     if (others.length === 0) void reply(caller, answer(request));
     else if (others.length > OTHERS_MAX || probers.length > 1)
-      call.emit("error", new Error(`a node asks at most ${OTHERS_MAX} others, once`));
+      call.emit(
+        "error",
+        new Error(
+          `a node relays network probes to at most ${OTHERS_MAX} other nodes, all named in one request`,
+        ),
+      );
     else for (const other of others) openRemoteProbers(peers, [other], gone.signal).forEach(add);
   });
 }
@@ -83,7 +88,8 @@ export function openRemoteProbers(
 ): readonly Promise<NodeProber>[] {
   const [first = "", ...others] = nodes;
   const line = peers.connection(first);
-  if (line === null) return nodes.map(() => Promise.reject(new Error(`no address of ${first} is known`)));
+  if (line === null)
+    return nodes.map(() => Promise.reject(new Error(`the address of ${first} is not known`)));
   const stream = line.peer.probe();
   const waiting = new Map<number, (reply: ProbeReply__Output) => void>();
   stream.on("data", (reply: ProbeReply__Output) => waiting.get(reply.caller)?.(reply));
@@ -110,7 +116,7 @@ export function openRemoteProbers(
   if (others.length > 0) stream.write({ others });
   return nodes.map(async (node, caller): Promise<NodeProber> => {
     const { listener, unreached } = await next(caller);
-    if (unreached !== "") throw new Error(`${nodes[0]} does not reach ${node}: ${unreached}`);
+    if (unreached !== "") throw new Error(`${nodes[0]} cannot reach ${node}: ${unreached}`);
     const interfaces = parseInterfaces(listener?.interfacesJson ?? "");
     if (!listener || interfaces.kind === "malformed") throw new Error(`${node} sent no valid answer`);
     return {

@@ -122,9 +122,9 @@ export async function* readJobFile(
   const below = path.slice((folder?.name.length ?? 0) + 1);
   const isOfDaemon = folder?.except?.some((name) => isWithin(normalize(`./${below}`), name)) === true;
   if (folder === undefined || isOfDaemon || below.split("/").includes(".."))
-    throw new Error(`job ${entry.job} has no file ${path} here`);
+    throw new Error(`job ${entry.job} has no file ${path} on this node`);
   const file = await openOutput(join(folder.path, below), owner, constants.O_RDONLY | constants.O_NOFOLLOW);
-  if (file === null) throw new Error(`job ${entry.job} has no file ${path} here`);
+  if (file === null) throw new Error(`job ${entry.job} has no file ${path} on this node`);
   try {
     const { size } = await file.facts();
     for (let offset = start; ;) {

@@ -57,7 +57,7 @@ export class LogLimit {
               if (error instanceof FileSystemHangs) return;
               hopeless.add(path);
               log(
-                `${path} has more than ${bytesMax} bytes and cannot be shortened: ${String(error)}`,
+                `${path} has more than ${bytesMax} bytes and cannot be truncated: ${String(error)}`,
                 "warn",
               );
             },

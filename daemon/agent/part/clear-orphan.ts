@@ -15,8 +15,8 @@ export async function clearOrphan(
     );
   // A part that was proven gone needs no search through all processes of the machine: there may be thousands.
   if (ended && (await forget())) return;
-  log(`ending attempt ${part.id}, which the ledger does not hold as started`);
+  log(`stopping orphaned attempt ${part.id}: this node's ledger does not list it as started`);
   const end = await executor.endPart(part, ORPHAN_GRACE_MS);
   if (end.kind === "left" || !(await forget()))
-    log(`attempt ${part.id} has processes that do not end; look for them with ps`, "error");
+    log(`attempt ${part.id} has processes that cannot be killed; look for them with ps`, "error");
 }

@@ -32,7 +32,7 @@ export async function dumpPart(part: RunningPart, log: Logger): Promise<void> {
     const { code, reason } = await part.waitRemote(name, AbortSignal.timeout(DUMP_MS_MAX));
     if (code !== 0) throw new Error(reason ?? `exit code ${code}`);
   } catch (error) {
-    log(`the stacks of ${part.name} are incomplete: ${errorMessage(error)}`, "warn");
+    log(`the stack dump of attempt ${part.name} is incomplete: ${errorMessage(error)}`, "warn");
     part.stopRemote(name, 0).catch(() => undefined);
   }
 }

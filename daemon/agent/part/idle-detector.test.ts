@@ -62,7 +62,7 @@ describe("a part whose ranks are commands of their own", () => {
     expect(part.pass(20, spin)).toBeNull();
     part.isGpuBusy = true;
     expect(part.pass(9, spin)).toBeNull();
-    const text = "no output since 1970-01-01T00:21:00Z, with GPUs busy at near idle power";
+    const text = "no output since 1970-01-01T00:21:00Z, while the GPUs look busy but draw near-idle power";
     expect(part.pass(1, spin)).toEqual({ text, stillSinceMs: 21 * MINUTE });
     first.outputBytes += 1;
     expect(part.pass(10, spin)).toBeNull();

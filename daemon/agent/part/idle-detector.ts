@@ -98,7 +98,7 @@ export class IdleDetector {
     const stillSinceMs = this.isStill ? Math.round(clockStart + this.#movedAt) : 0;
     const [first] = still;
     if (first === undefined) {
-      const waiting = `no output since ${formatInstant(stillSinceMs)}, with GPUs busy at near idle power`;
+      const waiting = `no output since ${formatInstant(stillSinceMs)}, while the GPUs look busy but draw near-idle power`;
       return this.isStill ? { text: this.#isGpuBusy ? waiting : "", stillSinceMs } : null;
     }
     const [name, { movedAt }] = first;
@@ -123,7 +123,8 @@ export class IdleDetector {
   /** All that mpirun starts on a node is one command there; on the first node it is mpirun itself. */
   #describe(command: string): string {
     const { spec, partIndex } = this.#entry;
-    if (!isUnderMpirun(spec)) return command.startsWith("task-") ? command : "what the first node runs here";
+    if (!isUnderMpirun(spec))
+      return command.startsWith("task-") ? command : "the command launched from the first node";
     const { first, count } = ranksOfPart(spec, partIndex);
     return count > 1 ? `ranks ${first} to ${first + count - 1}` : `rank ${first}`;
   }

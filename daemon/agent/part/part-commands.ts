@@ -103,7 +103,10 @@ export class PartCommands {
       async (exit) => this.#onExit(await this.#reported(name, exit)),
       (error: unknown) => {
         if (signal.aborted) return;
-        this.#context.log(`command ${name} of ${this.#handle.id} is watched again: ${String(error)}`, "warn");
+        this.#context.log(
+          `cannot watch command ${name} of attempt ${this.#handle.id}, retrying: ${String(error)}`,
+          "warn",
+        );
         setTimeout(() => {
           if (!signal.aborted) this.watch(name);
         }, WATCH_RETRY_MS).unref();
@@ -163,7 +166,7 @@ export class PartCommands {
     return countFailedItems(this.#handle.dir, log.owner).then(
       (failedItems) => ({ ...reported, failedItems }),
       (error: unknown) => ({
-        ...notSaved(`its failed items cannot be read: ${String(error)}`),
+        ...notSaved(`cannot read the list of failed items: ${String(error)}`),
         command: name,
       }),
     );

@@ -31,7 +31,7 @@ it.skipIf(process.getuid?.() !== 0).each([
 it.skipIf(process.getuid?.() !== 0).each<readonly [Partial<JobSpec>, string]>([
   [{ account: { kind: "node", name: "daemon" } }, "is a system account"],
   [{ account: { kind: "mesh", name: "daemon", uid: 2_040_000_000 }, runAs: "daemon" }, "is a system account"],
-  [{ account: { kind: "node", name: "root", system: true } }, "only operators"],
+  [{ account: { kind: "node", name: "root", system: true } }, "only for operators"],
   [{ account: { kind: "node", name: "not-here" } }, "there is no user not-here"],
 ])("refuses a contributor's job with %j (as root)", async (more, reason) => {
   const paths = { rshProgram: "/rsh", path: "/bin", home: "/root" };

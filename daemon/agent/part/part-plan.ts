@@ -191,7 +191,7 @@ function whyForbidden(
   user: string | undefined,
 ): string | null {
   if (confined === true && hasDaemonRights(user))
-    return `this node would run it as ${user ?? "its daemon"}, and only operators may do that`;
+    return `this node would run the job as ${user ?? "the daemon's user"}, which is allowed only for operators`;
   if (account !== undefined && user !== undefined) {
     const as = runAs(user);
     if (as.kind === "refused") return as.reason;
@@ -200,7 +200,7 @@ function whyForbidden(
       return `${user} is a system account on this node; an owner can allow it: gpumesh user set USER --account ${user} --allow-system-account`;
   }
   return byDefault !== undefined && user !== undefined && findUser(user)?.uid === 0
-    ? "this node runs no job as root"
+    ? "this node does not run jobs as root"
     : null;
 }
 

@@ -68,7 +68,7 @@ describe("a part", () => {
     await prepared;
     expect(node.part.report()).toMatchObject({
       kind: "refused",
-      reason: expect.stringContaining("lease ran out"),
+      reason: expect.stringContaining("lease expired"),
     });
   });
 
@@ -247,7 +247,7 @@ describe("an order to stop a part", () => {
       (error: unknown) => (end = String(error)),
     );
     while (end === null) await node.clock.advance(1_000);
-    expect(end).toContain("do not die");
+    expect(end).toContain("cannot kill these processes");
     expect(node.said).toEqual(["prepared"]);
     expect(node.ledger.get("7.1")?.kind).toBe("started");
   });

@@ -221,9 +221,11 @@ export class PartRunner implements GpuHolder {
       const { launch, started } = this.#commands;
       if (started.has(name)) return;
       if (this.#entry.kind !== "started" || this.isEnding || launch.kind === "refused")
-        throw new Error(`attempt ${this.#handle.id} does not run on this node now`);
+        throw new Error(`attempt ${this.#handle.id} is not running on this node`);
       if (started.size >= REMOTE_COMMANDS_MAX)
-        throw new Error(`attempt ${this.#handle.id} has run ${REMOTE_COMMANDS_MAX} commands on this node`);
+        throw new Error(
+          `attempt ${this.#handle.id} has reached the limit of ${REMOTE_COMMANDS_MAX} remote commands on this node`,
+        );
       const own = { ...(this.#commands.task(task)?.environment ?? launch.environment), ...environment };
       await this.#commands.runLine(name, commandLine, own, launch);
     };
@@ -269,7 +271,8 @@ export class PartRunner implements GpuHolder {
     try {
       await Promise.race([this.#runOnPreempt(spec.onPreempt, signal), sleep(limitMs, undefined, { signal })]);
     } catch (error) {
-      if (!signal.aborted) this.#context.log(`onPreempt of ${this.name}: ${String(error)}`, "warn");
+      if (!signal.aborted)
+        this.#context.log(`onPreempt of attempt ${this.name} failed: ${String(error)}`, "warn");
     }
   }
 
@@ -295,7 +298,7 @@ export class PartRunner implements GpuHolder {
       const end = await executor.endPart(this.#handle, graceMs);
       if (end.kind === "left") {
         const left = end.processes.map((process) => `${process.pid} (${process.command})`).join(", ");
-        const reason = `these processes of attempt ${this.#handle.id} do not die: ${left}`;
+        const reason = `cannot kill these processes of attempt ${this.#handle.id}: ${left}`;
         gpus.quarantine(this, reason);
         await this.#preparation.free();
         throw new Error(reason);

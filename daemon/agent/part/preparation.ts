@@ -71,7 +71,7 @@ export class Preparation {
     ];
   }
 
-  /** What takes long now, such as `pulls IMAGE`; null if nothing does. */
+  /** What takes long now, such as `is pulling IMAGE`; null if nothing does. */
   get activity(): string | null {
     for (const step of this.#groups.flat()) {
       const activity = step.activity?.() ?? null;

@@ -104,7 +104,7 @@ export class PoolHooks {
     const failures = (this.#failuresInARow.get(kind) ?? 0) + 1;
     this.#failuresInARow.set(kind, failures);
     const [since, waitMs] = [Date.now(), backoffMs(BACKOFF, failures)];
-    const reason = `${failure}; it takes jobs again at ${formatInstant(since + waitMs)}, or after gpumesh pool set`;
+    const reason = `${failure}; the node accepts jobs again at ${formatInstant(since + waitMs)}, or after gpumesh pool set`;
     this.#setFault({ kind, reason, since, stopsJobs: true });
     this.#timer = setTimeout(() => this.#setFault(null), waitMs).unref();
   }

@@ -66,7 +66,7 @@ it("reports why a set-up task has failed, and where its output is", async () => 
   expect(tasks.faults()).toEqual([
     {
       kind: "setup",
-      reason: `its pool's set-up task ended with 3: no such package (its output is in ${log}); it is tried again automatically`,
+      reason: `its pool's set-up task ended with 3: no such package (its output is in ${log}); retrying automatically`,
       since: 42,
       stopsJobs: true,
     },

@@ -83,7 +83,7 @@ export class PoolTasks {
         this.#options.onChange();
         return;
       }
-      this.#tell("setup", `its pool's set-up task ${failure}; it is tried again automatically`);
+      this.#tell("setup", `its pool's set-up task ${failure}; retrying automatically`);
       await rest(waitMs, signal);
     }
   }
@@ -108,7 +108,7 @@ export class PoolTasks {
       const kind = key === "setup" ? "setup" : "check";
       this.#faults.set(key, { kind, reason, since: this.#options.now(), stopsJobs: true });
     }
-    this.#options.log(reason ?? `this machine: ${key} is well again`, reason === null ? "info" : "warn");
+    this.#options.log(reason ?? `this machine: ${key} is passing again`, reason === null ? "info" : "warn");
     this.#options.onChange();
   }
 }

@@ -25,5 +25,5 @@ export function openPipe(
     if (hasErrorCode(error, "ENOENT", "ENXIO")) return null;
     throw error;
   }
-  throw new Error(`${path} is not a pipe of the command's user`);
+  throw new Error(`${path} is not a named pipe owned by the command's user`);
 }

@@ -56,7 +56,7 @@ export async function runShell(
     const options = { stream, offset, follow: true, signal, ended: ended.signal };
     const pieces = readHeldLog(() => part.log(command.name), options);
     for await (const { data, afterGap } of pieces) {
-      if (afterGap) throw new Error("its output was dropped, because nobody read it in time");
+      if (afterGap) throw new Error("the command's output was dropped because it was not read in time");
       await sink(stream, data);
     }
   };

@@ -46,7 +46,8 @@ export class ShellCaller {
     if (file === null) return null;
     try {
       const { size } = await file.facts();
-      if (size > REQUEST_BYTES_MAX) throw new Error(`a request has at most ${REQUEST_BYTES_MAX} bytes`);
+      if (size > REQUEST_BYTES_MAX)
+        throw new Error(`the request exceeds the limit of ${REQUEST_BYTES_MAX} bytes`);
       const text = (await file.read(0, size)).toString("utf8");
       const hostEnd = text.indexOf("\n");
       const words = { host: text.slice(0, hostEnd), commandLine: text.slice(hostEnd + 1, -1) };

@@ -53,7 +53,7 @@ function open(agent: Agent, call: ShellCall, request: ShellOpen__Output, signal:
   }
   // All parts are ordered to start at the same time, and the mpirun of the first node may be faster than this node.
   if (part.entry.kind === "assigned")
-    return refuse(grpc.status.ABORTED, `attempt ${name} has not started on this node yet: call again`);
+    return refuse(grpc.status.ABORTED, `attempt ${name} has not started on this node yet: try again`);
   const command = {
     name: shellCommandName(request.id),
     commandLine: request.commandLine,

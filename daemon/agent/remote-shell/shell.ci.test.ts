@@ -147,7 +147,7 @@ describe("gpumesh-rsh", () => {
     expect(cases.map(({ stderr }) => stderr)).toEqual([
       "gpumesh-rsh: n9: n9 is not a node of this job attempt; its nodes are n1, n2\n",
       "gpumesh-rsh: usage: gpumesh-rsh HOST COMMAND...\n",
-      expect.stringContaining("a request has at most 524288 bytes"),
+      expect.stringContaining("the request exceeds the limit of 524288 bytes"),
     ]);
   });
 

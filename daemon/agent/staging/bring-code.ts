@@ -16,7 +16,7 @@ export async function bringCode(
   } catch (error) {
     return {
       kind: "refused",
-      reason: `the job's code cannot be had: ${errorMessage(error)}`,
+      reason: `the job's code cannot be fetched: ${errorMessage(error)}`,
       outage: "code",
     };
   }

@@ -90,7 +90,7 @@ async function fromAnyHolder(
   fetch: (source: string) => Promise<void>,
 ): Promise<Readiness> {
   const away: string[] = [];
-  let fault = `no node has the files that it wrote on ${part.node}`;
+  let fault = `no node has the files that the job wrote on ${part.node}`;
   for (const source of resultSources(directory, part)) {
     try {
       await fetch(source);
@@ -142,5 +142,5 @@ function gone(job: number, why: string): Readiness {
 }
 
 function cure(job: number): string {
-  return `make them again (gpumesh job rerun ${job}) and submit this job with --inputs-from the new one`;
+  return `recreate the inputs (gpumesh job rerun ${job}) and resubmit this job with --inputs-from NEW_JOB`;
 }

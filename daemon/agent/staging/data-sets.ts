@@ -117,7 +117,7 @@ export class DataSets implements Cache {
         () => this.#transfers.unpack({ id, owner, folder }, { signal }),
       );
       if (fault !== null) {
-        const reason = `${subject} cannot be had: ${errorMessage(fault)}`;
+        const reason = `${subject} cannot be fetched: ${errorMessage(fault)}`;
         return { kind: "refused", reason, ...(!isDiskFull(fault) && { outage: "code" }) };
       }
       if (owner !== undefined) this.#owners.set(id, owner);
@@ -138,7 +138,7 @@ export class DataSets implements Cache {
     try {
       chunks = await this.#contents.bringUpload(content, gang, signal, onBytes);
     } catch (error) {
-      const reason = `the data set ${name} cannot be had: ${errorMessage(error)}`;
+      const reason = `the data set ${name} cannot be fetched: ${errorMessage(error)}`;
       return { kind: "refused", reason, outage: "code" };
     }
     // An interrupted call leaves nothing under the final name.

@@ -41,7 +41,11 @@ export class ItemBatches {
     try {
       read = await this.#open(wanted, signal);
     } catch (error) {
-      return { kind: "refused", reason: `the items cannot be had: ${errorMessage(error)}`, outage: "code" };
+      return {
+        kind: "refused",
+        reason: `the items cannot be fetched: ${errorMessage(error)}`,
+        outage: "code",
+      };
     }
     try {
       await unpackBatch(read, wanted, signal);

@@ -20,6 +20,6 @@ export async function connectToPort(port: number, host: string | undefined): Pro
 
 export function nothingListens(port: number): Error {
   return new Error(
-    `nothing listens on port ${port} there: start the server in the job, or give the port that it names`,
+    `nothing listens on port ${port} on the job's node: start the server in the job, or give the port that the server uses`,
   );
 }

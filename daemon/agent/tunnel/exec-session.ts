@@ -136,7 +136,7 @@ export class ExecSession {
     if (offset !== this.#received) return;
     this.#received += data.length;
     if (this.#received - this.#taken > INPUT_BYTES_MAX)
-      throw new Error(`the command has not read ${INPUT_BYTES_MAX} bytes of its input: send no more`);
+      throw new Error(`the command has over ${INPUT_BYTES_MAX} bytes of unread input: stop sending`);
     await this.#input.write(data);
     this.#taken += data.length;
     if (!this.hasEnded) this.#call?.write({ taken: this.#taken });

@@ -44,7 +44,7 @@ export class NodeCommands {
     if (known !== undefined) return known;
     const found = isBegun ? (await this.#executor.list()).find(({ part }) => part.id === id) : undefined;
     if (isBegun && found === undefined)
-      throw new Error("the command was ended, because no client was attached any more");
+      throw new Error("the command was stopped because its client had disconnected");
     const part = { id, dir: join(this.#folder, "output", id), token: `node-command-${id}` };
     const hasEnded = found?.commands.every(({ state }) => state.kind === "exited") ?? false;
     const place = new NodePlace(this.#executor, part, hasEnded, () => this.#places.delete(id));

@@ -153,9 +153,7 @@ describe("a command on the node itself", () => {
     await until(() => caller.stdout === "on\n");
     caller.call.cancel();
     await expect.poll(left).toEqual([]);
-    await expect(onNode("echo on; exec sleep 60", id, 1).exit).rejects.toThrow(
-      "no client was attached any more",
-    );
+    await expect(onNode("echo on; exec sleep 60", id, 1).exit).rejects.toThrow("its client had disconnected");
   });
 
   it("is not continued if an earlier daemon has taken input and nobody knows how much", async () => {

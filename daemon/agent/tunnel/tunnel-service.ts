@@ -39,7 +39,7 @@ export function serveTunnel(
   };
   const enter = async ({ open }: TunnelInput__Output): Promise<void> => {
     if (open && open.node !== "") {
-      if (!open.command) throw new Error("ports can only be forwarded to a job: name one");
+      if (!open.command) throw new Error("ports can only be forwarded to a job: specify a job");
       const wanted = parseUserCommand(open.command);
       const place = await commands.node.place(wanted.id, open.attempt > 0);
       return attach(place, wanted, { attempt: 1, rank: 0 }, "on the node itself");
@@ -47,9 +47,9 @@ export function serveTunnel(
     const part = open ? agent.part(jobId(open.jobId), open.attempt) : undefined;
     // All parts are ordered to start at the same time, and this one may be the last.
     if (part?.entry.kind === "assigned")
-      return refuse(grpc.status.UNAVAILABLE, `${part.name} has not started on its node yet: call again`);
+      return refuse(grpc.status.UNAVAILABLE, `${part.name} has not started on its node yet: try again`);
     if (!open || part?.entry.kind !== "started" || part.isEnding)
-      throw new Error("that attempt does not run on this node");
+      throw new Error("that attempt is not running on this node");
     if (!open.command) return joinPort(part, open, call, audit);
     const task = { attempt: part.entry.attempt.number, rank: open.rank };
     return attach(part, parseUserCommand(open.command), task, `in job ${part.name}`);
@@ -83,7 +83,7 @@ async function authorizePort(part: PartRunner, port: number): Promise<void> {
   if (owner === "nobody") throw nothingListens(port);
   if (owner === "others")
     throw new Error(
-      `a process outside job ${part.entry.job} listens on port ${port} there: start the job's server on another port`,
+      `a process outside job ${part.entry.job} listens on port ${port} on the job's node: start the job's server on another port`,
     );
 }
 

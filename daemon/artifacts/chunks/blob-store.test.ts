@@ -72,9 +72,9 @@ describe("a folder that is sent to a node", () => {
   });
 
   it.each([
-    ["is damaged", [offer("one"), send("onE")], "damaged on its way"],
+    ["is damaged", [offer("one"), send("onE")], "corrupted in transit"],
     ["was not asked for", [send("one")], "was not requested"],
-    ["did not come", [offer("one"), complete], "1 chunks did not come"],
+    ["did not come", [offer("one"), complete], "1 chunks did not arrive"],
     ["has a short digest", [{ input: "digest", digest: Buffer.alloc(3) } as const], "a digest has 3 bytes"],
   ])("is refused if a chunk %s", async (_, messages, reason) => {
     await expect(take(...messages)).rejects.toThrow(reason);

@@ -75,7 +75,7 @@ export class BlobStore {
           await this.#store.put(expected, data);
           receipts.add(nameOf(expected));
         } else if (complete === true) {
-          if (asked.length > 0) throw new WrongContent(`${asked.length} chunks did not come`);
+          if (asked.length > 0) throw new WrongContent(`${asked.length} chunks did not arrive`);
           const stored = await this.#stored(digests);
           receipts.add(stored.id);
           yield { stored };
@@ -129,7 +129,7 @@ export class BlobStore {
   async *read(id: string, wanted: readonly Buffer[], signal: AbortSignal): AsyncGenerator<Buffer, void> {
     if (wanted.length === 0) {
       const digests = await this.#store.digests(id);
-      if (digests === null) throw new WrongContent(`this node does not keep ${id}`);
+      if (digests === null) throw new WrongContent(`this node has no copy of ${id}`);
       for (let at = 0; at < digests.length; at += DIGESTS_A_PIECE)
         yield Buffer.concat(digests.slice(at, at + DIGESTS_A_PIECE));
     }
@@ -203,7 +203,8 @@ export class BlobStore {
     const id = await this.#store.keep(Buffer.concat(digests));
     const bytes = await this.#store.bytes(digests);
     // The sender tries again, and is then asked for it.
-    if (bytes === null) throw new CallError(status.UNAVAILABLE, "an old chunk was removed meanwhile");
+    if (bytes === null)
+      throw new CallError(status.UNAVAILABLE, "a stored chunk was deleted during the upload");
     await this.#store.flush(id);
     const request = { id, from: this.#options.self };
     return {

@@ -65,7 +65,8 @@ export class ContentStore implements Cache {
 
   /** Throws if the data does not have this digest, or cannot be written. */
   async put(digest: Uint8Array, data: Uint8Array): Promise<void> {
-    if (!sha256(data).equals(digest)) throw new Error("a chunk was damaged on its way: its digest is wrong");
+    if (!sha256(data).equals(digest))
+      throw new Error("a chunk was corrupted in transit: its digest is wrong");
     await this.#write(digest, data);
   }
 
@@ -177,7 +178,7 @@ export class ContentStore implements Cache {
   }
 
   #list(id: string): string {
-    if (!/^[0-9a-f]{64}$/.test(id)) throw new Error(`${JSON.stringify(id)} is not the id of a content`);
+    if (!/^[0-9a-f]{64}$/.test(id)) throw new Error(`${JSON.stringify(id)} is not a valid content id`);
     return join(this.#folder, "lists", id);
   }
 }
@@ -198,8 +199,10 @@ export function contentId(digests: Uint8Array): string {
 /** Throws for a list that is damaged or too long. */
 export function digestsIn(list: Buffer): readonly Buffer[] {
   const count = list.length / DIGEST_BYTES;
-  if (!Number.isInteger(count)) throw new Error(`a list of digests has ${list.length} bytes`);
-  if (count > CHUNKS_MAX) throw new Error(`a content has ${count} chunks; at most ${CHUNKS_MAX} are allowed`);
+  if (!Number.isInteger(count))
+    throw new Error(`the list of digests has an invalid length: ${list.length} bytes`);
+  if (count > CHUNKS_MAX)
+    throw new Error(`the upload has ${count} chunks; at most ${CHUNKS_MAX} are allowed`);
   return Array.from({ length: count }, (_, nth) =>
     list.subarray(nth * DIGEST_BYTES, (nth + 1) * DIGEST_BYTES),
   );

@@ -66,7 +66,7 @@ export async function fetchContent(
   let list = Buffer.alloc(0);
   const holders = sources.holders.filter((name) => name !== sources.self);
   await from(holders, Buffer.alloc(0), async (data) => void (list = Buffer.concat([list, data])));
-  if (contentId(list) !== id) throw new Error(`the list of ${id} was damaged on its way`);
+  if (contentId(list) !== id) throw new Error(`the chunk list of ${id} was corrupted in transit`);
   const digests = digestsIn(list);
   const coming = store.begin();
   for (const digest of digests) coming.add(nameOf(digest));
@@ -78,7 +78,7 @@ export async function fetchContent(
         const asked = missing.splice(0, CHUNKS_A_CALL);
         await from(share.from, Buffer.concat(asked), async (data) => {
           const [digest] = asked;
-          if (digest === undefined) throw new Error("more chunks came than were asked for");
+          if (digest === undefined) throw new Error("received more chunks than requested");
           await store.put(digest, data);
           asked.shift();
           onBytes(data.length);
@@ -131,7 +131,7 @@ async function firstOf(
     const hangUp = (): void => call.on("error", () => undefined).cancel();
     signal.addEventListener("abort", hangUp, { once: true });
     const stalled = setTimeout(
-      () => call.destroy(new Error(`it sent nothing for ${STALL_MS_MAX / 1_000} s`)),
+      () => call.destroy(new Error(`no data received for ${STALL_MS_MAX / 1_000} s`)),
       STALL_MS_MAX,
     );
     try {
@@ -151,5 +151,5 @@ async function firstOf(
       hangUp();
     }
   }
-  throw new Error(faults.length === 0 ? "no other node keeps it" : faults.join("; "));
+  throw new Error(faults.length === 0 ? "no other node has a copy" : faults.join("; "));
 }

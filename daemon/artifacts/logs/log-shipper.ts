@@ -48,7 +48,7 @@ export class LogShipper {
 
   shipUntil(signal: AbortSignal): void {
     const onError = (error: unknown): void =>
-      this.#options.log(`logs were not copied: ${errorMessage(error)}`, "warn");
+      this.#options.log(`cannot replicate logs: ${errorMessage(error)}`, "warn");
     every(SHIP_EVERY_MS, () => this.#ship(), { signal, onError });
   }
 
@@ -100,7 +100,7 @@ export class LogShipper {
       this.#shipped = null;
       holder.failures += 1;
       if (holder.failures === FAILURES_MAX)
-        this.#options.log(`logs are not copied: ${errorMessage(error)}`, "warn");
+        this.#options.log(`cannot replicate logs: ${errorMessage(error)}`, "warn");
       return;
     }
     holder.failures = 0;

@@ -52,7 +52,8 @@ export class KeptResults {
     if (bavail * bsize < freeBytesMin)
       throw new CallError(status.RESOURCE_EXHAUSTED, "the receiving node has too little free disk space");
     const draft = join(this.#folder, `${part.jobId}.new-${part.attempt}.${part.node}`);
-    if (this.#drafts.has(draft)) throw new CallError(status.UNAVAILABLE, "it is fetching them already");
+    if (this.#drafts.has(draft))
+      throw new CallError(status.UNAVAILABLE, "the receiving node is already fetching these results");
     this.#drafts.add(draft);
     try {
       await dropDraftOfEarlierBoot(draft);
@@ -149,7 +150,7 @@ export class KeptResults {
 
   #placeOf({ name, ...part }: ResultsFolder__Output): string {
     if (!FOLDER_NAME.test(name))
-      throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(name)} is no folder of a job`);
+      throw new CallError(status.INVALID_ARGUMENT, `${JSON.stringify(name)} is not a job folder`);
     return join(this.#folderOf(part), name);
   }
 

@@ -53,12 +53,12 @@ it("sends a daemon before format 3 archives, without the usage log", async () =>
 
 it("does not retry a refusal that cannot pass", async () => {
   expect(await send(["other"])).toBe(
-    'its results are on 1 of 2 nodes (outputs.keep): n2: "other" is no folder of a job',
+    `the job's results are on only 1 of 2 nodes (outputs.keep): n2: "other" is not a job folder`,
   );
 });
 
 it("does not retry results that cannot be read", async () => {
   expect(await send(["work"], "no-such-user")).toBe(
-    "its results cannot be read (outputs.keep): there is no user no-such-user on this node",
+    "the job's results cannot be read (outputs.keep): there is no user no-such-user on this node",
   );
 });

@@ -60,7 +60,7 @@ export async function sendResults(
         if (holders.add(name).size >= made.keep) return null;
       } catch (error) {
         if (error instanceof UnreadableResults)
-          return `its results cannot be read (outputs.keep): ${error.message}`;
+          return `the job's results cannot be read (outputs.keep): ${error.message}`;
         if (error instanceof CallError && error.code === status.INVALID_ARGUMENT) refusing.add(name);
         faults.set(name, `${name}: ${errorMessage(error)}`);
       }
@@ -68,7 +68,7 @@ export async function sendResults(
     const why = [...faults.values()].slice(0, FAULTS_NAMED_MAX).join("; ") || "the mesh has no other node";
     const canPass = holders.size + names.filter(isCandidate).length >= made.keep;
     if (!canPass || performance.now() > until)
-      return `its results are on ${holders.size} of ${made.keep} nodes (outputs.keep): ${why}`;
+      return `the job's results are on only ${holders.size} of ${made.keep} nodes (outputs.keep): ${why}`;
     made.onRetry(why);
     await sleep(TRY_EVERY_MS, undefined, { ref: false });
   }
@@ -105,7 +105,7 @@ export async function measureResults(
   for (const folder of folders.filter(({ name }) => name !== "logs"))
     for await (const files of findFiles(folder, user)) for (const { size } of files) bytes += size;
   if (bytes <= bytesMax) return bytes;
-  const sizes = `they had ${Math.ceil(bytes / 1e8) / 10} GB, and at most ${bytesMax / 1e9} GB are moved`;
+  const sizes = `the results (${Math.ceil(bytes / 1e8) / 10} GB) exceed the ${bytesMax / 1e9} GB limit for moving`;
   throw new CallError(
     status.OUT_OF_RANGE,
     `${sizes}; to keep more, set outputs.keep: 2 or write to a volume`,
@@ -129,11 +129,11 @@ async function sendArchive(
       if (call.write({ data })) continue;
       const taken = once(call, "drain", { signal: AbortSignal.timeout(IDLE_MS_MAX) }).then(
         () => "taken" as const,
-        () => new Error(`it took nothing for ${IDLE_MS_MAX / 1_000} s`),
+        () => new Error(`the receiving node accepted no data for ${IDLE_MS_MAX / 1_000} s`),
       );
       // The other node may refuse before it has everything.
       const outcome = await Promise.race([taken, answer.promise]);
-      if (outcome !== "taken") throw outcome ?? new Error("it ended the call early");
+      if (outcome !== "taken") throw outcome ?? new Error("the receiving node ended the transfer early");
     }
     call.end();
     const refusal = await answer.promise;

@@ -55,7 +55,7 @@ export class Grants {
         const isFirst = service === undefined;
         service ??= this.#redeem(head as Request, socket);
         const reply = isFirst ? NO_DATA : await service(head as Request, data);
-        if (reply === undefined) throw new Error("the grant does not allow this request");
+        if (reply === undefined) throw new Error("the transfer token does not allow this request");
         return { head: null, data: reply };
       } catch (error) {
         return { head: toFault(error), data: NO_DATA };
@@ -85,9 +85,9 @@ export class Grants {
 
   #redeem(request: Request, socket: TLSSocket): Service {
     const offer = request.verb === "redeem" ? this.#open.get(request.grant) : undefined;
-    if (offer === undefined) throw new Interrupted("the grant has expired, or was used before");
+    if (offer === undefined) throw new Interrupted("the transfer token has expired or was already used");
     if (socket.getPeerCertificate().pubkey?.equals(offer.publicKey) !== true)
-      throw new Interrupted("the grant is for another caller");
+      throw new Interrupted("the transfer token was issued to another caller");
     this.#open.delete(offer.grant);
     // The caller may be busy with other sources for long. The kernel notices if it has died.
     socket.setTimeout(0).setKeepAlive(true, STALL_MS_MAX);

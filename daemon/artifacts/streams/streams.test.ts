@@ -103,13 +103,13 @@ describe("a grant", () => {
   it("opens one stream", async () => {
     const grant = offer(hello);
     expect(String(await dial(grant).request({ verb: "list" }))).toBe("hello");
-    await expect(dial(grant).request({ verb: "list" })).rejects.toThrow("was used before");
+    await expect(dial(grant).request({ verb: "list" })).rejects.toThrow("was already used");
   });
 
   it("is refused to another node, and stays valid", async () => {
     const grant = offer(hello);
     await expect(dial(grant, { as: "n1" }).request({ verb: "list" })).rejects.toThrow(
-      "is for another caller",
+      "was issued to another caller",
     );
     expect(String(await dial(grant).request({ verb: "list" }))).toBe("hello");
   });

@@ -68,7 +68,7 @@ export class Upload {
 
   /** Checks that the tree is whole, and writes its root. `bytes` is the size of its files. */
   async complete(owner: string | undefined): Promise<{ readonly id: string; readonly bytes: number }> {
-    if (this.#manifest === null) throw new Interrupted("the upload broke off");
+    if (this.#manifest === null) throw new Interrupted("the upload was interrupted");
     const tree = this.#tree.create();
     const id = tree.writeRoot({ manifest: this.#manifest, owner });
     const blocks = new Set<string>();
@@ -76,7 +76,7 @@ export class Upload {
     for (const entry of tree.entries(id)) {
       await shareThread();
       if ((entry.kind === "folder" ? ++folders : ++files) > TREE_FILES_MAX)
-        throw new Error(`it has more than ${TREE_FILES_MAX} files: pack them into fewer`);
+        throw new Error(`the upload has more than ${TREE_FILES_MAX} files: pack them into archives`);
       if (entry.kind !== "file") continue;
       bytes += entry.size;
       for (const digest of entry.blocks) blocks.add(digest);

@@ -47,7 +47,7 @@ export function scanFolder(folder: string, isExcluded?: Exclusion): Listing {
       if (kind === "folder") waiting.push(`${path}/`);
       else files += 1;
       if (Math.max(files, waiting.length) > TREE_FILES_MAX)
-        throw new Error(`it has more than ${TREE_FILES_MAX} files: keep fewer there`);
+        throw new Error(`the folder has more than ${TREE_FILES_MAX} files: keep fewer files in it`);
       const { ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs } = found;
       const [mode, size] = [found.mode & 0o777, kind === "file" ? found.size : 0];
       listing.set(path, { path, kind, mode, size, ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs, target });

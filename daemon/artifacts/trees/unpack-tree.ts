@@ -18,7 +18,7 @@ export async function unpackTree(
   onBytes: (bytes: number) => void,
 ): Promise<void> {
   const tree = new StoredTree(store, id);
-  if (tree.root(id).owner !== owner) throw new Error("another user has uploaded it");
+  if (tree.root(id).owner !== owner) throw new Error("the upload belongs to another user");
   const draft = `${folder}.new`;
   if (!existsSync(folder)) {
     await dropDraftOfEarlierBoot(draft);

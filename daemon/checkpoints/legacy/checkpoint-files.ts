@@ -120,10 +120,11 @@ export class CheckpointFiles {
     const { steps } = await this.held();
     const isSame = steps.some((held) => held.place === place && held.step.version === version);
     if (code === 0 && !isSame)
-      throw new CheckpointChanged(`the job has written to step ${name} after its mark`);
+      throw new CheckpointChanged(`the job wrote to checkpoint ${name} after marking it complete`);
     // tar also complains if the job removes its own link to a file, which changes nothing in the file.
     if (code === 1 && isSame) return;
-    if (code !== 0) throw new Error(`step ${name} cannot be read: ${(await said).trim().split("\n")[0]}`);
+    if (code !== 0)
+      throw new Error(`checkpoint ${name} cannot be read: ${(await said).trim().split("\n")[0]}`);
   }
 
   /** Puts these parts of a step into the job's folder. Of files with the same name the last one counts. */

@@ -139,7 +139,7 @@ it("copies a step that is one file, but not while the job writes over it", async
   await files.release([7]);
   writeFileSync(mark, "");
   const half = copied(files, mark, () => writeFileSync(model, "mod"));
-  await expect(half).rejects.toThrow("the job has written to step model.pt after its mark");
+  await expect(half).rejects.toThrow("the job wrote to checkpoint model.pt after marking it complete");
 });
 
 it("does not hold a step of which the job has removed a file", async () => {

@@ -63,7 +63,7 @@ export class LegacyCheckpoints {
       signal.throwIfAborted();
       return {
         kind: "refused",
-        reason: `step ${step.name} cannot be had: ${errorMessage(error)}`,
+        reason: `checkpoint ${step.name} cannot be fetched: ${errorMessage(error)}`,
         outage: "code",
       };
     }
@@ -86,7 +86,7 @@ export class LegacyCheckpoints {
       forget: (old) => blobStore.forget(old),
       exchange: (offer) => (partIndex === 0 ? this.#lead(entry, offer) : this.#ask(entry, offer)),
       everyMs: Math.max(LOOK_EVERY_MS, saving * LOOK_EVERY_MS_A_NODE),
-      log: (line) => log(`the steps of job ${job} are not copied: ${line}`, "warn"),
+      log: (line) => log(`cannot replicate the checkpoints of job ${job}: ${line}`, "warn"),
     });
     this.#copiers.set(key, copier);
     copier.start();
@@ -140,7 +140,7 @@ export class LegacyCheckpoints {
     return new Promise((resolve, reject) => {
       line.peer.shareStep(request, { deadline: Date.now() + CALL_MS_MAX }, (error, reply) => {
         if (error === null && reply !== undefined) resolve(reply);
-        else reject(error ?? new Error(`${head} answered nothing`));
+        else reject(error ?? new Error(`${head} sent an empty reply`));
       });
     });
   }

@@ -54,7 +54,8 @@ export const azure: Cloud = {
       if (self === null) {
         const path = "/metadata/instance/compute/name?api-version=2021-02-01&format=text";
         const name = await ask(path, { headers });
-        if (name.status !== 200) throw new Error(`status ${name.status} for the machine's name`);
+        if (name.status !== 200)
+          throw new Error(`the request for the machine's name returned HTTP ${name.status}`);
         self = name.text.trim();
       }
       const reply = await ask("/metadata/scheduledevents?api-version=2020-07-01", { headers, timeoutMs });

@@ -123,7 +123,7 @@ class Topic {
   #fallSilent(error: unknown): void {
     const { about } = this.#source;
     const why = error instanceof Error ? error.message.split("\n", 1)[0] : String(error);
-    const reason = `${this.#service} says nothing about ${about} (${why?.slice(0, 200)}): jobs may get no warning`;
+    const reason = `cannot query ${this.#service} about ${about} (${why?.slice(0, 200)}): jobs may get no warning`;
     this.#options.log(reason, "warn");
     this.#silence = { kind: `no notices: ${about}`, reason, since: Date.now(), stopsJobs: false };
   }
@@ -141,10 +141,10 @@ class Topic {
 }
 
 const DEEDS = {
-  evict: "takes the machine away",
-  reboot: "restarts the machine",
-  freeze: "stops the machine for some seconds",
-  risk: "may take the machine away",
+  evict: "will reclaim the machine",
+  reboot: "will restart the machine",
+  freeze: "will pause the machine for a few seconds",
+  risk: "may reclaim the machine",
 } as const satisfies Record<NoticeKind, string>;
 
 function pause(ms: number, signal: AbortSignal): Promise<void> {

@@ -95,7 +95,7 @@ export class Containers {
     if (process.getuid?.() !== 0)
       throw new ExecutorError(
         "no-container",
-        "the daemon of this node is not root, so it can run no containers",
+        "the daemon of this node is not root, so it cannot run containers",
       );
     // Most nodes run no containers, and do not need to load the client of the engine.
     const { makeContainer, startContainer } = await import("./engine.ts");

@@ -74,7 +74,7 @@ describe("the container of a part", () => {
     vi.stubEnv("DOCKER_HOST", `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);
     const login = { username: "ann", password: "se:cret" };
     await expect(makeContainer({ ...plan, login })).rejects.toThrow(
-      "image small cannot be pulled, with the job's credentials: denied",
+      "image small cannot be pulled with the job's credentials: denied",
     );
     expect(shown.map((text) => JSON.parse(Buffer.from(text, "base64").toString()) as unknown)).toEqual([
       login,

@@ -71,7 +71,10 @@ export function makeContainer(
       const devices = info === null ? null : deviceRequest(info, setup.gpus);
       if ((await unless(404, engine.getImage(setup.image).inspect())) === null) {
         if (devices?.Driver === "nvidia" && !hasContainerToolkit(info))
-          throw new ExecutorError("no-container", `this node cannot give containers GPUs: ${TOOLKIT_CURE}`);
+          throw new ExecutorError(
+            "no-container",
+            `this node cannot give GPUs to containers: ${TOOLKIT_CURE}`,
+          );
         await pull(engine, plan, onPull, signal);
       }
       // A file system that hangs would block the engine, and this process too when it checks the paths.
@@ -116,7 +119,7 @@ export function startContainer(plan: ContainerPlan): Promise<number> {
     if (State.Running) return State.Pid;
     throw new ExecutorError(
       "no-container",
-      `its image must have /bin/sh and sleep: the container ended at once with ${State.ExitCode}`,
+      `the container's image must have /bin/sh and sleep: the container exited immediately with code ${State.ExitCode}`,
     );
   });
 }
@@ -245,7 +248,7 @@ async function pull(
   const whose =
     authconfig === undefined ? "without" : login === undefined ? "with this node's" : "with the job's";
   const failed = (answer: string, status: number | null): ExecutorError => {
-    const message = `image ${image} cannot be pulled, ${whose} credentials: ${answer}`;
+    const message = `image ${image} cannot be pulled ${whose} credentials: ${answer}`;
     return passes(answer, status)
       ? new OutageError("registry", message)
       : new ExecutorError("no-container", message);
@@ -260,7 +263,7 @@ async function pull(
     const failure = failureOf(step);
     if (failure !== null) throw failed(failure, null);
     progress.take(step);
-    onPull(`pulls ${image}${progress.text()}`);
+    onPull(`is pulling ${image}${progress.text()}`);
   }
 }
 

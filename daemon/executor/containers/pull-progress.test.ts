@@ -18,7 +18,7 @@ it("adds up what Docker says of each layer", () => {
   );
   const rest = ["a", "b"].map((id) => ({ status: "Download complete", progressDetail: {}, id }));
   expect(after(...rest, { status: "Extracting", progressDetail: { current: 1, total: 8e6 }, id: "a" })).toBe(
-    ": 4.0 of 4.0 GB, and unpacks it",
+    ": 4.0 of 4.0 GB, now unpacking",
   );
 });
 

@@ -52,7 +52,7 @@ export class PullProgress {
     const bytes = layers.reduce((sum, layer) => sum + layer.bytes, 0);
     const [unit, name] = total >= GB ? [GB, "GB"] : [MB, "MB"];
     const atLeast = layers.some((layer) => layer.total === null) ? "at least " : "";
-    const next = bytes === total && atLeast === "" ? ", and unpacks it" : "";
+    const next = bytes === total && atLeast === "" ? ", now unpacking" : "";
     return `: ${(bytes / unit).toFixed(1)} of ${atLeast}${(total / unit).toFixed(1)} ${name}${next}`;
   }
 }

@@ -78,7 +78,7 @@ function parseConfig(text: string, from: string): z.infer<typeof configSchema> {
   try {
     return configSchema.parse(JSON.parse(text.trim() || "{}"));
   } catch (error) {
-    const reason = `the credentials of registries cannot be read from ${from}: ${String(error)}`;
+    const reason = `registry credentials cannot be read from ${from}: ${String(error)}`;
     throw new ExecutorError("no-container", reason);
   }
 }

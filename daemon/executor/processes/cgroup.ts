@@ -25,7 +25,7 @@ export function openCgroups(baseName: string, use: "auto" | "version1" | "off" =
   const mounts = readFileSync("/proc/mounts", "utf8");
   const version2 = use === "version1" ? undefined : findCgroup2(mounts);
   const root = version2 ?? findCgroup1("pids", mounts);
-  if (root === undefined) return { kind: "none", why: "no file system of control groups is mounted" };
+  if (root === undefined) return { kind: "none", why: "no cgroup file system is mounted" };
   const kind = version2 === undefined ? "cgroup1" : "cgroup2";
   const atTop = openBase(kind, join(root, baseName));
   // Of version 1, systemd delegates only its own hierarchy.
@@ -39,13 +39,13 @@ function openBase(kind: "cgroup1" | "cgroup2", base: string): CgroupSupport {
   try {
     mkdirSync(shimsCgroup(base), { recursive: true });
   } catch (error) {
-    return { kind: "none", why: `${base} cannot be made: ${String(error)}` };
+    return { kind: "none", why: `cannot create cgroup ${base}: ${String(error)}` };
   }
   // Only a process that moves itself proves delegation; permissions on the file do not.
   const move = spawnSync("/bin/sh", ["-c", 'echo 0 >"$1/cgroup.procs"', "sh", shimsCgroup(base)]);
   return move.status === 0
     ? { kind, base }
-    : { kind: "none", why: `no process may move to ${base}: ${move.stderr.toString().trim()}` };
+    : { kind: "none", why: `cannot move processes into cgroup ${base}: ${move.stderr.toString().trim()}` };
 }
 
 /**

@@ -64,8 +64,8 @@ export class LimitGroups {
     const asked = { pids: limits.pids, memory: limits.memoryMiB, cpu: limits.cpus };
     const missing = CONTROLLERS.find((name) => asked[name] !== undefined && !this.#groups.has(name));
     if (missing !== undefined && !limits.bestEffort) {
-      const why = `this machine has no control group for ${missing}, or the daemon may not use it`;
-      throw new ExecutorError("no-such-limit", `the limit cannot be kept: ${why}`);
+      const why = `this machine has no ${missing} cgroup controller, or the daemon may not use it`;
+      throw new ExecutorError("no-such-limit", `the limit cannot be enforced: ${why}`);
     }
     for (const [controller, { version, base }] of this.#groups) {
       const group = groupOf(base, partId);
@@ -181,7 +181,7 @@ function signsOf(
   { pids = defaultPidsMax(), memoryMiB }: PartLimits,
 ): readonly LimitSign[] {
   if (controller === "pids") {
-    const reason = `no more processes could be started: the job's limit is ${pids} on a node`;
+    const reason = `no more processes could be started: the job's limit is ${pids} per node`;
     return [{ file: join(group, "pids.events"), key: "max", reason }];
   }
   if (controller === "memory") {
@@ -189,7 +189,7 @@ function signsOf(
     const limit =
       memoryMiB === undefined
         ? `all ${Math.floor(totalmem() / 1_048_576)} MiB of the node were in use`
-        : `the job's limit is ${memoryMiB} MiB on a node`;
+        : `the job's limit is ${memoryMiB} MiB per node`;
     return [{ file, key: "oom_kill", reason: `out of memory: ${limit}` }];
   }
   return [];

@@ -28,7 +28,7 @@ describe("parseStat", () => {
   });
 
   it("refuses what is not a stat file", () => {
-    expect(() => parseStat("")).toThrow("stat file");
+    expect(() => parseStat("")).toThrow("cannot parse /proc/PID/stat");
   });
 });
 

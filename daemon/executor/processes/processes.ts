@@ -57,7 +57,7 @@ export function parseStat(text: string): ProcessStat {
   const fields = text.slice(nameEnd + 2).split(" ", 20);
   const [state, parent, session, startTime] = [fields[0], fields[1], fields[3], fields[19]];
   if (nameEnd < 0 || state === undefined || session === undefined || startTime === undefined) {
-    throw new Error(`a stat file of /proc reads ${JSON.stringify(text)}`);
+    throw new Error(`cannot parse /proc/PID/stat: ${JSON.stringify(text)}`);
   }
   const cpuTicks = fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0);
   const numbers = {

@@ -43,7 +43,7 @@ export function makeDeadlineFolder(path: string): void {
   if (!stat.isDirectory() || stat.uid !== process.getuid?.() || (stat.mode & 0o022) !== 0) {
     throw new ExecutorError(
       "unsafe-folder",
-      `${path} belongs to another user or is open to others: remove it`,
+      `${path} belongs to another user or is accessible to other users: remove it`,
     );
   }
 }

@@ -26,11 +26,11 @@ describe("assessGpuHealth", () => {
       "any other unknown error",
       { fan_speed: "[Unknown Error]" },
       "degraded",
-      "1 values read Unknown Error (fan_speed)",
+      "nvidia-smi reports Unknown Error for 1 values (fan_speed)",
     ],
     ["recovery by reset", { gpu_recovery_action: "Reset" }, "unhealthy", "reset-gpu NODE 00000000:06:00.0"],
     ["recovery by reboot", { gpu_recovery_action: "Reboot" }, "unhealthy", "reboot"],
-    ["recovery by drain", { gpu_recovery_action: "Drain and Reset" }, "unhealthy", "let its jobs end"],
+    ["recovery by drain", { gpu_recovery_action: "Drain and Reset" }, "unhealthy", "let the GPU's jobs end"],
     ["recovery by peer drain", { gpu_recovery_action: "Drain P2P" }, "unhealthy", "peer-to-peer"],
     ["a recovery action of a later driver", { gpu_recovery_action: "Bake" }, "unhealthy", '"Bake"'],
     [
@@ -49,13 +49,13 @@ describe("assessGpuHealth", () => {
       "a pending row remap",
       rows("<remapped_row_pending>Yes</remapped_row_pending>"),
       "degraded",
-      "next reset",
+      "row remapping is pending",
     ],
     [
       "a pending page",
       { retired_pages: "<pending_retirement>Yes</pending_retirement>" },
       "degraded",
-      "next reset",
+      "page retirement is pending",
     ],
     [
       "errors without a recovery action of the driver",
@@ -67,7 +67,7 @@ describe("assessGpuHealth", () => {
       "errors for which the driver needs no recovery",
       { ecc_errors: errors(2) },
       "degraded",
-      "asks for no recovery",
+      "no recovery action is needed",
     ],
     [
       "unrepairable memory",
@@ -115,7 +115,7 @@ describe("assessGpuHealth", () => {
       "a pending change of the MIG mode",
       { mig_mode: "<current_mig>Disabled</current_mig><pending_mig>Enabled</pending_mig>" },
       "degraded",
-      "MIG is enabled after the next reset",
+      "MIG will be enabled after the next reset",
     ],
     [
       "a power brake",

@@ -55,13 +55,13 @@ function recoveryReasons(action: string | null, target: string): readonly string
       return [];
     case "Reset":
       return [
-        `the driver asks for a reset: stop its processes, then run gpumesh node reset-gpu NODE ${target}`,
+        `the driver asks for a reset: stop the GPU's processes, then run gpumesh node reset-gpu NODE ${target}`,
       ];
     case "Reboot":
       return ["the driver asks for a reboot: drain the node and reboot it"];
     case "Drain and Reset":
       return [
-        `the driver asks to drain and reset: let its jobs end, then run gpumesh node reset-gpu NODE ${target}`,
+        `the driver asks to drain and reset: let the GPU's jobs end, then run gpumesh node reset-gpu NODE ${target}`,
       ];
     case "Drain P2P":
       return [
@@ -94,7 +94,8 @@ function lostReasons({ faults }: HealthFacts, target: string): readonly string[]
 
 function unknownReasons({ uuid, flaw }: HealthFacts): readonly string[] {
   const reasons: string[] = [];
-  if (flaw !== null) reasons.push(`its description ${flaw}: run nvidia-smi -q -x again to see it whole`);
+  if (flaw !== null)
+    reasons.push(`its nvidia-smi report ${flaw}: run nvidia-smi -q -x to see the full output`);
   if (uuid === null) reasons.push("it has no uuid, so no job can use it: reset it or reboot the node");
   return reasons;
 }
@@ -137,24 +138,23 @@ function brokenFabricReasons({ state, status, summary, routeUnhealthy }: Fabric)
 function pendingReasons(facts: HealthFacts): readonly string[] {
   const { mig, ecc, remappedRows, retiredPages, recoveryAction } = facts;
   const reasons: string[] = [];
-  if (remappedRows.pending === true)
-    reasons.push("a memory row is remapped at the next reset: reset the GPU when it is idle");
+  if (remappedRows.pending === true) reasons.push("row remapping is pending: reset the GPU when it is idle");
   if (retiredPages.pending === true)
-    reasons.push("a memory page is retired at the next reset: reset the GPU when it is idle");
+    reasons.push("page retirement is pending: reset the GPU when it is idle");
   if (ecc.repairPending === true) reasons.push("a hardware repair is pending: reset the GPU when it is idle");
   if (hasUncorrectable(ecc) && recoveryAction === "None") {
     reasons.push(
-      `${ecc.volatileUncorrectable} uncorrectable memory errors since the driver was loaded; the driver asks for no recovery`,
+      `${ecc.volatileUncorrectable} uncorrectable memory errors since the driver was loaded; the driver reports that no recovery action is needed`,
     );
   }
   if (mig.mode !== mig.pendingMode)
-    reasons.push(`MIG is ${mig.pendingMode} after the next reset: reset the GPU when it is idle`);
+    reasons.push(`MIG will be ${mig.pendingMode} after the next reset: reset the GPU when it is idle`);
   return reasons;
 }
 
 function limitedReasons({ fabric, slowdowns }: HealthFacts): readonly string[] {
   const reasons = slowdowns.map(
-    (name) => `it is slowed down by ${name}: check the cooling and the power supply`,
+    (name) => `it is throttled by ${name}: check the cooling and the power supply`,
   );
   if (fabric.summary === "Limited Capacity" || fabric.bandwidth === "Degraded") {
     reasons.push("its NVLink fabric runs at reduced bandwidth: see the log of nvidia-fabricmanager");
@@ -166,7 +166,9 @@ function unknownErrorReasons({ faults }: HealthFacts): readonly string[] {
   const paths = faults.filter(({ fault }) => fault === "Unknown Error").map(({ path }) => path);
   if (paths.length === 0) return [];
   const named = [...new Set(paths)].toSorted().slice(0, NAMED_PATHS_MAX).join(", ");
-  return [`${paths.length} values read Unknown Error (${named}): look for Xid messages in the kernel log`];
+  return [
+    `nvidia-smi reports Unknown Error for ${paths.length} values (${named}): look for Xid messages in the kernel log`,
+  ];
 }
 
 const NAMED_PATHS_MAX = 4;

@@ -74,14 +74,14 @@ describe("parseNvidiaSmiQuery", () => {
     const report = parseNvidiaSmiQuery(sampleDocument([{ pciBusId: "0000:01:00.0" }, { pciBusId: "N/A" }]));
     expect(report.gpus.map(({ pciBusId }) => pciBusId)).toEqual(["00000000:01:00.0", null]);
     expect(report.problems).toEqual([
-      expect.stringContaining("GPU 1 names no PCI bus id"),
+      expect.stringContaining("GPU 1 has no PCI bus id"),
       `GPU 1 repeats the uuid ${sampleUuid(0)}`,
     ]);
   });
 
   it("reports that some attached GPUs are not described", () => {
     expect(parseNvidiaSmiQuery(sampleDocument([{}], 8)).problems.join()).toContain(
-      "8 GPUs are attached but 1 are",
+      "8 GPUs are attached, but nvidia-smi lists 1",
     );
   });
 
@@ -199,7 +199,7 @@ describe("parseNvidiaSmiQuery", () => {
     const text = sampleDocument([{ pciBusId: "0000:01:00.0" }, { uuid: sampleUuid(1) }]);
     const { gpus } = parseNvidiaSmiQuery(text.replace("</uuid>", "</uid>"));
     expect(gpus.map(({ health }) => health.verdict)).toEqual(["unhealthy", "healthy"]);
-    expect(gpus[0]?.health.reasons.join()).toContain("its description is not well-formed");
+    expect(gpus[0]?.health.reasons.join()).toContain("its nvidia-smi report is not well-formed");
   });
 
   it("reads the last complete one of several documents", () => {
@@ -239,7 +239,7 @@ describe("parseNvidiaSmiQuery", () => {
     });
     const report = parseNvidiaSmiQuery(sampleDocument(gpus));
     expect(report.gpus).toHaveLength(REPORT_LIMITS.gpusMax);
-    expect(report.problems.join()).toContain("70 GPUs are described and only the first 64 are read");
+    expect(report.problems.join()).toContain("nvidia-smi lists 70 GPUs; only the first 64 are read");
   });
 
   it("never throws on any text", () => {

@@ -15,7 +15,7 @@ import { readXmlDocument } from "./xml-document.ts";
  */
 export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
   if (text.length > REPORT_LIMITS.queryCharsMax) {
-    return unreadable(`it has ${text.length} characters and at most ${REPORT_LIMITS.queryCharsMax} are read`);
+    return unreadable(`it has ${text.length} characters, over the limit of ${REPORT_LIMITS.queryCharsMax}`);
   }
   const plain = plainText(text);
   const document = readXmlDocument(plain) ?? readTextDocument(plain);
@@ -31,7 +31,7 @@ export function parseNvidiaSmiQuery(text: string): NvidiaSmiReport {
   const problems = [
     ...(document.isWhole
       ? []
-      : ["the output of nvidia-smi is cut off: run nvidia-smi -q -x again to see it whole"]),
+      : ["the output of nvidia-smi is cut off: run nvidia-smi -q -x to see the full output"]),
     ...remarks.map((line) => `nvidia-smi says: ${line}`),
     ...countProblems(document.gpus.length, countOf(leafAt(document.head, "attached_gpus"))),
     ...identityProblems(gpus),
@@ -51,7 +51,7 @@ function driverOf(head: Tree | null): string | null {
 }
 
 function unreadable(reason: string): NvidiaSmiReport {
-  const problem = `the output of nvidia-smi -q -x cannot be used: ${reason}; run the command by hand to see it whole`;
+  const problem = `the output of nvidia-smi -q -x cannot be used: ${reason}; run the command by hand to see the full output`;
   return { driver: null, cudaVersion: null, gpus: [], problems: [problem] };
 }
 
@@ -89,11 +89,11 @@ function countProblems(described: number, attached: number | null): readonly str
   const problems: string[] = [];
   if (attached !== null && attached !== described) {
     problems.push(
-      `${attached} GPUs are attached but ${described} are described: look for lost GPUs in the kernel log`,
+      `${attached} GPUs are attached, but nvidia-smi lists ${described}: look for lost GPUs in the kernel log`,
     );
   }
   if (described > REPORT_LIMITS.gpusMax) {
-    problems.push(`${described} GPUs are described and only the first ${REPORT_LIMITS.gpusMax} are read`);
+    problems.push(`nvidia-smi lists ${described} GPUs; only the first ${REPORT_LIMITS.gpusMax} are read`);
   }
   return problems;
 }
@@ -103,7 +103,7 @@ function identityProblems(gpus: readonly ParsedGpu[]): readonly string[] {
   const seen = new Set<string>();
   for (const { index, uuid, pciBusId } of gpus) {
     if (pciBusId === null)
-      problems.push(`GPU ${index} names no PCI bus id and is ranked last, so its index may be wrong`);
+      problems.push(`GPU ${index} has no PCI bus id and is sorted last, so its index may be wrong`);
     if (uuid !== null && seen.has(uuid)) problems.push(`GPU ${index} repeats the uuid ${uuid}`);
     if (uuid !== null) seen.add(uuid);
   }

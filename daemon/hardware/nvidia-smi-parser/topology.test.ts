@@ -54,9 +54,13 @@ describe("parseTopologyMatrix", () => {
   it("reports missing, unknown and contradictory cells", () => {
     const problemsOf = (from: string, to: string) => parseTopologyMatrix(matrix.replace(from, to)).problems;
     expect(problemsOf("NIC0\tPIX\tSYS\t X \n", "")).toContain("NIC0 has a column but no row");
-    expect(problemsOf("NV12\tPIX", "C2C9\tPIX")).toContain('the link of GPU0 and GPU1 reads "C2C9"');
-    expect(problemsOf("GPU1\tNV12", "GPU1\tNV6")).toContain("the link of GPU0 and GPU1 differs by direction");
-    expect(problemsOf("GPU0\t X ", "GPU0\tPIX")).toContain("the diagonal is broken at GPU0 and GPU0");
+    expect(problemsOf("NV12\tPIX", "C2C9\tPIX")).toContain('unknown link type between GPU0 and GPU1: "C2C9"');
+    expect(problemsOf("GPU1\tNV12", "GPU1\tNV6")).toContain(
+      "the link between GPU0 and GPU1 differs by direction",
+    );
+    expect(problemsOf("GPU0\t X ", "GPU0\tPIX")).toContain(
+      "the topology matrix has a misplaced or missing X at GPU0 and GPU0",
+    );
     expect(parseTopologyMatrix("No devices were found").problems.join()).toContain("no matrix");
   });
 

@@ -43,7 +43,7 @@ export function parseTopologyMatrix(text: string): TopologyMatrix {
       devices: [],
       links: [],
       problems: [
-        "nvidia-smi topo -m printed no matrix: it has no header with GPU0; run the command by hand to see it whole",
+        "nvidia-smi topo -m printed no matrix: it has no header with GPU0; run the command by hand to see the full output",
       ],
     };
   }
@@ -151,10 +151,12 @@ function linkProblems(devices: readonly TopologyDevice[], links: TopologyMatrix[
   for (const [i, row] of links.entries()) {
     for (const [j, link] of row.entries()) {
       const pair = `${devices[i]?.name} and ${devices[j]?.name}`;
-      if (link.kind === "unknown") problems.push(`the link of ${pair} reads ${JSON.stringify(link.text)}`);
-      else if ((link.kind === "self") !== (i === j)) problems.push(`the diagonal is broken at ${pair}`);
+      if (link.kind === "unknown")
+        problems.push(`unknown link type between ${pair}: ${JSON.stringify(link.text)}`);
+      else if ((link.kind === "self") !== (i === j))
+        problems.push(`the topology matrix has a misplaced or missing X at ${pair}`);
       else if (i < j && !sameLink(link, links[j]?.[i]))
-        problems.push(`the link of ${pair} differs by direction`);
+        problems.push(`the link between ${pair} differs by direction`);
     }
   }
   return problems;

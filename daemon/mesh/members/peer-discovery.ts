@@ -115,7 +115,7 @@ export class PeerDiscovery {
     const member = directory.byName(name);
     if (name === self || member === undefined || member.address === address || !isAddress(address)) return;
     log(
-      `${name} is now at ${address}; before, it was at ${member.address === "" ? "no address" : member.address}`,
+      `${name} is now at ${address} (previous address: ${member.address === "" ? "none" : member.address})`,
     );
     directory.found(member, address);
   }

@@ -69,7 +69,7 @@ it("refuses another successor of the old key", async () => {
   const other = await moved(ada.before, await createSuccessor("mesh", first, new Date()), first);
   const daemon = await serve(node.after);
   await expect(callOnce(daemon.open(other), "whoAmI")).rejects.toThrow("UNAVAILABLE");
-  expect(await daemon.refusal(1)).toContain("not signed by this mesh's authority");
+  expect(await daemon.refusal(1)).toContain("not signed by this mesh's CA");
 });
 
 it("keeps the open connection of a renewed key, and cuts that of another key with the same name", async () => {

@@ -49,13 +49,13 @@ const rules: readonly Rule[] = [
     code: "unknown-host",
     pattern: /ENOTFOUND|EAI_AGAIN|Name resolution failed/,
     says: (address) =>
-      `the host name of ${address} is not known here; check its spelling and the DNS of this machine`,
+      `cannot resolve the host name of ${address}; check its spelling and the DNS of this machine`,
   },
   {
     code: "refused",
     pattern: /ECONNREFUSED/,
     says: (address) =>
-      `nothing listens at ${address}; check that the daemon there runs and that the port is right`,
+      `nothing listens at ${address}; check that the daemon is running and that the port is right`,
   },
   {
     code: "unreachable",
@@ -66,13 +66,12 @@ const rules: readonly Rule[] = [
   {
     code: "timeout",
     pattern: /ETIMEDOUT|DEADLINE_EXCEEDED|Deadline exceeded/,
-    says: (address) => `${address} did not answer in time; check that a firewall lets its port through`,
+    says: (address) => `${address} did not answer in time; check that no firewall blocks the port`,
   },
   {
     code: "other-name",
     pattern: /ERR_TLS_CERT_ALTNAME_INVALID|does not match certificate's altnames/,
-    says: (address) =>
-      `the daemon at ${address} is not the one that was asked for; check which node has this address`,
+    says: (address) => `the daemon at ${address} is not the expected node; check which node has this address`,
   },
   {
     code: "expired",
@@ -123,15 +122,11 @@ export function channelErrorOf(error: unknown, address: string): ChannelError {
   const rule = rules.find(({ pattern }) => pattern.test(text));
   if (rule !== undefined) return new ChannelError(rule.code, rule.says(address), error);
   const first = (text.split("\n", 1)[0] ?? "").trim();
-  return new ChannelError(
-    "failed",
-    `no connection to ${address}: ${first}; see the log of the daemon there`,
-    error,
-  );
+  return new ChannelError("failed", `no connection to ${address}: ${first}; see that daemon's log`, error);
 }
 
 function turnedAway(address: string): string {
-  return `the daemon at ${address} closed the connection; its log says why, most often that this certificate is expired, revoked or of another mesh`;
+  return `the daemon at ${address} closed the connection; its log says why. Usually this machine's certificate is expired, revoked or from another mesh`;
 }
 
 function describe(error: unknown): string {

@@ -75,7 +75,7 @@ describe("openChannel", () => {
     const to = await daemon(alpha);
     const error = await failureOf(to.address, "gamma");
     expect(error.code).toBe("other-name");
-    expect(error.message).toContain(`the daemon at ${to.address} is not the one that was asked for`);
+    expect(error.message).toContain(`the daemon at ${to.address} is not the expected node`);
   });
 
   it("refuses a daemon of another mesh, and an expired one", async () => {
@@ -103,7 +103,7 @@ describe("openChannel", () => {
     expect(await failureOf(closed.address, null)).toMatchObject({
       code: "refused",
       retryable: true,
-      message: `nothing listens at ${closed.address}; check that the daemon there runs and that the port is right`,
+      message: `nothing listens at ${closed.address}; check that the daemon is running and that the port is right`,
     });
     const plain = await stranger(createServer((socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")));
     expect((await failureOf(plain, null)).code).toBe("not-tls");

@@ -190,7 +190,7 @@ export function hostAndPort(address: string): { readonly host: string; readonly 
   if (host === undefined || !(port >= 1 && port <= 65_535)) {
     throw new ChannelError(
       "bad-address",
-      `${JSON.stringify(address)} is not host:port; give one such as gpu-01:7480`,
+      `${JSON.stringify(address)} is not host:port; for example: gpu-01:7480`,
     );
   }
   return { host, port };
@@ -256,7 +256,7 @@ function verifiedAuthority(
   if (leaf === undefined || authority === undefined || identityOf(leaf)?.role !== "daemon") {
     throw new ChannelError(
       "other-mesh",
-      `the daemon at ${address} belongs to another mesh than the join token; check the address, or make a new token on a daemon of the mesh`,
+      `the daemon at ${address} belongs to another mesh, not the join token's mesh; check the address, or create a new token on a node of the mesh that you want to join`,
     );
   }
   if (leaf.validToDate < now) throw channelErrorOf(new Error("CERT_HAS_EXPIRED"), address);

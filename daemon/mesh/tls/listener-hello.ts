@@ -47,7 +47,7 @@ export function peekHello(
   };
   const onEnd = (): void => {
     if (bytes.length === 0) finish({ kind: "silent" });
-    else refuse("it ended during its TLS hello");
+    else refuse("it disconnected during its TLS hello");
   };
 
   const timer = setTimeout(

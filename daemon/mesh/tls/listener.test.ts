@@ -89,7 +89,7 @@ describe("the mutual endpoint", () => {
     const error = await whoAmI(to, identity).catch((caught: unknown) => channelErrorOf(caught, to.address));
     expect(error).toMatchObject({ code: "turned-away", message: expect.stringContaining(to.address) });
     expect(await to.refusal(1)).toMatch(
-      /^127\.0\.0\.1:\d+: the certificate of daemon beta is not signed by this mesh's authority \(\w+\); join this mesh/,
+      /^127\.0\.0\.1:\d+: the certificate of daemon beta is not signed by this mesh's CA \(\w+\); join this mesh/,
     );
     expect(await whoAmI(to, beta)).toMatchObject({ name: "beta" });
   });
@@ -114,7 +114,9 @@ describe("the mutual endpoint", () => {
   it("refuses a client without a certificate", async () => {
     const to = await daemon();
     await tlsEnd(to, {});
-    expect(await to.refusal(1)).toContain("it presents no certificate; members present one of this mesh");
+    expect(await to.refusal(1)).toContain(
+      "it presents no certificate; members need a certificate from this mesh",
+    );
     expect(to.listener.refusedCount).toBe(1);
     expect(await whoAmI(to, beta)).toMatchObject({ name: "beta" });
   });
@@ -125,7 +127,7 @@ describe("the mutual endpoint", () => {
     expect(await tlsEnd(to, { ...member, maxVersion: "TLSv1.2" })).toBe(
       "ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION",
     );
-    expect(await to.refusal(1)).toContain("it offers no TLS 1.3");
+    expect(await to.refusal(1)).toContain("it does not support TLS 1.3");
     expect(await tlsEnd(to, { ...member, ALPNProtocols: ["http/1.1"] })).toBe(
       "ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL",
     );
@@ -158,7 +160,7 @@ describe("the mutual endpoint", () => {
   it("reports a client that does not trust its certificate", async () => {
     const to = await daemon();
     await tlsEnd(to, { ca: otherMesh.authority.certificatePem });
-    expect(await to.refusal(1)).toContain("it ended during its TLS handshake");
+    expect(await to.refusal(1)).toContain("it disconnected during its TLS handshake");
   });
 });
 
@@ -175,7 +177,7 @@ describe("the joining endpoint", () => {
     const to = await daemon({ joiningConnectionsMax: 1, joiningConnectionMsMax: 300 });
     const first = tlsEnd(to, { servername: "join.gpumesh", checkServerIdentity: () => undefined });
     const second = tlsEnd(to, { servername: "join.gpumesh", checkServerIdentity: () => undefined });
-    expect(await to.refusal(1)).toContain("1 connections are joining already");
+    expect(await to.refusal(1)).toContain("1 join requests are already in progress");
     await Promise.all([first, second]);
     const channel = openJoiningChannel(to.address, mesh.authority.certificatePem);
     expect(await callOnce(channel, "ask", "again")).toBe("again from null");

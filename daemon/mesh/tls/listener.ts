@@ -129,7 +129,7 @@ class TwoEndpointListener implements Listener {
     this.#server.maxConnections = this.#limits.connectionsMax;
     this.#server.on("drop", (dropped) => {
       const from = `${dropped?.remoteAddress ?? "unknown"}:${dropped?.remotePort ?? 0}`;
-      this.#report(`this daemon has ${this.#limits.connectionsMax} connections already`, from);
+      this.#report(`this daemon is at its limit of ${this.#limits.connectionsMax} connections`, from);
     });
   }
 
@@ -303,7 +303,7 @@ class TwoEndpointListener implements Listener {
     const { joiningConnectionsMax } = this.#limits;
     return this.#joining.size < joiningConnectionsMax
       ? null
-      : `${joiningConnectionsMax} connections are joining already; try again`;
+      : `${joiningConnectionsMax} join requests are already in progress; try again`;
   }
 
   #limitJoining(connection: Connection): void {

@@ -55,7 +55,7 @@ export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, t
       checkpoints.downloads.pinned(jobId, tree) ??
       (checkpointJson && checkpointRecord.parse(JSON.parse(checkpointJson)));
     if (step === "")
-      throw new Error("the job has replaced this checkpoint: fetch the new one into another folder");
+      throw new Error("the job has replaced this checkpoint: fetch the new checkpoint into another folder");
     checkpoints.downloads.pin(jobId, tree, step);
     return step;
   };

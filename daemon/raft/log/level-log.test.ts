@@ -376,6 +376,6 @@ describe("a damaged LevelLog", () => {
     const log = await openLog();
     await log.append(batch([entry(5, 1, "five")]));
     await tamper((database) => database.put(HEAD_KEY, older));
-    await expectDamage(/entry 5 is of batch 3, out of order/);
+    await expectDamage(/entry 5 belongs to batch 3, out of order/);
   });
 });

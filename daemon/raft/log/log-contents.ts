@@ -88,7 +88,7 @@ async function readEntries(
     const read = decodeEntry(key, value, sums.at(-1) ?? start.sum);
     if (!read.ok) throw damage(folder, `entry ${index} ${read.fault}`);
     if (read.value.batch < (batches.at(-1) ?? 0) || read.value.batch > head.batch) {
-      throw damage(folder, `entry ${index} is of batch ${read.value.batch}, out of order`);
+      throw damage(folder, `entry ${index} belongs to batch ${read.value.batch}, out of order`);
     }
     batches.push(read.value.batch);
     entries.push(read.value.entry);

@@ -140,7 +140,7 @@ async function readPeers(database: LogDatabase, folder: string): Promise<Map<num
   const range = { gte: PEER_KEYS[0], lt: PEER_KEYS[1], fillCache: false } as const;
   for await (const [key, value] of database.iterator(range)) {
     const read = decodeIdentity<KnownPeer>(key, value);
-    if (!read.ok) throw damage(folder, `what it knows of member ${memberOfKey(key)} ${read.fault}`);
+    if (!read.ok) throw damage(folder, `the record of member ${memberOfKey(key)} ${read.fault}`);
     peers.set(memberOfKey(key), read.value);
   }
   return peers;

@@ -160,7 +160,7 @@ export function openingError(folder: string, error: unknown): LogError {
   if (code === "LEVEL_LOCKED") {
     return new LogError(
       "locked",
-      `the raft log in ${folder} is in use by another process. End the other daemon, or give this one its own folder`,
+      `the raft log in ${folder} is in use by another process. Stop the other daemon, or give this daemon its own folder`,
       error,
     );
   }
@@ -176,7 +176,7 @@ export function openingError(folder: string, error: unknown): LogError {
 export function writingError(place: string, error: unknown): LogError {
   return new LogError(
     "storage",
-    `the raft log in ${place} could not be written, so this daemon must end: ${errorMessage(error)}. ` +
+    `the raft log in ${place} could not be written, so this daemon must stop: ${errorMessage(error)}. ` +
       "Free or repair the disk, then start the daemon again",
     error,
   );

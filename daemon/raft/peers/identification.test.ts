@@ -46,7 +46,7 @@ describe("a member whose log is put back to an older image", () => {
     const { fatal } = await group.start(id);
     await vi.waitFor(() => expect(fatal).toHaveLength(1), { timeout: 10_000 });
     expect(fatal[0]).toMatchObject({ code: "refused" });
-    expect(fatal[0]?.message).toMatch(/the mesh refuses the raft log in .*join anew: gpumesh join/s);
+    expect(fatal[0]?.message).toMatch(/the mesh refuses the raft log in .*join again: gpumesh join/s);
     const others = ALL.filter((each) => each !== id);
     const { driver } = await group.leader(others);
     await driver.propose(bytes("after"));

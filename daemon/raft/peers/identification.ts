@@ -129,10 +129,10 @@ export class Identification implements Introduction {
     // No restart changes the epoch, so this refusal needs no record.
     if (reason === "epoch") return onFatal(new LogSuperseded(folder, details));
     const why =
-      "This data folder is a copy, or was put back to an older state, and lacks votes or entries that this daemon had confirmed";
+      "This data folder is a copy, or was rolled back to an older state, and lacks votes or entries that this daemon had confirmed";
     const message =
       `the mesh refuses the raft log in ${folder}: ${details}. ${why}. Remove this daemon from the mesh, delete its ` +
-      "data folder, and join anew: gpumesh join TOKEN";
+      "data folder, and join again: gpumesh join TOKEN";
     const end = (): void => onFatal(new LogError("refused", message));
     // If the log cannot be written, that failure has already ended the process.
     log.identity.condemn(message).then(end, () => {});

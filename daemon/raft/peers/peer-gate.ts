@@ -67,7 +67,7 @@ export class PeerGate {
     const { identity } = this.#options;
     const known = identity.peer(caller);
     if (known === null || !isNewest(known, hello)) {
-      const details = `opening ${hello.incarnation} of its store is no longer the newest one`;
+      const details = `incarnation ${hello.incarnation} of its store has been superseded`;
       return { reason: "incarnation", details };
     }
     if (batch > known.batch) identity.note(caller, { ...known, batch });

@@ -156,7 +156,7 @@ describe("a store that two processes have open", () => {
     expect(local.gate.hear(2, original.hello, 100)).toMatchObject({ reason: "incarnation" });
     expect(await local.gate.admit(2, original.hello)).toEqual({
       reason: "incarnation",
-      details: "this is opening 1 of its store, but opening 2 was already seen",
+      details: "its store is at incarnation 1, but incarnation 2 was already seen",
     });
     expect(local.gate.hear(2, clone.hello, 1)).toBeNull();
   });
@@ -168,7 +168,7 @@ describe("a store that two processes have open", () => {
     store.putBack(image);
     expect((await start()).refusal).toEqual({
       reason: "incarnation",
-      details: "two processes claim opening 2 of the same store, or of copies of it",
+      details: "two processes claim incarnation 2 of the same store, or of copies of it",
     });
   });
 });

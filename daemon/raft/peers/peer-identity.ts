@@ -118,7 +118,7 @@ export function validatePeer(
     return refused("epoch", text);
   }
   const own = hello.openings.at(-1);
-  if (own === undefined) return refused("malformed", "it names no opening of its store");
+  if (own === undefined) return refused("malformed", "it reports no incarnation of its store");
   const epoch = Math.max(recoveryEpoch, local.recoveryEpoch);
   // A recovery voids all earlier promises, so a former member may begin again with a new store.
   const beginsAgain = remembered?.storeId !== storeId && (remembered?.recoveryEpoch ?? 0) < epoch;
@@ -159,14 +159,14 @@ function contradiction(known: KnownPeer, hello: PeerHello, own: StoreOpening): R
     return refused("store", `its store is ${storeId}, but this member had store ${known.storeId}`);
   }
   if (incarnation < known.incarnation) {
-    const text = `this is opening ${incarnation} of its store, but opening ${known.incarnation} was already seen`;
+    const text = `its store is at incarnation ${incarnation}, but incarnation ${known.incarnation} was already seen`;
     return refused("incarnation", text);
   }
   if (incarnation === known.incarnation) {
     if (own.name === known.opening) return null;
     return refused(
       "incarnation",
-      `two processes claim opening ${incarnation} of the same store, or of copies of it`,
+      `two processes claim incarnation ${incarnation} of the same store, or of copies of it`,
     );
   }
   // The openings after the known one. If there were too many, the known one is missing from the list and `seen` is
@@ -174,7 +174,7 @@ function contradiction(known: KnownPeer, hello: PeerHello, own: StoreOpening): R
   const since = openings.slice(-(incarnation - known.incarnation));
   const seen = openings.at(-(incarnation - known.incarnation) - 1);
   if (seen !== undefined && seen.name !== known.opening) {
-    const text = `opening ${known.incarnation} of its store is not the one that this member has seen`;
+    const text = `incarnation ${known.incarnation} of its store differs from what this member saw earlier`;
     return refused("regressed", text);
   }
   const found = since[0]?.foundBatch ?? 0;

@@ -36,7 +36,7 @@ async function* chunksOf(
 ): AsyncGenerator<readonly StateRecord[]> {
   for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
     const { chunk } = readable(next.value);
-    if (!chunk) throw new RefusedStream("malformed", "a part of a snapshot is no chunk");
+    if (!chunk) throw new RefusedStream("malformed", "a snapshot message contains no chunk");
     // The sender may have been removed, or a newer process may have replaced it.
     stream.hear(0);
     const { records } = chunk;

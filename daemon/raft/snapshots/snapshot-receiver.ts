@@ -46,7 +46,7 @@ export class SnapshotReceiver {
   async #receive({ message, totals, chunks }: SnapshotTransfer, number: number): Promise<void> {
     const { log, machine, install } = this.#options;
     const point = message.snapshot?.metadata;
-    if (this.#ended || point === undefined) throw new Error("no snapshot is taken now");
+    if (this.#ended || point === undefined) throw new Error("this member cannot accept a snapshot now");
     const staged = log.stage();
     const restoration = machine.restore();
     let taken = false;
@@ -60,7 +60,7 @@ export class SnapshotReceiver {
       const { count, sum } = staged.totals;
       if (count !== totals.count || sum !== totals.sum) {
         throw new Error(
-          `${count} records arrived, but they do not match the ${totals.count} of the snapshot`,
+          `${count} records arrived, but they do not match the snapshot's ${totals.count} records`,
         );
       }
       taken = install(message, { point, staged, restoration });
@@ -70,7 +70,7 @@ export class SnapshotReceiver {
   }
 
   #check(number: number): void {
-    if (this.#ended) throw new Error("this member ends");
+    if (this.#ended) throw new Error("this member is stopping");
     if (number !== this.#newest) throw new Error("a newer snapshot is being received");
   }
 }

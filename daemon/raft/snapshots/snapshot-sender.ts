@@ -98,7 +98,8 @@ export class SnapshotSender {
     const snapshot = await this.#options.log.openSnapshot();
     try {
       const { index, term, confState } = snapshot.point;
-      if (index < (message.snapshot?.metadata.index ?? 0)) throw new Error("the stored state is older");
+      if (index < (message.snapshot?.metadata.index ?? 0))
+        throw new Error("the stored state is older than the requested snapshot");
       this.#options.holds.begin(message.to, index);
       const metadata = { index, term, confState };
       await this.#options.transfer({
@@ -128,8 +129,8 @@ export class SnapshotSender {
     if (taken) this.#failures.delete(member);
     else this.#failures.set(member, (this.#failures.get(member) ?? 0) + 1);
     if (this.#ended) return;
-    if (taken) report("info", `member ${member} has taken a snapshot`);
-    else report("warn", `member ${member} did not take a snapshot: ${fault}`);
+    if (taken) report("info", `member ${member} has received a snapshot`);
+    else report("warn", `cannot send a snapshot to member ${member}: ${fault}`);
     onSent(member, taken);
   }
 }

@@ -43,7 +43,7 @@ export class GrpcTransport implements RaftTransport {
   #unreachable: (member: number) => void = () => {};
   #gone: (member: number) => void = () => {};
   #receiveSnapshot: (transfer: SnapshotTransfer) => Promise<void> = () =>
-    Promise.reject(new Error("this member does not run yet"));
+    Promise.reject(new Error("this member is not running yet"));
   readonly #snapshots = new AbortController();
   #stopped = false;
 

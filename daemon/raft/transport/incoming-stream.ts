@@ -36,7 +36,7 @@ export class IncomingStream {
 
   /** Resolves with this member's own hello when the sender is admitted. Rejects with a RefusedStream or a LogError. */
   async greet(wire: RaftHello__Output | null): Promise<PeerHello> {
-    if (this.#greeted) throw new RefusedStream("malformed", "it sends more before it is admitted");
+    if (this.#greeted) throw new RefusedStream("malformed", "it sent data before it was admitted");
     this.#greeted = true;
     const { caller, gate } = this.#checked();
     if (wire === null) throw new RefusedStream("malformed", "the stream begins without a hello");
@@ -50,7 +50,7 @@ export class IncomingStream {
 
   /** Yields the messages of a batch one by one. */
   *read(batch: RaftBatch__Output): Generator<Message> {
-    if (batch.hello !== null) throw new RefusedStream("malformed", "it says hello a second time");
+    if (batch.hello !== null) throw new RefusedStream("malformed", "it sent a second hello");
     this.hear(batch.syncedBatch);
     const { length } = batch.messages;
     if (length > BATCH_MESSAGES_MAX) throw new RefusedStream("oversized", `a batch has ${length} messages`);
@@ -60,9 +60,9 @@ export class IncomingStream {
   /** Called for everything that depends on this batch of the sender's store. */
   hear(syncedBatch: number): void {
     const { caller, gate } = this.#checked();
-    if (this.#hello === null) throw new RefusedStream("malformed", "it sends more before it is admitted");
+    if (this.#hello === null) throw new RefusedStream("malformed", "it sent data before it was admitted");
     if (!Number.isSafeInteger(syncedBatch) || syncedBatch < 0) {
-      throw new RefusedStream("malformed", `its store cannot be at batch ${syncedBatch}`);
+      throw new RefusedStream("malformed", `it reports an invalid batch number: ${syncedBatch}`);
     }
     const refusal = gate.hear(caller, this.#hello, syncedBatch);
     if (refusal !== null) throw new RefusedStream(refusal.reason, refusal.details);
@@ -91,7 +91,7 @@ export class IncomingStream {
       throw new RefusedStream("member", "the caller is not a member of the raft group");
     }
     const peerGate = gate();
-    if (peerGate === null) throw new RefusedStream("member", "this daemon is no raft member now");
+    if (peerGate === null) throw new RefusedStream("member", "this daemon is not a raft member now");
     return { caller, gate: peerGate };
   }
 }

@@ -17,7 +17,7 @@ export function tolerant<Definition extends grpc.ServiceDefinition>(definition: 
       try {
         return method.requestDeserialize(bytes);
       } catch (error) {
-        return new RefusedStream("malformed", `a part of the stream is no message: ${String(error)}`);
+        return new RefusedStream("malformed", `cannot decode a stream message: ${String(error)}`);
       }
     };
     return [name, { ...method, requestDeserialize }];

@@ -104,7 +104,7 @@ describe("wire", () => {
     expect(fromWire(other.messages[0]!)).toEqual({
       ok: false,
       reason: "malformed",
-      fault: 'entries[0].type is "EntryStrange", which is not known here',
+      fault: 'entries[0].type is "EntryStrange", which this daemon does not know',
     });
   });
 });

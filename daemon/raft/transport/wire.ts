@@ -178,7 +178,7 @@ function member(field: string, value: number): number {
 function oneOf<Name extends string>(allowed: readonly Name[], field: string, value: string): Name {
   const known = allowed.find((name) => name === value);
   if (known !== undefined) return known;
-  throw new WireFault(`${field} is ${JSON.stringify(value.slice(0, 40))}, which is not known here`);
+  throw new WireFault(`${field} is ${JSON.stringify(value.slice(0, 40))}, which this daemon does not know`);
 }
 
 /**

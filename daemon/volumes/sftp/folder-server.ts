@@ -84,9 +84,7 @@ export class FolderServer {
     if (wanted.resume) return this.#attach(call, session);
     const program = SERVERS.find((path) => existsSync(path));
     if (program === undefined)
-      throw refusal(
-        "this node has no sftp-server, which serves its folders: apt-get install openssh-sftp-server",
-      );
+      throw refusal("this node needs sftp-server to share its folders: apt-get install openssh-sftp-server");
     const as = runAs(user || byDefault);
     if (as.kind === "refused") throw refusal(as.reason);
     while (!existsSync(join(jobsDir, shared)) && !call.cancelled) await sleep(LOOK_MS);

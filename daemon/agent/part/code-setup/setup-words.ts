@@ -23,5 +23,5 @@ export function setupWords(
 
 export function setupFailure(job: JobId, { command, code, reason }: ReportedExit): string {
   const said = reason === null ? "" : `: ${reason}`;
-  return `the set-up of the job's code ended with exit code ${code}${said}; all of its output: gpumesh job logs ${job} --command ${command}`;
+  return `the set-up of the job's code ended with exit code ${code}${said}; full output: gpumesh job logs ${job} --command ${command}`;
 }

@@ -59,7 +59,7 @@ export function checkpointOf(
           activity = `${verb} the checkpoint: ${formatBytes(bytes)} of ${formatBytes(all)}`;
         };
       };
-      const progress = { signal, onFetched: counter("fetches"), onWritten: counter("restores") };
+      const progress = { signal, onFetched: counter("is fetching"), onWritten: counter("is restoring") };
       const beganMs = performance.now();
       const readiness = await checkpoints.restore(place, progress).finally(() => (activity = null));
       const isTimed = readiness.kind === "prepared" && all > 0 && supports(entry.attempt, "goodput");
@@ -69,7 +69,7 @@ export function checkpointOf(
     save: async (entry) => {
       const place = checkpointLocation(entry, plan, context);
       if (place === null) return null;
-      if (!place.isShared) activity = "replicates the last checkpoint";
+      if (!place.isShared) activity = "is replicating the last checkpoint";
       await checkpoints.finish(place).finally(() => (activity = null));
       return null;
     },

@@ -19,7 +19,7 @@ export async function cleanUp(attemptDir: string, user: string | undefined, log:
   const tmp = join(attemptDir, TMP_FOLDER_NAME);
   if (!existsSync(code) && namesIn(tmp).length === 0) return;
   const fault = await runScript(SCRIPT, [tmp, code, unpackedMark(code)], user);
-  if (fault !== null) log(`${attemptDir} is not cleaned up: ${fault}`, "warn");
+  if (fault !== null) log(`cannot clean up ${attemptDir}: ${fault}`, "warn");
 }
 
 function namesIn(folder: string): readonly string[] {

@@ -33,6 +33,6 @@ export function codeOf(
         bytes = null;
       }
     },
-    activity: () => (bytes === null ? null : `gets the job's code: ${formatBytes(bytes)} so far`),
+    activity: () => (bytes === null ? null : `is fetching the job's code: ${formatBytes(bytes)} so far`),
   };
 }

@@ -25,7 +25,7 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
         for (const one of data) {
           const { name, content } = one;
           const obstacle = container === undefined ? await obstacleAt(one, spec) : null;
-          if (content === undefined) return readyUnless(`the mesh has no data set ${name} any more`);
+          if (content === undefined) return readyUnless(`data set ${name} no longer exists`);
           if (obstacle !== null) return readyUnless(obstacle);
           const mountPoint = privateMountPoint(one, paths);
           const isPrivate = mountPoint !== undefined;
@@ -33,7 +33,7 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
           let bytes = 0;
           const onBytes = (more: number): void => {
             bytes += more;
-            activity = `gets data set ${name}: ${formatBytes(bytes)} of ${formatBytes(content.bytes)}`;
+            activity = `is fetching data set ${name}: ${formatBytes(bytes)} of ${formatBytes(content.bytes)}`;
           };
           const result = await storage.bringData({ name, content, isPrivate, gang, onBytes }, signal);
           if (result.kind === "refused") return result;
@@ -52,7 +52,7 @@ async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> 
   const { name, path } = data;
   // Without mounts, `linkFolders` decides.
   if (path === undefined || !canMount()) return null;
-  const instead = `leave out its path and use $${dataVariable(name)}`;
+  const instead = `omit the data set's path and use $${dataVariable(name)}`;
   if (isGrafted(data, spec)) return null;
   try {
     await files.makeFolder(path);
@@ -64,9 +64,9 @@ async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> 
     );
     return stdout === ""
       ? null
-      : `this node has other files in ${path}: for the data set ${name}, ${instead}`;
+      : `cannot mount data set ${name}: this node has other files in ${path}; ${instead}`;
   } catch (error) {
     const why = errorMessage(error);
-    return `the data set ${name} cannot be at ${path}: ${why}; ${instead}`;
+    return `cannot mount data set ${name} at ${path}: ${why}; ${instead}`;
   }
 }

@@ -33,6 +33,7 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
         bytes = null;
       }
     },
-    activity: () => (bytes === null ? null : `gets the job's environment: ${formatBytes(bytes)} so far`),
+    activity: () =>
+      bytes === null ? null : `is fetching the job's environment: ${formatBytes(bytes)} so far`,
   };
 }

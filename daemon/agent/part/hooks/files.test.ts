@@ -28,7 +28,7 @@ it.skipIf(process.getuid?.() !== 0)(
     if (plan.launch.kind === "refused") throw new Error(plan.launch.reason);
     const { executor } = fakeMachine();
     const step = filesOf({ executor, log: () => undefined }, plan, plan.launch, () => undefined);
-    const reason = `user nobody cannot make the job's folders: it may not enter ${closed}. Run: chmod o+x ${closed}`;
+    const reason = `user nobody cannot create the job's folders: no permission to enter ${closed}. Run: chmod o+x ${closed}`;
     expect(await step.begin(entry, AbortSignal.timeout(9_000))).toEqual({ kind: "refused", reason });
   },
 );

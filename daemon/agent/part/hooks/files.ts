@@ -113,8 +113,8 @@ async function makeFor(user: User, { directories, files: own }: PartLaunch): Pro
     if (error instanceof FileSystemHangs) throw error;
     const closed = await closedFolder(user, directories);
     const said = errorMessage(error);
-    const why = closed === "" ? said : `it may not enter ${closed}. Run: chmod o+x ${closed}`;
-    throw new Error(`user ${user.name} cannot make the job's folders: ${why}`);
+    const why = closed === "" ? said : `no permission to enter ${closed}. Run: chmod o+x ${closed}`;
+    throw new Error(`user ${user.name} cannot create the job's folders: ${why}`);
   });
   const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_NOFOLLOW;
   for (const { path, content, mode } of own) {

@@ -27,7 +27,7 @@ export function inputsOf(
         let bytes = 0;
         const onBytes = (more: number): void => {
           bytes += more;
-          activity = `gets its inputs from job ${input.job}: ${formatBytes(bytes)} so far`;
+          activity = `is fetching inputs from job ${input.job}: ${formatBytes(bytes)} so far`;
         };
         const brought = await storage
           .bringInput({ input, folder, user, onBytes }, signal)

@@ -25,7 +25,7 @@ export function bringItems(
       let bytes = 0;
       const onBytes = (more: number): void => {
         bytes += more;
-        activity = `gets the items: ${formatBytes(bytes)} of ${formatBytes(items.content.bytes)}`;
+        activity = `is fetching the items: ${formatBytes(bytes)} of ${formatBytes(items.content.bytes)}`;
       };
       const places = { folder: join(dir, CODE_FOLDER_NAME), list: join(dir, MAP_FOLDER, "items") };
       return storage

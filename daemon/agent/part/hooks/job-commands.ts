@@ -87,7 +87,7 @@ export class JobCommands implements PreparationHook {
     const image = spec.container && (await executor.openContainer(handle, signal));
     const startup = image && planImageStartup(image, spec, this.#launch.environment);
     if (!startup) return null;
-    this.#activity = "runs the startup scripts of the job's image";
+    this.#activity = "is running the startup scripts of the job's image";
     const stop = (): void => void executor.stop(handle, IMAGE_STARTUP, 0).catch(() => undefined);
     const limit = setTimeout(stop, STARTUP_SECONDS_MAX * 1_000).unref();
     const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, signal);
@@ -97,14 +97,14 @@ export class JobCommands implements PreparationHook {
     if (code === 0 && (await readStartupEnvironment(handle.dir, owner)) !== null) return null;
     const failure = code === 0 ? "did not run its arguments" : `ended with exit code ${code}`;
     const end = endedBy === "stopped" ? `took more than ${STARTUP_SECONDS_MAX} s` : failure;
-    const cure = `it must work as the job's user and end with exec "$@", or else remove entrypoint: true`;
+    const cure = `make it work as the job's user and end with exec "$@", or remove entrypoint: true`;
     return `the image's entry point ${end}${reason === null ? "" : `: ${reason}`}; ${cure}`;
   }
 
   async #setupFailure(entry: AssignedEntry, signal: AbortSignal): Promise<string | null> {
     const { setup } = this.#launch;
     if (setup === null) return null;
-    this.#activity = `sets up what the job's code needs; see gpumesh job logs ${entry.job} --command ${setup.name}`;
+    this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
     const argv = setupWords(entry.spec, this.#plan.setups, setup.argv);
     const exit = await this.#endOf({ ...setup, argv }, signal);
     return exit.code === 0 ? null : setupFailure(entry.job, exit);
@@ -115,7 +115,7 @@ export class JobCommands implements PreparationHook {
     const { preparation, programs, check: question, environment } = this.#launch;
     this.#activity = null;
     if (preparation !== null) {
-      this.#activity = "runs the job's preparation";
+      this.#activity = "is running the job's preparation";
       const { code, reason } = await this.#endOf(preparation, signal);
       const failure = `the job's preparation ended with exit code ${code}`;
       if (code !== 0) return reason === null ? failure : `${failure}: ${reason}`;
@@ -141,7 +141,7 @@ export class JobCommands implements PreparationHook {
     await executor.start(handle, await toCommandSpec(command, this.#launch, this.#plan, this.#secrets));
     const exit = await executor.wait(handle, name, signal);
     if (exit.endedBy === "deadline")
-      throw new Error("this node lost touch with the mesh while it prepared the job, and its lease ran out");
+      throw new Error("this node lost contact with the mesh while preparing the job, and its lease expired");
     return reportedExit(name, exit, { ...output, owner }, true);
   }
 }

@@ -6,7 +6,7 @@ import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
 
-const BUSY = "another job uses other files there";
+const BUSY = "another job is using that path for different files";
 
 /**
  * $users has a file for each part that uses the link. A folder with the same files, as on the machine that has uploaded
@@ -19,7 +19,7 @@ if [ -L "$target" ] && [ -d "$users" ]; then
   else touch "$users/$part"; exit; fi
 elif [ -e "$target" ] || [ -L "$target" ]; then
   diff -rq --no-dereference -x __pycache__ "$source/" "$target/" 2>&1 | grep -qvF "Only in $target/" || exit 0
-  echo "the node has other files there" >&2; exit 1
+  echo "the node has other files at that path" >&2; exit 1
 fi
 mkdir -p "$users" "\${target%/*}/" && touch "$users/$part" && ln -sfT "$source" "$target"`;
 const UNLINK = `target=$2 users=$3 part=$4
@@ -50,9 +50,9 @@ export function linkFolders(
     begin: async (_, signal) => {
       for (const link of links) {
         const fault =
-          owner === null ? await run(LINK, link, signal) : "the job runs as another user than the daemon";
+          owner === null ? await run(LINK, link, signal) : "the job and the daemon run as different users";
         if (fault === null) continue;
-        const reason = `this node may not mount, and cannot link ${link.target}: ${fault}`;
+        const reason = `this node has no permission to mount, and cannot create a symlink at ${link.target}: ${fault}`;
         if (fault === BUSY) return { kind: "refused", reason, outage: "storage" };
         return readyUnless(
           `${reason}. Use --setup for an environment, and $GPUMESH_DATA_NAME for a data set`,

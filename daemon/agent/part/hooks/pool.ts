@@ -20,12 +20,12 @@ export function applyPool(
   const paths = [...mounts.map(({ source }) => source), ...devices];
   return {
     begin: async (entry, signal) => {
-      if (signal.aborted) return readyUnless("it was told to stop");
+      if (signal.aborted) return readyUnless("the attempt was stopped");
       // The prolog may make the paths.
       const reason = (await run("prolog", entry)) ?? (await checkPaths(paths).catch(errorMessage));
       return reason === null ? READY : { kind: "refused", reason, outage: "pool" };
     },
-    activity: () => running && `runs its pool's ${running}`,
+    activity: () => running && `is running its pool's ${running}`,
     release: async (entry) => void (await run("epilog", entry)),
     end: (entry) => poolHooks.forget(entry),
   };
@@ -34,6 +34,6 @@ export function applyPool(
 async function checkPaths(paths: readonly string[]): Promise<string | null> {
   for (const path of paths)
     if ((await files.look(path)) === null)
-      return `it lacks ${path}, which its pool gives to containers: create it, or change the pool with gpumesh pool set`;
+      return `this node lacks ${path}, which its pool mounts into containers: create it, or change the pool with gpumesh pool set`;
   return null;
 }

@@ -26,7 +26,7 @@ async function portRefusal(host: string | undefined, port: number): Promise<stri
     const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
     // Behind NAT, the node does not have the address that it advertises.
     if (code === "EADDRNOTAVAIL" && host !== undefined) return portRefusal(undefined, port);
-    return `port ${port} of ${host ?? "this node"}, on which the job listens, is not free (${code})`;
+    return `the job's port ${port} is not free on ${host ?? "this node"} (${code})`;
   } finally {
     await new Promise<void>((resolve) => server.close(() => resolve()));
   }

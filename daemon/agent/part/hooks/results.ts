@@ -41,7 +41,7 @@ export function resultsOf(
       return context.storage.keepResults(made).finally(() => (bytes = null));
     },
     activity: () =>
-      bytes === null ? null : `copies its results to other nodes: ${formatBytes(bytes)} so far${problem}`,
+      bytes === null ? null : `is copying the results to other nodes: ${formatBytes(bytes)} so far${problem}`,
   };
 }
 

@@ -37,7 +37,7 @@ export function linkCode(
       const { spec, attempt, partIndex } = entry;
       if (partIndex === 0 || !sharesCode(spec, attempt)) return READY;
       if (volumes.whyNotShared !== null || isCodeLinked(entry, handle.dir)) return READY;
-      activity = `waits for ${attempt.parts[0]?.node} to prepare the working directory`;
+      activity = `is waiting for ${attempt.parts[0]?.node} to prepare the working directory`;
       try {
         // The mount fails while that node's daemon restarts. If the node is lost, the leader ends the attempt.
         while ((await files.look(join(mounted, CODE_READY_MARK)).catch(() => null)) === null)

@@ -31,7 +31,10 @@ export class AzureProvider implements Provider {
     const { name, mesh, userData } = order;
     return this.#ask(CREATE_MS_MAX, signal, async (options): Promise<Done> => {
       if (userData === "")
-        return failed("invalid", "the leader has no HTTPS port to install from: set it up with install.sh");
+        return failed(
+          "invalid",
+          "the leader has no HTTPS port from which new machines can install gpumesh: set up the leader with install.sh",
+        );
       // The same request would change a machine that exists.
       const owner = await this.#ownerOf(name, options);
       if (owner === null)
@@ -101,7 +104,7 @@ export class AzureProvider implements Provider {
     const late = Promise.withResolvers<Failure>();
     const over = new AbortController();
     const timer = setTimeout(
-      () => late.resolve(failed("passing", `Azure does not answer within ${msMax / 1_000} s`)),
+      () => late.resolve(failed("passing", `Azure did not answer within ${msMax / 1_000} s`)),
       msMax,
     );
     try {
