@@ -164,7 +164,7 @@ describe("with a running job 1, a held job 2, and alice's array 3 whose first ta
     ["scancel -M other 1", "the only cluster"],
     ["scancel 2 1.0", "Invalid job id 1.0"],
     ["scancel -s USR1 2", "not running"],
-    ["scancel -s USR1 3_0", "not from sbatch"],
+    ["scancel -s USR1 3_0", "not submitted with sbatch"],
     ["scontrol requeue 1,99", "Invalid job id"],
     ["scontrol update job=1 TimeLimit=+0", "cannot update"],
     ["scontrol update job=1 Name=a NumNodes=3", "cannot update NumNodes"],
@@ -205,7 +205,7 @@ describe("with a running job 1, a held job 2, and alice's array 3 whose first ta
     expect([own.signal.mock.calls, own.get.mock.calls]).toEqual([[["USR1", "batch"]], []]);
     expect(await answerInJob("squeue", ["-hj4", "-o%M %B"], own)).toBe("1:01 10.0.0.4\n");
     for (const word of ["3", "4,1", "--me"])
-      await expect(answerInJob("scancel", [word], own)).rejects.toThrow("only the job itself");
+      await expect(answerInJob("scancel", [word], own)).rejects.toThrow("you can query only that job");
     await answerInJob("scontrol", ["requeue", "3_0"], own);
     expect(own.change.mock.calls).toEqual([["requeue"]]);
   });

@@ -255,7 +255,7 @@ describe("watch", () => {
       (call) => {
         for (const state of states.slice(from, to)) call.write(job({ state }));
         if (to < states.length)
-          call.emit("error", failure(status.UNAVAILABLE, "the leader changed; ask again"));
+          call.emit("error", failure(status.UNAVAILABLE, "the leader changed; try again"));
         else call.end();
       };
     const first = await start({ WatchJob: script(0, 2) });

@@ -149,7 +149,7 @@ async function forwarded(peer: PeerClient, request: PortRequest, signal: AbortSi
   signal.addEventListener("abort", () => call.cancel(), { once: true });
   const pieces = (call as AsyncIterable<HttpPiece__Output>)[Symbol.asyncIterator]();
   const first = await pieces.next();
-  if (first.done === true) throw new CallError(status.UNAVAILABLE, "the leader answered nothing");
+  if (first.done === true) throw new CallError(status.UNAVAILABLE, "the leader sent an empty reply");
   const rest = async function* (): AsyncGenerator<Uint8Array> {
     for (let next = await pieces.next(); next.done !== true; next = await pieces.next())
       yield next.value.data;

@@ -374,7 +374,7 @@ describe("after a recovery of the mesh", () => {
     daemon.hello();
     await until(() => daemon.ended);
     expect(daemon.received.map(({ leftBehind }) => leftBehind?.reason)).toEqual([
-      "this mesh was recovered at 2023-11-14T22:13:20Z without n2, whose data folder belongs to the mesh before; " +
+      "this mesh was recovered at 2023-11-14T22:13:20Z without n2, whose data folder predates the recovery; " +
         "remove the data folder and join again under another name",
     ]);
     expect(lines).toHaveLength(1);

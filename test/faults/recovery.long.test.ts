@@ -67,7 +67,7 @@ it("a mesh that has lost a majority for good goes on with one survivor, and refu
   expect(shown).toContain("Nothing was changed.");
   const told = await survivor.run("recover", "--data", survivor.folder, "--yes");
   expect(told).toContain("n3 is now the only voter");
-  expect(told).toContain("n1, n2 are excluded for good. Never start them on the old data folders");
+  expect(told).toContain("n1, n2 are permanently excluded. Never start them with the old data");
 
   await survivor.start();
   await mesh.until(async () => (await mesh.client.voters()).members.length === 1, "n3 to lead alone");
@@ -102,7 +102,7 @@ it("a mesh that has lost a majority for good goes on with one survivor, and refu
     () => first.log(),
   );
   expect(first.log()).toMatch(
-    /fatal: this mesh was recovered at \S+ without n1, whose data folder belongs to the mesh before; remove the data folder and join again under another name/,
+    /fatal: this mesh was recovered at \S+ without n1, whose data folder predates the recovery; remove the data folder and join again under another name/,
   );
   expect(await names()).toBe("n3,n4,n5");
 });

@@ -50,7 +50,9 @@ describe("the voters of a mesh of four", () => {
     const [first = "", ...rest] = (await voters()).split(",");
     await expect(mesh.client.setVote(first, "barred")).rejects.toMatchObject({
       code: "FAILED_PRECONDITION",
-      message: expect.stringContaining(`demoting ${first} leaves 2 voters, ${rest.join(", ")}`) as string,
+      message: expect.stringContaining(
+        `cannot demote ${first}: only 2 voters (${rest.join(", ")}) would remain`,
+      ) as string,
     });
   });
 });

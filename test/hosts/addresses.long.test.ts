@@ -64,7 +64,7 @@ it("comes back with one command after all machines got addresses that nobody kno
   const addressOf = (number: number): string => `10.77.0.${100 + number}`;
   await restartAt(addressOf);
   const { code, output } = await gpumesh("mesh", "find", ...[1, 2, 3].map(addressOf));
-  expect([code, output]).toEqual([0, expect.stringContaining("leads") as string]);
+  expect([code, output]).toEqual([0, expect.stringContaining("The leader is") as string]);
   await untilAt(addressOf);
 });
 

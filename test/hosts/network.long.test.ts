@@ -27,7 +27,7 @@ describe("a gang whose nodes all have the same bridge, and a firewall between th
     );
     const [network, bridge] = job.attempts.at(-1)?.networks ?? [];
     expect(network?.cuts).toHaveLength(6);
-    expect(bridge?.reason).toBe("n1 and n2 have the same address there: 172.18.0.1");
+    expect(bridge?.reason).toBe("n1 and n2 have the same address on this network: 172.18.0.1");
   });
 
   it("uses another network that connects it, whatever the names of the interfaces", async () => {

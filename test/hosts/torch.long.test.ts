@@ -106,7 +106,7 @@ describe("PyTorch on five hosts", () => {
     const second = await begun(id, 2, 4);
     expect(second).toBeGreaterThan(0);
     const { reason } = await on.mesh.client.job(id);
-    expect(reason).toMatch(/^moves up from .* on, once an earlier alternative has capacity$/);
+    expect(reason).toMatch(/^after .*, moves to a preferred alternative when one has capacity$/);
     on.hosts.heal();
     expect(await begun(id, 3, 5)).toBeGreaterThan(second);
     writeFileSync(finish, "");

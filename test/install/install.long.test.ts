@@ -72,7 +72,7 @@ describe("on three new machines", () => {
       `printf '%s\\n' ${addresses.join(" ")} >hosts.txt && echo '10.77.0.2 --spot' >>hosts.txt`,
     );
     const { code, output } = await first.type("sh /srv/gpumesh/install.sh init --ssh hosts.txt");
-    expect([code, output.trim()]).toEqual([1, "gpumeshd: hosts.txt, line 4: 10.77.0.2 is there twice"]);
+    expect([code, output.trim()]).toEqual([1, "gpumeshd: hosts.txt, line 4: 10.77.0.2 is listed twice"]);
 
     await first.does("sed -i '2d' hosts.txt");
     const told = await first.does("sh /srv/gpumesh/install.sh init --ssh hosts.txt --slots 3");

@@ -71,7 +71,9 @@ it("stops at the first machine that does not come back, which runs the old versi
   );
   await first.does("sudo sh /srv/picky/install.sh upgrade");
   const { code, output } = await first.type("gpumesh mesh upgrade");
-  expect(output).toMatch(/^host-\d +failed: .*9\.1\.0-picky did not come up, so 9\.0\.0-newer runs again/m);
+  expect(output).toMatch(
+    /^host-\d +failed: .*9\.1\.0-picky did not start, so the node was rolled back to 9\.0\.0-newer/m,
+  );
   expect(output).toMatch(/^host-\d +not upgraded yet$/m);
   expect(output).toContain("not here");
   expect(code).toBe(1);

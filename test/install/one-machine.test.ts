@@ -75,7 +75,10 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
     const single = await newToken("--uses 1");
     await second.does(`${install} join ${single}`);
     await second.does("sudo sh /opt/gpumesh/current/install.sh uninstall --purge");
-    await refused(`${install} join ${single}`, new RegExp(`was for one machine, which has joined; ${next}`));
+    await refused(
+      `${install} join ${single}`,
+      new RegExp(`is used up: it was valid for one machine; ${next}`),
+    );
   });
 
   it("for a clock that is off", async () => {
@@ -105,7 +108,7 @@ describe("bad input gets one line with the cure, and leaves nothing", () => {
     await second.does(`/srv/gpumesh/bin/node -e '${listen}' >/tmp/pid 2>/dev/null &`);
     await second.does("until [ -s /tmp/pid ]; do sleep 0.1; done");
     const { output } = await second.type(`${install} join ${token}`);
-    expect(output).toMatch(/cannot listen on 10.77.0.2:7480: another program listens there/);
+    expect(output).toMatch(/cannot listen on 10.77.0.2:7480: another program is using that port/);
     await second.does("kill $(cat /tmp/pid); rm /tmp/pid");
     expect(second.changes()).toEqual(before);
   });
@@ -180,7 +183,7 @@ describe("upgrade", () => {
     expect(await first.does("sudo sh /srv/newer/install.sh upgrade")).toMatch(/now runs \S+-newer/);
     await endJob(first);
     const { code, output } = await first.type("sudo sh /srv/broken/install.sh upgrade");
-    expect(output).toMatch(/-broken did not come up, so \S+-newer runs again/);
+    expect(output).toMatch(/-broken did not start, so the node was rolled back to \S+-newer/);
     expect(output).toContain("this build is broken");
     expect(code).toBe(1);
     expect(await first.does("ls /opt/gpumesh")).not.toContain("broken");

@@ -38,8 +38,8 @@ it("a node that can only dial out is told so, and counts only once its port is o
   const line = await init();
   await third.does(line);
   await worker.does(DIAL_OUT_ONLY);
-  expect(await worker.does(line)).toContain("it can only dial out: host-1 cannot connect");
-  expect(await doctor()).toContain("host-2 is unhealthy: it can only dial out");
+  expect(await worker.does(line)).toContain("it is unreachable from other nodes: host-1 cannot connect");
+  expect(await doctor()).toContain("host-2 is unhealthy: it is unreachable from other nodes");
   const { voters, witnesses } = JSON.parse(await head.does("gpumesh status -o json")) as Record<
     string,
     string[]
@@ -47,7 +47,7 @@ it("a node that can only dial out is told so, and counts only once its port is o
   expect([voters, witnesses].flat()).not.toContain("host-2");
 
   await worker.does("sudo iptables -I INPUT -p tcp --dport 7480 -j ACCEPT");
-  await eventually(doctor).toContain("Found no present fault");
+  await eventually(doctor).toContain("Found no current problem");
   const { output } = await head.type("gpumesh run --nodes 3 -- torchrun train.py");
   expect(output).toMatch(/does not reach host-2.*TCP ports 1024 to 65535/);
   expect(await doctor()).toContain("firewall");
@@ -74,7 +74,9 @@ it("the manual's WireGuard recipe lets such a node run MPI", async () => {
       "sudo sh -c 'mkdir -p /dev/net; mknod /dev/net/tun c 10 200; ln -s /usr/bin/wireguard /usr/bin/wireguard-go; systemctl enable --now wg-quick@wg0'",
     );
   }
-  expect(await worker.does(await init("--advertise 10.88.0.1"))).not.toContain("dial out");
+  expect(await worker.does(await init("--advertise 10.88.0.1"))).not.toContain(
+    "unreachable from other nodes",
+  );
   expect(await head.does(ALL_REDUCE)).toContain("sum 2");
 });
 

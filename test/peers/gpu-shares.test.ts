@@ -69,7 +69,7 @@ describe("a node with one GPU, and one whose GPU is split by MIG", () => {
     const third = await submit("c", half);
     expect(await mesh.client.job(third)).toMatchObject({
       state: "queued",
-      reason: expect.stringContaining(`no GPU has 0.5 of it free: held by job ${first} `) as string,
+      reason: expect.stringContaining(`no GPU has a free share of 0.5: in use by job ${first} `) as string,
     });
     const [node] = await mesh.client.nodes();
     expect(node?.gpus).toMatchObject([{ jobIds: [first, second], withheld: "" }]);

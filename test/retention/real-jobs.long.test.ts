@@ -62,6 +62,6 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
       true,
     );
   await expect(mesh.log(first[0] ?? 0)).rejects.toThrow(
-    /the output of attempt \d+\.1 is gone: its node removed it/,
+    /the output of attempt \d+\.1 is gone: the node deleted it/,
   );
 });

@@ -32,7 +32,7 @@ describe("gpumesh node reserve and release", () => {
   );
 
   it("prints possible mistakes, and how to undo the reservation", async () => {
-    const remarks = ["no job of alcie was ever submitted: check the names"];
+    const remarks = ["no job has ever been submitted by alcie: check the spelling"];
     await bench.serve({
       ReserveNodes: (_, reply) => reply(null, { nodes: [node()], remarks }),
     });
@@ -48,7 +48,7 @@ describe("gpumesh node reserve and release", () => {
   it("says that a time lacks its time zone", async () => {
     const { stderr } = await gpumesh(...reserve, "--until", "2026-12-19 09:00");
     expect(stderr).toContain(
-      '--until "2026-12-19 09:00": give its time zone too: 2026-12-19 09:00Z or 2026-12-19 09:00+01:00, or a duration',
+      '--until "2026-12-19 09:00": give a time with a time zone, such as 2026-12-19 09:00Z or 2026-12-19 09:00+01:00, or a duration',
     );
   });
 

@@ -65,7 +65,7 @@ describe("gpumesh simulate placement", () => {
       "gpumesh: /bad.csv:12:9: gpu_milli is 500: expected 1000, because num_gpu is 2",
     );
     expect(await messageFor("pod-3,1,1,1,500,")).toBe(
-      'gpumesh: /bad.csv:12:1: name is "pod-3": expected a name of its own: line 5 has the same',
+      'gpumesh: /bad.csv:12:1: name is "pod-3": expected a unique name; line 5 already uses this one',
     );
     const swapped = await simulate("pods.csv", "nodes.csv");
     expect([swapped.exitCode, swapped.stderr]).toEqual([

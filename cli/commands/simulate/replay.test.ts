@@ -54,7 +54,7 @@ describe("gpumesh simulate replay", () => {
     const { exitCode, stderr } = await replay(`${lines[0] ?? ""}{}\n`);
     expect(exitCode).toBe(2);
     expect(stderr).toContain(
-      "run.jsonl:2:1: this is no entry of a run: expected a line of gpumesh mesh record",
+      "run.jsonl:2:1: this line is not a recorded entry: expected the output of gpumesh mesh record",
     );
     expect((await replay("")).stderr).toContain("is empty");
   });

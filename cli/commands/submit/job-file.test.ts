@@ -84,7 +84,7 @@ describe("an unreadable job file", () => {
     for (const command of commands) {
       const says = async (path: string): Promise<string> => (await bench.run([...command, path])).stderr;
       expect(await says(latin)).toBe(
-        `gpumesh: ${latin} is not UTF-8 in line 2, but probably Windows-1252 (Latin-1): save it as UTF-8\n`,
+        `gpumesh: ${latin} is not UTF-8: line 2 uses another encoding, probably Windows-1252 (Latin-1); save it as UTF-8\n`,
       );
       expect(await says(folder)).toBe(`gpumesh: ${folder} is a folder: give a file in it\n`);
       expect(await says(join(folder, "none"))).toContain("there is no file");

@@ -160,9 +160,18 @@ describe("the job of a command line", () => {
   });
 
   it.each([
-    ["horovodrun -np 4 -H a:4 python3 t.py", "horovodrun -H: leave out which nodes"],
-    ["deepspeed --hostfile=hosts t.py", "deepspeed --hostfile: leave out which nodes"],
-    ["deepspeed --exclude worker-1:0 t.py", "deepspeed --exclude: leave out which nodes"],
+    [
+      "horovodrun -np 4 -H a:4 python3 t.py",
+      "horovodrun -H: remove this option, because the mesh chooses the nodes",
+    ],
+    [
+      "deepspeed --hostfile=hosts t.py",
+      "deepspeed --hostfile: remove this option, because the mesh chooses the nodes",
+    ],
+    [
+      "deepspeed --exclude worker-1:0 t.py",
+      "deepspeed --exclude: remove this option, because the mesh chooses the nodes",
+    ],
     ["deepspeed --autotuning run t.py", "gpumesh run -- sh -c 'deepspeed ...'"],
   ])("refuses what the mesh decides: %s", (line, message) => {
     expect(() => jobDocument({}, [line])).toThrow(message);

@@ -81,11 +81,15 @@ const jsonOtherwise: readonly (readonly [string, Change])[] = [
 
 /** Files that cannot be read, and the cause that the message must name. */
 const broken: readonly (readonly [string, Change, RegExp])[] = [
-  ["Latin-1", (text) => Buffer.from(`# Zürich\n${text}`, "latin1"), /not UTF-8 in line 1, but probably/],
+  [
+    "Latin-1",
+    (text) => Buffer.from(`# Zürich\n${text}`, "latin1"),
+    /not UTF-8: line 1 uses another encoding, probably/,
+  ],
   [
     "a lost character",
     (text) => `# Z\uFFFDrich\n${text}`,
-    /line 1, column 4: found a character that was lost/,
+    /line 1, column 4: found a character that could not be decoded/,
   ],
   ["a Markdown fence", (text) => `\`\`\`\n${text}\`\`\`\n`, /Markdown fence/],
   ["nothing", () => "", /an empty file/],

@@ -107,7 +107,7 @@ it("keeps an uploaded environment for reruns by its owner, until the job's reten
 
 it.each([
   [{ canMount: false }, "its daemon is not root"],
-  [{ architecture: "arm64" }, "has arm64 CPUs, and the environment is for x64"],
+  [{ architecture: "arm64" }, "has arm64 CPUs, but the environment was built for x64"],
 ])("refuses an uploaded environment for a node with %j", async (facts, why) => {
   const { faults } = await (await meshOfFormat(3, facts)).submit("", uploaded());
   expect(faults?.[0]?.found).toContain(why);

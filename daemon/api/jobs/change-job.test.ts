@@ -25,10 +25,10 @@ it("extends a limit once for a repeated request", async () => {
 it.each([
   [{}, "nothing to update"],
   [{ priority: "1001" }, "from -1000 to 1000"],
-  [{ time: "90" }, "give its unit too"],
+  [{ time: "90" }, "give a number with a unit"],
   [{ time: "0s" }, "more than 0 s"],
   [{ name: "my job" }, 'name "my job": give 1 to 64'],
-  [{ begin: "2030-01-01 10:00" }, "its time zone too"],
+  [{ begin: "2030-01-01 10:00" }, "a time with a time zone"],
   [{ pool: "nowhere", priority: "high" }, "could never start: pool"],
   [{ action: "hold", time: "1h" }, "action must be update"],
   [{ jobId: 9, time: "1h" }, "there is no job 9"],

@@ -18,7 +18,7 @@ it("says what one node of a starting job is busy with, and how many others are n
     const parts = progress.map((kind, at) => ({ node: nodeId(`n${at + 1}`), progress: { kind } }));
     const state = { kind: "starting", attempt: { number: 2, parts } } as const;
     const pulls = {
-      text: "pulls small",
+      text: "is pulling small",
       hasStarted: false,
       stillSinceMs: 0,
       rankFailed: false,
@@ -29,9 +29,9 @@ it("says what one node of a starting job is busy with, and how many others are n
     ).reason;
   };
   expect(reason("assigned", "assigned", "assigned")).toBe(
-    "node n2 pulls small; 2 more nodes are not ready yet",
+    "node n2 is pulling small; 2 more nodes are not ready yet",
   );
-  expect(reason("prepared", "prepared", "assigned")).toBe("node n3 pulls small");
+  expect(reason("prepared", "prepared", "assigned")).toBe("node n3 is pulling small");
   expect(reason("assigned", "prepared")).toBe("");
 });
 
@@ -40,7 +40,7 @@ it("calls a running job idle once all its nodes are idle, and until then names t
     [
       "n1",
       {
-        text: "runs the job's preparation",
+        text: "is running the job's preparation",
         hasStarted: false,
         stillSinceMs: 0,
         rankFailed: false,
@@ -94,13 +94,13 @@ it("says what a node still saves while the job ends", () => {
   const parts = nodes.map((node) => ({ node, progress: { kind: "started" } as const }));
   const state = { kind: "terminating", attempt: { number: 2, parts } } as const;
   const saves = {
-    text: "saves 1 file (3.0 MB) to volume a",
+    text: "is saving 1 file (3.0 MB) to volume a",
     hasStarted: true,
     stillSinceMs: 0,
     rankFailed: false,
     ranksEnded: false,
   };
   const shown = withActivity(known, state, (node) => (node === "n2" ? saves : null));
-  expect(shown.reason).toBe("node n2 saves 1 file (3.0 MB) to volume a");
+  expect(shown.reason).toBe("node n2 is saving 1 file (3.0 MB) to volume a");
   expect(withActivity(known, state, () => null).reason).toBe(known.reason);
 });

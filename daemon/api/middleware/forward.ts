@@ -40,7 +40,8 @@ export class Forwarder {
     return new Promise((resolve, reject) => {
       send(api, forwardedFor(user), deadline, (error, reply) => {
         if (error !== null) reject(errorOfLeader(error));
-        else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+        else if (reply === undefined)
+          reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
         else resolve(reply);
       });
     });

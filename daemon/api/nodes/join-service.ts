@@ -42,7 +42,7 @@ export async function join(
   return new Promise<JoinReply__Output>((resolve, reject) => {
     line.peer.admit(request, { deadline }, (error, reply) => {
       if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
       else resolve(reply);
     });
   });

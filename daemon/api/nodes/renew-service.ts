@@ -66,7 +66,7 @@ async function renew(
   return new Promise<RenewCertificateReply__Output>((resolve, reject) => {
     line.certificates.renew(request, { deadline }, (error, reply) => {
       if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
       else resolve(reply);
     });
   });

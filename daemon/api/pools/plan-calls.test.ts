@@ -129,7 +129,7 @@ it("drains a pool that has no nodes yet, and says so until users resume it", asy
   const trouble = async (): Promise<string | undefined> =>
     (await listPools(context, {}, "ann")).pools?.find(({ name }) => name === "cloud")?.trouble;
   expect(await trouble()).toBe(
-    "pool cloud was drained by alice: budget; to end that: gpumesh pool resume cloud",
+    "pool cloud was drained by alice: budget; to resume it: gpumesh pool resume cloud",
   );
   await resumeNodes(context, { requestId: "resume-cloud", nodes: [], pool: "cloud" });
   expect(await trouble()).toBe("");

@@ -136,7 +136,7 @@ it("locks out users and old tokens only by force, and a voter never", async () =
   });
   expect(store.view().mesh?.apiTokens).toMatchObject([{ name: "new" }]);
   expect(store.view().tokens.get("t1")?.revoked?.by).toBe("ann");
-  await expect(certify()).rejects.toThrow("has moved on");
+  await expect(certify()).rejects.toThrow("has moved to another stage");
 });
 
 it("renews a certificate of the old key only until that key is retired", async () => {

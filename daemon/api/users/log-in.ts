@@ -26,7 +26,7 @@ export async function logIn(
   return new Promise<LogInReply__Output>((resolve, reject) => {
     line.certificates.logIn(request, { deadline }, (error, reply) => {
       if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader answered nothing"));
+      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
       else resolve(reply);
     });
   });

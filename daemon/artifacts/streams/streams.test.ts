@@ -172,7 +172,7 @@ describe("a fetch", () => {
   const garbling: Service = () => Buffer.from("garbage");
 
   it.each([
-    ["stalls", silent, { stallMs: 100 }, "node n1: it sent nothing for 0.1 s"],
+    ["stalls", silent, { stallMs: 100 }, "node n1: no data received for 0.1 s"],
     ["sends a wrong hash", garbling, {}, "is damaged or missing on n1"],
   ])("names a holder that %s, or takes the other", async (_, service, options, cause) => {
     write("model", 300_000);

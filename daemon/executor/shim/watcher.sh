@@ -51,7 +51,7 @@ end_lost() {
   read_clock
   started=$now
   [ -s "$dir/started" ] && read -r _ _ _ _ _ started <"$dir/started"
-  record_exit 137 shim-lost "$started" "$now" "the shim was gone; the watcher ended the command"
+  record_exit 137 shim-lost "$started" "$now" "the command's supervisor (shim) died, so the watcher stopped the command"
 }
 
 # The shim is alive and will record the exit. If the command has returned, the shim itself has ended the guard.

@@ -39,7 +39,7 @@ function type(user: string, ...words: readonly string[]): Promise<string> {
 
 async function logIn(user: string): Promise<void> {
   const [token = ""] = /gpumesh1\/\S+/.exec(await type(OWNER, "user", "create", user)) ?? [];
-  expect(await type(user, "login", token)).toContain(`You are ${user}`);
+  expect(await type(user, "login", token)).toContain(`Logged in as ${user}`);
 }
 
 const addressOf = (number: number): string => mesh.daemon("n1").address.replace(".1:", `.${number}:`);

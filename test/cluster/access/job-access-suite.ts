@@ -35,7 +35,7 @@ export async function addUser(
   role: "contributor" | "owner" = "contributor",
 ): Promise<void> {
   const { token } = await mesh.client.setPerson(user, { role, workspace, login: true });
-  expect(await typeAs(mesh, user, "login", token)).toContain(`You are ${user}`);
+  expect(await typeAs(mesh, user, "login", token)).toContain(`Logged in as ${user}`);
 }
 
 /**

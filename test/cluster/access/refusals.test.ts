@@ -73,7 +73,7 @@ describe("strangers and malformed requests", () => {
       // why the connection ends.
       await expectUnreachable({ ...(await contextOfAnotherMesh()), ca }, /./);
       expect(mesh.logs()).toMatch(
-        /refused a connection from \S+: the certificate of client admin is not signed by this mesh's authority [^\n]*; join this mesh with a token\n/,
+        /refused a connection from \S+: the certificate of client admin is not signed by this mesh's CA [^\n]*; join this mesh with a token\n/,
       );
     });
   });
@@ -210,7 +210,7 @@ describe("a mesh without a majority", () => {
       await mesh.until(async () => {
         const refusal: unknown = await client.status().catch((error: unknown) => error);
         if (!(refusal instanceof MeshUnreachable)) return false;
-        expect(refusal.message).toMatch(/answers, but no daemon could carry out the call for \d+\.\d s:/);
+        expect(refusal.message).toMatch(/answers, but no daemon could handle the request for \d+\.\d s:/);
         expect(refusal.tried.find(({ address }) => address === leader.address)?.answered).toBe(true);
         return true;
       }, "a refusal");

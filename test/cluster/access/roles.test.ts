@@ -98,7 +98,7 @@ it("a role for one workspace reaches no job, secret or pool of another, and the 
   const ask = await askerOf("vera-script", { role: "contributor", workspace: "vision" });
   const api = line.api as unknown as Readonly<Record<string, Call>>;
   for (const [name, request, thing] of asked) {
-    const why = `has a role for workspace vision, and ${thing} belongs to another workspace`;
+    const why = `has access only to workspace vision, but ${thing} belongs to another workspace`;
     const method = methods.find(([known]) => known === name)?.[1];
     expect(await answerOf(api, name, request, method)).toMatchObject({ details: `vera ${why}` });
     const refusal = { code: "permission_denied", message: `vera-script ${why}` };

@@ -30,12 +30,14 @@ it("a user logs in with one line, may do what the role says, and nothing once th
   const line = await type(owner, "user", "create", "ada", "--role", "reader");
   const words = line.trim().split(" ").slice(1);
   const folder = ["--context-dir", join(mesh.dir, "ada")];
-  expect(await type("ada", ...words, ...folder)).toContain("You are ada");
-  expect(await type("eve", ...words, "--context-dir", join(mesh.dir, "eve"))).toContain("which works once");
+  expect(await type("ada", ...words, ...folder)).toContain("Logged in as ada");
+  expect(await type("eve", ...words, "--context-dir", join(mesh.dir, "eve"))).toContain(
+    "already used this single-use token",
+  );
 
   expect(await type("ada", "status")).toContain("2");
   const refused = await type("ada", "run", "--", "true");
-  expect(refused).toContain("ada has the role reader, and this needs contributor");
+  expect(refused).toContain("ada has the role reader, but this action needs the role contributor");
   expect(await type(owner, "user", "set", "ada", "--role", "contributor")).toBe("ada is contributor\n");
   await mesh.until(
     async () => !(await type("ada", "run", "--", "true")).includes("role"),
@@ -43,14 +45,14 @@ it("a user logs in with one line, may do what the role says, and nothing once th
   );
   const { jobs } = await mesh.client.jobs();
   expect(jobs[0]?.submittedBy).toBe("ada");
-  expect(await type("ada", "user", "create", "eve")).toContain("this needs owner");
-  expect(await type("ada", "node", "drain", "n1")).toContain("this needs operator");
+  expect(await type("ada", "user", "create", "eve")).toContain("this action needs the role owner");
+  expect(await type("ada", "node", "drain", "n1")).toContain("this action needs the role operator");
 
   expect(await type(owner, "user", "list")).toMatch(/ada +contributor/);
   const audit = await type(owner, "audit", "--user", "ada", "--since", "1h");
   expect(audit).toMatch(/ada +127\.\S+ +SubmitJob +job 1 +done\n/);
   expect(audit).toMatch(/ada +127\.\S+ +DrainNodes +nodes n1 +refused: ada has the role contributor/);
-  expect(await type("ada", "audit")).toContain("this needs operator");
+  expect(await type("ada", "audit")).toContain("this action needs the role operator");
 
   await type(owner, "user", "remove", "ada");
   await mesh.until(async () => (await type("ada", "status")).includes("has ended"), "ada to be refused");

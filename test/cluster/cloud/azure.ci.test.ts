@@ -195,7 +195,7 @@ it("a mesh that was told its account asks Azure for the machines of a pool", asy
       join(folder, "key.pub"),
     ];
     await expect(gpumesh(...command, "--subnet", "default")).rejects.toThrow(
-      '--subnet "default": must be the whole id',
+      '--subnet "default": must be the full id',
     );
     await gpumesh(...command);
     await mesh.client.createPool("gpus", {

@@ -37,9 +37,9 @@ const nodesOf = ({ attempts }: Job): readonly string[] =>
   (attempts.at(-1)?.parts ?? []).map(({ node }) => node);
 
 const takes: Readonly<Record<CloudName, RegExp>> = {
-  aws: /aws takes the machine away at .*\(spot terminate\)/,
-  azure: /azure takes the machine away at .*\(Preempt\)/,
-  gcp: /gcp takes the machine away at .*\(preemption\)/,
+  aws: /aws will reclaim the machine at .*\(spot terminate\)/,
+  azure: /azure will reclaim the machine at .*\(Preempt\)/,
+  gcp: /gcp will reclaim the machine at .*\(preemption\)/,
 };
 
 it("a gang leaves each machine that its cloud takes away, and goes on from what it saved", async () => {
@@ -83,7 +83,7 @@ it("a machine that only stops for some seconds takes nothing new, and its job go
   await mesh.inState(id, "running");
   const text = azureEvents({ EventType: "Freeze", NotBefore: new Date(Date.now() + 900_000).toUTCString() });
   serviceOf("n2").says("/metadata/scheduledevents?api-version=2020-07-01", { text });
-  const stops = /^unhealthy: azure stops the machine for some seconds at .*\(Freeze\)/;
+  const stops = /^unhealthy: azure will pause the machine for a few seconds at .*\(Freeze\)/;
   await mesh.until(async () => stops.test(await stateOf("n2")), "the notice");
   expect((await mesh.client.job(id)).state).toBe("running");
   await mesh.client.cancel(id, { now: true });
@@ -97,7 +97,7 @@ it("a node says that its cloud's service gives no notices, and takes jobs all th
   service.says(path, { status: 503, text: "" });
   const before = service.asked.filter((one) => one.endsWith(path)).length;
   await mesh.until(
-    async () => (await stateOf("n3")).includes("says nothing about preemption"),
+    async () => (await stateOf("n3")).includes("cannot query the metadata service of gcp about preemption"),
     "the silence",
   );
   expect(await stateOf("n3")).toMatch(/^idle: .*\(status 503\): jobs may get no warning/);

@@ -29,7 +29,7 @@ describe("a command that cannot run", () => {
     const id = await mesh.submit({ name: "bad", slotsPerNode: 2, pyTorchSettings });
     const job = await mesh.client.wait(id, { signal: AbortSignal.timeout(60_000) });
     expect(describeJob(job).split("\n", 1)[0]).toMatch(/: n1: python9: not found, PATH is \//);
-    await expect(mesh.log(id)).rejects.toThrow("has no attempt that started");
+    await expect(mesh.log(id)).rejects.toThrow("has not started; its state is");
   });
 
   it("is a script without the permission to run", async () => {
@@ -53,7 +53,7 @@ describe("a command that cannot run", () => {
 
   it("uses up its limit of processes, and the node still runs other jobs", async () => {
     const { firstLine } = await failed("while :; do sleep 60 & done", { resources: { processes: 100 } });
-    expect(firstLine).toMatch(/no more processes could be started: the job's limit is 100 on a node/);
+    expect(firstLine).toMatch(/no more processes could be started: the job's limit is 100 per node/);
     await mesh.succeeded(await mesh.submit({ name: "next", customToolkitSettings: { commandLine: "true" } }));
   });
 

@@ -193,7 +193,7 @@ describe("a job in containers", () => {
     );
     const greedy = "head -c 200000000 /dev/zero | tail -c 199999999 >/dev/null";
     expect(await firstLine(greedy, containerSettings, { resources: { memory: "32 MiB" } })).toMatch(
-      / failed with exit code 137: .*out of memory: the job's limit is 32 MiB on a node$/,
+      / failed with exit code 137: .*out of memory: the job's limit is 32 MiB per node$/,
     );
     expect(await firstLine("train-modle")).toMatch(/ failed with exit code 127: .*train-modle: not found$/);
   });

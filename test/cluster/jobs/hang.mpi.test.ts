@@ -37,7 +37,9 @@ describe("an MPI job of two nodes", () => {
       await mesh.until(async () => (await part(idle)) !== "", "the idle rank to be named");
       expect(await part(idle)).toMatch(new RegExp(`^no output or CPU time from rank ${idle} since \\S+Z$`));
       expect(await part(busy)).toBe("");
-      expect((await mesh.client.job(id)).reason).toMatch(/^no output .* on node n\d; others go on; see /);
+      expect((await mesh.client.job(id)).reason).toMatch(
+        /^no output .* on node n\d; other nodes are still active; see /,
+      );
 
       writeFileSync(end, "");
       const hangs = async (): Promise<boolean> =>

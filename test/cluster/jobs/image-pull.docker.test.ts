@@ -46,10 +46,10 @@ describe("job show, of a job whose image is pulled", () => {
       return firstLine(id);
     };
     const image = `image ${registry.host}/a/b:1 cannot be pulled`;
-    expect(await refusal()).toContain(`: n1: ${image}, without credentials: Head "http://${registry.host}/`);
+    expect(await refusal()).toContain(`: n1: ${image} without credentials: Head "http://${registry.host}/`);
     logIn("ann:wrong");
     expect(await refusal()).toMatch(
-      new RegExp(`: n1: ${image}, with this node's credentials: unauthorized: ${REFUSAL}$`),
+      new RegExp(`: n1: ${image} with this node's credentials: unauthorized: ${REFUSAL}$`),
     );
   });
 
@@ -57,7 +57,8 @@ describe("job show, of a job whose image is pulled", () => {
     logIn(login);
     const id = await submit("slow/image:1");
     await registry.halfway;
-    const progress = /^job \d+ \(job\) is starting: node n1 pulls \S+\/slow\/image:1: \d\.\d of 10\.1 MB$/;
+    const progress =
+      /^job \d+ \(job\) is starting: node n1 is pulling \S+\/slow\/image:1: \d\.\d of 10\.1 MB$/;
     await expect.poll(() => firstLine(id), { timeout: 10_000 }).toMatch(progress);
     registry.finish();
     await mesh.succeeded(id);

@@ -21,7 +21,7 @@ it("a job continues over its time limits from the checkpoints of its grace perio
   const { attempts } = await mesh.succeeded(id);
   // The only excuse for an extra attempt: another program on this machine has taken its port.
   for (const { reason } of attempts.filter(({ startedAtMs }) => startedAtMs === 0))
-    expect(reason).toMatch(/on which the job listens, is not free \(EADDRINUSE\)/);
+    expect(reason).toMatch(/the job's port \d+ is not free on .+ \(EADDRINUSE\)/);
   const started = attempts.filter(({ startedAtMs }) => startedAtMs > 0).map(({ outcome }) => outcome);
   expect(started, attempts.map(({ reason }) => reason).join("\n")).toEqual([
     "requeued",

@@ -42,7 +42,7 @@ describe("the unpacked archive", () => {
       expect(started).toContain("are not real");
       const devices = await gpumesh("run", "--gpu", "A100:2", "--", "printenv", "CUDA_VISIBLE_DEVICES");
       expect(devices).toMatch(/^GPU-[\w-]+,GPU-[\w-]+\n$/);
-      const refusals = { 0: "above 0", 17: "1 to 16", 4: "was made with --fake-gpus 8" };
+      const refusals = { 0: "above 0", 17: "1 to 16", 4: "was created with --fake-gpus 8" };
       for (const [count, refusal] of Object.entries(refusals))
         await expect(gpumesh("up", "--dev", "1", "--fake-gpus", count, "--data", data)).rejects.toThrow(
           refusal,

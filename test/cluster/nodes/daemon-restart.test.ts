@@ -60,7 +60,7 @@ describe("a daemon that is killed and started again", () => {
     expect(code).toBe(1);
     expect(output).toBe(
       `gpumeshd: the data folder ${daemon.folder} is in use by the daemon with pid ${daemon.pid}. ` +
-        `Stop that daemon first, or give this one another folder with --data\n`,
+        `Stop that daemon first, or give another folder with --data\n`,
     );
     await expect(mesh.client.status()).resolves.toMatchObject({ leader: "n1" });
   });

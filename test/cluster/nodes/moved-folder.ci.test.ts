@@ -21,7 +21,7 @@ it("a node whose data folder is moved away reports that, and takes no jobs until
   const id = await mesh.submit({ slotsPerNode: 1, customToolkitSettings: { commandLine: "true" } });
   await mesh.until(async () => (await node()).includes('"unhealthy"'), "the node to be unhealthy");
   expect(await node()).toContain(
-    `its data folder ${daemon.folder} has been moved away or removed: put it back`,
+    `its data folder ${daemon.folder} has been moved away or removed: restore the folder`,
   );
   await mesh.inState(id, "queued");
   renameSync(away, daemon.folder);

@@ -35,7 +35,7 @@ it("workers that once voted vote again after a recovery, and jobs of both epochs
 
   const after = await mesh.submit(job);
   expect((await client.jobs()).jobs.map(({ id }) => id)).toEqual([after, before]);
-  for (const daemon of former) expect(daemon.log()).toContain("this node goes on without that log");
+  for (const daemon of former) expect(daemon.log()).toContain("this node continues without that log");
 }, 300_000);
 
 it("the only voter of a mesh can be recovered", async () => {
@@ -45,5 +45,5 @@ it("the only voter of a mesh can be recovered", async () => {
   await only.kill();
   const recovered = await only.attempt("recover", "--data", only.folder, "--yes");
   expect(recovered.code).toBe(0);
-  expect(recovered.output).toContain("in recovery epoch 1.\nTo start this one");
+  expect(recovered.output).toContain("in recovery epoch 1.\nTo start this node");
 });

@@ -27,7 +27,7 @@ describe("a node that is removed from the mesh", () => {
       onProgress: (doing) => seen.push(doing),
     });
     expect(holdsKey).toBe(true);
-    expect(seen.join("\n")).toMatch(/gives up its vote/);
+    expect(seen.join("\n")).toMatch(/is being demoted from voter/);
     const { attempts } = await finish(job);
     expect(attempts.map(({ outcome }) => outcome)).toEqual(["moved", "succeeded"]);
     expect(attempts[0]?.parts[0]?.node).toBe(leader.name);
@@ -94,7 +94,9 @@ describe("a node that is removed from the mesh", () => {
       );
     }
     const { leader } = await mesh.client.status();
-    await expect(mesh.client.removeNode(leader)).rejects.toThrow(`without ${leader} no node could vote`);
+    await expect(mesh.client.removeNode(leader)).rejects.toThrow(
+      `cannot remove ${leader}: no voter would remain`,
+    );
   });
 
   interface Recorded {

@@ -45,7 +45,9 @@ describe("setting a machine up", () => {
     const refused = await gpumeshd(line);
     expect(refused).toMatchObject({
       code: 1,
-      output: expect.stringContaining(`cannot listen on 127.0.0.1:${port}: another program listens there`),
+      output: expect.stringContaining(
+        `cannot listen on 127.0.0.1:${port}: another program is using that port`,
+      ),
     });
     expect([existsSync(folder), existsSync(contextDir)]).toEqual([false, false]);
     await new Promise((resolve) => other.close(resolve));

@@ -70,7 +70,7 @@ it("a job reads the version that it got at submit, and keeps the data set from b
   writeFileSync(join(folder, "train/one"), "2\n");
   await gpumesh("data", "put", "digits", folder);
   await expect(gpumesh("data", "remove", "digits")).rejects.toThrow(
-    `job ${id} has not ended and reads the data set digits`,
+    `cannot remove the data set digits: job ${id} reads it and has not ended`,
   );
   await mesh.client.resume(names);
   await mesh.succeeded(id);

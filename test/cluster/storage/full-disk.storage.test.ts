@@ -80,7 +80,7 @@ it("a job that fills the disk is ended, while the daemon, which can still restar
   const node = (await mesh.client.nodes()).find(({ name }) => name === "n3");
   expect(node).toMatchObject({ state: "unhealthy" });
   expect(JSON.stringify(node)).toMatch(
-    new RegExp(`disk of ${daemon.folder} is full.*most are of job ${culprit} `),
+    new RegExp(`disk of ${daemon.folder} is full.*the largest share belongs to job ${culprit} `),
   );
 
   expect(daemon.hasEnded, daemon.log()).toBe(false);

@@ -56,7 +56,9 @@ describe("removing ended jobs", () => {
     expect((await gpumesh(["job", "wait", `${job}`])).code).toBe(3);
     const logs = await gpumesh(["job", "logs", `${job}`]);
     expect(logs.code).toBe(1);
-    expect(logs.text).toMatch(/output and files of job \d+ were removed at .* by .*; its outcome stays/);
+    expect(logs.text).toMatch(
+      /output and files of job \d+ were removed at .* by .*; its final state \(\w+\) is still on record/,
+    );
     expect((await gpumesh(["job", "remove", `${job}`])).text).toBe("there is nothing to remove\n");
     await mesh.succeeded(await submit("true", { after: [`afternotok:${job}`] }));
   });

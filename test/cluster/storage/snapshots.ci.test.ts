@@ -154,7 +154,7 @@ it("warns of a checkpoint that was not read, and lets new code go back to it as 
   );
   await mesh.succeeded(id);
   expect((await checkpoint(id)).problem).toContain(
-    `--resume-args. To go back to it: gpumesh run --resume-from ${id}@2`,
+    `--resume-args. To resume from that checkpoint: gpumesh run --resume-from ${id}@2`,
   );
   mkdirSync(`${mesh.dir}/fixed`);
   writeFileSync(`${mesh.dir}/fixed/run.sh`, "cut -d ' ' -f 1,3 out/model; echo $GPUMESH_RUN_ID 1");

@@ -164,7 +164,7 @@ it("job show says what is still to be saved", async () => {
   try {
     const { folder } = mesh.daemon(attempts[0]?.parts[0]?.node ?? "");
     writeFileSync(join(folder, "jobs", `${id}.1`, "go"), "");
-    const reason = /^node n\d saves 1 file \(2\.0 MB\) to volume a$/;
+    const reason = /^node n\d is saving 1 file \(2\.0 MB\) to volume a$/;
     await mesh.until(async () => reason.test((await mesh.client.job(id)).reason), "the progress");
   } finally {
     s3.thaw();

@@ -25,7 +25,7 @@ const failures: readonly (readonly [string, number, GpuReading["kind"], string])
   ["errors/no-devices.exit6.txt", 6, "none", ""],
   ["errors/driver-not-loaded.exit9.txt", 9, "failed", "modprobe nvidia"],
   ["errors/nvml-version-mismatch.exit18.txt", 18, "failed", "reboot the node"],
-  ["errors/nvml-unknown-error-container.txt", 255, "failed", "create the container again"],
+  ["errors/nvml-unknown-error-container.txt", 255, "failed", "recreate the container"],
   ["errors/device-handle-unknown-error.txt", 15, "failed", "reboot the node"],
   ["errors/mig-insufficient-permissions.txt", 4, "failed", "root"],
 ];

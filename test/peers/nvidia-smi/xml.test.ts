@@ -6,8 +6,8 @@ const documents = samplesIn("xml").filter(({ file }) => file.endsWith(".xml"));
 
 /** Samples that their authors have shortened. They describe fewer GPUs than they say are attached. */
 const cutDown: Readonly<Record<string, string>> = {
-  "xml/pai-nvidia_smi_sample.xml": "6 GPUs are attached but 2 are described",
-  "xml/telegraf-a100-sxm4-v12.xml": "4 GPUs are attached but 1 are described",
+  "xml/pai-nvidia_smi_sample.xml": "6 GPUs are attached, but nvidia-smi lists 2",
+  "xml/telegraf-a100-sxm4-v12.xml": "4 GPUs are attached, but nvidia-smi lists 1",
 };
 
 /** The GPUs that are not fit for jobs. All others in the samples are fit. */

@@ -162,7 +162,7 @@ describe("a checkout", () => {
 
     it("or names the line that it cannot read", () => {
       put(file, Buffer.from("a\nclé\n", "latin1"));
-      expect(names).toThrow(`${file} is not UTF-8 in line 2`);
+      expect(names).toThrow(`${file} is not UTF-8: line 2`);
     });
   });
 });
