@@ -28,7 +28,7 @@ export function addFiles(command: Command, help: string): Command {
 export function filesOf({ file }: FileOption, words: readonly string[]): readonly string[] {
   const paths = file === undefined ? words : [file, ...words];
   if (paths.filter((path) => path === "-").length > 1)
-    throw new CliError("" - " (stdin) can be given only once", EXIT.usage);
+    throw new CliError('"-" (stdin) can be given only once', EXIT.usage);
   return paths;
 }
 
