@@ -27,7 +27,7 @@ export function faultOfChange(
   return quorumFault(before, answers) ?? quorumFault(after, answers);
 }
 
-/** For example `of the voters n1, n2, n3 only n1 answers: 2 are needed`. */
+/** For example `a quorum needs 2 of the voters (n1, n2, n3), but only n1 answers`. */
 export function describeQuorumFault(fault: QuorumFault, nameOf: (member: number) => string): string {
   const names = (members: readonly number[]): string => members.map(nameOf).join(", ");
   const { voters, answering, needed } = fault;

@@ -139,7 +139,7 @@ export class Lab {
   /** Whether there is a leader, and no node is lost. */
   async isWhole(): Promise<boolean> {
     const { code, output } = await this.owner.type("gpumesh node list");
-    return code === 0 && !/lost|not heard/.test(output);
+    return code === 0 && !/lost|no heartbeat, but/.test(output);
   }
 
   /** Gives a spot worker the notice that it will be taken away. */

@@ -44,7 +44,7 @@ async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<
   if (source.removed !== undefined)
     return {
       found: `job ${id}, which was removed with its files`,
-      allowed: "a job that still has its files; submit job ${id} again",
+      allowed: `a job that still has its files; submit job ${id} again`,
     };
   if ("together" in source) return filesFault(id, { spec: source.spec, array: source });
   return filesFault(id, { spec: (await store.wholeJob(source)).spec, array: null });

@@ -203,7 +203,7 @@ describe("a job in containers", () => {
     const lost = await submit("true", nowhere);
     await saysOf(
       lost,
-      /image 127\.0\.0\.1:9\/no\/such:1 can ?not be pulled, without credentials: .*127\.0\.0\.1:9/,
+      /image 127\.0\.0\.1:9\/no\/such:1 can ?not be pulled without credentials: .*127\.0\.0\.1:9/,
     );
     await mesh.client.cancel(lost);
     await engine.stop();

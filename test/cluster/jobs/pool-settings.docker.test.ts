@@ -115,7 +115,7 @@ describe("a pool", () => {
   it("lets a container wait for a device that its node lacks", async () => {
     await setPool({ devices: ["/dev/not-there"] });
     const id = await mesh.submit({ image: "small", command: "true" });
-    await untilReason(id, "it lacks /dev/not-there");
+    await untilReason(id, "this node lacks /dev/not-there");
     await setPool({});
     await mesh.succeeded(id);
   });
