@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { isUnderMpirun } from "../model/job/ranks.ts";
 import type { LaunchInput } from "./launch-input.ts";
@@ -8,7 +9,7 @@ type Variables = Readonly<Record<string, string>>;
 
 /** Settings for Python, which the user's own variables override. */
 export function pythonSettings({ spec, attempt, paths }: LaunchInput): Variables {
-  if (attempt.format === undefined) return {};
+  if (!supports(attempt, "attemptFormat")) return {};
   return { ...(!usesMpirun(spec) && { PYTHONUNBUFFERED: "1" }), ...activeVariables(spec, paths.path) };
 }
 
@@ -36,7 +37,7 @@ function activeVariables({ pythonEnvironment }: JobSpec, path: string): Variable
  * folders of the user's PYTHONPATH, or else those of the image's, come first.
  */
 export function pythonPath({ spec, attempt, paths }: LaunchInput, user: Variables): Variables {
-  if (attempt.format === undefined || paths.pythonModules === undefined) return {};
+  if (!supports(attempt, "attemptFormat") || paths.pythonModules === undefined) return {};
   const first = user["PYTHONPATH"] ?? (spec.container === undefined ? "" : "$PYTHONPATH");
   const code = `${paths.attemptDir}/${CODE_FOLDER_NAME}`;
   const editable = spec.uploadedEnvironment?.importPaths.map((path) => `${code}/${path}`) ?? [];

@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import type { Toolkit } from "../model/job/toolkit.ts";
 import { appendArguments } from "./append-arguments.ts";
 import type { CheckpointFolder, LaunchInput } from "./launch-input.ts";
@@ -27,7 +28,7 @@ export function planResumption(
   const words = spec.resumeArgs?.trim() ?? "";
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
   if (attempt.startsOver) return { toolkit, prelude: "", check: null };
-  if (attempt.format !== undefined && attempt.from !== undefined)
+  if (supports(attempt, "attemptFormat") && attempt.from !== undefined)
     return { toolkit: told(words), prelude: `export ${RESUMED}=1; `, check: null };
   if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))
     return { toolkit, prelude: "", check: null };

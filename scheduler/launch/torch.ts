@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import type { LaunchInput } from "./launch-input.ts";
@@ -17,7 +18,7 @@ export function rendezvousEnvironment({ attempt }: LaunchInput): Readonly<Record
 
 /** For programs that start their node's ranks themselves (Lightning's `LightningEnvironment.node_rank`). */
 export function nodeRank({ spec, attempt, partIndex }: LaunchInput): Readonly<Record<string, string>> {
-  return attempt.format !== undefined && spec.toolkit.kind === "everyNode"
+  return supports(attempt, "attemptFormat") && spec.toolkit.kind === "everyNode"
     ? { NODE_RANK: String(partIndex) }
     : {};
 }

@@ -32,6 +32,7 @@ const FEATURES = {
   gpuTime: 3,
   hangs: 3,
   jobChanges: 3,
+  machineNames: 3,
   maps: 3,
   peerFailures: 3,
   pipelines: 3,

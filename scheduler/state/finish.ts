@@ -79,7 +79,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     nodes,
     ...choiceOf(job.spec),
     ...(next.attempt.survey === undefined ? {} : { survey: next.attempt.survey }),
-    ...(format === undefined || from === undefined ? {} : { resumedFromAt: from.at }),
+    ...(!supports({ format }, "attemptFormat") || from === undefined ? {} : { resumedFromAt: from.at }),
     ...(noRankBegan ? { noRankBegan } : {}),
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     outcome,

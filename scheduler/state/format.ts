@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import type { QueueOrders } from "../model/queueing/need.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
@@ -23,9 +24,10 @@ export function raiseFormat(state: State, at: number): void {
   }
   const { mesh } = state;
   if (mesh === null || common === Infinity) return;
-  const isUpgrade = formatOf(state) < 2 && common >= 2 && !isNew(state);
+  const raised = { format: common };
+  const isUpgrade = !supports(state, "queueOrder") && supports(raised, "queueOrder") && !isNew(state);
   // Every release has a format, so a mesh without one is new.
-  const defaults = formatOf(state) === 0 && common >= 3 && { userIsolation: true };
+  const defaults = formatOf(state) === 0 && supports(raised, "userIsolation") && { userIsolation: true };
   state.setMesh({
     ...mesh,
     format: common,

@@ -47,7 +47,7 @@ export function constrainGpus(
 }
 
 function canConstrain({ spec, attempt }: AssignedEntry): boolean {
-  if (attempt.format === undefined || attempt.pool?.constrainGpus === false) return false;
+  if (!supports(attempt, "attemptFormat") || attempt.pool?.constrainGpus === false) return false;
   // A container has only the job's GPUs.
   if (spec.container !== undefined || !canMount()) return false;
   // An operator's preparation may mount something for the tasks, which a mount namespace must not hide.

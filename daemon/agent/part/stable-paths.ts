@@ -1,4 +1,5 @@
 import { dirname, join } from "node:path";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { LaunchInput, LaunchResult, PartLaunch } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { hasCodeFolder, isWithin } from "../../../scheduler/launch/layout.ts";
@@ -29,7 +30,7 @@ export function planStablePaths(
   root: string | undefined,
 ): StablePaths {
   const { spec, attempt, paths } = input;
-  if (attempt.format === undefined || launch.kind === "refused") return { jobLaunch: launch };
+  if (!supports(attempt, "attemptFormat") || launch.kind === "refused") return { jobLaunch: launch };
   const { attemptDir, mountRoot, poolMountRoot } = paths;
   const volumes = mountRoot ?? (poolMountRoot && dirname(poolMountRoot));
   const movesFolder =

@@ -16,7 +16,6 @@ import { lose } from "./nodes.ts";
 import { endPlan, relieved, troubled } from "./plans.ts";
 import { beginLeaving } from "./node-removal.ts";
 import { expectedGpus, failMachine, failsByVanishing, passProbation } from "../cloud/probation.ts";
-import { formatOf } from "../format.ts";
 
 export function askMachine(state: State, { pool, spot, job, at }: AskMachine): ApplyResult {
   const { mesh, cloud, nodes } = state;
@@ -27,7 +26,7 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
   const has = cloud.machines.values().filter((one) => one.pool === pool && one.spot === spot);
   if (has.toArray().length >= most) return stale(`pool ${pool} is at its limit of machines`);
   // Google Cloud refuses a name that begins with a digit.
-  const stem = formatOf(state) >= 3 && /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
+  const stem = supports(state, "machineNames") && /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
   let number = (mesh.newestMachine ?? 0) + 1;
   // A user may have given a node such a name.
   while (nodes.has(machineName(mesh.id, stem, number))) number += 1;
