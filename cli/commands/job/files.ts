@@ -71,6 +71,11 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .option("--force", "replace files that are there in another version");
   bind<GetFlags>(withChoice(get), async (cli, options, [word, ...paths]) =>
     withMesh(cli, options, async (mesh) => {
+      if (options.to === "-")
+        throw new CliError(
+          `--to takes a folder; to print a file: gpumesh job files cat ${word} PATH`,
+          EXIT.usage,
+        );
       const listing = await listed(cli, mesh, word, options);
       const to = options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`;
       const saved = await save(cli, mesh, listing, paths, { ...options, to });

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync } from "node:fs";
+import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestMesh } from "../../harness/test-mesh.ts";
@@ -38,6 +38,21 @@ it.each([
   ],
 ])("%s loses no output when it opens /dev/stdout", async (_, script) => {
   expect(await type(script)).toBe("one\ntwo\nthree\n");
+});
+
+it("a job loses no output while its daemon is down", async () => {
+  const [down, written] = [join(mesh.dir, "down"), join(mesh.dir, "written")];
+  const command = `echo one; until [ -e ${down} ]; do sleep 0.1; done; seq 50000 >/dev/stdout; touch ${written}`;
+  const id = await mesh.submit({ command });
+  await expect.poll(() => mesh.log(id).catch(String)).toBe("one\n");
+  const daemon = mesh.daemon((await mesh.client.job(id)).attempts[0]?.parts[0]?.node ?? "");
+  await daemon.kill();
+  writeFileSync(down, "");
+  await mesh.until(() => existsSync(written), "the job's output");
+  await daemon.start();
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe(await type("echo one; seq 50000"));
+  await mesh.untilWhole();
 });
 
 it.each([
@@ -95,6 +110,10 @@ it("- is a stream for a backup and its restore", async () => {
   const output = await type(`echo eight or more >words
     gpumesh mesh backup - --passphrase-file words | gpumesh mesh restore - --passphrase-file words --data none --dry-run >&2; ls`);
   expect(output).toBe("words\n");
+});
+
+it("- is no folder for a job's files", async () => {
+  expect(await type("! gpumesh job files get 1 --to - 2>&1")).toContain("gpumesh job files cat 1 PATH");
 });
 
 it.each([
