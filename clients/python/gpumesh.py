@@ -407,7 +407,11 @@ def _refusal(answer):
 
 
 def _error_of(error):
-    return GpumeshError(error.get("code", "unknown"), error.get("message", ""))
+    code, message = error.get("code", "unknown"), error.get("message", "")
+    if code == "unimplemented":
+        install = "pip install --force-reinstall --no-index --cert CA_FILE -f URL/python/ gpumesh-client"
+        message += f"; to get the client of this mesh's version: {install}"
+    return GpumeshError(code, message)
 
 
 def _exactly(answer, count):
