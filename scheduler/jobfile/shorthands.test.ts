@@ -9,6 +9,7 @@ const onEach = (line: string): string => `launch: {everyNode: {commandLine: ${JS
 it.each([
   ["command: ls\nnodes: 2\ngpus: 4", `${once}\nnodeCount: 2\ngpusPerNode: 4`],
   ['command: ls\nnodes: "2"\ngpus: "4"', `${once}\nnodeCount: 2\ngpusPerNode: 4`],
+  ["command: ls\nlauncher: jax", "launch: {everyNode: {commandLine: ls, framework: jax}}"],
   ["command: ls\nnodes: 2:4", `${once}\nnodeCount: 4\nminNodeCount: 2`],
   ["command: ls\ntime: 30d", `${once}\nconstraints: {maxWallClockTime: P30D}`],
   [

@@ -27,6 +27,16 @@ const lineOf = ({ argv }: TaskLaunch): string | undefined => argv.at(-1);
 const configOf = ({ environment }: TaskLaunch): unknown => JSON.parse(environment["TF_CONFIG"] ?? "");
 
 describe("a TensorFlow job", () => {
+  it("forms one cluster also if it is a plain command on each node", () => {
+    const toolkit = { kind: "everyNode", commandLine: "python train.py" } as const;
+    const worker = [expect.stringMatching(/:2222$/), expect.stringMatching(/:2222$/)];
+    expect(
+      tasksOf({ toolkit, nodes: 2, attempt: { format: 4 } })
+        .flat()
+        .map(configOf),
+    ).toEqual([0, 1].map((index) => ({ cluster: { worker }, task: { type: "worker", index } })));
+  });
+
   it("has its servers on the first nodes, and its workers from the first node on", () => {
     const nodes = tasksOf({ toolkit: tensorFlow, nodes: 3, gpusOnEach: 2 });
     const told = nodes.map((tasks) =>

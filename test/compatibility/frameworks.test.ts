@@ -97,7 +97,10 @@ it.for(FRAMEWORKS)("%s", async ([name, environment, version, command, examples],
   const log = await loseFirstNode(job);
   expect(log).toMatch(/from step [1-9]/);
   expect(log).toContain(RESULT);
-  const ran = ["trains", ...examples.map((one) => `example \`${one}\``)];
+  const ran = [
+    name === "DeepSpeed" ? "trains, from its sources" : "trains",
+    ...examples.map((one) => `example \`${one}\``),
+  ];
   await recordRow(name, await local(version), ran.join("; "));
 });
 

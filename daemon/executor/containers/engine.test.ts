@@ -4,8 +4,15 @@ import type { AddressInfo } from "node:net";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, expect, it, vi } from "vitest";
-import { containerOptions, deviceRequest, findFabricDevices, makeContainer } from "./engine.ts";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  containerOptions,
+  deviceRequest,
+  findFabricDevices,
+  makeContainer,
+  startContainer,
+} from "./engine.ts";
+import { hasContainerToolkit } from "./toolkit.ts";
 
 const part = { id: "12.1", dir: "/", token: "token-of-an-attempt" };
 const setup = { image: "small", folders: ["/tmp", "/usr", "/tmp", "/not there"], gpus: [] };
@@ -101,5 +108,47 @@ describe("the container of a part", () => {
       outage: "engine",
       message: expect.stringMatching(/ENOENT .*: start it, or install docker\.io$/),
     });
+  });
+});
+
+describe("a container with GPUs", () => {
+  const withGpus = { ...plan, setup: { ...setup, gpus } };
+
+  /** Returns the calls that the engine has got, as they come. */
+  async function serveEngine(answer: (call: string, body: string) => [number, object?]) {
+    const calls = [];
+    const server = createServer(async (request, response) => {
+      const call = `${request.method} ${request.url.replace(/\?.*/, "").split("/").at(-1)}`;
+      calls.push(call);
+      const [status, body] = answer(call, (await request.toArray()).join(""));
+      response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+    }).listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    vi.stubEnv("DOCKER_HOST", `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    return calls;
+  }
+
+  it.skipIf(hasContainerToolkit())(
+    "is refused before the pull (on a machine without NVIDIA's toolkit)",
+    async () => {
+      const calls = await serveEngine((call) => (call === "GET info" ? [200, {}] : [404, {}]));
+      await expect(makeContainer(withGpus)).rejects.toThrow("cannot give GPUs to containers");
+      expect(calls).not.toContain("POST create");
+    },
+  );
+
+  it("gets them by NVIDIA's driver if the CDI specification is stale", async () => {
+    let DeviceRequests = [{ Driver: "cdi" }];
+    await serveEngine((call, body) => {
+      if (call === "GET json")
+        return [200, { HostConfig: { DeviceRequests }, State: { Running: true, Pid: 7 } }];
+      if (call === "POST start" && DeviceRequests[0]?.Driver === "cdi") return [500, { message: "stale" }];
+      if (call !== "POST create") return [204];
+      ({ DeviceRequests } = JSON.parse(body).HostConfig);
+      return [201, { Id: "second" }];
+    });
+    expect(await startContainer(withGpus)).toBe(7);
+    expect(DeviceRequests).toMatchObject([{ Driver: "nvidia", DeviceIDs: gpus }]);
   });
 });

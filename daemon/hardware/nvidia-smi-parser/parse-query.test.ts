@@ -27,6 +27,18 @@ describe("parseNvidiaSmiQuery", () => {
     });
   });
 
+  it.each([
+    ["00000001-0000-0000-0000-000000000001", "00000001-0000-0000-0000-000000000001.2"],
+    ["00000000-0000-0000-0000-000000000000", undefined],
+    ["N/A", undefined],
+  ])("reads the cluster %s as the NVLink domain %s", (cluster, domain) => {
+    const fabric = `<fabric><cliqueId>2</cliqueId><clusterUuid>${cluster}</clusterUuid></fabric>`;
+    const document = sampleDocument([{}])
+      .replace(/<fabric>.*<\/fabric>/s, "")
+      .replace("</gpu>", `${fabric}</gpu>`);
+    expect(parseNvidiaSmiQuery(document).gpus[0]?.fabric.domain).toBe(domain);
+  });
+
   it("ranks GPUs by PCI bus id, whatever their order and the width of the PCI domain in the document", () => {
     const report = parseNvidiaSmiQuery(
       sampleDocument([

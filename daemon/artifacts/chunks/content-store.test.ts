@@ -1,0 +1,19 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { contentId, ContentStore, DIGEST_BYTES } from "./content-store.ts";
+
+it("removes a content that has more chunks than a call takes arguments", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "gm-contents-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "lists"));
+  const [large, small] = [140_000, 1].map((chunks) => {
+    const list = Buffer.alloc(chunks * DIGEST_BYTES);
+    writeFileSync(join(folder, "lists", contentId(list)), list);
+    return contentId(list);
+  }) as [string, string];
+  const store = new ContentStore(folder);
+  await store.remove([large]);
+  expect([await store.digests(large), (await store.digests(small))?.length]).toEqual([null, 1]);
+});
