@@ -33,8 +33,10 @@ export function audited(trail: AuditTrail, handlers: ApiHandlers, now: () => num
           note(subjectOf(call.request ?? {}, reply), error);
           done(error, reply);
         });
-      if (name === "Tunnel") call.once("data", ({ open }) => note(subjectOf(open ?? {}), null));
-      else call.once("error", (error) => note(subjectOf(call.request ?? {}), error));
+      let subject = subjectOf(call.request ?? {});
+      // A tunnel is noted when it is asked for, and again if it is refused.
+      if (name === "Tunnel") call.once("data", ({ open }) => note((subject = subjectOf(open ?? {})), null));
+      call.once("error", (error) => note(subject, error));
       // A backup is noted when it is asked for, because even a part of it may hold the key.
       if (name === "TakeBackup") note("requested", null);
       return handle(call);

@@ -47,11 +47,13 @@ it("a user logs in with one line, may do what the role says, and nothing once th
   expect(jobs[0]?.submittedBy).toBe("ada");
   expect(await type("ada", "user", "create", "eve")).toContain("this action needs the role owner");
   expect(await type("ada", "node", "drain", "n1")).toContain("this action needs the role operator");
+  expect(await type("ada", "node", "exec", "n1", "--", "true")).toContain("needs the role");
 
   expect(await type(owner, "user", "list")).toMatch(/ada +contributor/);
   const audit = await type(owner, "audit", "--user", "ada", "--since", "1h");
   expect(audit).toMatch(/ada +127\.\S+ +SubmitJob +job 1 +done\n/);
   expect(audit).toMatch(/ada +127\.\S+ +DrainNodes +nodes n1 +refused: ada has the role contributor/);
+  expect(audit).toMatch(/ada +127\.\S+ +Tunnel +node n1 +refused: ada has the role contributor/);
   expect(await type("ada", "audit")).toContain("this action needs the role operator");
 
   await type(owner, "user", "remove", "ada");
