@@ -42,6 +42,21 @@ describe("a place that a job waits for", () => {
     expect(cluster.log.length - entries).toBeLessThan(10);
   });
 
+  it("is not taken if the job has failed there and another place is free too", () => {
+    const cluster = clusterOf("dev1", "dev2");
+    const job = runFor(cluster, 0, gpus(8, { maxRetries: 1 }), "dev1");
+    cluster.exit(job, "dev1", 1);
+    cluster.stop(job);
+    const others = [1, 9].map((days, nth) =>
+      runFor(cluster, 0, gpus(8, { maxRunSeconds: days * 86_400 }), `dev${nth + 1}`),
+    );
+    cluster.skip(2 * STARVATION_LIMIT_MS);
+    expect(step(cluster)).toEqual(["job 1 takes the place of nobody on dev1"]);
+    for (const other of others) end(cluster, other);
+    step(cluster);
+    expect(cluster.attempt(job).parts[0]?.node).toBe("dev2");
+  });
+
   it("is exchanged for another place that becomes free much earlier", () => {
     const cluster = clusterOf("dev1", "dev2", "dev3");
     const [, , last] = [1, 24, 48].map((hours, i) =>

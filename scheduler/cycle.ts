@@ -7,7 +7,12 @@ import type { JobRecord } from "./model/job/job.ts";
 import { gpusRequestedBy } from "./model/queueing/quota.ts";
 import { movesUpFrom, runsUntil, startsBefore, STOP_LEAD_MS_MAX, stopsAt } from "./model/job/time-limits.ts";
 import { Draft } from "./placement/draft.ts";
-import { findPlacement, placeInReservation, type Placement } from "./placement/gang.ts";
+import {
+  findPlacement,
+  hasFailedInReservation,
+  placeInReservation,
+  type Placement,
+} from "./placement/gang.ts";
 import { spotFallbackAfterWait, spotFallbackAfterLosses, leavingSpotDue } from "./placement/spot-fallback.ts";
 import { preemptLongRunner, yielders } from "./preempt/long-runners.ts";
 import { ascentOf, keepForMoving, movingJobs } from "./preempt/move-up.ts";
@@ -243,10 +248,12 @@ function placeQueue(
     if (!quotaHeadroom.permits(by)) return { by, denied: gpusRequestedBy(spec) };
     const attempt = nextAttempt(view, by);
     const checkpoint = draft.checkpoint();
-    const placement = firstPlaced(
+    const ways = [
       () => placeInReservation(draft, by, attempt),
       () => findPlacement(draft, by, attempt, quotaHeadroom.forPlacing(by)),
-      () => reservations.backfill(by, attempt),
+    ];
+    const placement = firstPlaced(...(hasFailedInReservation(by) ? ways.toReversed() : ways), () =>
+      reservations.backfill(by, attempt),
     );
     if (placement.kind === "waits") return { by, denied: null };
     const { parts, rendezvousPort } = placement;

@@ -140,6 +140,12 @@ export function placeInReservation(draft: Draft, job: JobRecord, attempt: number
     : placeOn(draft, job, attempt, free);
 }
 
+/** Whether the job has failed before on a node that is reserved for it. */
+export function hasFailedInReservation(job: JobRecord): boolean {
+  const { state } = job;
+  return state.kind === "queued" && state.room?.some(({ node }) => blamedNodes(job).has(node)) === true;
+}
+
 /**
  * The best nodes of the groups, as many as the job needs, sorted by name. Blamed nodes only fill up what is missing.
  */
