@@ -74,8 +74,8 @@ describe("a daemon with a leader", () => {
     line.prepare(attempt, jobSpec(1));
     line.start(attempt);
     await until(() => line.kinds().filter((kind) => kind === "stopped").length >= 2);
-    // Nothing is left of it, and nothing was opened again.
-    expect(await machine.executor.list()).toEqual([]);
+    // Nothing is left of it, and nothing was opened again. The records go after the report.
+    await expect.poll(() => machine.executor.list()).toEqual([]);
   });
 
   it("remembers an order to stop an attempt that it had never heard of", async () => {
