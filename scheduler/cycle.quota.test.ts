@@ -61,7 +61,7 @@ describe("a quota", () => {
     cluster.run(cluster.submit({ workspace: "vision", shape: { kind: "share", gpus: 3, slots: 1 } }), "dev1");
     expect(setQuota(cluster, { gpus: 2 })).toMatchObject({
       reason: expect.stringMatching(
-        /^workspace vision has 3 GPUs in pool default now, more than 2/,
+        /^workspace vision has 3 GPUs in pool default now, more than the new quota of 2/,
       ) as string,
     });
     const shape = { kind: "share", gpus: 5, slots: 1 } as const;

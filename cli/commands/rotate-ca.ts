@@ -36,7 +36,7 @@ export function addRotateCaCommand(group: Command, bind: Bind): void {
       if (isUnderWay(rotation)) {
         const orForce =
           rotation.stage === "rotating" && !force
-            ? "; to lock out everything that is still pending instead, add --force"
+            ? ". Or add --force to finish now: users, API tokens and nodes that still use the old key lose access"
             : "";
         throw new CliError(
           `the rotation is not finished. After these steps, run "gpumesh mesh rotate-ca" again${orForce}`,

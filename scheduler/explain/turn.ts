@@ -26,9 +26,9 @@ export function describeTurn(
   const lent = lendsUntil(view, job) ?? 0;
   const lending = `${job.submittedBy}'s jobs without a time limit may use this job's reservation if submitted before ${formatInstant(lent)}`;
   if (need === null) {
-    const why = "it has no time limit, and no similar job has succeeded yet";
-    const lends = lent > now ? `, and ${lending}` : "";
-    return `${why}: it is scheduled in submission order${lends}`;
+    const why = "its run time is unknown (it has no time limit, and no similar job has succeeded yet)";
+    const lends = lent > now ? `; ${lending}` : "";
+    return `${why}, so it is scheduled in submission order${lends}`;
   }
   const size = `${describeSize(job.spec)} for ${durationText(need.runMs)}, ${SOURCES[need.from]}`;
   const latest = ageingDeadline(job, need);

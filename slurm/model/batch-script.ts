@@ -102,7 +102,7 @@ function splitDirective(line: string, place: string): readonly string[] {
       // Slurm would take the registry for the image.
       if (/--container-image[= ]+[^\s"'#\\]+#\w/.test(line.slice(0, line.indexOf("#") + 2).slice(-300)))
         throw new SlurmError(
-          `${place}# begins a comment in an #SBATCH line: write / instead of # in the image name`,
+          `${place}the image name contains "#", which begins a comment in an #SBATCH line: write "/" instead`,
         );
       break;
     }

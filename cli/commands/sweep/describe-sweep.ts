@@ -28,7 +28,8 @@ export function describeSweep(sweep: Sweep, trials: readonly Job[]): string {
     submitted: `${instant(sweep.submittedAtMs)} by ${sweep.submittedBy}`,
     metric: metric && `${metric.name} (${metric.goal})`,
     "early stopping":
-      earlyStopping && `first rung at step ${earlyStopping.firstRung}, divisor ${earlyStopping.divisor}`,
+      earlyStopping &&
+      `first rung at step ${earlyStopping.firstRung}; the best 1 in ${earlyStopping.divisor} trials continue at each rung`,
     "best trial": bestJobId && `job ${bestJobId} (among succeeded trials)`,
     held: heldBy && `by ${heldBy}; to release it: gpumesh job release ${id}`,
     stopped: sweep.stopped,

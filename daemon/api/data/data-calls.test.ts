@@ -55,8 +55,8 @@ it("a data set from before user isolation stays shared, and another workspace ca
   await expect(mesh.set("bob", null)).rejects.toThrow("is shared by all workspaces");
   await mesh.set("bob", 2);
   expect([await mesh.read("ann"), await mesh.read("bob")]).toEqual([1, 2]);
-  await expect(mesh.set("ann", null)).rejects.toThrow("job 1 has not ended");
-  await expect(mesh.set("bob", null)).rejects.toThrow("job 2 has not ended");
+  await expect(mesh.set("ann", null)).rejects.toThrow("job 1 reads it and has not ended");
+  await expect(mesh.set("bob", null)).rejects.toThrow("job 2 reads it and has not ended");
 });
 
 it("only a role for the whole mesh names another workspace, with or without user isolation", async () => {

@@ -38,7 +38,7 @@ export async function setDataSet(
   if (asked && code === undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,
-      "the data set's content must be the value that PutContent returned",
+      "invalid content field: upload the files with PutContent, and pass its result unchanged",
     );
   const view = (await freshStore(context)).view();
   if (!supports(view, "uploads"))

@@ -237,7 +237,10 @@ export function codeOf(
   if (!code) return {};
   const parsed = jobSpec.shape.code.safeParse(code);
   if (!parsed.success || parsed.data === undefined)
-    throw new CallError(status.INVALID_ARGUMENT, "the job's code must be the value that PutContent returned");
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      "invalid code field: upload the files with PutContent, and pass its result unchanged",
+    );
   needSupport(context, "uploads", "upload a folder with a job");
   return { code: parsed.data };
 }

@@ -395,7 +395,11 @@ function faultsOfSweep({
         "omit this field; create the sweep after those jobs have ended",
       );
   if ("resumeFrom" in job)
-    report("job.resumeFrom", "a job to resume", "omit this field; only one job at a time can continue a run");
+    report(
+      "job.resumeFrom",
+      "resumeFrom in a sweep",
+      "omit this field; several trials cannot resume one run",
+    );
   if ("hold" in job) report("job.hold", "a hold", "omit this field; hold the sweep with gpumesh job hold");
   if ("array" in job) report("job.array", "an array", "omit this field; each trial is one job");
   if (search === "random" && trials === undefined)

@@ -40,7 +40,7 @@ describe("sbatch", () => {
     ["if x; then I=a; else I=b; fi; srun --container-image=$I", /must be known/],
     ["I=a; x && I=b; srun --container-image=$I", /must be known/],
     ["for I in a b; do srun --container-image=$I; done", /must be known/],
-    ["#SBATCH --container-image=r.io#x", /^s:2: # begins a comment/],
+    ["#SBATCH --container-image=r.io#x", /^s:2: the image name contains "#"/],
     ["#SBATCH --image=a\nsrun shifter x", /^s:3: .* remove shifter/],
     [`${SRUN} --container-mounts=/a/$SLURM_JOB_ID`, /mounts must be known/],
     [`${SRUN} --container-mounts=tmpfs:/a`, /give paths/],

@@ -52,7 +52,7 @@ export async function sendCode(
   )
     note(
       cli,
-      `the copy includes the files that are already in ${checkpoint}, so the job may resume from them; to start afresh, add ${join("/", checkpoint)} to .gpumeshignore`,
+      `your local folder ${checkpoint} is uploaded with the code, so the job may resume from its files; to start from scratch, add ${join("/", checkpoint)} to .gpumeshignore`,
     );
   return content;
 }
