@@ -85,5 +85,6 @@ function describe({ findings, checked, more = 0 }: Diagnosis, subject: string): 
   );
   const isFine = findings.every(({ grade }) => grade === "note");
   if (more > 0) blocks.push(`${more} more findings are not shown.\n`);
-  return `${blocks.join("")}${isFine ? `Found no current problem in ${subject}. Checked: ${visible(checked.join(", "))}.\n` : ""}`;
+  const except = findings.length === 0 ? "" : " beyond the notes above";
+  return `${blocks.join("")}${isFine ? `Found no current problem in ${subject}${except}. Checked: ${visible(checked.join(", "))}.\n` : ""}`;
 }

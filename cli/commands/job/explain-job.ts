@@ -36,7 +36,8 @@ export function addWhyCommand(group: Command, bind: Bind): void {
         const explanation = await mesh.why(id);
         return {
           document: explanation,
-          text: (width) => describeExplanation(`job ${name}`, explanation, width),
+          text: (width) =>
+            describeExplanation(`job ${name}`, explanation, width) + suggestNext(name, explanation),
         };
       },
     }),
@@ -123,6 +124,15 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
     default:
       return visible(`${who} is ${outcome}${summary === "" ? "" : `: ${summary}`}`) + "\n";
   }
+}
+
+/** A job that does not wait has its explanation elsewhere. */
+function suggestNext(job: string, { outcome, summary }: Explanation): string {
+  if (outcome === "failed")
+    return `To see whether other jobs fail on its nodes too: gpumesh doctor\nTo see its output: gpumesh logs ${job}\n`;
+  return outcome === "running" && summary.startsWith("no checkpoint yet")
+    ? `A restart would lose its work. To see whether it saves in its checkpoint directory: gpumesh job files ${job}\n`
+    : "";
 }
 
 function describeStart(starts: NonNullable<Explanation["starts"]>): string {

@@ -53,6 +53,14 @@ describe("gpumesh job show, why and plan", () => {
     expect(asked).toEqual([{ command: "task-1", stream: "STDERR", offset: -4_096 }]);
   });
 
+  it.each([
+    ["failed", "task-0 exited with 1", "gpumesh doctor"],
+    ["running", "no checkpoint yet", "gpumesh job files 12"],
+  ])("say where to look next for a job that is %s: %s", async (outcome, summary, command) => {
+    await bench.serve({ ExplainJob: (_, reply) => reply(null, { outcome, summary }) });
+    expect((await gpumesh("job", "why", "12")).stdout).toContain(command);
+  });
+
   it("say what would start a waiting job, and what would happen to a new one", async () => {
     const waits = {
       outcome: "waits",
