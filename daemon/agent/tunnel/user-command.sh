@@ -31,10 +31,12 @@ main() {
   fi
   code=$?
   wait "$copier"
-  if [ -n "$keeps_children" ] && grep -qsF "GPUMESH_EXEC=$base" /proc/[0-9]*/environ; then
+  # BusyBox's grep has no -z, and reads a line only up to its first NUL (1.35).
+  has_children='cat /proc/[0-9]*/environ 2>/dev/null | tr "\0" "\n" | grep -qF "GPUMESH_EXEC=$mark"'
+  if [ -n "$keeps_children" ] && mark=$base sh -c "$has_children"; then
     kill "$!" 2>/dev/null
     ln -s "$code" "$base.code"
-    mark=$base exec sh -c 'while grep -qsF "GPUMESH_EXEC=$mark" /proc/[0-9]*/environ; do sleep 10; done'
+    mark=$base exec sh -c "while $has_children; do sleep 10; done"
   fi
   exit "$code"
 }
