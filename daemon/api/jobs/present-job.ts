@@ -131,7 +131,7 @@ function describeReplication(checkpoint: CheckpointStatus | null): string {
   if (!checkpoint?.directory || checkpoint.shared) return "";
   return checkpoint.savedAtMs
     ? `checkpoint of ${formatInstant(checkpoint.savedAtMs)} is replicated`
-    : "no checkpoint yet";
+    : `no checkpoint yet in ${checkpoint.directory}`;
 }
 
 function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): string {
