@@ -12,9 +12,11 @@ function fate(options: { isElsewhere: boolean; isConnected: boolean; renewsForMs
   cluster.register("a");
   const began = performance.now();
   const heardAtMs = (): number => Math.min(performance.now(), began + options.renewsForMs);
+  const reported: string[] = [];
   const boots = new Boots(
     { heardAtMs, silentMs: () => performance.now() - heardAtMs() },
     () => options.isConnected,
+    (node) => reported.push(node),
   );
   const facts = {
     ...testFacts("a", { bootId: "other" }),
@@ -25,7 +27,7 @@ function fate(options: { isElsewhere: boolean; isConnected: boolean; renewsForMs
       boots.check(facts, cluster.state.nodes.get(nodeId("a")));
       return `accepted after ${second} s`;
     } catch (error) {
-      if (error instanceof LeftBehind) return `refused after ${second} s`;
+      if (error instanceof LeftBehind) return `refused as a clone of ${reported.join()} after ${second} s`;
     }
   }
   return "undecided";
@@ -36,8 +38,14 @@ it.each([
   ["a reboot whose old connection is still open", false, true, 0, "accepted after 3 s"],
   ["a reboot whose last renewals come late", false, true, 2_000, "accepted after 5 s"],
   ["a reboot with a new address", true, false, 0, "accepted after 9 s"],
-  ["a clone", true, true, Infinity, "refused after 3 s"],
-  ["a clone that advertises the original's address", false, true, Infinity, "refused after 3 s"],
+  ["a clone", true, true, Infinity, "refused as a clone of a after 3 s"],
+  [
+    "a clone that advertises the original's address",
+    false,
+    true,
+    Infinity,
+    "refused as a clone of a after 3 s",
+  ],
 ])("decides on %s", (_, isElsewhere, isConnected, renewsForMs, expected) => {
   expect(fate({ isElsewhere, isConnected, renewsForMs })).toBe(expected);
 });

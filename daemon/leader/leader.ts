@@ -20,6 +20,7 @@ import { startSweeping } from "./sweeping.ts";
 import { startNotifier, type NotifierOptions } from "../notify/notifier.ts";
 import { startVoters } from "./voters.ts";
 import { startWitnesses } from "./witnesses.ts";
+import { reportClone } from "../mesh/dial.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { Replication } from "./replication.ts";
 import { startHangs } from "./hangs.ts";
@@ -102,7 +103,9 @@ export class Leader {
     const { store, directory, inquire, notifier, maker, peers, now, meshBootstrap, log } = this.#options;
     log(`leading in term ${term}`);
     const leases = new Leases({ store, inquire, now, log });
-    const sessions = new Sessions({ store, directory, leases, term, now, log });
+    const onClone = (original: string, address: string): void =>
+      peers && reportClone(peers, original, address);
+    const sessions = new Sessions({ store, directory, leases, term, now, log, onClone });
     leases.start();
     sessions.start();
     const token = (): string => randomBytes(TOKEN_BYTES).toString("base64url");

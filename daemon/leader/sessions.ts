@@ -15,7 +15,7 @@ import type { Store } from "../state-store/store.ts";
 import { DirectoryDeltas } from "./directory-deltas.ts";
 import type { Leases } from "./leases.ts";
 import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
-import { Boots, LeftBehind } from "./boots.ts";
+import { Boots, LeftBehind, type OnClone } from "./boots.ts";
 import { Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
@@ -35,6 +35,7 @@ export interface SessionsOptions {
   readonly term: number;
   readonly now: () => number;
   readonly log: Logger;
+  readonly onClone?: OnClone;
 }
 
 interface NodeConnection {
@@ -64,7 +65,7 @@ export class Sessions {
 
   constructor(options: SessionsOptions) {
     this.#options = options;
-    const boots = new Boots(options.leases, (node) => this.#lines.has(node));
+    const boots = new Boots(options.leases, (node) => this.#lines.has(node), options.onClone);
     this.#registrations = new Registrations(options.store, options.now, boots);
     this.#deltas = new DirectoryDeltas(options.directory, (line, message) => this.#send(line, message));
   }

@@ -44,3 +44,10 @@ export function askToDial(
     peer.dial({ addresses: [...addresses] }, done),
   ).catch(() => null);
 }
+
+/** Tells a node where its clone was refused, so that `doctor` can say why that machine is missing. */
+export function reportClone(peers: Pick<Peers, "connection">, node: string, cloneAddress: string): void {
+  callPeer(peers, node, AbortSignal.timeout(ANSWER_MS_MAX), ({ peer }, done) =>
+    peer.dial({ cloneAddress }, done),
+  ).catch(() => undefined);
+}
