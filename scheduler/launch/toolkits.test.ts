@@ -28,7 +28,7 @@ const configOf = ({ environment }: TaskLaunch): unknown => JSON.parse(environmen
 
 describe("a TensorFlow job", () => {
   it("forms one cluster also if it is a plain command on each node", () => {
-    const toolkit = { kind: "everyNode", commandLine: "python train.py" } as const;
+    const toolkit = { kind: "everyNode", commandLine: "python train.py", processesPerNode: null } as const;
     const worker = [expect.stringMatching(/:2222$/), expect.stringMatching(/:2222$/)];
     expect(
       tasksOf({ toolkit, nodes: 2, attempt: { format: 4 } })

@@ -116,12 +116,14 @@ describe("a container with GPUs", () => {
 
   /** Returns the calls that the engine has got, as they come. */
   async function serveEngine(answer: (call: string, body: string) => [number, object?]) {
-    const calls = [];
-    const server = createServer(async (request, response) => {
-      const call = `${request.method} ${request.url.replace(/\?.*/, "").split("/").at(-1)}`;
+    const calls: string[] = [];
+    const server = createServer((request, response) => {
+      const call = `${request.method} ${request.url?.replace(/\?.*/, "").split("/").at(-1)}`;
       calls.push(call);
-      const [status, body] = answer(call, (await request.toArray()).join(""));
-      response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+      void request.toArray().then((pieces) => {
+        const [status, body] = answer(call, pieces.join(""));
+        return response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+      });
     }).listen(0, "127.0.0.1");
     onTestFinished(() => void server.close());
     await once(server, "listening");
