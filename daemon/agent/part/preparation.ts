@@ -71,7 +71,7 @@ export class Preparation {
     ];
   }
 
-  /** What takes long now, such as `is pulling IMAGE`; null if nothing does. */
+  /** The current slow activity, such as `is pulling IMAGE`; null for none. */
   get activity(): string | null {
     for (const step of this.#groups.flat()) {
       const activity = step.activity?.() ?? null;

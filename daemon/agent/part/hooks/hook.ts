@@ -8,7 +8,7 @@ export type Readiness = Extract<PartReport, { readonly kind: "prepared" | "refus
 export interface PreparationHook {
   /** Safe to repeat, also by the next daemon. If it throws, it is called again with the next lease. */
   readonly begin: (entry: AssignedEntry, signal: AbortSignal) => Promise<Readiness>;
-  /** What it does now that may take long, such as `is pulling IMAGE`; null if nothing does. */
+  /** The current slow activity, such as `is pulling IMAGE`; null for none. */
   readonly activity?: () => string | null;
   /** Runs when the last process of the attempt has ended, before its GPUs are checked. Safe to repeat. */
   readonly release?: (entry: AssignedEntry) => Promise<void>;
