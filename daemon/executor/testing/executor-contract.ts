@@ -279,7 +279,7 @@ export function testExecutorContract(name: string, open: () => Promise<ExecutorH
       }
       expect(exits).toMatchObject([
         { code: 0, reason: null },
-        { code: 2, reason: "no more processes could be started: the job's limit is 20 on a node" },
+        { code: 2, reason: "no more processes could be started: the job's limit is 20 per node" },
       ]);
     });
 

@@ -253,7 +253,7 @@ export class FakeExecutor implements Executor {
     }
     const pidsMax = limits?.pids ?? Infinity;
     if ((program.processes ?? 1) <= pidsMax) return null;
-    const reason = `no more processes could be started: the job's limit is ${pidsMax} on a node`;
+    const reason = `no more processes could be started: the job's limit is ${pidsMax} per node`;
     return { code: 2, reason };
   }
 
