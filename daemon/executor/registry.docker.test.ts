@@ -43,7 +43,7 @@ describe("an image of a registry that wants credentials", () => {
   it("is pulled with those that docker login has stored, and with no others", async () => {
     await expect(make("a/b:1")).rejects.toThrow(/^image .*\/a\/b:1 cannot be pulled without credentials: .+/);
     logIn("ann:wrong");
-    await expect(make("a/b:1")).rejects.toThrow(/, with this node's credentials: .*unauthorized/i);
+    await expect(make("a/b:1")).rejects.toThrow(/pulled with this node's credentials: .*unauthorized/i);
     logIn(login);
     expect(await make("a/b:1")).toMatchObject({ environment: { FROM_IMAGE: "yes" } });
     await removeContainers("made", () => true);
