@@ -1,8 +1,7 @@
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
-import { supports } from "../../scheduler/model/format.ts";
 import { catalogue } from "../../scheduler/state/artifacts/catalogue.ts";
-import { lastCopies } from "../../scheduler/state/artifacts/plan.ts";
+import { isWorthWaitingFor } from "../../scheduler/state/artifacts/emptying.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
 import { failsByVanishing } from "../../scheduler/state/cloud/probation.ts";
@@ -57,7 +56,10 @@ export function machineSteps(look: Look): readonly MachineStep[] {
     const number = machineNumber(id, name);
     // A higher number was given by a newer leader, and any other name by somebody else.
     const isGivenUp = number !== null && number <= newestMachine && !machines.has(name as Machine["name"]);
-    if (isGivenUp && state !== "deleting") steps.push({ kind: "delete", name });
+    // A restore can leave a member without a record. `node remove` moves its last copies first.
+    const node = view.nodes.get(name as Machine["name"]);
+    const isMember = node !== undefined && (node.leaving === undefined || node.state.kind === "ready");
+    if (isGivenUp && !isMember && state !== "deleting") steps.push({ kind: "delete", name });
   }
   for (const name of missed.keys()) if (!machines.has(name as Machine["name"])) missed.delete(name);
   return steps;
@@ -81,7 +83,7 @@ function withMachine(
   if (state.kind === "asked") return propose({ kind: "noteMachine", at, machine: name, is: "made" });
   if (there.state === "starting" || there.state === "running") return [];
   // Its disk is intact, and it may be started again. The autoscaler gives it up once it has no last copy.
-  if (there.state === "stopped" && hasLastCopy(view, machine, at)) return [];
+  if (there.state === "stopped" && isWorthWaitingFor(view, catalogue(view, at).values(), name)) return [];
   const { problem } = there;
   // A shortage passes by itself, so it must not count towards stopping the pool.
   const isShortage = problem?.kind === "capacity" || problem?.kind === "quota";
@@ -93,13 +95,6 @@ function withMachine(
     ...(isShortage ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
   });
-}
-
-function hasLastCopy(view: StateView, { name }: Machine, now: number): boolean {
-  if (!view.nodes.has(name) || !supports(view, "artifacts")) return false;
-  return lastCopies(view, catalogue(view, now).values(), name).some(
-    ({ kind, copies }) => kind !== "logs" && copies > 1,
-  );
 }
 
 function withoutMachine({ listedAt, settleMs, missed }: Look, machine: Machine): readonly MachineStep[] {

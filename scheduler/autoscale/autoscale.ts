@@ -3,7 +3,7 @@ import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud
 import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
-import { mustMove } from "../state/artifacts/emptying.ts";
+import { isWorthWaitingFor } from "../state/artifacts/emptying.ts";
 import { lastHolders } from "./spared.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
@@ -183,11 +183,7 @@ function mustEvacuate(
   const node = nodes.get(name);
   if (cloud.plans.get(pool)?.leaving?.atOnce === true || node === undefined) return false;
   // A lost machine may only be cut off.
-  if (node.state.kind !== "ready")
-    return (
-      supports(view, "artifacts") &&
-      mustMove(view, artifacts().values(), node).some(({ kind }) => kind !== "logs")
-    );
+  if (node.state.kind !== "ready") return isWorthWaitingFor(view, artifacts().values(), name);
   const mayWait = supports(view, "artifacts") || now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
   if (mayWait && files.atRisk.has(name)) return true;
   // Machines that go together must not count on each other.

@@ -50,6 +50,11 @@ export function describeRestore(backup: Backup, self: NodeRecord, now: number): 
     "",
     "A backup holds no logs, outputs, checkpoints, uploaded code, files of data sets, events or audit trail.",
     "Those remain only on the nodes that still have their disks.",
+    ...(view.cloud.plans.size === 0
+      ? []
+      : [
+          "A resumed pool deletes idle machines. First copy the files of jobs newer than the backup from them.",
+        ]),
     "",
   ].join("\n");
 }

@@ -1,11 +1,11 @@
 import type { AddJoinToken, AdmitNode, ApplyResult, InitialiseMesh } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
-import { session, type NodeId } from "../../model/ids.ts";
+import { session } from "../../model/ids.ts";
 import { machineNumber } from "../../model/pool/machine.ts";
 import { contains, lastOf } from "../../model/index-set.ts";
 import { whyNotValid, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { RevokeJoinToken } from "../../model/node/membership-command.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
 import { NO_WITNESSES } from "../../model/node/witnesses.ts";
 import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./voting.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -98,18 +98,25 @@ export function admitNode(state: State, command: AdmitNode): ApplyResult {
 
 /**
  * Takes back a node that joined after the backup from which the mesh was restored. Its certificate proves its name and
- * number. A pool's machine has no record any more, and will be deleted, so it neither votes nor takes jobs.
+ * number. A pool's machine gets its record back, so that scale-down spares its last copies. If the backup lacks its pool,
+ * it neither votes nor takes jobs.
  */
-export function readmitNode(state: State, id: NodeId, number: number, at: number): void {
-  const { mesh } = state;
+export function readmitNode(state: State, { id, pool, spot }: NodeFacts, number: number, at: number): void {
+  const { mesh, cloud } = state;
   if (mesh?.restoreEpoch === undefined || state.nodes.has(id)) return;
   if (state.nodeByNumber(number) !== null || contains(mesh.removed?.numbers ?? [], number)) return;
   const drain = { since: at, by: "gpumesh", reason: "its pool bought it after the backup", deadline: null };
   const isBought = machineNumber(mesh.id, id) !== null;
+  const rejoinsPool = isBought && cloud.plans.has(pool) && supports(state, "artifacts");
+  if (rejoinsPool)
+    cloud.put({
+      kind: "machine",
+      machine: { name: id, pool, spot, state: { kind: "joined", since: at }, idleSince: null },
+    });
   admit(
     state,
     { node: id, requestId: null, at, numbered: true },
-    { number, ...(isBought && { vote: "barred", drain }) },
+    { number, ...(isBought && !rejoinsPool && { vote: "barred", drain }) },
   );
 }
 

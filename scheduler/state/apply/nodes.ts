@@ -35,7 +35,7 @@ import { readmitNode } from "./mesh.ts";
 export function registerNode(state: State, command: RegisterNode, index: number): ApplyResult {
   const { facts, at, readmitAs, absentMs = 0 } = command;
   const isOutdated = (facts.format ?? 0) < formatOf(state);
-  if (readmitAs !== undefined && !isOutdated) readmitNode(state, facts.id, readmitAs, at);
+  if (readmitAs !== undefined && !isOutdated) readmitNode(state, facts, readmitAs, at);
   const node = state.nodes.get(facts.id);
   if (node === undefined) {
     return refused(

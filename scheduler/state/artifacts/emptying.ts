@@ -3,7 +3,8 @@ import type { NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, type Artifact } from "./catalogue.ts";
 import { lastCopies } from "./plan.ts";
-import { jobId } from "../../model/ids.ts";
+import { supports } from "../../model/format.ts";
+import { jobId, type NodeId } from "../../model/ids.ts";
 
 /** Keeps an entry of the log small. */
 const CHANGES_MAX = 1_000;
@@ -15,6 +16,14 @@ export function mustMove(
   { id, state }: NodeRecord,
 ): readonly Artifact[] {
   return lastCopies(view, artifacts, id).filter(({ copies }) => copies > 1 || state.kind === "ready");
+}
+
+/** Whether a pool keeps a machine that is lost or stopped: it has the last copy of more than logs and ordinary results. */
+export function isWorthWaitingFor(view: StateView, artifacts: Iterable<Artifact>, node: NodeId): boolean {
+  return (
+    supports(view, "artifacts") &&
+    lastCopies(view, artifacts, node).some(({ kind, copies }) => kind !== "logs" && copies > 1)
+  );
 }
 
 /** The next command that strikes a leaving or wiped node off the lists of holders, or forgets what nothing needs. Null for none. */
