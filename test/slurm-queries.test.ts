@@ -15,6 +15,8 @@ import { memberId } from "../scheduler/model/job/job-array.ts";
 import type { JobSpec } from "../scheduler/model/job/job.ts";
 import { TestCluster, testExit } from "../scheduler/state/testing/cluster.fixture.ts";
 import { answerInJob } from "../slurm/model/own-job.ts";
+import type { Call } from "../slurm/node/call.ts";
+import { timeLimitCode } from "../slurm/node/signals.ts";
 
 // The CLI, as the user ada, against the API's handlers and the state machine. Layouts are those of Slurm 22.05.8.
 const bench = new TestBench();
@@ -271,4 +273,24 @@ it("the leader sends neither old jobs nor each waiting task, and one command can
   const before = cluster.log.length;
   await output("scancel -u alice -t PENDING");
   expect(cluster.log.slice(before)).toMatchObject([{ kind: "cancelJob", job: 7 }]);
+});
+
+it("counts no pause against the time limit, in queries and for --signal", async ({ onTestFinished }) => {
+  for (const name of ["n1", "n2", "n3"]) cluster.register(name, { format: 4 });
+  const job = running(BATCH);
+  cluster.skip(5_100_000);
+  cluster.expire("n1");
+  cluster.skip(240_000);
+  cluster.register("n1", { format: 4 });
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => cluster.now);
+  onTestFinished(() => clock.mockRestore());
+  // Each command of the test cluster takes a second.
+  expect(await output("squeue -h -o %M,%L")).toEqual(["1:25:02,4:58"]);
+
+  const mesh = await connectMesh({ context: bench.folder });
+  const shown = await mesh.job(job).finally(() => mesh.close());
+  const call = { words: ["USR1@90"], allocation: { nodes: [] } } as unknown as Call;
+  expect(timeLimitCode(call, shown)).toMatch(/^sleep/);
+  cluster.skip(210_000);
+  expect(timeLimitCode(call, shown)).toContain("gm_signal USR1");
 });

@@ -610,12 +610,17 @@ interface Job__Output {
    * Absent for a job that has not run, or ran before 0.3.0.
    */
   'goodput'?: (Goodput__Output | null);
+  /**
+   * How long the running attempt has been paused in all, which does not count against its time limit; absent for 0.
+   */
+  'pausedMs'?: (number);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
   '_filesAtRisk'?: "filesAtRisk";
   '_goodput'?: "goodput";
+  '_pausedMs'?: "pausedMs";
 }
 /**
  * The disk space that ended jobs take on a node.

@@ -32,7 +32,7 @@ export function signalCode(
 export function timeLimitCode(call: Call, job: Job__Output): string {
   const { signal, target, seconds } = signalOf(call);
   const { maxRunSeconds = Infinity, deadline = Infinity } = JSON.parse(job.specJson) as JobSpec;
-  const endsAt = Math.min(job.startedAtMs + maxRunSeconds * 1_000, deadline);
+  const endsAt = Math.min(job.startedAtMs + (job.pausedMs ?? 0) + maxRunSeconds * 1_000, deadline);
   const leftMs =
     Math.max(endsAt - seconds * 1_000 - 2 * SIGNAL_LEAD_MS, job.startedAtMs + TIME_CHECK_MS) - Date.now();
   if (leftMs > 0) return `sleep ${Math.floor(Math.min(leftMs, TIME_CHECK_MS) / 1_000)}; exit 1`;

@@ -27,6 +27,7 @@ import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
+import { totalPausedMs } from "../../../scheduler/model/job/time-limits.ts";
 import { describeMissingMetric, presentTrial } from "./present-trials.ts";
 
 type StateView = ReturnType<Store["view"]>;
@@ -37,6 +38,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
   const times = timesOf(record);
   const waits = explainWait(view, record.id, now);
   const checkpoint = checkpointStatus(view, record, now);
+  const pausedMs = state.kind === "running" ? totalPausedMs(state.attempt, now) : 0;
   return {
     id: record.id,
     name: spec.name,
@@ -63,6 +65,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     ...presentRemoval(record),
     ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
     ...presentPause(view, record),
+    ...(pausedMs > 0 && { pausedMs }),
     ...presentLosses(view, record),
     ...pastOf(record, now),
     ...goodputUntil(view, record, now),

@@ -1,5 +1,5 @@
 import { durationSeconds } from "../text/duration.ts";
-import { NOTICE_MS, type JobRecord, type JobSpec } from "./job.ts";
+import { NOTICE_MS, type Attempt, type JobRecord, type JobSpec } from "./job.ts";
 
 /**
  * Until when the job's attempt may run (Unix ms); null without a limit, or without an attempt that could reach it. A pause
@@ -15,6 +15,12 @@ export function runsUntil({
   const limit = isCounting ? state.startedAt + pausedMs + maxRunSeconds * 1_000 : Infinity;
   const until = Math.min(limit, deadline);
   return until === Infinity ? null : until;
+}
+
+/** How long the attempt has been paused in all, until `now` (Unix ms). */
+export function totalPausedMs({ absences }: Attempt, now: number): number {
+  const { pausedAt = now, pausedMs = 0 } = absences ?? {};
+  return pausedMs + now - pausedAt;
 }
 
 /** The exit code of a job that ran for too long. `timeout` uses the same code. */

@@ -71,7 +71,7 @@ export function within(folder: string | null, path = "."): string {
 }
 
 function times(
-  { endedAtMs, attempts }: Job,
+  { endedAtMs, attempts, pausedMs = 0 }: Job,
   { maxRunSeconds = Infinity, begin = 0 }: JobSpec,
   startedAt: number,
   now: number,
@@ -79,11 +79,14 @@ function times(
   return {
     startedAt,
     expectedStart: startedAt || begin,
-    expectedEnd: endedAtMs || (startedAt && startedAt + maxRunSeconds * 1_000),
+    expectedEnd: endedAtMs || (startedAt && startedAt + pausedMs + maxRunSeconds * 1_000),
     limitSeconds: maxRunSeconds,
     usedSeconds:
       startedAt &&
-      Math.max(0, Math.floor(((attempts.at(-1)?.endedAtMs || endedAtMs || now) - startedAt) / 1_000)),
+      Math.max(
+        0,
+        Math.floor(((attempts.at(-1)?.endedAtMs || endedAtMs || now) - startedAt - pausedMs) / 1_000),
+      ),
   };
 }
 

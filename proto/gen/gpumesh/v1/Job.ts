@@ -134,12 +134,17 @@ export interface Job {
    * Absent for a job that has not run, or ran before 0.3.0.
    */
   'goodput'?: (_gpumesh_v1_Goodput | null);
+  /**
+   * How long the running attempt has been paused in all, which does not count against its time limit; absent for 0.
+   */
+  'pausedMs'?: (number | string | Long);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
   '_filesAtRisk'?: "filesAtRisk";
   '_goodput'?: "goodput";
+  '_pausedMs'?: "pausedMs";
 }
 
 export interface Job__Output {
@@ -265,10 +270,15 @@ export interface Job__Output {
    * Absent for a job that has not run, or ran before 0.3.0.
    */
   'goodput'?: (_gpumesh_v1_Goodput__Output | null);
+  /**
+   * How long the running attempt has been paused in all, which does not count against its time limit; absent for 0.
+   */
+  'pausedMs'?: (number);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
   '_pause'?: "pause";
   '_filesAtRisk'?: "filesAtRisk";
   '_goodput'?: "goodput";
+  '_pausedMs'?: "pausedMs";
 }
