@@ -30,7 +30,7 @@ it("a job is told how often to save, from its own save and from what another job
   await mesh.client.resume(["n2"]);
 
   writeFileSync(join(mesh.dir, "train.py"), script);
-  const commandLine = `PYTHONPATH=${join(repositoryRoot, "daemon/http")} python3 -B ${join(mesh.dir, "train.py")}`;
+  const commandLine = `PYTHONPATH=${join(repositoryRoot, "clients/python")} python3 -B ${join(mesh.dir, "train.py")}`;
   const id = await mesh.submit({
     ...onSpot,
     checkpoint: { path: "steps" },

@@ -70,6 +70,6 @@ it("two builds give equal files, as their checksums say", async () => {
   await makePackages(again);
   const sums = readFileSync(join(dist, "SHA256SUMS"), "utf8");
   expect(readFileSync(join(again, "SHA256SUMS"), "utf8")).toBe(sums);
-  expect(readdirSync(dist)).toHaveLength(4);
+  expect(readdirSync(dist)).toHaveLength(6);
   execFileSync("sha256sum", ["--check", "--strict", "SHA256SUMS"], { cwd: dist });
 });
