@@ -49,7 +49,7 @@ export function afterReturn(current: Active, at: number, absentMs: number): Acti
   const { attempt } = current;
   if (current.kind === "starting" || current.startedAt === null || !canPause(attempt)) return current;
   const before = attempt.absences ?? NO_ABSENCES;
-  const excusedUntil = at + EXCUSED_MS_MIN + Math.min(Math.max(0, absentMs), TCP_BACKOFF_MS_MAX);
+  const excusedUntil = at + excusedMs(absentMs);
   const leftAt = Math.max(at - absentMs, before.resumedAt ?? current.startedAt);
   const pause = attempt.onNodeLost === "wait" ? {} : { pausedAt: Math.min(leftAt, before.pausedAt ?? at) };
   const absences = { ...before, ...pause, excusedUntil: Math.max(excusedUntil, before.excusedUntil) };
@@ -83,6 +83,11 @@ export function isWorthWaiting({ spec }: JobRecord, current: Active): boolean {
 /** The shims of older attempts kill their ranks at the deadline. */
 function canPause({ format = 0 }: Attempt): boolean {
   return supports({ format }, "pause");
+}
+
+/** For how long after a node's return a failure uses no retry. */
+export function excusedMs(absentMs: number): number {
+  return EXCUSED_MS_MIN + Math.min(Math.max(0, absentMs), TCP_BACKOFF_MS_MAX);
 }
 
 /** The expiry that paused a part still proves that it does not run, because its node has not returned. */

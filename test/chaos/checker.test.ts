@@ -68,6 +68,7 @@ const sound: History = {
   leftovers: [],
 };
 const zombie = inserted(10, "126 wait 0 1 1 1 2 b 7001 GPU-b 1");
+const failure = inserted(4, "102 fail 1 1 1 0 2 a 7001 GPU-a 1");
 const doubleUse = inserted(11, "130 wait 3 1 2 0 2 a 7001 GPU-a 1");
 
 it.each<[string, Partial<History>]>([
@@ -76,6 +77,10 @@ it.each<[string, Partial<History>]>([
   ["two halves of a GPU", { journal: doubleUse.journal.map((entry) => ({ ...entry, gpuFraction: 0.5 })) }],
   ["an interruption without a majority of witnesses", fault({ nodes: ["c", "d", "e"] })],
   ["a restart after a fault that outlasts the wait", fault({ effect: "loss" })],
+  [
+    "a failure that is excused after a node's return",
+    { ...failure, ...fault({ from: 50, to: 60, effect: "loss" }) },
+  ],
   ["a log that is said to be lost after a fault", followed("2\n", null)],
 ])("the checker accepts %s", (_, change) => {
   expect(check({ ...sound, ...change })).toEqual([]);
@@ -99,6 +104,11 @@ it.each<[string, Rule, Partial<History>]>([
   ["an interruption by a quick restart", "survival", fault({ effect: "silence" })],
   ["an interruption by the loss of other nodes", "survival", fault({ nodes: ["d", "e"] })],
   ["an interruption long after a fault", "survival", fault({ from: 50, to: 60 })],
+  [
+    "a failure that is excused long after a fault",
+    "survival",
+    { ...failure, ...fault({ from: 10, to: 20 }) },
+  ],
   ["an interruption before a fault", "survival", fault({ from: 115 })],
   ["a restart although the node came back in time", "waits", fault({ effect: "loss", from: 101, to: 106 })],
   ["a wait without a reason", "explanations", { explanations: [{ subject: "job 2 waited", reason: "" }] }],

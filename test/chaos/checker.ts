@@ -1,6 +1,7 @@
 import { KILL_MS, LEASE_MS } from "../../daemon/leader/timing.ts";
 import type { Disturbance, Entry, History, MemorySample } from "./history.ts";
 import { SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../scheduler/model/job/pause.ts";
+import { excusedMs } from "../../scheduler/state/pause.ts";
 
 export type Rule = keyof typeof RULES;
 
@@ -17,6 +18,8 @@ interface Interruption {
   readonly causes: readonly Disturbance[];
   /** When the last of its ranks started; Infinity if one never did. */
   readonly startedAt: number;
+  /** A rank failed by itself, which counts as an interruption for a while after a node's return. */
+  readonly hasFailed: boolean;
 }
 
 /** docs/internals/chaos.md states each rule, and the limits that it allows for. */
@@ -64,13 +67,17 @@ export function* findInterruptions({
     const account = jobs.find(({ id }) => id === job)?.attempts.find(({ number }) => number === attempt);
     if (account?.outcome !== "retried") continue;
     const ends = [...new Map(entries.map(({ rank, at }) => [rank, at])).values()];
+    const hasFailed = entries.some(({ event }) => event === "fail");
     // A node can be lost between a rank's exit and its report, or while the others wait for a rank to start.
-    const isOpenEnded =
-      ends.length < size || entries.some(({ event }) => event === "done" || event === "fail");
+    const isOpenEnded = ends.length < size || hasFailed || entries.some(({ event }) => event === "done");
     const restart = journal.find((entry) => entry.job === job && entry.attempt > attempt)?.at ?? Infinity;
     const from = (ends.length < size ? entries[0].at : Math.min(...ends)) - 2 * LEASE_SECONDS;
     const to = isOpenEnded ? restart : Math.max(...ends) + LEASE_SECONDS;
-    const near = disturbances.filter((each) => each.effect !== "none" && each.from <= to && each.to >= from);
+    const until = (each: Disturbance): number =>
+      each.to + (hasFailed ? excusedMs(1_000 * (each.to - each.from)) / 1_000 : 0);
+    const near = disturbances.filter(
+      (each) => each.effect !== "none" && each.from <= to && until(each) >= from,
+    );
     const direct = near.filter(
       ({ effect, nodes }) => effect !== "silence" && nodes.some((node) => account.nodes.includes(node)),
     );
@@ -83,14 +90,15 @@ export function* findInterruptions({
       reason: account.reason,
       causes,
       startedAt: starts.length < size ? Infinity : Math.max(...starts),
+      hasFailed,
     };
   }
 }
 
 /** The interrupted attempts whose nodes all came back while the leader should still have waited. */
 export function findNeedlessRestarts(history: History): readonly Interruption[] {
-  return [...findInterruptions(history)].filter(({ causes, startedAt }) => {
-    if (causes.length === 0 || causes.some(({ effect }) => effect === "death")) return false;
+  return [...findInterruptions(history)].filter(({ causes, startedAt, hasFailed }) => {
+    if (hasFailed || causes.length === 0 || causes.some(({ effect }) => effect === "death")) return false;
     const lostAt = Math.min(...causes.map(({ from }) => from)) + LEASE_SECONDS;
     const backAt = Math.max(...causes.map(({ to }) => to)) + RETURN_SECONDS;
     return backAt < lostAt + Math.min(lostAt - startedAt, SPOT_NODE_TIMEOUT_MS_DEFAULT / 1_000);
