@@ -30,8 +30,9 @@ it("loses no byte while every machine of a mesh is replaced", async ({ onTestFin
   await user(
     "gpumesh run --name ended --checkpoint out -- 'mkdir -p out; cp bytes out/model; cp bytes result; md5sum <bytes'",
   );
+  // It ends only on a new machine, however long the replacement takes.
   const count =
-    "n=$(cat out/n || echo 0); echo from $n; while [ $n -lt 60 ]; do sleep 5; n=$((n + 5)); echo $n >out/n; done";
+    "n=$(cat out/n || echo 0); echo from $n; until [ $n -ge 60 ] && [ -d /srv/nvme ]; do sleep 5; n=$((n + 5)); echo $n >out/n; done";
   await user(`gpumesh run -d --name running --checkpoint out -- '${count}'`);
   await user(
     "cp bytes code; gpumesh run -d --name queued --data set --begin 2099-01-01T00:00:00Z -- 'cmp code $GPUMESH_DATA_set/bytes && md5sum <code'",
