@@ -234,8 +234,19 @@ export async function untilOrThrow(
 
 /** The arguments of a process, each followed by NUL; empty if it has ended. */
 export function commandOf(pid: number): string {
+  return readOrEmpty(`/proc/${pid}/cmdline`);
+}
+
+/** Whether SIGSTOP or the freezer of cgroup v2 holds the process. */
+export function isPaused(pid: number): boolean {
+  const [, group] = /^0::(.*)$/m.exec(readOrEmpty(`/proc/${pid}/cgroup`)) ?? [];
+  const events = readOrEmpty(`${findCgroup2(readOrEmpty("/proc/self/mounts"))}${group}/cgroup.events`);
+  return /^frozen 1$/m.test(events) || /^State:\s+T/m.test(readOrEmpty(`/proc/${pid}/status`));
+}
+
+function readOrEmpty(path: string): string {
   try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8");
+    return readFileSync(path, "utf8");
   } catch {
     return "";
   }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRemoteShell } from "../harness/test-daemon.ts";
+import { isPaused, isRemoteShell } from "../harness/test-daemon.ts";
 import type { Mpi, MpiJobs } from "./mpi-jobs.ts";
 
 /**
@@ -78,7 +78,9 @@ export const mpiFaults = (broadcastMiB = 1_024): Readonly<Record<string, Fault>>
       jobs.hosts.cut(other, 3);
     }
     const endingMs = await ending;
-    assert.deepEqual(jobs.running(), []);
+    // The ranks of the lost host stay paused until it hears that the attempt is over.
+    const paused = jobs.hosts.processes(3).filter(isPaused);
+    assert.deepEqual(jobs.running(jobs.hosts.processes().filter((pid) => !paused.includes(pid))), []);
     jobs.hosts.heal();
     finish();
     const { attempts } = await jobs.mesh.succeeded(id);

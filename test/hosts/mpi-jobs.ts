@@ -97,9 +97,9 @@ export class MpiJobs {
     }
   }
 
-  /** The command lines of all MPI processes on the hosts. */
-  running(): readonly string[] {
-    const commands = this.hosts.processes().map((pid) => commandOf(pid).replaceAll("\0", " "));
+  /** The command lines of all MPI processes on the hosts, or of those among `pids`. */
+  running(pids = this.hosts.processes()): readonly string[] {
+    const commands = pids.map((pid) => commandOf(pid).replaceAll("\0", " "));
     return commands.filter((command) => HELPERS.test(command) || command.includes("mpi-job"));
   }
 
