@@ -75,7 +75,7 @@ describe("PyTorch on five hosts", () => {
     return Number(lines[0]?.slice(beginning.length));
   }
 
-  /** Cuts off the host of the job's fourth part. */
+  /** Cuts off the host of the job's fourth part. The leader then waits for it as long as the attempt has run. */
   async function loseOne(id: number): Promise<string> {
     const lost = (await on.mesh.client.job(id)).attempts[0]?.parts[3]?.node ?? "";
     const number = Number(lost.slice(1));
@@ -83,6 +83,8 @@ describe("PyTorch on five hosts", () => {
       on.hosts.cut(number, other);
       on.hosts.cut(other, number);
     }
+    const hasRestarted = async (): Promise<boolean> => (await on.mesh.client.job(id)).attempts.length > 1;
+    await on.mesh.until(hasRestarted, "a second attempt", 120_000);
     return lost;
   }
 
