@@ -1,8 +1,10 @@
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { connect as connectTcp } from "node:net";
+import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { connectivityState, Server, status } from "@grpc/grpc-js";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { TRANSFER_SERVER_NAME } from "../../../transfer/stream.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { channelErrorOf, openChannel, openJoiningChannel } from "./channels.ts";
 import {
@@ -279,6 +281,31 @@ describe("start, renew and stop", () => {
     expect(error).toMatchObject({ code: "refused", retryable: true });
     channel.close();
     idle.destroy();
+  });
+
+  it("stops after the worker that took a transfer has ended", async () => {
+    const transfer = Promise.withResolvers<Socket>();
+    const listener = createListener({
+      host: "127.0.0.1",
+      port: 0,
+      identity: alpha,
+      mutual: new Server(),
+      joining: new Server(),
+      onTransfer: transfer.resolve,
+      onRefused: () => undefined,
+    });
+    await listener.start();
+    const caller = connectTls({ host: "127.0.0.1", port: listener.port, servername: TRANSFER_SERVER_NAME });
+    caller.on("error", () => undefined);
+    const socket = await transfer.promise;
+    const worker = spawn(process.execPath, ["-e", 'process.on("message", () => process.exit())'], {
+      stdio: ["ignore", "ignore", "ignore", "ipc"],
+    });
+    worker.send("take", socket, { keepOpen: true });
+    await once(worker, "exit");
+    await listener.stop();
+    expect(socket.destroyed).toBe(true);
+    caller.destroy();
   });
 });
 

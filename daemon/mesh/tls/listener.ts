@@ -94,6 +94,8 @@ type Connection = {
   readonly remoteAddress: string;
   /** The TCP socket, or the TLS socket that owns it once the handshake is finished. */
   socket: Socket;
+  /** Resolves when the TCP socket is closed. */
+  readonly closed: Promise<unknown>;
   stage: "hello" | "handshake" | "open" | "closing";
   /** From the certificate of a member, once the handshake is finished. */
   identity?: Identity | null;
@@ -160,9 +162,9 @@ class TwoEndpointListener implements Listener {
   }
 
   async stop(): Promise<void> {
-    const closed = new Promise<void>((resolve) => {
-      this.#server.close(() => resolve());
-    });
+    // Its callback never comes once a child process that was sent a socket has ended (`_usingWorkers` in Node's lib/net.js).
+    this.#server.close();
+    const closed = Promise.all(this.#connections.values().map((connection) => connection.closed));
     for (const connection of this.#handshaking) {
       connection.stage = "closing";
       connection.socket.destroy();
@@ -228,7 +230,8 @@ class TwoEndpointListener implements Listener {
   #accept(socket: Socket): void {
     const endpoints = endpointsOf(socket);
     const remoteAddress = `${socket.remoteAddress}:${socket.remotePort}`;
-    const connection: Connection = { remoteAddress, socket, stage: "hello" };
+    const closed = new Promise((resolve) => void socket.once("close", resolve));
+    const connection: Connection = { remoteAddress, socket, closed, stage: "hello" };
     socket.on("error", ignoreError);
     if (this.#handshaking.size >= this.#limits.handshakesMax) {
       return this.#refuse(
