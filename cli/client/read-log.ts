@@ -72,6 +72,8 @@ export async function* readLog(
           yield { kind: "data", attempt, command, stream, offset, data };
           offset += data.length;
         }
+        if (chunk.mayBeTruncated)
+          yield { kind: "lost", ...target, reason: "the copy may lack the last lines", fromCopy: true };
         if (chunk.end) return;
       }
       // The stream ended without an error, but did not say that the log is complete. A daemon that stops ends it like

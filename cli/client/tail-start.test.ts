@@ -15,7 +15,13 @@ it("finds where the last lines begin, however long they are", async () => {
         async function* open(offset: number) {
           const start = Math.max(0, log.length + offset);
           for (let at = start; at < log.length; at += 30_000)
-            yield { offset: at, data: log.subarray(at, at + 30_000), end: false, afterGap: false };
+            yield {
+              offset: at,
+              data: log.subarray(at, at + 30_000),
+              end: false,
+              afterGap: false,
+              mayBeTruncated: false,
+            };
         }
         const start = await tailStart(open, count);
         const ends = log.toString().replace(/\n$/, "").split("\n");

@@ -27,11 +27,12 @@ export async function* heldLog(
   const attempt = request.attempt ?? 0;
   const { command = "", copyOf = "", fileName = "" } = request;
   const part = copyOf === "" ? agent.part(job, attempt) : undefined;
-  const copy =
-    copyOf === ""
-      ? null
-      : (blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName) ??
-        logCopies.log(copyOf, `${job}.${attempt}/${fileName}`));
+  const name = `${job}.${attempt}`;
+  const kept =
+    copyOf === "" ? null : blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
+  const isShipped = copyOf !== "" && kept === null;
+  const copy = isShipped ? logCopies.log(copyOf, `${name}/${fileName}`) : kept;
+  const mayBeTruncated = isShipped && !logCopies.isComplete(copyOf, name);
   const current = () => part?.log(command) ?? copy;
   const log = current();
   if (log === null) {
@@ -59,7 +60,7 @@ export async function* heldLog(
     if (!(error instanceof FileSystemHangs)) throw error;
     throw new CallError(status.FAILED_PRECONDITION, `the log cannot be read: ${error.message}`);
   }
-  yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true };
+  yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true, mayBeTruncated };
 }
 
 function outputIsGone(where: string): CallError {

@@ -2284,6 +2284,8 @@ type LogPiece = {
   readonly node: string;
   /** One line. */
   readonly reason: string;
+  /** The log was read to the end of a copy. Whether its node wrote more is not known. */
+  readonly fromCopy?: true;
 };
 interface LogsOptions {
   /** Continue until the job has ended, through all its attempts. Default: end with the output that exists now. */

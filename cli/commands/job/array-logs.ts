@@ -2,7 +2,7 @@ import type { Job, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, write, type Cli, type GlobalOptions } from "../../cli.ts";
 import { jsonLine } from "../../output/json.ts";
 import { LinePrefixer, LineBudget } from "../../output/line-prefixer.ts";
-import { describeLoss, type CopiedLogs } from "./copy-logs.ts";
+import { writePieces, type CopiedLogs } from "./copy-logs.ts";
 import { jobName } from "./describe-job.ts";
 
 const MEMBERS_AT_ONCE = 64;
@@ -22,14 +22,10 @@ export async function copyArrayLogs(
   const budget = new LineBudget();
   const copy = async (member: Job): Promise<void> => {
     const writer = output === "json" ? jsonLines(cli, member) : prefixedLines(cli, member, budget);
-    for await (const piece of mesh.logs(member.id, options)) {
-      if (piece.kind === "lost") {
-        lost++;
-        note(cli, `${jobName(member)}: ${describeLoss(piece)}`);
-      }
-      await writer.add(piece);
-    }
-    await writer.end();
+    const copied = await writePieces(mesh.logs(member.id, options), writer, (loss) =>
+      note(cli, `${jobName(member)}: ${loss}`),
+    );
+    lost += copied.lost;
   };
   if (options.follow === true) await followMembers(mesh, id, copy);
   else for (const member of await startedMembers(mesh, id)) await copy(member);

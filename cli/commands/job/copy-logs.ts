@@ -21,12 +21,24 @@ export async function copyLogs(
   jobId: number,
   options: LogsOptions,
 ): Promise<CopiedLogs> {
-  let lost = 0;
   const writer = output === "json" ? jsonWriter(cli) : textWriter(cli, mesh, jobId, options);
-  for await (const piece of mesh.logs(jobId, options)) {
+  return writePieces(mesh.logs(jobId, options), writer, (loss) => note(cli, loss));
+}
+
+/** Writes all pieces, and reports each loss once. A copy that was read to its end does not count as lost. */
+export async function writePieces(
+  pieces: AsyncIterable<LogPiece>,
+  writer: PieceWriter,
+  report: (loss: string) => void,
+): Promise<CopiedLogs> {
+  let lost = 0;
+  const reported = new Set<string>();
+  for await (const piece of pieces) {
     if (piece.kind === "lost") {
-      lost++;
-      note(cli, describeLoss(piece));
+      if (!piece.fromCopy) lost++;
+      const loss = describeLoss(piece);
+      if (!reported.has(loss)) report(loss);
+      reported.add(loss);
     }
     await writer.add(piece);
   }
@@ -98,6 +110,9 @@ export function describeLoss({
   attempt,
   node,
   reason,
+  fromCopy,
 }: Extract<LogPiece, { kind: "lost" }>): string {
+  if (fromCopy)
+    return `the output of attempt ${attempt} on node ${node} comes from a copy, which may lack the last lines`;
   return `the rest of ${stream} of ${command} (attempt ${attempt}) on node ${node} is lost: ${reason}`;
 }

@@ -10,6 +10,9 @@ import * as fs from "node:fs/promises";
 /** The copy of a longer log keeps only its end: at least half of this. */
 export const LOG_COPY_BYTES_MAX = 128 * 1024 * 1024;
 const LOG_NAME = /^\d+\.\d+\/[^./][^/]*$/;
+/** An empty file beside the copies of an attempt's logs. It is sent after their last bytes. */
+export const END_MARKER = ".ended";
+const END_MARKER_NAME = /^\d+\.\d+\/\.ended$/;
 
 /** This node's copies of the logs that jobs have written on other nodes: `ORIGIN/ATTEMPT/FILE`. */
 export class LogCopies {
@@ -35,7 +38,7 @@ export class LogCopies {
     await needFreeSpace(this.#root);
     const sizes = [];
     for (const range of ranges) {
-      if (!LOG_NAME.test(range.name))
+      if (!LOG_NAME.test(range.name) && !END_MARKER_NAME.test(range.name))
         throw new Error(`${JSON.stringify(range.name)} is not the name of a log`);
       sizes.push(await appendRange(join(this.folder(origin), range.name), range));
     }
@@ -50,6 +53,11 @@ export class LogCopies {
       : null;
   }
 
+  /** False while the origin may have more of the attempt's logs than this node. */
+  isComplete(origin: string, attempt: string): boolean {
+    return existsSync(join(this.folder(origin), attempt, END_MARKER));
+  }
+
   /** The folder of each attempt, with the time of its last output and its size. */
   async *attempts(): AsyncGenerator<
     { readonly name: string; readonly job: number; readonly endedAtMs: number; readonly outputBytes: number },
@@ -58,7 +66,8 @@ export class LogCopies {
     for (const origin of await listNames(this.#root))
       for (const attempt of await listNames(this.folder(origin))) {
         const name = join(this.folder(origin), attempt);
-        const logs = await Promise.all((await listNames(name)).map((file) => fs.stat(join(name, file))));
+        const files = (await listNames(name)).filter((file) => file !== END_MARKER);
+        const logs = await Promise.all(files.map((file) => fs.stat(join(name, file))));
         const endedAtMs = Math.max(0, ...logs.map(({ mtimeMs }) => mtimeMs));
         const outputBytes = logs.reduce((sum, { blocks }) => sum + 512 * blocks, 4_096);
         yield { name, job: Number.parseInt(attempt, 10), endedAtMs, outputBytes };

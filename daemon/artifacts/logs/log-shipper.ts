@@ -54,7 +54,7 @@ export class LogShipper {
 
   /** Gives a new holder all that this node has of the origin's logs. */
   async copy(origin: string, to: string): Promise<void> {
-    const { self, copies, folders } = this.#options;
+    const { self, copies, folders, running } = this.#options;
     const append = this.#appendOn(to, origin);
     await append([]);
     const root = copies.folder(origin);
@@ -62,8 +62,9 @@ export class LogShipper {
     if (origin === self) {
       this.#holders.set(to, { complete: new Set(), failures: 0 });
       [this.#shipped, this.#askedAtMs] = [null, performance.now()];
+      await sendLogs(await folders(), (attempt) => !running().has(attempt), append);
     }
-    await sendLogs(origin === self ? [...(await folders()), ...copied] : copied, append);
+    await sendLogs(copied, (attempt) => copies.isComplete(origin, attempt), append);
   }
 
   async #ship(): Promise<void> {
@@ -94,6 +95,7 @@ export class LogShipper {
     try {
       await sendLogs(
         [...open.filter(({ attempt }) => running.has(attempt)), ...ended],
+        (attempt) => !running.has(attempt),
         this.#appendOn(name, this.#options.self),
       );
     } catch (error) {

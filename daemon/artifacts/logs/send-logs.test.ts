@@ -15,12 +15,16 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 /** Returns the bytes that were sent. */
-async function send(from: string, to: string): Promise<number> {
+async function send(from: string, to: string, isComplete = false): Promise<number> {
   let bytes = 0;
-  await sendLogs([{ attempt: "1.1", path: join(root, from) }], (ranges) => {
-    for (const { data } of ranges) bytes += data.length;
-    return new LogCopies(join(root, to)).append("n1", ranges);
-  });
+  await sendLogs(
+    [{ attempt: "1.1", path: join(root, from) }],
+    () => isComplete,
+    (ranges) => {
+      for (const { data } of ranges) bytes += data.length;
+      return new LogCopies(join(root, to)).append("n1", ranges);
+    },
+  );
   return bytes;
 }
 
@@ -43,4 +47,25 @@ it("keeps the end of a long log at its offsets, also in the copy of a copy", asy
   const copy = fs.readFileSync(join(root, "b/n1/1.1/stdout.txt"));
   expect(copy.toString("utf8", 0, 100)).toContain("bytes were dropped up to here");
   expect(copy.toString("utf8", LOG_COPY_BYTES_MAX)).toBe("\nthe end\n");
+});
+
+it("marks a copy as complete only once it has the last bytes of an ended attempt", async () => {
+  const copies = new LogCopies(join(root, "a"));
+  fs.writeFileSync(log, "one\n");
+  // A job cannot set the marker itself.
+  fs.writeFileSync(join(root, "logs/.ended"), "");
+  await send("logs", "a");
+  fs.appendFileSync(log, "two\n");
+  const cutOff = sendLogs(
+    [{ attempt: "1.1", path: join(root, "logs") }],
+    () => true,
+    (ranges) =>
+      ranges.some(({ data }) => data.length > 0)
+        ? Promise.reject(new Error("cut off"))
+        : copies.append("n1", ranges),
+  );
+  await expect(cutOff).rejects.toThrow("cut off");
+  expect(copies.isComplete("n1", "1.1")).toBe(false);
+  await send("logs", "a", true);
+  expect(copies.isComplete("n1", "1.1")).toBe(true);
 });

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { LogRange__Output } from "../../../proto/gen/gpumesh/v1/LogRange.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
-import { LOG_COPY_BYTES_MAX } from "./log-copies.ts";
+import { END_MARKER, LOG_COPY_BYTES_MAX } from "./log-copies.ts";
 import { gapIn } from "./log-gap.ts";
 import { nextLine } from "./next-line.ts";
 import { openOutput } from "./output-file.ts";
@@ -31,24 +31,34 @@ interface Log {
   readonly changedAtMs: number;
 }
 
-/** Brings a holder's copies up to the present length of these logs. */
-export async function sendLogs(folders: readonly LogFolder[], append: AppendLogs): Promise<void> {
+/** Brings a holder's copies up to the present length of these logs, and then marks the complete ones. */
+export async function sendLogs(
+  folders: readonly LogFolder[],
+  isComplete: (attempt: string) => boolean,
+  append: AppendLogs,
+): Promise<void> {
   const logs: Log[] = [];
-  for (const folder of folders) logs.push(...(await listLogs(folder)));
+  const markers: string[] = [];
+  for (const folder of folders) {
+    // In this order, the sizes of complete logs are final.
+    const isFinal = isComplete(folder.attempt);
+    const found = await listLogs(folder);
+    logs.push(...found);
+    if (isFinal && found.length > 0) markers.push(`${folder.attempt}/${END_MARKER}`);
+  }
   for (let at = 0; at < logs.length; at += LOGS_PER_CALL) {
     const some = logs.slice(at, at + LOGS_PER_CALL);
-    const sizes = await append(
-      some.map(({ name, changedAtMs }) => ({
-        name,
-        changedAtMs,
-        offset: 0,
-        data: Buffer.alloc(0),
-        afterGap: false,
-      })),
-    );
+    const sizes = await append(some.map(({ name }) => emptyRange(name)));
     for (const [nth, log] of some.entries())
       if (log.size > (sizes[nth] ?? 0)) await sendRest(log, sizes[nth] ?? 0, append);
   }
+  for (let at = 0; at < markers.length; at += LOGS_PER_CALL)
+    await append(markers.slice(at, at + LOGS_PER_CALL).map(emptyRange));
+}
+
+/** Creates the copy if there is none, and asks for its size. */
+function emptyRange(name: string): LogRange__Output {
+  return { name, changedAtMs: 0, offset: 0, data: Buffer.alloc(0), afterGap: false };
 }
 
 async function sendRest(

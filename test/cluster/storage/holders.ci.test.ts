@@ -24,9 +24,13 @@ beforeAll(async () => {
 });
 afterAll(() => mesh?.stop());
 
-async function gpumesh(...words: readonly string[]): Promise<string> {
+function outputOf(...words: readonly string[]) {
   const line = [cliProgram, "--context", mesh.contextDir, ...words];
-  return (await promisify(execFile)(process.execPath, line, { cwd: folder })).stdout;
+  return promisify(execFile)(process.execPath, line, { cwd: folder });
+}
+
+async function gpumesh(...words: readonly string[]): Promise<string> {
+  return (await outputOf(...words)).stdout;
 }
 
 /** The files of these nodes that hold exactly this text. */
@@ -44,20 +48,19 @@ it("replaces a damaged block, and all that was on a wiped scratch disk", async (
   await gpumesh("run", "--pool", "n2", "--no-upload", "--", "echo logged");
   // If its restart is slow, the node is lost meanwhile, and the new copies go to another.
   const blocks = (nodes = "n?"): string[] => find(nodes, "block-store/trees", "a word\n");
+  const completeLogs = (nodes: string): number =>
+    fs.globSync(`${mesh.dir}/${nodes}/nvme/*/log-copies/n2/1.1/.ended`).length;
   const node = mesh.daemon("n2");
   await node.stop();
   fs.writeFileSync(blocks("n2")[0] ?? "", "a worm\n");
   await node.start();
   await mesh.until(() => blocks().length > 1, "the repair of the block");
 
-  await mesh.until(() => find("n1", "log-copies", "logged\n").length > 0, "the copy of the log");
+  await mesh.until(() => completeLogs("n1") > 0, "the copy of the log");
   await node.stop();
   fs.rmSync(`${node.folder}/nvme`, { recursive: true });
   await node.start();
-  await mesh.until(
-    () => blocks().length > 1 && find("n?", "log-copies", "logged\n").length > 1,
-    "new copies",
-  );
+  await mesh.until(() => blocks().length > 1 && completeLogs("n?") > 1, "new copies");
   expect(await mesh.log(1)).toBe("logged\n");
   expect(await gpumesh("run", "--pool", "n2", "--data", "words", "--", "cat $GPUMESH_DATA_words/word")).toBe(
     "a word\n",
@@ -104,6 +107,8 @@ it("keeps the log of a running job and the results of an ended one when their sp
   );
   await mesh.daemon("n3").killNode();
   await mesh.until(async () => Boolean((await mesh.client.job(running)).pause), "the pause");
-  expect(await gpumesh("logs", String(running))).toBe("step 1\n");
+  const { stdout, stderr } = await outputOf("logs", String(running));
+  expect(stdout).toBe("step 1\n");
+  expect(stderr.match(/on node n3 comes from a copy, which may lack the last lines/g)).toHaveLength(1);
   expect(await gpumesh("job", "files", "cat", String(ended), "model")).toBe("weights\n");
 });

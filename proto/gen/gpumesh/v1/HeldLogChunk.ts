@@ -10,6 +10,7 @@ export interface HeldLogChunk {
   'data'?: (Buffer | Uint8Array | string);
   'end'?: (boolean);
   'afterGap'?: (boolean);
+  'mayBeTruncated'?: (boolean);
 }
 
 /**
@@ -20,4 +21,5 @@ export interface HeldLogChunk__Output {
   'data': (Buffer);
   'end': (boolean);
   'afterGap': (boolean);
+  'mayBeTruncated': (boolean);
 }

@@ -17,6 +17,10 @@ export interface LogChunk {
    * that says so.
    */
   'afterGap'?: (boolean);
+  /**
+   * With `end`: the log was read from a copy, which may lack the last lines that its node has written.
+   */
+  'mayBeTruncated'?: (boolean);
 }
 
 export interface LogChunk__Output {
@@ -34,4 +38,8 @@ export interface LogChunk__Output {
    * that says so.
    */
   'afterGap': (boolean);
+  /**
+   * With `end`: the log was read from a copy, which may lack the last lines that its node has written.
+   */
+  'mayBeTruncated': (boolean);
 }

@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface LogRange {
   /**
-   * Such as `12.1/stdout.txt`.
+   * Such as `12.1/stdout.txt`. `12.1/.ended` says that the attempt's logs are complete.
    */
   'name'?: (string);
   'offset'?: (number | string | Long);
@@ -21,7 +21,7 @@ export interface LogRange {
 
 export interface LogRange__Output {
   /**
-   * Such as `12.1/stdout.txt`.
+   * Such as `12.1/stdout.txt`. `12.1/.ended` says that the attempt's logs are complete.
    */
   'name': (string);
   'offset': (number);
