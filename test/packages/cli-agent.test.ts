@@ -164,11 +164,18 @@ it("gives 200 commands at once the results that they have without it", { timeout
     return async (setting: string) => {
       const variables = { GPUMESH_AGENT: setting, GPUMESH_CONTEXT: contextDir, A: `value-${nth}` };
       // The daemons share this machine, and must not starve.
-      const { code, stdout, stderr, alone } = await type(
+      const {
+        code,
+        stdout,
+        stderr: printed,
+        alone,
+      } = await type(
         `nice -n ${setting === "off" ? 0 : 15} gpumesh ${lines[nth % lines.length]}`,
         variables,
         cwd,
       );
+      // A command that waits for the 199 others reports its progress.
+      const stderr = printed.replaceAll(/^Still waiting for the mesh.*\n/gm, "");
       if (code !== 0) return { alone, code, stdout, stderr };
       // The rest names the job's number and its place in the queue.
       return {
