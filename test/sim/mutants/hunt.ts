@@ -4,6 +4,7 @@ import { simulatorNamed } from "../simulators.ts";
 const simulator = await simulatorNamed(process.argv[2]);
 const [from, limit] = process.argv.slice(3).map(Number);
 if (from === undefined || limit === undefined) throw new Error("usage: node hunt.ts SIMULATOR FROM LIMIT");
+Error.stackTraceLimit = 0;
 let found: { readonly seeds: number | null; readonly invariant: string | null } = {
   seeds: null,
   invariant: null,

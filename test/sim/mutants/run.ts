@@ -7,7 +7,8 @@ import { MUTANTS } from "./mutants.ts";
 import { plant, type Mutant } from "./mutant.ts";
 
 /**
- * Plants each bug of the table in a copy of the project and lets the simulator look for it, from three first seeds.
+ * Plants each bug of the table in a copy of the project and lets the simulator look for it, from two first seeds.
+ * If only one of these hunts finds it, a third decides.
  *
  *   --only A,B   only these bugs, or all of `replicas`, `mesh` or `fencing`
  *   --limit N    seeds after which a bug counts as not caught (400)
@@ -31,7 +32,8 @@ const chosen = (["replicas", "mesh", "fencing"] as const).flatMap((simulator) =>
 );
 if (chosen.length === 0)
   throw new Error(`no planted bug is called ${options.only}; see docs/internals/testing.md`);
-const STARTS = [1, 100_001, 200_001];
+const STARTS = [1, 100_001];
+const DECIDING_START = 200_001;
 const root = join(import.meta.dirname, "../../..");
 
 interface Result {
@@ -39,7 +41,7 @@ interface Result {
   readonly what: string;
   /** For each first seed, how many it took; null for more than the limit. Empty where unit tests look for it. */
   readonly seeds: readonly (number | null)[];
-  /** Null when most hunts found nothing: the bug survives. */
+  /** Of two hunts, the longer. Null when most hunts found nothing: the bug survives. */
   readonly median: number | null;
   readonly invariants: readonly string[];
 }
@@ -85,6 +87,8 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
       return { bug, what, seeds: [], median, invariants: [unitTests] };
     }
     const hunts = await Promise.all(STARTS.map((from) => huntFrom(copy, simulator, from)));
+    if (hunts.filter((each) => each.seeds === null).length === 1)
+      hunts.push(await huntFrom(copy, simulator, DECIDING_START));
     const seeds = hunts.map((each) => each.seeds);
     const ascending = seeds.map((count) => count ?? Infinity).toSorted((a, b) => a - b);
     const middle = ascending[Math.floor(ascending.length / 2)] ?? Infinity;
