@@ -8,6 +8,8 @@ const TIMER_FILES = "daemon/**/*.timers.test.ts";
 const CI_FILES = "test/cluster/**/*.ci.test.ts";
 const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
 const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
+/** The MPI jobs that a new user runs first. */
+const EXAMPLE_FILES = "test/cluster/jobs/{demo,examples}.mpi.test.ts";
 const TORCH_FILES = "test/cluster/**/*.torch.test.ts";
 /** Disks that are full or broken. */
 const STORAGE_FILES = "{daemon,test}/**/*.storage.test.ts";
@@ -89,7 +91,16 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "sim",
     stage: "test",
-    include: ["test/sim/**/*.test.ts", HISTORY_FILES],
+    include: ["test/sim/**/*.test.ts"],
+    needs: [],
+    workers: "all cores",
+    testTimeoutMs: 120_000,
+    limitMinutes: 6,
+  },
+  {
+    name: "histories",
+    stage: "ci",
+    include: [HISTORY_FILES],
     needs: [],
     workers: "all cores",
     testTimeoutMs: 120_000,
@@ -322,9 +333,19 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 8,
   },
   {
-    name: "mpi",
+    name: "examples",
     stage: "test",
+    include: [EXAMPLE_FILES],
+    needs: ["mpi"],
+    workers: 2,
+    testTimeoutMs: 180_000,
+    limitMinutes: 6,
+  },
+  {
+    name: "mpi",
+    stage: "ci",
     include: [MPI_FILES],
+    exclude: [EXAMPLE_FILES],
     needs: ["mpi"],
     workers: 2,
     testTimeoutMs: 180_000,
@@ -428,7 +449,7 @@ export const suites: readonly Suite[] = [
   program("scripts", "ci", "check:scripts", [], 3, ["linters"]),
   ...testSuites,
   ...SIMULATORS.map(([name, script]) =>
-    seeded(program(name, "test", script, ["--seeds", "200", "--from", "1"], 10)),
+    seeded(program(name, "ci", script, ["--seeds", "200", "--from", "1"], 10)),
   ),
   program("conformance", "ci", "conformance:raft", ["../shared/data/etcd-raft"], 3, ["shared data"]),
   {
