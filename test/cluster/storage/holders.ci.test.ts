@@ -61,6 +61,7 @@ it("replaces a damaged block, and all that was on a wiped scratch disk", async (
   fs.rmSync(`${node.folder}/nvme`, { recursive: true });
   await node.start();
   await mesh.until(() => blocks().length > 1 && completeLogs("n?") > 1, "new copies");
+  expect(find("n?", "log-copies", "logged\n").length).toBeGreaterThan(1);
   expect(await mesh.log(1)).toBe("logged\n");
   expect(await gpumesh("run", "--pool", "n2", "--data", "words", "--", "cat $GPUMESH_DATA_words/word")).toBe(
     "a word\n",
