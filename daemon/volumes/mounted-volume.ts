@@ -32,13 +32,15 @@ const OPTIONAL = new Map([
 
 /**
  * Writes the text of `Mounting.file` where only this user can read it, and the pid of the program that follows. The text
- * comes through a variable, because arguments can be read by everybody.
+ * comes through a variable, because arguments can be read by everybody. The program writes its log itself: through the
+ * executor's pipe, the cause of an I/O error could arrive after the error.
  */
 const SCRIPT = `umask 077
 [ -z "$GPUMESH_VOLUME_FILE" ] || printf %s "$GPUMESH_VOLUME_FILE" >"$1"
 unset GPUMESH_VOLUME_FILE
 echo $$ >"$2"
-shift 2
+exec >>"$3" 2>&1
+shift 3
 exec "$@"`;
 
 export interface VolumeOptions {
@@ -191,7 +193,7 @@ export class MountedVolume {
     const log = this.#logFile;
     await executor.start(part, {
       name,
-      argv: ["/bin/sh", "-c", SCRIPT, "sh", place.file, this.#pidFile, ...argv],
+      argv: ["/bin/sh", "-c", SCRIPT, "sh", place.file, this.#pidFile, log, ...argv],
       env: { PATH: adminPath, HOME: place.cache, ...proxies() },
       secrets: { ...secrets, GPUMESH_VOLUME_FILE: file },
       cwd: "/",

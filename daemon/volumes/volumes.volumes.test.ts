@@ -130,6 +130,16 @@ describe("a server that stops", () => {
     expect(await mount(server.volume, "S3RVER\nregion = other")).toEqual({ kind: "refused", reason });
   });
 
+  it("is quoted in a refusal, however late the executor copies output", async () => {
+    const executor = newExecutor();
+    const start = executor.start.bind(executor);
+    const unread = join(folder, "unread");
+    executor.start = (part, command) => start(part, { ...command, stdoutPath: unread, stderrPath: unread });
+    volumes = open(60_000, executor);
+    const reason = expect.stringContaining("InvalidAccessKeyId");
+    expect(await mount({ ...server.volume, user: "NOBODY" }, "S3RVER")).toEqual({ kind: "refused", reason });
+  });
+
   it("is unmounted by the next daemon, unless its part goes on", async () => {
     await mount(server.volume, "S3RVER");
     await open(60_000).clean(["1.1"]);
