@@ -71,6 +71,18 @@ describe("the wait for a lost node", () => {
     expect(waits()).toEqual([60_000, 300_000]);
   });
 
+  it("ends for each job on the node at its own time", () => {
+    const cluster = new TestCluster();
+    cluster.register("a", { format: 4 });
+    const jobs = ["3s", "1m"].map((nodeTimeout) => cluster.submit({ nodeTimeout }));
+    for (const job of jobs) cluster.run(job, "a");
+    cluster.skip(HOUR_MS);
+    cluster.expire("a");
+    const { id: node, session } = cluster.node("a");
+    cluster.must({ kind: "noteWait", at: cluster.now, node, session, waitedMs: 3_000 });
+    expect(jobs.map((job) => cluster.job(job).state.kind)).toEqual(["queued", "running"]);
+  });
+
   it("is left out after an eviction notice", () => {
     const { cluster, state } = running();
     const faults = [{ kind: "eviction", reason: "evicted", since: 0, stopsJobs: true }];

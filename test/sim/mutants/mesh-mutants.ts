@@ -213,6 +213,8 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "short-wait",
     what: "the end of one job's wait gives up all parts on the node",
+    // About one run in a thousand keeps a node with two different waits away for long enough.
+    unitTests: "scheduler/state/pause.test.ts",
     edits: [
       {
         file: "scheduler/state/nodes/node-loss.ts",

@@ -13,7 +13,7 @@ export interface Mutant {
   readonly bug: string;
   readonly what: string;
   readonly edits: readonly Edit[];
-  /** The unit tests that must find it, where no simulated run can show it because the rest of the product makes up for it. */
+  /** The unit tests that must find it, where simulated runs show it rarely or never. */
   readonly unitTests?: string;
 }
 
