@@ -57,6 +57,8 @@ export class JobLog {
       panes.length === 0
         ? empty("No output", "Lines appear here as the job prints them.")
         : h("div", { class: "log-panes" }, panes),
+      this.tails.some(({ mayBeTruncated }) => mayBeTruncated) &&
+        h("p", { class: "quiet" }, "This output comes from a copy, which may lack the last lines."),
       this.tails.some(({ isPartial }) => isPartial) &&
         h(
           "p",

@@ -14,6 +14,8 @@ export class LogTail {
   readonly terminal = new Terminal();
   /** As it was written, with each state of a progress bar. */
   text = "";
+  /** It was last read from a copy that may lack the last lines. */
+  mayBeTruncated = false;
   readonly #log: ReadLogRequest;
   readonly #decoder = new TextDecoder();
   #offset = 0;
@@ -41,10 +43,11 @@ export class LogTail {
 
   async #read(from: number): Promise<readonly Chunk[]> {
     try {
-      const chunks = await messagesOf<{ offset: number; data: string }>("ReadLog", {
+      const chunks = await messagesOf<{ offset: number; data: string; mayBeTruncated: boolean }>("ReadLog", {
         ...this.#log,
         offset: from,
       });
+      this.mayBeTruncated = chunks.some(({ mayBeTruncated }) => mayBeTruncated);
       return chunks
         .filter(({ data }) => data !== "")
         .map(({ offset, data }) => ({ offset, bytes: bytesOf(data) }));

@@ -339,6 +339,9 @@ class Mesh:
                     offset = message["offset"] + len(data)
                     since = time.monotonic()
                     yield data
+                    if message.get("mayBeTruncated"):
+                        source = f"the output of attempt {attempt} of job {job} comes from a copy"
+                        warnings.warn(f"{source}, which may lack the last lines", stacklevel=4)
                     if message["end"]:
                         return
                 if not follow:

@@ -110,6 +110,24 @@ describe("gpumesh sweep", () => {
     expect(stdout).toMatch(/\n11 +succeeded +0 +LR=0\.1/);
   });
 
+  it("does not rank a trial by a copy of its log that may lack the last value", async () => {
+    const trials = [trial(10, "0.1"), trial(11, "0.01")];
+    await bench.serve({
+      GetSweep: (_, reply) => reply(null, sweep),
+      ListJobs: (_, reply) => reply(null, { jobs: trials }),
+      GetJob: ({ request }, reply) => reply(null, trials.find(({ id }) => id === request.jobId) ?? job()),
+      ReadLog: (call) => {
+        call.write({ data: Buffer.from("loss=1\n"), end: true, mayBeTruncated: call.request.jobId === 11 });
+        call.end();
+      },
+    });
+    const { stdout } = await gpumesh("sweep", "best", "9", "--metric", "loss", "--output", "json");
+    expect(JSON.parse(stdout)).toMatchObject({
+      trials: [{ job: { id: 10 } }],
+      leftOut: [{ jobId: 11, reason: expect.stringContaining("may lack the last lines") }],
+    });
+  });
+
   it("names the best trial by a metric in its output", async () => {
     const trials = [trial(10, "0.1"), trial(11, "0.01"), trial(12, "1"), trial(13, "2")];
     await bench.serve({

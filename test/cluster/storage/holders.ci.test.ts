@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { connectMesh } from "../../../cli/client/client.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { repositoryRoot } from "../../machine.ts";
 import { cliProgram } from "../../programs.ts";
 
 let mesh: TestMesh;
@@ -16,7 +17,7 @@ beforeAll(async () => {
     slots: 2,
     pool: (number) => `n${number}`,
     spot: (number) => number === 3,
-    beforeStart: (daemon) => daemon.configure({ scratch: `${daemon.folder}/nvme` }),
+    beforeStart: (daemon) => daemon.configure({ scratch: `${daemon.folder}/nvme`, httpPort: 7481 }),
   });
   folder = join(mesh.dir, "project");
   fs.mkdirSync(folder);
@@ -31,6 +32,13 @@ function outputOf(...words: readonly string[]) {
 
 async function gpumesh(...words: readonly string[]): Promise<string> {
   return (await outputOf(...words)).stdout;
+}
+
+async function python(code: string) {
+  const { url, token } = await mesh.client.createApiToken("python", { role: "reader" });
+  const access = { GPUMESH_URL: url, GPUMESH_TOKEN: token, GPUMESH_CA_FILE: join(mesh.contextDir, "ca.pem") };
+  const env = { ...process.env, ...access, PYTHONPATH: join(repositoryRoot, "clients/python") };
+  return promisify(execFile)("python3", ["-Bc", `import gpumesh; ${code}`], { env });
 }
 
 /** The files of these nodes that hold exactly this text. */
@@ -111,5 +119,9 @@ it("keeps the log of a running job and the results of an ended one when their sp
   const { stdout, stderr } = await outputOf("logs", String(running));
   expect(stdout).toBe("step 1\n");
   expect(stderr.match(/on node n3 comes from a copy, which may lack the last lines/g)).toHaveLength(1);
+  expect(await python(`print(*gpumesh.connect().logs(${running}, follow=False))`)).toEqual({
+    stdout,
+    stderr: expect.stringMatching(/^<string>:1: UserWarning: .* may lack the last lines/),
+  });
   expect(await gpumesh("job", "files", "cat", String(ended), "model")).toBe("weights\n");
 });
