@@ -68,6 +68,7 @@ if wants_all; then
   want docker.io command -v dockerd
   want debootstrap command -v debootstrap
   want busybox-static sh -c "/usr/bin/busybox true && ! ldd /usr/bin/busybox"
+  want rust-coreutils test -e /usr/lib/cargo/bin/coreutils/dd
   want iproute2 command -v ip
   want iptables command -v iptables
   want openssl command -v openssl

@@ -1,3 +1,4 @@
+import { lstatSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as grpc from "@grpc/grpc-js";
@@ -21,7 +22,10 @@ const INPUT_BYTES_MAX = 4 * 1_048_576;
 const READ_BYTES = 262_144;
 
 /** Endings of the files that it leaves: see user-command.sh. */
-const FILES = ["in", "out", "err", "word", "read", "raw", "tty"];
+const FILES = ["in", "out", "err", "word", "read", "raw", "tty", "cut"];
+
+const TRUNCATED =
+  "the output is incomplete, because the node could not write it to its disk. Free space there, or fetch files with: gpumesh job files get";
 
 /** The job's own command beside which it runs. */
 export interface ExecTask {
@@ -108,12 +112,17 @@ export class ExecSession {
         gone,
       );
       this.#ended.abort();
-      const isOver = reason === "" && this.#place.isEnding;
-      call.write({ exit: { code, reason: isOver ? `attempt ${this.#place.name} is over` : reason } });
+      call.write({ exit: { code, reason: reason || this.#explainEnd() } });
       call.end();
     } finally {
       if (this.#call === call) this.#clearLater();
     }
+  }
+
+  /** Empty if the command has ended by itself, with all of its output. */
+  #explainEnd(): string {
+    if (lstatSync(`${this.#base}.cut`, { throwIfNoEntry: false }) !== undefined) return TRUNCATED;
+    return this.#place.isEnding ? `attempt ${this.#place.name} is over` : "";
   }
 
   #listen(call: TunnelCall): void {

@@ -111,6 +111,14 @@ describe("a user's command", () => {
     await until(() => !existsSync(output));
   });
 
+  it("says so if the disk has not taken all of its output", async () => {
+    const id = newId();
+    const spool = join(part().remoteFolder, `exec-${id}.out`);
+    const limit = `prlimit --fsize=10 --pid $(pgrep -x cat -P $(pgrep -d, -P $PPID))`;
+    const caller = run(`echo on; until [ -s ${spool} ]; do :; done; ${limit}; seq 100`, id);
+    expect(await caller.exit).toEqual({ code: 255, reason: expect.stringContaining("incomplete") });
+  });
+
   it("ends if its caller does not come back in time", async () => {
     const id = newId();
     const caller = run("echo on; exec sleep 60", id);

@@ -4,6 +4,8 @@
 #   BASE.in    the input
 #   BASE.word  a line when the input is over; for a terminal, its new rows and columns
 #   BASE.read  how many bytes of the output the caller has read, as a line each time that it has read a good deal more
+# It leaves a link, which needs no block of a full disk:
+#   BASE.cut   if BASE.out lacks a part of the output
 # With $keeps_children, this script stays for as long as any process of the command, because its end would kill them all:
 #   BASE.pid   the arguments of kill(1) that hang the command up
 #   BASE.code  a link to the exit code, if the script stays
@@ -30,7 +32,7 @@ main() {
     start KILL script -qfec "$line" /dev/null <>"$base.in" >"$base.raw"
   fi
   code=$?
-  wait "$copier"
+  wait "$copier" || [ "$code" != 0 ] || code=255
   # BusyBox's grep has no -z, and reads a line only up to its first NUL (1.35).
   has_children='cat /proc/[0-9]*/environ 2>/dev/null | tr "\0" "\n" | grep -qF "GPUMESH_EXEC=$mark"'
   if [ -n "$keeps_children" ] && mark=$base sh -c "$has_children"; then
@@ -52,22 +54,28 @@ start() {
 }
 
 # Makes the command wait while its reader is far behind, as a full pipe does. dd passes on at once what it reads, and
-# ends after $1 reads. If it has written nothing, the output is complete.
+# ends after $1 reads. If it has written nothing, the output is complete. Only cat writes to the file: Rust's dd
+# truncates a file that it appends to, and exits with 0 after a short write (uutils/coreutils 0.12.0).
 copy_output() {
   trap '' TERM
   written=0
   read_bytes=0
   while
     before=$written
-    dd bs=65536 count="$1" 2>/dev/null >>"$base.out"
-    written=$(stat -c %s "$base.out")
+    { dd bs=65536 count="$1" || mark_cut; } | cat >>"$base.out" && written=$(stat -c %s "$base.out") || mark_cut
     [ "$written" -gt "$before" ]
   do
     while [ "$((written - read_bytes))" -gt "$(($1 * 65536))" ]; do
       read -r read_bytes <&3
     done
   done
-} 3<>"$base.read"
+  [ ! -L "$base.cut" ]
+} 3<>"$base.read" 2>/dev/null
+
+mark_cut() {
+  ln -s "$base.out" "$base.cut"
+  exit 1
+}
 
 hold_input() {
   exec 3>"$base.in"

@@ -276,7 +276,8 @@ limit_shows() {
 # file. So if several processes record an exit, the first one wins.
 record_exit() {
   printf '%s\n' "$*" >"$dir/exit.$$" || return
-  sync "$dir/exit.$$"
+  # Without -d, Rust's sync flushes every file system (uutils/coreutils#14591).
+  sync -d "$dir/exit.$$"
   ln "$dir/exit.$$" "$dir/exit" || [ -e "$dir/exit" ] || return
   rm -f "$dir/exit.$$"
 }
