@@ -81,10 +81,10 @@ export class DiskReserve {
   }
 
   #look(): { readonly freeBytes: number; readonly freeFiles: number; readonly wantedBytes: number } {
-    const { bsize, blocks, bavail, bfree, files, ffree } = statfsSync(this.#disk);
+    const { bsize, blocks, bavail, files, ffree } = statfsSync(this.#disk);
     return {
-      // Some file systems reserve a part for root.
-      freeBytes: bsize * (process.getuid?.() === 0 ? bfree : bavail),
+      // Not bfree, even for root: on ext4 that includes blocks which nobody can use (reserved_clusters in its ext4.rst).
+      freeBytes: bsize * bavail,
       // Some file systems do not count their files.
       freeFiles: files === 0 ? Infinity : ffree,
       wantedBytes: Math.min(RESERVE_BYTES_MAX, Math.floor((bsize * blocks) / DISK_PARTS)),

@@ -5,8 +5,8 @@ import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import type { Job } from "../../../cli/client/client.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
-/** The size of the tmpfs with the daemon's data folder. */
-const DISK_MIB = 250;
+/** The size of the ext4 file system with the daemon's data folder. */
+const DISK_MIB = 270;
 const DISK_FILES = 9_000;
 const write = "while :; do head -c 3000000 /dev/zero >&5; sleep 0.02; done";
 
@@ -43,9 +43,10 @@ afterEach(async () => {
 });
 
 function moveToSmallDisk(folder: string): void {
-  const script = `set -e; cp -a "$1" "$1.copy"; mount -t tmpfs -o size=${DISK_MIB}m,nr_inodes=${DISK_FILES},mode=711 tmpfs "$1"; cp -a "$1.copy/." "$1"; rm -r "$1.copy"; ln -s "$1.log" "$1/daemon.log"`;
+  const script = `set -e; cp -a "$1" "$1.copy"; mkfs.ext4 -q -b 4096 -J size=4 -N ${DISK_FILES} "$1.img" ${DISK_MIB}M
+    mount -o loop "$1.img" "$1"; cp -a "$1.copy/." "$1"; rm -r "$1.copy"; ln -s "$1.log" "$1/daemon.log"`;
   const { status, stderr } = spawnSync("/bin/sh", ["-c", script, "sh", folder]);
-  if (status !== 0) throw new Error(`no tmpfs at ${folder}: ${stderr.toString()}`);
+  if (status !== 0) throw new Error(`no ext4 at ${folder}: ${stderr.toString()}`);
 }
 
 async function submit(name: string, commandLine: string): Promise<number> {
