@@ -10,6 +10,7 @@ import {
 } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, type NodeEntry } from "./merge.ts";
+import { isKnownLog } from "./save-detector.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
 export interface WorkerDirectory extends DirectoryOptions {
@@ -29,6 +30,13 @@ interface Merge {
   readonly ids: readonly string[];
   /** Set if they were taken at marks. */
   readonly marks: { readonly isSaving: boolean } | null;
+}
+
+export interface MergedTree {
+  readonly id: string;
+  readonly bytes: number;
+  /** As in `CheckpointRecord`. */
+  readonly savedBytes: number;
 }
 
 let opened: CheckpointDirectory | null = null;
@@ -52,14 +60,16 @@ export const calls = {
   ) => open(input).capture(input, input.pids, onBytes),
 
   /** Null if the nodes are at different saves. */
-  merge: ({ store, name, ids, marks }: Merge): { readonly id: string; readonly bytes: number } | null => {
+  merge: ({ store, name, ids, marks }: Merge): MergedTree | null => {
     const tree = new StoredTree(store, name);
     const nodes = ids.map((id) => [...tree.entries<NodeEntry>(id)]);
     const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
     if (level === null) return null;
     const merged = mergeNodes(level);
-    const bytes = merged.reduce((sum, entry) => sum + (entry.kind === "file" ? entry.size : 0), 0);
-    return { id: tree.writeManifest(merged), bytes };
+    const files = merged.filter((entry) => entry.kind === "file");
+    const sum = (some: typeof files): number => some.reduce((bytes, { size }) => bytes + size, 0);
+    const savedBytes = sum(files.filter(({ path, shipped }) => !shipped && !isKnownLog(path)));
+    return { id: tree.writeManifest(merged), bytes: sum(files), savedBytes };
   },
 };
 

@@ -11,6 +11,7 @@ import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import type { CaptureRequest, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
+import type { MergedTree } from "./checkpoint-worker.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { RESTORED } from "./merge.ts";
@@ -180,8 +181,9 @@ export class GangSnapshots {
         name,
         at: savedAt,
         attempt,
-        parts: [{ ...tree, nodes: holders }],
+        parts: [{ id: tree.id, bytes: tree.bytes, nodes: holders }],
         snapshot: { generation, kind },
+        ...(supports(entry.attempt, "savedBytes") && { savedBytes: tree.savedBytes }),
       });
       const labelJson = JSON.stringify({ job: entry.job, step: heldBy([this.#mesh.self]) });
       await this.#mesh.transfers.label(tree.id, labelJson);
@@ -207,7 +209,7 @@ export class GangSnapshots {
     captures: readonly Capture[],
     generation: number,
     isMarked: boolean,
-  ): Promise<{ readonly id: string; readonly bytes: number } | null> {
+  ): Promise<MergedTree | null> {
     const { transfers, self } = this.#mesh;
     const context = { signal: this.#signal };
     const attempt = entryKey(this.#own.entry);

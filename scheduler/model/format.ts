@@ -3,7 +3,7 @@
  * has a change that older daemons would miss or apply differently. Until `supports` says yes, everything
  * works as before the change.
  */
-export const FORMAT = 4;
+export const FORMAT = 5;
 
 /** The format that each feature came with. Old log entries are applied by these numbers, so they never change. */
 const FEATURES = {
@@ -63,6 +63,7 @@ const FEATURES = {
   standby: 4,
   sweepData: 4,
   sweepSecrets: 4,
+  savedBytes: 5,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

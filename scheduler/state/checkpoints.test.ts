@@ -116,3 +116,36 @@ it("does not count a crash after a resume as an eviction", () => {
   run({}, 1);
   expect(record()).toMatchObject({ state: { kind: "queued" }, used: { evictions: 1 } });
 });
+
+it.each([
+  { holds: "a marked save", kind: "marked", savedBytes: 100, startsOver: false },
+  { holds: "one large save", savedBytes: 50e9, startsOver: false },
+  { holds: "a small save that was read", savedBytes: 100, isRead: true, startsOver: false },
+  { holds: "a large save of an earlier version", startsOver: false },
+  { holds: "only settings beside its logs", savedBytes: 100, startsOver: true },
+  { holds: "only logs", savedBytes: 0, isRead: true, startsOver: true },
+  { holds: "any save, in a log of format 4", format: 4, startsOver: true },
+] as const)(
+  "after a failed resume from a directory with $holds, the job starts over: $startsOver",
+  ({ format = 5, kind = "quiet", savedBytes, isRead, startsOver }) => {
+    const cluster = new TestCluster();
+    cluster.register("dev1", { format });
+    const job = cluster.submit({ ...spec, resumeArgs: "--resume", maxRetries: 1 });
+    const note = (what: object) => cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, ...what });
+    cluster.run(job, "dev1");
+    cluster.skip(20 * 3_600_000);
+    const parts = [{ id: "a".repeat(64), bytes: 50e9, nodes: ["dev1"] }];
+    note({
+      step: { name: "a", at: cluster.now, attempt: 1, parts, savedBytes, snapshot: { generation: 2, kind } },
+    });
+    cluster.stop(job);
+    cluster.run(job, "dev1");
+    cluster.skip(240_000);
+    if (!isRead) note({ change: { kind: "unread", attempt: 2 } });
+    const exits = [{ command: "task-0", code: 1, endedBy: "itself", reason: null } as const];
+    cluster.must(cluster.report(job, "dev1", { kind: "stopped", exits }));
+    cluster.skip(400_000);
+    cluster.place(job, "dev1");
+    expect(activeAttempt(cluster.job(job))?.startsOver ?? false).toBe(startsOver);
+  },
+);

@@ -79,7 +79,7 @@ interface Fallback {
 
 /**
  * A snapshot without a mark may hold half a save, or none. So a job that fails soon after it has resumed from one is tried once
- * from the checkpoint before, or else without its resume arguments, and says so. If that fails too, the cause is in the program,
+ * from the checkpoint before, or without its resume arguments if none can hold a save. If that fails too, the cause is in the program,
  * and the newer checkpoint counts again. Null if the failure changes nothing.
  *
  * @param outcome of an attempt in which a command has failed by itself
@@ -146,8 +146,20 @@ function mayHoldNoSave(
   )
     return false;
   const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
+  if (supports({ format }, "savedBytes")) return earlier.every((step) => cannotHoldSave(step, isUnread));
   const isSmall = earlier.every(({ parts }) => (parts[0]?.bytes ?? 0) < NO_SAVE_BYTES_MAX);
   return (isUnread && isSmall) || (earlier.filter(isProgress).length < 2 && (isUnread || !hasAdvanced(job)));
+}
+
+/** It has only logs and uploaded files, or besides those a few small files that the program has not looked at. */
+function cannotHoldSave(
+  { snapshot, verdict, parts, savedBytes }: CheckpointRecord,
+  isUnread: boolean,
+): boolean {
+  if (snapshot?.kind === "marked" || verdict === "resumed") return false;
+  // The size of a directory on shared storage is unknown.
+  const bytes = savedBytes ?? parts[0]?.bytes ?? Infinity;
+  return bytes === 0 || (isUnread && bytes < NO_SAVE_BYTES_MAX);
 }
 
 function withUnused(

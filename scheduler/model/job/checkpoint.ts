@@ -32,6 +32,8 @@ export interface CheckpointRecord {
    */
   readonly parts: readonly Code[];
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
+  /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
+  readonly savedBytes?: number;
   /**
    * `resumed`: an attempt has gone on from it. `skipped`: one has failed on it, so the job uses an older one. `cleared`: it has
    * failed on that too. `noSave`: one has failed on it and there is no older one, so the job goes without its resume arguments.
@@ -65,6 +67,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     )
     .max(GANG_NODES_MAX),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
+  savedBytes: count.exactOptional(),
 });
 
 /** Each holder of a checkpoint keeps this beside it, for a mesh that has lost its state. */
