@@ -487,10 +487,22 @@ def _walk(folder, rules, ignored, is_ignored):
         if own is False or name in (".git", ".DS_Store") or os.path.exists(path / ".gpumesh-fetched"):
             continue
         by_git = own is None and (is_ignored or (path in ignored and path not in listed))
+        if not by_git and _is_secret(path):
+            warnings.warn("keys of ssh and gpumesh, and hidden files of your home folder, are not uploaded", stacklevel=1)
+            continue
         if not by_git:
             yield path
         if is_folder and (not by_git or any(includes and start.startswith(text) for _, includes, start in rules)):
             yield from _walk(path, rules, _ignored_by_git(path) if (path / ".git").exists() else ignored, by_git)
+
+
+def _is_secret(path):
+    """As in the CLI's credentials.ts."""
+    if path.name == "client.key":
+        return (path.parent / "context.json").exists()
+    if path.name in ("identity", "raft", "http", "founding.json"):
+        return all((path.parent / name).exists() for name in ("daemon.json", "identity/daemon.key"))
+    return path.name == ".ssh" or (path.name[0] == "." and str(path.parent) == os.path.realpath(os.path.expanduser("~")))
 
 
 def _read_rules(folder):

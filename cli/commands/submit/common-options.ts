@@ -28,6 +28,8 @@ export interface ResumeFlags {
   readonly resumeArgs?: string;
   readonly checkpointExclude?: readonly string[];
   readonly resumeFrom?: string;
+  /** Implied by `resumeFrom`: a job that runs in place gets no restore. */
+  readonly needsCopy?: true;
   readonly onTimeLimit?: "fail" | "requeue";
   readonly onHang?: "report" | "restart" | "fail";
   readonly hangAfter?: string;

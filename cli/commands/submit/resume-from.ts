@@ -8,7 +8,7 @@ import type { ResumeFlags } from "./common-options.ts";
 export async function resolveResumeFlags(
   mesh: Mesh,
   { resumeFrom = "", checkpoint, resumeArgs }: ResumeFlags,
-): Promise<ResumeFlags & { readonly upload?: true }> {
+): Promise<ResumeFlags> {
   const [word = "", ...attempt] = resumeFrom.split("@");
   const job = await mesh.job(await jobNamed(mesh, word));
   const { directory = "", shared = false } = job.checkpoint ?? {};
@@ -21,7 +21,6 @@ export async function resolveResumeFlags(
     resumeFrom: [job.id, ...attempt].join("@"),
     checkpoint: checkpoint ?? directory,
     ...defined({ resumeArgs: (resumeArgs ?? job.invocation?.resumeArgs) || undefined }),
-    // A job that runs in place gets no restore.
-    ...(!shared && { upload: true }),
+    ...(!shared && { needsCopy: true }),
   };
 }

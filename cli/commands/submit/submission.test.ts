@@ -34,7 +34,8 @@ beforeEach(async () => {
       void call.on("data", ({ complete }: { complete?: boolean }) =>
         call.write(complete === true ? { stored: { id: "copy" } } : { wanted: false }),
       ),
-    GetJob: (_, reply) => reply(null, job({ specJson: JSON.stringify(mesh.spec) })),
+    GetJob: (_, reply) =>
+      reply(null, job({ specJson: JSON.stringify(mesh.spec), checkpoint: { directory: "out" } })),
     SubmitJob: ({ request }, reply) => {
       sent = request;
       reply(null, { jobId: 12, faults: [] });
@@ -247,6 +248,30 @@ describe("the working directory", () => {
     touch("Makefile");
     vi.stubEnv("HOME", project);
     expect(await submit("run -d hostname")).toContain("the job runs in place");
+  });
+
+  it.each([
+    ["run -d --checkpoint out train", ""],
+    ["run -d --set checkpoint=out train", ""],
+    ["run -d --inputs-from 3 train", ""],
+    ["run -d --resume-from 3 train", ""],
+    ["job submit -", "{command: train, checkpoint: out}"],
+    ["job submit -", "{command: train, inputsFrom: ['3']}"],
+  ])("stays here for %s %s if it is the home folder, unless the user asks", async (words, stdin) => {
+    vi.stubEnv("HOME", project);
+    mesh.spec = { toolkit: {} };
+    await submit(words, stdin);
+    expect(sent.code).toBeFalsy();
+    expect(sent.jobFile).not.toContain(project);
+    await submit(words.replace(/-d|submit/, "$& --upload"), stdin);
+    expect(sent.code?.id).toBe("copy");
+  });
+
+  it("is uploaded without the hidden files of a home folder, except those that the command names", async () => {
+    vi.stubEnv("HOME", project);
+    for (const name of [".netrc", ".env"]) touch(name);
+    expect(await submit("run -d python3 t.py")).toContain("(1 file,");
+    expect(await submit("run -d python3 t.py .env")).toContain("(2 files,");
   });
 
   it("stops only a job that names its files if it is too large", async () => {

@@ -2,6 +2,7 @@ import type { Cli } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
 import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "./after-names.ts";
+import { isCatchAll } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
 import { chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
@@ -32,7 +33,7 @@ interface Prepared {
 export function submissionPreparer(
   cli: Cli,
   mesh: Mesh,
-  flags: Pick<JobFlags, "workdir" | "uploadEnv">,
+  flags: Pick<JobFlags, "workdir" | "upload" | "uploadEnv">,
 ): (request: SubmissionRequest) => Promise<Prepared> {
   const findPlace = memoize(findWorkingDirectory.bind(null, cli, mesh));
   const upload = memoize(uploadEnvironment.bind(null, cli, mesh));
@@ -41,7 +42,9 @@ export function submissionPreparer(
   return async ({ folder, commandLine, hasSetup, checkout = flags.workdir ?? "." }) => {
     const isPlain = !folder.inContainer && !hasSetup;
     const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
-    const place = await findPlace({ ...folder, environment: toUpload?.prefix });
+    // Many options imply a copy, but only the user can ask for one of a home folder.
+    const isPrivate = flags.upload !== true && folder.workdir === undefined && isCatchAll(cli.cwd);
+    const place = await findPlace({ ...folder, isPrivate, environment: toUpload?.prefix });
     const environment = toUpload
       ? await upload(toUpload, findJobCode(cli, folder, place))
       : isPlain && commandLine !== null && (await choose(folder.nodes, usesEnvironment(cli, commandLine)));

@@ -13,6 +13,8 @@ const UPLOADED = {
   ".gitignore": "data/\n*.bin\n",
   ".gpumeshignore": "/notes/**/*.md\r\n!small.bin\r\n",
   "job.yaml": JOB,
+  "mesh/context.json": "",
+  "mesh/daemon.json": "",
   "notes/kept.txt": "",
   "report.sh":
     '#!/bin/sh\necho $(find . -type f ! -name "slurm-*" | LC_ALL=C sort) "$VIRTUAL_ENV" "$TOKEN" >"$VIRTUAL_ENV/report"',
@@ -26,6 +28,9 @@ const LEFT_OUT = {
   "job-1/.gpumesh-fetched": "",
   "job-1/model": "",
   ".DS_Store": "",
+  ".ssh/id_ed25519": "",
+  "mesh/client.key": "",
+  "mesh/identity/daemon.key": "",
 };
 let mesh: TestMesh;
 let variables: Record<string, string>;

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { CliError, EXIT } from "../../../exit-code.ts";
+import { isCredential, isHiddenInHome } from "./credentials.ts";
 import { composedName, FETCHED_MARK } from "./file-names.ts";
 import {
   enter,
@@ -117,7 +118,7 @@ class FolderWalk {
       if (this.#options.without?.has(path.slice(this.#root.length)) === true) continue;
       if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
         continue;
-      if (entry.isDirectory() && this.#isFetched(path)) continue;
+      if ((entry.isDirectory() && this.#isFetched(path)) || this.#isSecret(path)) continue;
       if (!isUtf8(entry.name))
         throw new CliError(
           `the name of ${this.#shown(path)} is not valid UTF-8: rename the file`,
@@ -188,13 +189,29 @@ class FolderWalk {
 
   /** The results of an earlier job are no code, unless the command names them. */
   #isFetched(folder: string): boolean {
-    const { isDataSet, named = [] } = this.#options;
-    if (isDataSet || !existsSync(join(folder, FETCHED_MARK))) return false;
-    if (named.some((word) => contains(folder, resolve(this.#root, word)))) return false;
+    if (this.#options.isDataSet || !existsSync(join(folder, FETCHED_MARK)) || this.#isNamed(folder))
+      return false;
     this.#warnings.add(
       `the folder ${this.#shown(folder)} is left out because it holds fetched job files; to include it, remove its ${FETCHED_MARK}`,
     );
     return true;
+  }
+
+  #isSecret(path: string): boolean {
+    if (isHiddenInHome(path) && !this.#isNamed(path))
+      this.#warnings.add(
+        "the hidden files of your home folder are left out, except those that the command names",
+      );
+    else if (isCredential(path))
+      this.#warnings.add(
+        "the keys of ssh and gpumesh in this folder are left out; to give a job a key, use --secret",
+      );
+    else return false;
+    return true;
+  }
+
+  #isNamed(path: string): boolean {
+    return (this.#options.named ?? []).some((word) => contains(path, resolve(this.#root, word)));
   }
 
   whyUnreachable(word: string): string | null {

@@ -25,6 +25,8 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   readonly inContainer: boolean;
   /** The job enters the folder by itself on a node that has it, so a guess need not tie it to the folder. */
   readonly triesFolder?: boolean;
+  /** Where the job would need a copy of the folder, it gets an empty one. */
+  readonly isPrivate?: boolean;
 }
 
 /** The request of a job without a job file. */
@@ -50,7 +52,7 @@ export function requestFromOptions(
       workdir: workdir === undefined ? undefined : filePath(workdir, cwd),
     }),
     nodes: { pools: [pool], runAs: "" },
-    upload,
+    upload: flags.needsCopy ?? upload,
     followLinks,
     // `--set` may give other forms.
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
@@ -63,6 +65,8 @@ export function requestFromOptions(
 type Start =
   /** The command needs no file of the caller's folder. */
   | { readonly kind: "anywhere" }
+  /** In an empty folder of its own, into which a checkpoint or inputs can be restored. */
+  | { readonly kind: "empty" }
   /** In this folder, which its nodes have. With `hasInputs`, the jobs of `inputsFrom` write their files there. */
   | { readonly kind: "there"; readonly workdir: string; readonly hasInputs: boolean }
   /** In a copy that each of its nodes gets. */
@@ -106,10 +110,10 @@ export async function findWorkingDirectory(
 async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<Start> {
   const { nodes, upload, isGuess, inputsFrom, workdir = filePath(".", cli.cwd) } = request;
   const folder = shownPath(workdir);
-  const copy = async (): Promise<Start> => ({
-    kind: "copy",
-    code: await sendCode(cli, mesh, folder, request),
-  });
+  const copy = async (): Promise<Start> =>
+    request.isPrivate
+      ? { kind: "empty" }
+      : { kind: "copy", code: await sendCode(cli, mesh, folder, request) };
   if (upload === true) {
     if (isFolder(cli, workdir)) return copy();
     throw new CliError(`--upload: there is no folder ${folder} on this machine`, EXIT.usage);
@@ -173,9 +177,14 @@ async function findJob(mesh: Mesh, id: number): Promise<Job | null> {
   }
 }
 
-/** Says that the job runs in place, and that its checkpoints stay where they are. `sendCode` speaks for a copy. */
+/** Says where the job runs, and that its checkpoints stay where they are. `sendCode` speaks for a copy. */
 export function notePlace(cli: Cli, place: WorkingDirectory): void {
   if (place.kind === "there") note(cli, `the job runs in place, in ${shownPath(place.workdir)} on its nodes`);
+  if (place.kind === "empty")
+    note(
+      cli,
+      `the job starts in an empty folder, because it names no file in ${cli.cwd}; to send that folder, add --upload`,
+    );
   const { sharedCheckpoint: path } = place;
   if (path === undefined) return;
   const otherwise = locatePath(path) === "workingDirectory" ? "; to replicate them, add --upload" : "";

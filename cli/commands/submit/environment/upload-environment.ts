@@ -37,7 +37,7 @@ export function findJobCode(
   { workdir }: PlaceRequest,
   { kind }: WorkingDirectory,
 ): JobCode | null {
-  if (kind === "anywhere") return null;
+  if (kind === "anywhere" || kind === "empty") return null;
   return { folder: workdir === undefined ? cwd : shownPath(workdir), isCopy: kind === "copy" };
 }
 

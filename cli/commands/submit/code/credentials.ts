@@ -1,0 +1,22 @@
+import { existsSync, realpathSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, join } from "node:path";
+
+/** Whether the path has keys of ssh or of a mesh. Colleagues may be able to read an upload, so none has these. */
+export function isCredential(path: string): boolean {
+  const name = basename(path);
+  const isBeside = (other: string): boolean => existsSync(join(dirname(path), other));
+  if (name === "client.key") return isBeside("context.json");
+  if (["identity", "raft", "http", "founding.json"].includes(name))
+    return isBeside("daemon.json") && isBeside("identity/daemon.key");
+  return name === ".ssh";
+}
+
+/** Programs keep their tokens in the hidden entries of the home folder, such as .aws, .netrc and .cache. */
+export function isHiddenInHome(path: string): boolean {
+  return (
+    basename(path).startsWith(".") &&
+    existsSync(homedir()) &&
+    realpathSync(dirname(path)) === realpathSync(homedir())
+  );
+}
