@@ -6,6 +6,7 @@ import { NeedsOwnProcess, note, type Action, type Cli, type GlobalOptions } from
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
 import { refusalAsTyped } from "./output/refusal.ts";
+import { refuseUrlsAsPaths } from "./path-values.ts";
 import { addVerbs } from "./verbs.ts";
 import { durationSeconds } from "../scheduler/model/text/duration.ts";
 
@@ -17,6 +18,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
   const typed = new Map<string, unknown>();
   const bind = <Options>(command: Command, action: Action<Options>): void => {
     addGlobalOptions(command).action(async () => {
+      refuseUrlsAsPaths(command);
       const options = { ...DEFAULTS, ...command.optsWithGlobals<Options & GlobalOptions>() };
       for (const option of command.options)
         typed.set(option.name(), command.getOptionValue(option.attributeName()));

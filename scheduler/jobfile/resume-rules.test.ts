@@ -69,3 +69,10 @@ it.each([
 ])("refuses %s", (properties, cause) => {
   expect(admit(properties)).toEqual([expect.stringContaining(cause)]);
 });
+
+it.each(["'s3://bucket/run'", "{path: 'gs://bucket/run', shared: true}"])(
+  "refuses the checkpoint %s",
+  (value) => {
+    expect(admit(`checkpoint: ${value}`)).toEqual([expect.stringContaining("not a URL")]);
+  },
+);

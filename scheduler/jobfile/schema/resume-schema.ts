@@ -6,7 +6,7 @@ import { anyPath, filledText, list, record } from "./schema-parts.ts";
 const RESUME_ALLOWED = "a job's number, or JOB@ATTEMPT as printed by gpumesh job show";
 
 const checkpointSettings = record({
-  path: filledText("the checkpoint directory"),
+  path: anyPath("the checkpoint directory"),
   savedBy: z
     .enum(CHECKPOINT_SAVERS, CHECKPOINT_SAVERS.join(", "))
     .describe("The nodes that touch $GPUMESH_CHECKPOINT_MARK after each save. Default: everyNode.")

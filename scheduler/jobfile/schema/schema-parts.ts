@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isUrl } from "../../model/job/locate-path.ts";
 import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
 import { LIST_ENTRIES_MAX, PATH_LENGTH_MAX, PROCESS_COUNT_MAX, TEXT_LENGTH_MAX } from "../limits.ts";
@@ -26,9 +27,11 @@ export function filledText(what: string, lengthMax = TEXT_LENGTH_MAX) {
     .regex(/^[^\0]*[^\s\0][^\0]*$/, message);
 }
 
+const NO_URL = "a path, not a URL; to use a bucket, mount it as a volume (docs/jobs/volumes.md)";
+
 /** A path on a node, which may contain `$NAME` and `${NAME}`. Relative paths start at the working directory. */
 export function anyPath(what: string) {
-  return filledText(what, PATH_LENGTH_MAX);
+  return filledText(what, PATH_LENGTH_MAX).refine((path) => !isUrl(path), NO_URL);
 }
 
 /** A path that starts at `/` or with a variable. */
@@ -46,7 +49,8 @@ export function relativePath(what: string) {
   return z
     .string(message)
     .max(PATH_LENGTH_MAX, message)
-    .regex(/^(?!\/)(?!(?:[^\0]*\/)?\.\.(?:\/|$))[^\0]*$/, message);
+    .regex(/^(?!\/)(?!(?:[^\0]*\/)?\.\.(?:\/|$))[^\0]*$/, message)
+    .refine((path) => !isUrl(path), NO_URL);
 }
 
 export function resourceName(what: string) {

@@ -8,3 +8,8 @@ export function locatePath(path: string): "workingDirectory" | "ownFolder" | "vo
   if (IN_OWN_FOLDER.test(path)) return "ownFolder";
   return /^[/$~]/.test(path) ? "elsewhere" : "workingDirectory";
 }
+
+/** A file system would take `s3://bucket/run` for a path below a folder named `s3:`. */
+export function isUrl(path: string): boolean {
+  return /^\s*[a-z][a-z\d+.-]*:\/\//i.test(path);
+}
