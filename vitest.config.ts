@@ -1,6 +1,10 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { reporters, REPORTS_VARIABLE } from "./test/runner/reports.ts";
 import { testSuites } from "./test/suites.ts";
+
+// Without it, each worker strips the types of hundreds of modules again.
+process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.cache/compiled");
 
 export default defineConfig({
   test: {
@@ -12,6 +16,7 @@ export default defineConfig({
         exclude: ["**/node_modules/**", ...(suite.exclude ?? [])],
         // An agent would outlive its test.
         env: { GPUMESH_AGENT: "off" },
+        globalSetup: suite.sharesMesh ? ["test/harness/shared-mesh-setup.ts"] : [],
         pool: "forks",
         maxWorkers: suite.workers === "all cores" ? "100%" : suite.workers,
         isolate: suite.workers !== "all cores",
@@ -20,8 +25,8 @@ export default defineConfig({
         experimental: { viteModuleRunner: false, nodeLoader: false },
         testTimeout: suite.testTimeoutMs,
         hookTimeout: suite.testTimeoutMs,
-        setupFiles: ["test/runner/wait-timeout.ts", "test/runner/seed.ts"],
-        expect: { poll: { timeout: 15_000 } },
+        setupFiles: ["test/runner/wait-timeout.ts", "test/runner/seed.ts", "test/runner/compile-cache.ts"],
+        expect: { poll: { timeout: 15_000, interval: suite.workers === "all cores" ? 50 : 200 } },
       },
     })),
   },

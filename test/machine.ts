@@ -46,8 +46,11 @@ export const SYSTEM_PYTHON = "/usr/bin/python3";
 
 /** Why this machine does not meet `need`, as a phrase that says what to do; undefined when it does. */
 export function whyNot(need: Need): string | undefined {
-  return probes[need]();
+  if (!answers.has(need)) answers.set(need, probes[need]());
+  return answers.get(need);
 }
+
+const answers = new Map<Need, string | undefined>();
 
 const probes: Readonly<Record<Need, () => string | undefined>> = {
   root: () => (process.getuid?.() === 0 ? undefined : "not root (run it with sudo)"),

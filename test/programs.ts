@@ -4,7 +4,7 @@ import { repositoryRoot } from "./machine.ts";
 /** The variable that names a folder with a bundle of this repository. */
 export const BUNDLE_VARIABLE = "GPUMESH_TEST_BUNDLE";
 
-const { [BUNDLE_VARIABLE]: bundle } = process.env;
+export const { [BUNDLE_VARIABLE]: bundle } = process.env;
 
 /**
  * The programs that tests start as processes: those of a bundle that `npm test` makes, because they start in half of the time,

@@ -1,14 +1,22 @@
-import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
-import { cpus } from "node:os";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism, cpus } from "node:os";
+import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { repositoryRoot, whyNot } from "./machine.ts";
-import { EMPTY_OUTCOME } from "./runner/outcome.ts";
+import { suitesForChange } from "./runner/affected.ts";
+import { EMPTY_OUTCOME, type Outcome } from "./runner/outcome.ts";
 import { packPrograms } from "./runner/pack-programs.ts";
+import { runQueue } from "./runner/queue.ts";
 import { VERBOSE_VARIABLE } from "./runner/reports.ts";
 import { runSuite } from "./runner/run-suite.ts";
-import type { Suite, TestSuite } from "./runner/suite.ts";
+import { SLICE_MINUTES, splitByFile, takeShard, testFiles } from "./runner/selection.ts";
+import type { Suite } from "./runner/suite.ts";
 import { formatCounts, summarize, Tally } from "./runner/summary.ts";
 import { suites } from "./suites.ts";
+
+const PROGRESS_EVERY_MS = 15_000;
+const SLICE_TALLY = join(repositoryRoot, "node_modules/.cache/long-run.json");
+const EXIT_UNFINISHED = 3;
 
 /**
  * Runs the suites of one stage that this machine can run, and names the others with the reason. The last line is
@@ -16,7 +24,10 @@ import { suites } from "./suites.ts";
  *
  *   --stage S       test (the default), ci or long: see test/suites.ts
  *   --only A,B      these suites, of any stage
- *   --must-run A,B  these suites too, of any stage; a failure where one of them cannot run here
+ *   --changed       the checks and tests of all that differs from HEAD, or from --since COMMIT
+ *   --shard K/N     only the share of one of N machines
+ *   --slice         continue after the last slice, for less than half an hour; the exit code is 3 while suites are left
+ *   --must-run A,B  a failure where one of these suites cannot run here
  *   --tally FILE    add to the outcomes that FILE holds, so that two runs count as one
  *   --no-summary    leave the summary to the next run with that file
  *   --verbose       print all output as it comes
@@ -25,6 +36,10 @@ const { values: options } = parseArgs({
   options: {
     stage: { type: "string", default: "test" },
     only: { type: "string" },
+    changed: { type: "boolean", default: false },
+    since: { type: "string", default: "HEAD" },
+    shard: { type: "string", default: "1/1" },
+    slice: { type: "boolean", default: false },
     "must-run": { type: "string" },
     tally: { type: "string" },
     "no-summary": { type: "boolean", default: false },
@@ -36,64 +51,98 @@ if (options.verbose) process.env[VERBOSE_VARIABLE] = "1";
 const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => stop.abort());
 
-const tally = readTally(options.tally);
+const tallyFile = options.tally ?? (options.slice ? SLICE_TALLY : undefined);
+const tally = readTally(tallyFile);
 const mustRun = named(options["must-run"]) ?? [];
-const chosen = chosenSuites();
-console.log(`Running ${chosen.map(({ name }) => name).join(", ")}`);
-if (chosen.some(({ kind }) => kind === "tests")) await packPrograms();
-for (const suite of chosen) {
-  if (chosen.some(({ name }) => name === suite.beside)) continue;
-  const runCompany = async (): Promise<void> => {
-    for (const other of chosen.filter(({ beside }) => beside === suite.name)) await runOne(other);
-  };
-  await Promise.all([runOne(suite), runCompany()]);
-}
-if (stop.signal.aborted) fail("the run", ["stopped by a signal before the end"]);
+const chosen = takeShard(chosenSuites().flatMap(splitByFile), options.shard).filter(
+  ({ name }) => !(name in tally),
+);
+/** What each running suite has done so far. */
+const progress = new Map<Suite, string>();
+// Without namespaces, the jobs of two suites would want the same ports.
+const canIsolate = whyNot("network namespaces") === undefined;
+const busyAtStart = busySeconds();
 
-if (options.tally !== undefined) writeFileSync(options.tally, JSON.stringify(tally));
+console.log(
+  `Running ${chosen.length > 40 ? `${chosen.length} suites` : chosen.map(({ name }) => name).join(", ")}`,
+);
+if (chosen.some(({ kind }) => kind === "tests")) await packPrograms();
+const ticker = setInterval(
+  () => console.log(`     ${clock()} ${[...progress.values()].join(", ")}`),
+  PROGRESS_EVERY_MS,
+);
+const begunAt = performance.now();
+const minutesLeft = (): number =>
+  options.slice ? SLICE_MINUTES - (performance.now() - begunAt) / 60_000 : Infinity;
+const left = await runQueue(chosen, { cores: canIsolate ? availableParallelism() : 0, minutesLeft }, runOne);
+clearInterval(ticker);
+console.log(`Took ${clock()}, and ${Math.round(busySeconds() - busyAtStart)} CPU seconds of this machine`);
+
+if (stop.signal.aborted) tally["the run"] = failure(["stopped by a signal before the end"]);
+else if (left.length > 0)
+  console.log(
+    `${left.length} suites are left. Run this command again, or delete ${tallyFile} to start over.`,
+  );
+else if (options.slice) rmSync(SLICE_TALLY, { force: true });
 if (!options["no-summary"]) {
   if (options.only === undefined && options.stage === "test") {
     console.log("Left out: the stages ci (.ci/run) and long (npm run test:long)");
   }
   console.log(`\n${summarize(tally)}`);
 }
-process.exitCode = Object.values(tally).some(({ failed }) => failed > 0) ? 1 : 0;
+const hasFailed = Object.values(tally).some(({ failed }) => failed > 0);
+process.exitCode = left.length > 0 && !stop.signal.aborted ? EXIT_UNFINISHED : Number(hasFailed);
 
 async function runOne(suite: Suite): Promise<void> {
-  // A second run neither repeats a suite nor forgets its failure, but it may run one that the first had to skip.
-  const earlier = tally[suite.name];
-  if (stop.signal.aborted || (earlier !== undefined && earlier.unmetNeeds === undefined)) return;
-  const unmetNeeds = whyNotRun(suite);
-  if (unmetNeeds.length > 0) {
-    if (mustRun.includes(suite.name)) fail(suite.name, unmetNeeds);
-    else tally[suite.name] = { ...EMPTY_OUTCOME, unmetNeeds };
-    return;
-  }
+  const { name } = suite;
+  if (stop.signal.aborted) return;
+  const unmetNeeds = suite.needs.map(whyNot).filter((reason) => reason !== undefined);
+  if (unmetNeeds.length > 0)
+    return record(name, mustRun.includes(name) ? failure(unmetNeeds) : { ...EMPTY_OUTCOME, unmetNeeds });
   const begun = performance.now();
-  const idleMs = idleTime();
-  const outcome = await runSuite(suite, stop.signal);
-  const tookMs = performance.now() - begun;
-  const busy = 1 - (idleTime() - idleMs) / (tookMs * cpus().length);
-  tally[suite.name] = outcome;
-  const time = `${Math.round(tookMs / 1_000)} s (${Math.round(busy * 100)} % busy)`;
-  console.log(`${outcome.failed === 0 ? "ok  " : "FAIL"} ${suite.name}: ${formatCounts(outcome)} in ${time}`);
+  const files = suite.kind === "tests" ? testFiles(suite).length : 0;
+  progress.set(suite, name);
+  const outcome = await runSuite(suite, {
+    signal: stop.signal,
+    // One that makes hosts of its own may have to fetch their packages.
+    isIsolated: canIsolate && suite.cores !== undefined && !suite.needs.includes("debootstrap"),
+    onProgress: (ended) => progress.set(suite, `${name} (${ended} of ${files} files)`),
+  });
+  progress.delete(suite);
+  if (stop.signal.aborted) return;
+  record(name, outcome);
+  const seconds = Math.round((performance.now() - begun) / 1_000);
+  console.log(`${outcome.failed === 0 ? "ok  " : "FAIL"} ${name}: ${formatCounts(outcome)} in ${seconds} s`);
 }
 
-function fail(name: string, faults: readonly string[]): void {
-  tally[name] = { ...EMPTY_OUTCOME, failed: 1, faults: [...faults] };
+function record(name: string, outcome: Outcome): void {
+  tally[name] = outcome;
+  if (tallyFile === undefined) return;
+  mkdirSync(dirname(tallyFile), { recursive: true });
+  writeFileSync(tallyFile, JSON.stringify(tally));
+}
+
+function failure(faults: readonly string[]): Outcome {
+  return { ...EMPTY_OUTCOME, failed: 1, faults: [...faults] };
 }
 
 function chosenSuites(): readonly Suite[] {
-  const names =
-    named(options.only) ?? suites.filter(({ stage }) => stage === options.stage).map(({ name }) => name);
-  if (names.length > 0) return suites.filter(({ name }) => names.includes(name) || mustRun.includes(name));
+  if (options.changed) return suitesForChange(options.since);
+  const only = named(options.only);
+  const found = suites.filter(({ name, stage }) => only?.includes(name) ?? stage === options.stage);
+  if (found.length > 0) return found;
   console.error(`There is no stage ${options.stage}; there are test, ci and long.`);
   process.exit(2);
 }
 
-/** How long the cores of this machine have had nothing to do, in ms. */
-function idleTime(): number {
-  return cpus().reduce((sum, { times: { idle } }) => sum + idle, 0);
+/** The time since the start, such as `2:05`. */
+function clock(): string {
+  const seconds = Math.round(process.uptime());
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+}
+
+function busySeconds(): number {
+  return cpus().reduce((sum, { times: { user, nice, sys } }) => sum + user + nice + sys, 0) / 1_000;
 }
 
 /** The suites of a list; undefined where there is no list. */
@@ -104,16 +153,6 @@ function named(list: string | undefined): readonly string[] | undefined {
   const known = suites.map(({ name }) => name).join(", ");
   console.error(`There is no suite ${unknown.join(", ")}; there are ${known}.`);
   process.exit(2);
-}
-
-function whyNotRun(suite: Suite): readonly string[] {
-  const reasons = suite.needs.map(whyNot).filter((reason) => reason !== undefined);
-  return suite.kind === "tests" && !holdsTests(suite) ? [...reasons, "it holds no test yet"] : reasons;
-}
-
-function holdsTests({ include, exclude = [] }: TestSuite): boolean {
-  const files = globSync(include, { cwd: repositoryRoot, exclude: ["**/node_modules", ...exclude] });
-  return files.length > 0;
 }
 
 function readTally(file: string | undefined): Tally {

@@ -121,19 +121,21 @@ if wants_all && command -v micromamba >/dev/null; then
     fi
   fi
 fi
-[ -n "$missing" ] || exit 0
 
 if [ "$(id -u)" -ne 0 ] || ! command -v apt-get >/dev/null; then
-  say "these packages are missing, which apt-get installs for root:$missing"
+  [ -z "$missing" ] || say "these packages are missing, which apt-get installs for root:$missing"
   exit 0
 fi
-say "installing$missing"
+[ -z "$missing" ] || say "installing$missing"
 install_missing() {
   # A new machine may be installing its updates.
   # shellcheck disable=SC2086 # One word a package.
   DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 install -y -q --no-install-recommends $missing 2>&1
 }
-output=$(install_missing || { apt-get update -q 2>&1 && install_missing; }) || {
+[ -z "$missing" ] || output=$(install_missing || { apt-get update -q 2>&1 && install_missing; }) || {
   printf '%s\n' "$output" >&2
   say "apt-get could not install:$missing"
 }
+if wants_all; then
+  "$node" test/make-images.ts || say "could not make the images of test hosts and containers"
+fi

@@ -1,6 +1,7 @@
 import { CHAOS_NEEDS } from "./chaos/options.ts";
 import { PLANTED_BUGS } from "./chaos/planted-bugs.ts";
 import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
+import { MUTANTS } from "./sim/mutants/mutants.ts";
 
 /** They count all timers of their process, so they cannot share it with what other files have left running. */
 const TIMER_FILES = "daemon/**/*.timers.test.ts";
@@ -38,6 +39,14 @@ const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
 /** Programs with a back end for Slurm. */
 const SLURM_TOOL_FILES = "test/slurm/tools.long.test.ts";
 
+/** Static checks of the whole project. */
+const PROJECT_FILES = "test/{tidy,docs}.test.ts";
+/** A gang loses a node, and resumes from its checkpoint. */
+const NODE_LOSS_FILES = "test/cluster/storage/checkpoints.test.ts";
+/** They only run jobs, so one mesh serves them all. */
+const SHARED_MESH_FILES = "test/cluster/jobs/{bad-commands,jobs,on-hang.ci,rerun.ci,stacks}.test.ts";
+const FULL_DISK_FILES = "test/cluster/storage/full-disk.storage.test.ts";
+
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "unit",
@@ -48,6 +57,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
       "test/{tidy,runner,bench,chaos}/**/*.test.ts",
     ],
     exclude: [
+      PROJECT_FILES,
       PROCESS_FILES,
       RACE_FILES,
       TIMER_FILES,
@@ -58,15 +68,124 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     ],
     needs: [],
     workers: "all cores",
+    cores: 1.4,
     testTimeoutMs: 120_000,
     limitMinutes: 15,
   },
   {
+    name: "meshes",
+    stage: "ci",
+    include: [CI_FILES],
+    exclude: [SHARED_MESH_FILES],
+    needs: [],
+    workers: 2,
+    cores: 0.8,
+    testTimeoutMs: 120_000,
+    limitMinutes: 30,
+  },
+  {
+    name: "hosts",
+    stage: "ci",
+    include: ["test/hosts/**/*.test.ts"],
+    exclude: [VARIANT_FILES],
+    needs: ["root", "network namespaces", "mpi", "torch"],
+    workers: 1,
+    cores: 0.5,
+    testTimeoutMs: 180_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "install",
+    stage: "ci",
+    include: ["test/install/**/*.test.ts"],
+    exclude: [VARIANT_FILES],
+    needs: ["root", "network namespaces", "debootstrap", "gcc"],
+    workers: 1,
+    cores: 0.6,
+    testTimeoutMs: 300_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "cluster",
+    stage: "ci",
+    include: ["test/{cluster,harness}/**/*.test.ts", TIMER_FILES],
+    exclude: [
+      NODE_LOSS_FILES,
+      SHARED_MESH_FILES,
+      VARIANT_FILES,
+      CI_FILES,
+      MPI_FILES,
+      TORCH_FILES,
+      STORAGE_FILES,
+      VOLUME_FILES,
+      CONTAINER_FILES,
+    ],
+    needs: [],
+    workers: 1,
+    cores: 0.5,
+    testTimeoutMs: 120_000,
+    limitMinutes: 30,
+  },
+  {
+    name: "containers",
+    stage: "ci",
+    include: [CONTAINER_FILES],
+    needs: ["root", "network namespaces", "mpi", "docker"],
+    workers: 1,
+    cores: 0.5,
+    testTimeoutMs: 120_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "journeys",
+    stage: "ci",
+    include: [CI_JOURNEY_FILES],
+    needs: ["root", "network namespaces", "debootstrap", "frameworks"],
+    workers: 1,
+    cores: 0.9,
+    testTimeoutMs: 900_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "release",
+    stage: "ci",
+    include: ["test/release/**/*.test.ts"],
+    exclude: [VARIANT_FILES],
+    needs: ["release", "mpi"],
+    workers: 1,
+    cores: 0.6,
+    testTimeoutMs: 300_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "slurm",
+    stage: "ci",
+    include: ["test/slurm/*.test.ts"],
+    exclude: [REAL_SLURM_FILES, SLURM_TOOL_FILES],
+    needs: ["mpi"],
+    workers: 1,
+    cores: 0.5,
+    testTimeoutMs: 180_000,
+    limitMinutes: 20,
+  },
+  {
+    name: "faults",
+    stage: "ci",
+    include: ["test/faults/**/*.test.ts"],
+    exclude: [VARIANT_FILES],
+    needs: ["mpi"],
+    workers: 1,
+    cores: 0.4,
+    testTimeoutMs: 120_000,
+    limitMinutes: 20,
+  },
+  {
     name: "traces",
-    stage: "test",
+    stage: "ci",
     include: [TRACE_FILES],
     needs: ["shared data"],
     workers: 1,
+    cores: 0.8,
     testTimeoutMs: 120_000,
     limitMinutes: 5,
   },
@@ -76,6 +195,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: [PROCESS_FILES],
     needs: [],
     workers: 2,
+    cores: 0.6,
     testTimeoutMs: 30_000,
     limitMinutes: 10,
   },
@@ -90,10 +210,11 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   },
   {
     name: "sim",
-    stage: "test",
+    stage: "ci",
     include: ["test/sim/**/*.test.ts"],
     needs: [],
     workers: "all cores",
+    cores: 1.4,
     testTimeoutMs: 120_000,
     limitMinutes: 6,
   },
@@ -103,38 +224,9 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: [HISTORY_FILES],
     needs: [],
     workers: "all cores",
+    cores: 1.4,
     testTimeoutMs: 120_000,
     limitMinutes: 6,
-  },
-  {
-    name: "cluster",
-    stage: "test",
-    include: ["test/{cluster,harness}/**/*.test.ts", TIMER_FILES],
-    exclude: [VARIANT_FILES, CI_FILES, MPI_FILES, TORCH_FILES, STORAGE_FILES, VOLUME_FILES, CONTAINER_FILES],
-    needs: [],
-    workers: 2,
-    testTimeoutMs: 120_000,
-    limitMinutes: 30,
-  },
-  {
-    name: "meshes",
-    stage: "ci",
-    include: [CI_FILES],
-    needs: [],
-    workers: 2,
-    testTimeoutMs: 120_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "faults",
-    beside: "hosts",
-    stage: "ci",
-    include: ["test/faults/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["mpi"],
-    workers: 1,
-    testTimeoutMs: 120_000,
-    limitMinutes: 20,
   },
   {
     name: "clocks",
@@ -146,17 +238,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 10,
   },
   {
-    name: "release",
-    beside: "hosts",
-    stage: "ci",
-    include: ["test/release/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["release", "mpi"],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 15,
-  },
-  {
     name: "packages",
     stage: "long",
     include: ["test/packages/**/*.test.ts"],
@@ -166,25 +247,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 15,
   },
   {
-    name: "install",
-    stage: "ci",
-    include: ["test/install/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "gcc"],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "journeys",
-    stage: "ci",
-    include: [CI_JOURNEY_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "frameworks"],
-    workers: 1,
-    testTimeoutMs: 900_000,
-    limitMinutes: 20,
-  },
-  {
     name: "long journeys",
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
@@ -192,7 +254,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["root", "network namespaces", "debootstrap", "frameworks", "open mpi 5", "gcc"],
     workers: 1,
     testTimeoutMs: 900_000,
-    limitMinutes: 80,
+    limitMinutes: 22,
   },
   {
     name: "compatibility",
@@ -210,16 +272,16 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     ],
     workers: 1,
     testTimeoutMs: 600_000,
-    limitMinutes: 90,
+    limitMinutes: 28,
   },
   {
     name: "retention",
-    beside: "containers",
     stage: "ci",
     include: ["test/retention/**/*.test.ts"],
     exclude: [MANY_JOB_FILES],
     needs: [],
     workers: 1,
+    cores: 0.6,
     testTimeoutMs: 180_000,
     limitMinutes: 10,
   },
@@ -229,8 +291,8 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: [MANY_JOB_FILES],
     needs: [],
     workers: 1,
-    testTimeoutMs: 7_000_000,
-    limitMinutes: 120,
+    testTimeoutMs: 1_600_000,
+    limitMinutes: 28,
   },
   {
     name: "endurance",
@@ -239,7 +301,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["root", "storage servers"],
     workers: 2,
     testTimeoutMs: 1_200_000,
-    limitMinutes: 40,
+    limitMinutes: 22,
   },
   {
     name: "monitoring",
@@ -249,16 +311,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     testTimeoutMs: 180_000,
     limitMinutes: 5,
-  },
-  {
-    name: "slurm",
-    stage: "ci",
-    include: ["test/slurm/*.test.ts"],
-    exclude: [REAL_SLURM_FILES, SLURM_TOOL_FILES],
-    needs: ["mpi"],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 20,
   },
   {
     name: "real slurm",
@@ -293,6 +345,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: ["test/browser/**/*.test.ts"],
     needs: ["chromium", "shared data"],
     workers: 1,
+    cores: 0.9,
     testTimeoutMs: 120_000,
     limitMinutes: 10,
   },
@@ -302,6 +355,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: ["test/manual/**/*.test.ts"],
     needs: ["root", "tmux"],
     workers: 2,
+    cores: 1.2,
     testTimeoutMs: 120_000,
     limitMinutes: 10,
   },
@@ -312,12 +366,13 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["root", "debootstrap", "qemu"],
     workers: 1,
     testTimeoutMs: 1_500_000,
-    limitMinutes: 30,
+    limitMinutes: 28,
   },
   {
     name: "storage",
     stage: "long",
     include: [STORAGE_FILES],
+    exclude: [FULL_DISK_FILES],
     needs: ["root", "strace"],
     workers: 1,
     testTimeoutMs: 180_000,
@@ -329,15 +384,17 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     include: [VOLUME_FILES],
     needs: ["root", "storage servers"],
     workers: 2,
+    cores: 0.6,
     testTimeoutMs: 120_000,
-    limitMinutes: 8,
+    limitMinutes: 12,
   },
   {
     name: "examples",
     stage: "test",
     include: [EXAMPLE_FILES],
     needs: ["mpi"],
-    workers: 2,
+    workers: 1,
+    cores: 0.6,
     testTimeoutMs: 180_000,
     limitMinutes: 6,
   },
@@ -348,6 +405,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     exclude: [EXAMPLE_FILES],
     needs: ["mpi"],
     workers: 2,
+    cores: 0.8,
     testTimeoutMs: 180_000,
     limitMinutes: 12,
   },
@@ -358,18 +416,9 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["torch"],
     // PyTorch listens on all addresses, and the first jobs of two meshes get the same port.
     workers: 1,
+    cores: 0.7,
     testTimeoutMs: 180_000,
     limitMinutes: 8,
-  },
-  {
-    name: "hosts",
-    stage: "ci",
-    include: ["test/hosts/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["root", "network namespaces", "mpi", "torch"],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 20,
   },
   {
     name: "networks",
@@ -379,15 +428,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     testTimeoutMs: 170_000,
     limitMinutes: 8,
-  },
-  {
-    name: "containers",
-    stage: "ci",
-    include: [CONTAINER_FILES],
-    needs: ["root", "network namespaces", "mpi", "docker"],
-    workers: 1,
-    testTimeoutMs: 120_000,
-    limitMinutes: 20,
   },
   {
     name: "variants",
@@ -406,7 +446,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     ],
     workers: 1,
     testTimeoutMs: 300_000,
-    limitMinutes: 90,
+    limitMinutes: 22,
   },
   {
     name: "recipes",
@@ -420,18 +460,59 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   },
   {
     name: "data",
-    beside: "containers",
     stage: "ci",
     include: ["test/{peers,conformance}/**/*.test.ts"],
     exclude: [TRACE_FILES],
     needs: ["shared data"],
     workers: "all cores",
+    cores: 1.2,
     testTimeoutMs: 120_000,
+    limitMinutes: 10,
+  },
+  {
+    name: "project",
+    stage: "ci",
+    include: [PROJECT_FILES],
+    needs: [],
+    workers: 1,
+    cores: 0.8,
+    testTimeoutMs: 240_000,
+    limitMinutes: 6,
+  },
+  {
+    name: "node loss",
+    stage: "test",
+    include: [NODE_LOSS_FILES],
+    needs: ["mpi"],
+    workers: 1,
+    cores: 0.4,
+    testTimeoutMs: 120_000,
+    limitMinutes: 8,
+  },
+  {
+    name: "jobs",
+    stage: "ci",
+    include: [SHARED_MESH_FILES],
+    needs: [],
+    workers: 1,
+    sharesMesh: true,
+    cores: 0.4,
+    testTimeoutMs: 120_000,
+    limitMinutes: 15,
+  },
+  {
+    name: "full disk",
+    stage: "ci",
+    include: [FULL_DISK_FILES],
+    needs: ["root"],
+    workers: 1,
+    cores: 0.4,
+    testTimeoutMs: 180_000,
     limitMinutes: 10,
   },
 ];
 
-/** The suites of vitest, in the order in which they run. vitest.config.ts makes one project out of each. */
+/** The suites of vitest, the longest first. vitest.config.ts makes one project out of each. */
 export const testSuites: readonly TestSuite[] = PROJECTS.map((suite) => ({ kind: "tests", ...suite }));
 
 const SIMULATORS: readonly (readonly [name: string, script: string, seeds: number])[] = [
@@ -440,32 +521,33 @@ const SIMULATORS: readonly (readonly [name: string, script: string, seeds: numbe
   ["machines simulator", "sim:machines", 2_000],
   ["fencing model", "sim:fencing", 5_000],
 ];
+const SEEDS_AT_ONCE = 1_000;
 /** Random histories begin somewhere else each day. */
 const today = Math.floor(Date.now() / 86_400_000) * 10_000;
 
-/** All suites, in the order in which they run. A limit ends what hangs: on a busy machine a suite may take several times as long as on a quiet one. */
+/** All suites. The first for which cores are free runs next. A limit ends what hangs: on a busy machine a suite may take several times as long as on a quiet one. */
 export const suites: readonly Suite[] = [
-  program("checks", "test", "check:static", [], 6),
-  program("scripts", "ci", "check:scripts", [], 3, ["linters"]),
+  { ...program("checks", "ci", "check:static", [], 10), cores: 1.2 },
   ...testSuites,
+  { ...chaos("chaos", "ci", 1, 1), cores: 1.6 },
+  { ...program("scripts", "ci", "check:scripts", [], 3, ["linters"]), cores: 0.6 },
   ...SIMULATORS.map(([name, script]) =>
-    seeded(program(name, "ci", script, ["--seeds", "200", "--from", "1"], 10)),
+    seeded(program(name, "ci", script, ["--seeds", "50", "--from", "1"], 10)),
   ),
   program("conformance", "ci", "conformance:raft", ["../shared/data/etcd-raft"], 3, ["shared data"]),
-  {
-    ...program("nvidia-smi", "ci", "fuzz:nvidia-smi", ["--runs", "100000", "--from", "1"], 8, [
-      "shared data",
-    ]),
-    sampleUnit: "fuzz inputs",
-    beside: "containers",
-  },
-  ...SIMULATORS.map(([name, script, seeds]) =>
-    seeded(program(`long ${name}`, "long", script, ["--seeds", String(seeds), "--from", String(today)], 90)),
+  fuzzer("nvidia-smi", "ci", 20_000),
+  ...SIMULATORS.flatMap(([name, script, seeds]) =>
+    Array.from({ length: seeds / SEEDS_AT_ONCE }, (_, run) => {
+      const args = ["--seeds", String(SEEDS_AT_ONCE), "--from", String(today + run * SEEDS_AT_ONCE)];
+      return seeded(program(`long ${name} ${run + 1}`, "long", script, args, 20));
+    }),
   ),
+  fuzzer("long nvidia-smi", "long", 100_000),
   program("commands through the agent", "long", "test:agent", [], 10),
-  program("plans", "long", "test:plans", [], 30),
-  program("planted bugs", "long", "sim:mutants", [], 90),
-  chaos("chaos", "ci", 1, 1),
+  program("plans", "long", "test:plans", [], 28),
+  ...Object.values(MUTANTS)
+    .flat()
+    .map(({ bug }) => program(`planted bug ${bug}`, "long", "sim:mutants", ["--only", bug], 15)),
   ...PLANTED_BUGS.map(({ bug }) => chaos(`chaos with ${bug}`, "long", 1.5, 1, "--plant", bug)),
   ...Array.from({ length: 10 }, (_, run) => chaos(`chaos ${run + 1}`, "long", 3, today + run)),
   chaos("chaos with doctor", "long", 1, 1, "--doctor"),
@@ -480,14 +562,19 @@ function chaos(
   ...more: readonly string[]
 ): Program {
   const args = ["--minutes", String(minutes), "--seed", String(seed), ...more];
-  return program(name, stage, "chaos", args, minutes + 20, CHAOS_NEEDS);
+  return program(name, stage, "chaos", args, Math.min(28, minutes + 15), CHAOS_NEEDS);
+}
+
+function fuzzer(name: string, stage: Stage, runs: number): Program {
+  const args = ["--runs", String(runs), "--from", "1"];
+  return { ...program(name, stage, "fuzz:nvidia-smi", args, 8, ["shared data"]), sampleUnit: "fuzz inputs" };
 }
 
 function seeded(simulator: Program): Program {
-  return { ...simulator, sampleUnit: "seeds" };
+  return { ...simulator, sampleUnit: "seeds", cores: 1.5 };
 }
 
-function program(
+export function program(
   name: string,
   stage: Stage,
   script: string,

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { RECENTLY } from "../../scheduler/explain/findings/outcomes.ts";
-import { repositoryRoot } from "../machine.ts";
+import { cliProgram } from "../programs.ts";
 import { FAULTS, type Scene } from "./faults.ts";
 import { eventually, now, say } from "./time.ts";
 
@@ -49,7 +49,7 @@ export async function checkDoctor(scene: Scene): Promise<readonly string[]> {
 }
 
 function presentFaults(context: string): Promise<string> {
-  const words = [join(repositoryRoot, "cli/main.ts"), "doctor", "--context", context, "--output", "json"];
+  const words = [cliProgram, "doctor", "--context", context, "--output", "json"];
   return new Promise((resolve) => {
     execFile(process.execPath, words, { env: { ...process.env, GPUMESH_AGENT: "off" } }, (_, stdout) => {
       const { findings } = JSON.parse(stdout) as { findings: { grade: string; what: string }[] };

@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { BatchAIManagementClient } from "@azure/arm-batchai";
 import { TokenCredentials } from "@azure/ms-rest-js";
-import { repositoryRoot } from "../machine.ts";
+import { cliProgram, daemonProgram } from "../programs.ts";
 import { untilOrThrow } from "./test-daemon.ts";
 
 const WAIT_MS_MAX = 90_000;
@@ -31,13 +31,13 @@ export class BatchAiMesh {
 
   static async start(): Promise<BatchAiMesh> {
     const dir = mkdtempSync(join(tmpdir(), "gm-"));
-    await type(dir, "daemon/main.js", "up", "--dev", "3", "--slots", "1", "--data", dir);
+    await type(dir, daemonProgram, "up", "--dev", "3", "--slots", "1", "--data", dir);
     const words = ["--output", "json", "api-token", "create", "tester", "--role", "owner"];
-    return new BatchAiMesh(dir, await type(dir, "cli/main.js", ...words));
+    return new BatchAiMesh(dir, await type(dir, cliProgram, ...words));
   }
 
   async stop(): Promise<void> {
-    await type(this.#dir, "daemon/main.js", "up", "--stop", "--data", this.#dir);
+    await type(this.#dir, daemonProgram, "up", "--stop", "--data", this.#dir);
     rmSync(this.#dir, { recursive: true, force: true, maxRetries: 10 });
   }
 
@@ -45,7 +45,7 @@ export class BatchAiMesh {
   submit(jobFile: string): Promise<string> {
     const path = join(this.#dir, "job.json");
     writeFileSync(path, jobFile);
-    return type(this.#dir, "cli/main.js", "job", "submit", path);
+    return type(this.#dir, cliProgram, "job", "submit", path);
   }
 
   until(condition: () => Promise<boolean>, what: string): Promise<void> {
@@ -65,5 +65,5 @@ export class BatchAiMesh {
 async function type(dir: string, program: string, ...words: readonly string[]): Promise<string> {
   const env = { ...process.env, GPUMESH_CONTEXT: join(dir, "context") };
   const run = promisify(execFile);
-  return (await run(process.execPath, [join(repositoryRoot, program), ...words], { env })).stdout;
+  return (await run(process.execPath, [program, ...words], { env })).stdout;
 }

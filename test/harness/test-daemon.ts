@@ -10,11 +10,13 @@ import {
 } from "../../daemon/executor/processes/cgroup.ts";
 import { findTmpfs } from "../../daemon/executor/shim/deadline-file.ts";
 import { removeShortPaths } from "../../daemon/executor/short-path.ts";
+import { backoffMs } from "../../runtime/backoff.ts";
 import { daemonProgram } from "../programs.ts";
 
 const START_MS_MAX = 60_000;
 const END_MS_MAX = 10_000;
-const LOOK_INTERVAL_MS = 20;
+/** Most conditions call a daemon, so asking often would take more CPU than the work that is awaited. */
+const LOOKS = { firstMs: 20, maxMs: 250 };
 
 export interface TestDaemonOptions {
   readonly name: string;
@@ -226,9 +228,9 @@ export async function untilOrThrow(
   what: () => string,
 ): Promise<void> {
   const deadline = performance.now() + msMax;
-  while (!(await holds())) {
+  for (let looks = 1; !(await holds()); looks++) {
     if (performance.now() > deadline) throw new Error(`not within ${msMax} ms: ${what()}`);
-    await delay(LOOK_INTERVAL_MS);
+    await delay(backoffMs(LOOKS, looks));
   }
 }
 

@@ -41,6 +41,11 @@ export interface TestMeshOptions {
   readonly prefix?: string;
 }
 
+/** All that another process needs to use a mesh. */
+export interface MeshLocation extends Pick<TestMesh, "dir" | "contextDir" | "token"> {
+  readonly daemons: readonly Pick<TestDaemon, "name" | "address" | "folder">[];
+}
+
 /** A mesh of real daemons on this machine, made with init and join. It lives as long as one test file runs. */
 export class TestMesh {
   /** The folder with all files of the mesh and of the test. It is removed with the mesh. */
@@ -95,6 +100,20 @@ export class TestMesh {
       await endAll(daemons, dir);
       throw error;
     }
+  }
+
+  /** A mesh that another process has started. Only that one can signal its daemons. */
+  static async connect(location: MeshLocation): Promise<TestMesh> {
+    const daemons = location.daemons.map(
+      (daemon) => new TestDaemon({ ...daemon, wrap: [], environment: {} }),
+    );
+    const client = await connectMesh({ context: location.contextDir });
+    return new TestMesh({ ...location, daemons, client, image: undefined });
+  }
+
+  get location(): MeshLocation {
+    const daemons = this.daemons.map(({ name, address, folder }) => ({ name, address, folder }));
+    return { dir: this.dir, contextDir: this.contextDir, token: this.token, daemons };
   }
 
   /** A client that calls only this daemon. */

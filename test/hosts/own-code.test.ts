@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
+import { SYSTEM_PYTHON } from "../machine.ts";
+import { cliProgram } from "../programs.ts";
 import { alone, startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 /** Fits a line to points. Each rank has its own points, so a wrong sum over the ranks gives another line. */
@@ -40,7 +41,7 @@ describe("a checkout that no host has", () => {
   const gpumesh = async (
     ...words: readonly string[]
   ): Promise<{ readonly stdout: string; readonly stderr: string }> =>
-    promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words], {
+    promisify(execFile)(process.execPath, [cliProgram, ...words], {
       cwd: join(home, "project"),
       env: { ...process.env, GPUMESH_CONTEXT: on.mesh.contextDir },
     });

@@ -95,7 +95,7 @@ async function start(command: string, ...words: readonly string[]): Promise<numb
 }
 
 async function cli(version: string, ...words: readonly string[]): Promise<string> {
-  const program = join(versions.folder(version), "cli/main.ts");
+  const program = join(versions.folder(version), "cli/main.js");
   const options = { cwd: project, env: { ...process.env, GPUMESH_CONTEXT: mesh.contextDir } };
   return (await promisify(execFile)(process.execPath, [program, ...words], options)).stdout;
 }

@@ -104,7 +104,7 @@ async function untilBothPrint(text: string): Promise<void> {
 }
 
 async function releasedCli(...words: readonly string[]): Promise<string> {
-  const program = join(versions.folder(released), "cli/main.ts");
+  const program = join(versions.folder(released), "cli/main.js");
   const { stdout } = await promisify(execFile)(process.execPath, [
     program,
     "--context",

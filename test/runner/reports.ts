@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Reporter, TestCase, TestUserConfig } from "vitest/node";
 
@@ -11,18 +11,20 @@ export const VERBOSE_VARIABLE = "GPUMESH_TEST_VERBOSE";
 /** The reports of a run. vitest's JSON report leaves out the errors outside every test, and the reasons for skips. */
 export function reportFiles(
   folder: string,
-): Readonly<Record<"tests" | "strayErrors" | "skipReasons", string>> {
+): Readonly<Record<"tests" | "strayErrors" | "skipReasons" | "progress", string>> {
   return {
     tests: join(folder, "tests.json"),
     strayErrors: join(folder, "stray-errors.txt"),
     skipReasons: join(folder, "skip-reasons.json"),
+    /** Grows by a byte for each file that has ended. */
+    progress: join(folder, "progress"),
   };
 }
 
 /** With a folder, vitest writes those files and prints only failures. */
 export function reporters(folder: string | undefined): NonNullable<TestUserConfig["reporters"]> {
   if (folder === undefined) return ["default"];
-  const { tests, strayErrors, skipReasons } = reportFiles(folder);
+  const { tests, strayErrors, skipReasons, progress } = reportFiles(folder);
   const skips: Reporter = {
     onTestRunEnd(modules) {
       const skipped = modules.flatMap(({ children }) => [...children.allTests("skipped")]);
@@ -44,6 +46,7 @@ export function reporters(folder: string | undefined): NonNullable<TestUserConfi
     ["json", { outputFile: tests }],
     strays,
     skips,
+    { onTestModuleEnd: () => appendFileSync(progress, ".") },
   ];
 }
 

@@ -12,14 +12,22 @@ import { endLeftBehind } from "./left-behind.ts";
 import { Outcome, outcomeOfProgram, outcomeOfTests, type Exit } from "./outcome.ts";
 import { reportFiles, REPORTS_VARIABLE, VERBOSE_VARIABLE } from "./reports.ts";
 
+export interface RunOptions {
+  readonly signal: AbortSignal;
+  /** The suite gets a network namespace with nothing but loopback. */
+  readonly isIsolated: boolean;
+  /** Is called now and then with the number of test files that have ended. */
+  readonly onProgress: (files: number) => void;
+}
+
 /**
  * Runs one suite until it ends or reaches its time limit, and collects its output. Then ends all processes that the
  * suite has left, which count as one failure. Aborting `signal` stops the suite.
  */
-export async function runSuite(suite: Suite, signal: AbortSignal): Promise<Outcome> {
+export async function runSuite(suite: Suite, options: RunOptions): Promise<Outcome> {
   const mark = randomUUID();
   const outcome =
-    suite.kind === "tests" ? await runTests(suite, mark, signal) : await runProgram(suite, mark, signal);
+    suite.kind === "tests" ? await runTests(suite, mark, options) : await runProgram(suite, mark, options);
   const left = await endLeftBehind(`${MARK_NAME}=${mark}`);
   if (left.length === 0) return outcome;
   const names = left.map(({ pid, command }) => `${pid} (${command})`).join(", ");
@@ -30,6 +38,7 @@ export async function runSuite(suite: Suite, signal: AbortSignal): Promise<Outco
   };
 }
 
+const IN_OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
 const MARK_NAME = "GPUMESH_TEST_SUITE";
 /** Of a longer output, only the end is kept. */
 const OUTPUT_CHARACTERS_MAX = 1_000_000;
@@ -40,19 +49,28 @@ const OUTPUT_CHARACTERS_MAX = 1_000_000;
  */
 const LAST_OUTPUT_MS = 1_000;
 
-async function runTests(suite: TestSuite, mark: string, signal: AbortSignal): Promise<Outcome> {
+async function runTests(suite: TestSuite, mark: string, options: RunOptions): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-test-"));
+  const { tests, strayErrors, skipReasons, progress } = reportFiles(folder);
+  const watch = setInterval(() => options.onProgress(textOf(progress)?.length ?? 0), 1_000);
   try {
-    const args = [join(repositoryRoot, "node_modules/vitest/vitest.mjs"), "run", "--project", suite.name];
+    const { project = suite.name, files = [] } = suite.selection ?? {};
+    const args = [
+      join(repositoryRoot, "node_modules/vitest/vitest.mjs"),
+      "run",
+      "--project",
+      project,
+      ...files,
+    ];
     const variables = { [MARK_NAME]: mark, [REPORTS_VARIABLE]: folder };
-    const { exit, output } = await runToEnd(process.execPath, args, suite, variables, signal);
-    const { tests, strayErrors, skipReasons } = reportFiles(folder);
+    const { exit, output } = await runToEnd(process.execPath, args, suite, variables, options);
     return {
       ...outcomeOfTests(textOf(tests), exit, textOf(strayErrors)),
       skipReasons: Outcome.shape.skipReasons.parse(JSON.parse(textOf(skipReasons) ?? "[]")),
       output,
     };
   } finally {
+    clearInterval(watch);
     rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -61,9 +79,9 @@ function textOf(file: string): string | undefined {
   return existsSync(file) ? readFileSync(file, "utf8") : undefined;
 }
 
-async function runProgram(program: Program, mark: string, signal: AbortSignal): Promise<Outcome> {
+async function runProgram(program: Program, mark: string, options: RunOptions): Promise<Outcome> {
   const args = ["run", "--silent", program.script, "--", ...program.args];
-  const { exit, output, lastLine } = await runToEnd("npm", args, program, { [MARK_NAME]: mark }, signal);
+  const { exit, output, lastLine } = await runToEnd("npm", args, program, { [MARK_NAME]: mark }, options);
   return {
     ...outcomeOfProgram(lastLine, exit, program.sampleUnit),
     output: `$ npm ${args.join(" ")}\n${output}`,
@@ -79,9 +97,10 @@ async function runToEnd(
   args: readonly string[],
   { limitMinutes }: Suite,
   variables: Readonly<Record<string, string>>,
-  signal: AbortSignal,
+  { signal, isIsolated }: RunOptions,
 ): Promise<{ readonly exit: Exit; readonly output: string; readonly lastLine: string }> {
-  const child = spawn(command, args, {
+  const [program = "", ...words] = [...(isIsolated ? IN_OWN_NETWORK : []), command, ...args];
+  const child = spawn(program, words, {
     cwd: repositoryRoot,
     detached: true,
     env: { ...process.env, ...variables },

@@ -32,13 +32,13 @@ export type Stage = "test" | "ci" | "long";
 /** Tests or checks that run in one process of their own. */
 export type Suite = TestSuite | Program;
 
-type Company = {
-  /** A suite that mostly waits. If that one runs too, this one runs meanwhile. */
-  readonly beside?: string;
+type Demand = {
+  /** How many cores it keeps busy on average. Suites run side by side while there are cores left. By default it runs alone. */
+  readonly cores?: number;
 };
 
 /** Test files that vitest runs. */
-export type TestSuite = Company & {
+export type TestSuite = Demand & {
   readonly kind: "tests";
   readonly name: string;
   readonly stage: Stage;
@@ -53,15 +53,19 @@ export type TestSuite = Company & {
    */
   readonly workers: "all cores" | 1 | 2;
   readonly testTimeoutMs: number;
-  /** The whole suite is stopped, and has failed, after this long. */
+  /** The suite is stopped, and has failed, after this long. In the long run, each file has this time. */
   readonly limitMinutes: number;
+  /** Its files take turns on one mesh: see `borrowMesh`. */
+  readonly sharesMesh?: true;
+  /** Only these files of this project of vitest run. */
+  readonly selection?: { readonly project: string; readonly files: readonly string[] };
 };
 
 /**
  * An npm script that passes when it exits with 0. It counts as one test, unless its last line is a JSON object with the
  * counts `passed` and `failed`.
  */
-export type Program = Company & {
+export type Program = Demand & {
   readonly kind: "program";
   readonly name: string;
   readonly stage: Stage;

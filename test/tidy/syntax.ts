@@ -11,7 +11,9 @@ export function walk(
   parentField = "",
 ): void {
   visit(node, parent, parentField);
-  for (const [field, value] of Object.entries(node)) {
+  for (const field in node) {
+    const value = node[field];
+    if (typeof value !== "object") continue;
     for (const child of Array.isArray(value) ? value : [value]) {
       if (isSyntaxNode(child)) walk(child, visit, node, field);
     }

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { text as textOf } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { repositoryRoot } from "../../machine.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
@@ -39,7 +39,9 @@ it("a job's secret reaches its ranks, its preparation and the users' commands in
   const submitted = await mesh.client.submit(JSON.stringify(document), { secrets: { KEY: value } });
   if (submitted.kind === "faults") throw new Error(JSON.stringify(submitted.faults));
   const { jobId } = submitted;
-  await mesh.until(() => filesWith(digestOf(value)).length === 4, "both ranks and preparations to have it");
+  // Other nodes get copies of these logs.
+  const logs = () => filesWith(digestOf(value)).filter((path) => path.includes("/jobs/"));
+  await mesh.until(() => logs().length === 4, "both ranks and preparations to have it");
   expect(filesWith(value)).toEqual([]);
   expect(spawnSync("ps", ["-ewwo", "args"], { encoding: "utf8" }).stdout).not.toContain(value);
 
@@ -141,7 +143,7 @@ it("the file for support has none of the mesh's secrets, byte by byte", async ()
   const file = join(mesh.dir, "support.tar.gz");
   const data = mesh.daemons[0]?.folder ?? "";
   const words = ["--context", mesh.contextDir, "debug", "bundle", file, "--data", data];
-  const program = join(repositoryRoot, "cli/main.ts");
+  const program = cliProgram;
   const ran = spawnSync(process.execPath, [program, ...words], { encoding: "utf8" });
   expect(ran).toMatchObject({ status: 0, stderr: "" });
   const bundle = gunzipSync(readFileSync(file));

@@ -9,8 +9,8 @@ import { LocalProvider } from "../../../daemon/cloud/providers/local-provider.ts
 import { itKeepsTheProviderContract } from "../../../daemon/cloud/providers/testing/provider-contract.ts";
 import { daemonOf } from "../../../daemon/setup/lock.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
-import { repositoryRoot } from "../../machine.ts";
 import { untilOrThrow } from "../../harness/test-daemon.ts";
+import { cliProgram, daemonProgram } from "../../programs.ts";
 
 const WAIT_MS_MAX = 120_000;
 
@@ -19,11 +19,11 @@ describe("a development mesh", () => {
   const machines = join(dir, "machines");
   const run = promisify(execFile);
   const program = (name: string, ...words: readonly string[]): Promise<{ readonly stdout: string }> =>
-    run(process.execPath, [join(repositoryRoot, name), ...words], {
+    run(process.execPath, [name, ...words], {
       env: { ...process.env, GPUMESH_CONTEXT: join(dir, "context") },
     });
   const gpumesh = async (...words: readonly string[]): Promise<string> =>
-    (await program("cli/main.js", ...words)).stdout;
+    (await program(cliProgram, ...words)).stdout;
   const running = (): readonly string[] =>
     (existsSync(machines) ? readdirSync(machines) : []).filter(
       (name) => daemonOf(new DataFolder(join(machines, name))) !== null,
@@ -31,11 +31,11 @@ describe("a development mesh", () => {
   let mesh: Mesh;
 
   beforeAll(async () => {
-    await program("daemon/main.js", "up", "--dev", "1", "--slots", "1", "--data", dir);
+    await program(daemonProgram, "up", "--dev", "1", "--slots", "1", "--data", dir);
     mesh = await connectMesh({ context: join(dir, "context") });
   });
   afterAll(async () => {
-    await program("daemon/main.js", "up", "--stop", "--data", dir);
+    await program(daemonProgram, "up", "--stop", "--data", dir);
     const left = running();
     rmSync(dir, { recursive: true, force: true, maxRetries: 10 });
     expect(left).toEqual([]);
@@ -92,7 +92,7 @@ describe("a development mesh", () => {
   });
 
   describe("its provider", () => {
-    const provider = new LocalProvider(join(dir, "by-hand"), join(repositoryRoot, "daemon/main.js"));
+    const provider = new LocalProvider(join(dir, "by-hand"), daemonProgram);
     itKeepsTheProviderContract(() => ({
       provider,
       mesh: "m1",

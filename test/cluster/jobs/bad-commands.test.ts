@@ -1,19 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { describeJob } from "../../../cli/commands/job/describe-job.ts";
 import { whyNot } from "../../machine.ts";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
+
+const mesh = await borrowMesh();
 
 const asRoot = whyNot("root");
 
 describe("a command that cannot run", () => {
-  let mesh: TestMesh;
-  beforeAll(async () => {
-    mesh = await TestMesh.start({ daemons: 1 });
-  });
-  afterAll(() => mesh?.stop());
-
   it("does not exist", async () => {
     const { firstLine, stderr } = await failed("train-modle --epochs 3");
     expect(firstLine).toMatch(/ failed with exit code 127: .*train-modle.* not found$/);

@@ -7,7 +7,7 @@ import { connectMesh } from "../../../cli/client/client.ts";
 import { ancestorsOf } from "../../hosts/hosts.ts";
 import { removeShortPaths } from "../../../daemon/executor/short-path.ts";
 import { repositoryRoot } from "../../machine.ts";
-import { install } from "../../harness/install.ts";
+import { installSources } from "../../harness/install.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
 
 const names = ["dev1", "dev2", "dev3"];
@@ -21,7 +21,7 @@ describe("./install.sh demo, in a checkout whose path has special characters", (
   beforeAll(() => {
     checkout = mkdtempSync(join(tmpdir(), `-it's a "$HOME"; é `));
     chmodSync(checkout, 0o755);
-    install(checkout, "0.0.0");
+    installSources(checkout, "0.0.0");
     for (const path of ["install.sh", "test/set-up.sh", "package-lock.json", "examples"])
       cpSync(join(repositoryRoot, path), join(checkout, path), { recursive: true });
     folder = join(checkout, ".gpumesh-demo");

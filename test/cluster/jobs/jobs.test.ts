@@ -1,17 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { ApiError } from "../../../cli/client/client.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
+
+const mesh = await borrowMesh();
 
 describe("jobs on a mesh of three", () => {
-  let mesh: TestMesh;
-  beforeAll(async () => {
-    mesh = await TestMesh.start({ daemons: 3, slots: 2 });
-  });
-  afterAll(() => mesh?.stop());
-
   it("a failing command's exit code is the job's", async () => {
     const id = await mesh.submit(plain("fails", "echo to be read; echo why >&2; exit 3"));
     const job = await mesh.client.wait(id);

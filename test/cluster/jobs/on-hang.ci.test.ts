@@ -1,16 +1,12 @@
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { expect, it } from "vitest";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
 import { FRAMEWORKS_PREFIX, whyNot } from "../../machine.ts";
 import { cliProgram } from "../../programs.ts";
 
-let mesh: TestMesh;
-beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 2, slots: 1 });
-});
-afterAll(() => mesh?.stop());
+const mesh = await borrowMesh();
 
 /** All that the command prints. */
 function gpumesh(line: string): Promise<string> {

@@ -1,11 +1,7 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { expect, it } from "vitest";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
 
-let mesh: TestMesh;
-beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 3, slots: 1 });
-});
-afterAll(() => mesh?.stop());
+const mesh = await borrowMesh();
 
 /** Each attempt saves one epoch when it is told to stop. The attempt that finds two epochs succeeds. */
 const script = `

@@ -2,20 +2,20 @@ import { execFile, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { SYSTEM_PYTHON } from "../../machine.ts";
 import { cliProgram } from "../../programs.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
+
+const mesh = await borrowMesh();
 
 const gpumesh = (...words: readonly string[]) =>
   promisify(execFile)(process.execPath, [cliProgram, ...words]);
 
 describe("the stacks of a job that hangs", () => {
-  let mesh: TestMesh;
   let id = "";
   beforeAll(async () => {
-    mesh = await TestMesh.start({ daemons: 2, slots: 1 });
     process.env["GPUMESH_CONTEXT"] = mesh.contextDir;
     // Debian has no py-spy.
     const bin = join(mesh.dir, "bin");
@@ -31,7 +31,6 @@ describe("the stacks of a job that hangs", () => {
       mesh.daemons.some((daemon) => daemon.processes().some((pid) => commandOf(pid).startsWith(program)));
     await mesh.until(() => hasStarted("sleep\x00600") && hasStarted(SYSTEM_PYTHON), "both ranks to run");
   });
-  afterAll(() => mesh?.stop());
 
   it("are found on every node, and only for the job's own processes", async () => {
     const { stdout } = await gpumesh("job", "stacks", id);

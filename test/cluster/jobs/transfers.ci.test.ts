@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { withChildren } from "../../bench/process-use.ts";
-import { repositoryRoot } from "../../machine.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 const BYTES = 40_000_000;
 /** In MB/s. It leaves two seconds to interrupt a transfer. */
@@ -30,12 +30,7 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 const gpumesh = (...words: readonly string[]) =>
-  promisify(execFile)(process.execPath, [
-    join(repositoryRoot, "cli/main.ts"),
-    ...words,
-    "--context",
-    mesh.contextDir,
-  ]);
+  promisify(execFile)(process.execPath, [cliProgram, ...words, "--context", mesh.contextDir]);
 
 /** Kills the node's transfer process once a file of this pattern exists. */
 async function interrupt(node: string, pattern: string): Promise<void> {

@@ -5,8 +5,9 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { preferAddresses } from "../../../cli/client/context.ts";
-import { repositoryRoot, SYSTEM_PYTHON, whyNot } from "../../machine.ts";
+import { SYSTEM_PYTHON, whyNot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 const obstacle = whyNot("root");
 let mesh: TestMesh;
@@ -20,7 +21,7 @@ function write(path: string, text: string): void {
 
 function gpumesh(...words: readonly string[]): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const active = { VIRTUAL_ENV: venv, PATH: `${venv}/bin:${process.env["PATH"]}` };
-  return promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words], {
+  return promisify(execFile)(process.execPath, [cliProgram, ...words], {
     cwd: join(home, "a project"),
     env: { ...process.env, ...active, GPUMESH_CONTEXT: mesh.contextDir },
   });

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { repositoryRoot } from "../../machine.ts";
-import { install } from "../../harness/install.ts";
+import { installSources } from "../../harness/install.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 import { Versions } from "../../harness/versions.ts";
@@ -65,7 +65,7 @@ describe("the unpacked archive", () => {
 
   it("takes over the jobs of a checkout, which may then be removed", async () => {
     const versions = new Versions();
-    install(versions.folder("checkout"), "0.0.1");
+    installSources(versions.folder("checkout"), "0.0.1");
     versions.choose("n1", "checkout");
     const mesh = await TestMesh.start({ daemons: 1, program: () => versions.program("n1") });
     try {

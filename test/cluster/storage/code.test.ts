@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot, SYSTEM_PYTHON } from "../../machine.ts";
+import { SYSTEM_PYTHON } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 const isRoot = process.getuid?.() === 0;
 
@@ -19,7 +20,7 @@ describe.skipIf(!isRoot)(
     const gpumesh = async (
       ...words: readonly string[]
     ): Promise<{ readonly stdout: string; readonly stderr: string }> =>
-      promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words], {
+      promisify(execFile)(process.execPath, [cliProgram, ...words], {
         cwd: project,
       });
 

@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { repositoryRoot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 const isRoot = process.getuid?.() === 0;
 const oneSlot = { slotsPerNode: 1, wholeNodes: false } as const;
@@ -21,7 +21,7 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 const gpumesh = (...words: readonly string[]) =>
-  promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words]);
+  promisify(execFile)(process.execPath, [cliProgram, ...words]);
 
 it("a data set that was put once is on every node of each job that names it, and cannot be changed", async () => {
   const { stderr } = await gpumesh("data", "put", "digits", folder);

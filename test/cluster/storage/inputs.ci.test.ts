@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { repositoryRoot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 let mesh: TestMesh;
 let project: string;
@@ -17,7 +17,7 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 const gpumesh = (...words: readonly (string | number)[]) =>
-  promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words.map(String)], {
+  promisify(execFile)(process.execPath, [cliProgram, ...words.map(String)], {
     cwd: project,
     env: { ...process.env, GPUMESH_CONTEXT: mesh.contextDir },
   });

@@ -3,8 +3,8 @@ import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { repositoryRoot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 let mesh: TestMesh;
 beforeAll(async () => {
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 const gpumesh = (...words: readonly string[]) =>
-  promisify(execFile)(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words]);
+  promisify(execFile)(process.execPath, [cliProgram, ...words]);
 
 it("results that are kept on two nodes can be fetched after the node that made them is gone", async () => {
   const steps = [

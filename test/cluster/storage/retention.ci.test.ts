@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot } from "../../machine.ts";
 import type { TestDaemon } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
+import { cliProgram } from "../../programs.ts";
 
 describe("removing ended jobs", () => {
   let mesh: TestMesh;
@@ -15,7 +15,7 @@ describe("removing ended jobs", () => {
 
   const gpumesh = (words: readonly string[], answer = ""): Promise<{ code: number; text: string }> =>
     new Promise((resolve) => {
-      const child = spawn(process.execPath, [join(repositoryRoot, "cli/main.ts"), ...words], {
+      const child = spawn(process.execPath, [cliProgram, ...words], {
         env: { ...process.env, GPUMESH_CONTEXT: mesh.contextDir },
       });
       let text = "";

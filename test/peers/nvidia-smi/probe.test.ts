@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot } from "../../machine.ts";
+import { cliProgram } from "../../programs.ts";
 import { readSample, samplePath } from "./samples.ts";
 
 let dir = "";
@@ -75,6 +75,6 @@ describe("gpumesh node probe", () => {
 });
 
 function probe(...args: readonly (readonly string[])[]) {
-  const program = join(repositoryRoot, "cli/main.ts");
+  const program = cliProgram;
   return spawnSync(process.execPath, [program, "node", "probe", ...args.flat()], { encoding: "utf8" });
 }

@@ -1,0 +1,17 @@
+import { expect, it } from "vitest";
+import { findDependents } from "./affected.ts";
+
+const files = Object.entries({
+  "a/run.ts": 'read(join(import.meta.dirname, "step.sh"))',
+  "a/start.ts": 'await import("./run.ts")',
+  "b/process.test.ts": 'spawn(join(root, "a/start.ts"))',
+  "b/run.test.ts": 'import { run } from "../a/run.ts";',
+  "b/types.test.ts": 'import type { Run } from "../a/run.ts";',
+}).map(([path, text]) => ({ path, text }));
+
+it("follows imports, scripts and programs, but not types", () => {
+  const tests = (changed: string) =>
+    [...findDependents(files, [changed])].filter((path) => path.startsWith("b/"));
+  expect(tests("a/step.sh").toSorted()).toEqual(["b/process.test.ts", "b/run.test.ts"]);
+  expect(tests("a/start.ts")).toEqual(["b/process.test.ts"]);
+});

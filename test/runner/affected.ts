@@ -1,0 +1,62 @@
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { repositoryRoot } from "../machine.ts";
+import { program, testSuites } from "../suites.ts";
+import { readProject, type SourceFile } from "../tidy/source-file.ts";
+import { narrowTo } from "./selection.ts";
+import type { Suite } from "./suite.ts";
+
+/** No file imports them, and every test depends on them. */
+const SETTINGS = ["package.json", "package-lock.json", "vitest.config.ts"];
+
+/**
+ * What checks the files that differ from the commit: the static checks, the changed tests, the unit tests that depend on those
+ * files, and for a change to the daemon the meshes of `npm test`.
+ */
+export function suitesForChange(commit: string): readonly Suite[] {
+  const git = (...words: readonly string[]): readonly string[] =>
+    execFileSync("git", words, { cwd: repositoryRoot, encoding: "utf8" }).split("\0").slice(0, -1);
+  const changed = [
+    ...git("diff", "-z", "--name-only", "--no-renames", commit),
+    ...git("ls-files", "-z", "--others", "--exclude-standard"),
+  ];
+  const present = changed.filter((path) => existsSync(join(repositoryRoot, path)));
+  const affected = findDependents(readProject(repositoryRoot), changed);
+  const affectsAll = changed.some((path) => SETTINGS.includes(path));
+  const hasScripts = present.some((path) => !/\.(?:ts|md|json|proto)$/.test(path));
+  return [
+    { ...program("checks", "test", "check:static", present, 10), cores: 1.2 },
+    ...(hasScripts ? [program("scripts", "test", "check:scripts", [], 3, ["linters"])] : []),
+    ...testSuites.flatMap((suite) => {
+      const isUnit = suite.name === "unit";
+      const isWhole = affectsAll || (!isUnit && affected.has("daemon/main.js"));
+      if (suite.name === "project" || (suite.stage === "test" && isWhole)) return suite;
+      return suite.stage === "long" ? [] : narrowTo(isUnit ? affected : new Set(changed), suite);
+    }),
+  ];
+}
+
+/** These files, and all modules that import or name one, directly or through others. */
+export function findDependents(
+  files: readonly SourceFile[],
+  changed: readonly string[],
+): ReadonlySet<string> {
+  const uses = files
+    .filter(({ path }) => /\.[cm]?[jt]s$/.test(path))
+    .flatMap(({ path, text }) =>
+      // The type check covers the imports of types.
+      [...text.replaceAll(/^import type [^;]+;/gm, "").matchAll(/["`]([\w./-]+\.\w+)["`]/g)].map(
+        ([, name = ""]) => ({
+          user: path,
+          used: name.startsWith(".") ? join(dirname(path), name) : name,
+        }),
+      ),
+    );
+  const users = Map.groupBy(uses, ({ used }) => used);
+  const found = new Set(changed);
+  for (const path of found)
+    for (const name of path.endsWith(".ts") ? [path] : [path, basename(path)])
+      for (const { user } of users.get(name) ?? []) found.add(user);
+  return found;
+}

@@ -1,0 +1,10 @@
+#!/bin/sh
+# Checks the format and the lint of the given files, or of all, and the types and dead code of the whole project.
+set -u
+status=0
+prettier --check --ignore-unknown --log-level warn --cache --cache-strategy content "${@:-.}" || status=1
+oxlint --no-error-on-unmatched-pattern "$@" || status=1
+tsc -p . || status=1
+tsc -p dashboard || status=1
+knip --cache || status=1
+exit "$status"
