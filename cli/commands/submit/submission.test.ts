@@ -35,7 +35,7 @@ beforeEach(async () => {
         call.write(complete === true ? { stored: { id: "copy" } } : { wanted: false }),
       ),
     GetJob: (_, reply) =>
-      reply(null, job({ specJson: JSON.stringify(mesh.spec), checkpoint: { directory: "out" } })),
+      reply(null, { ...job({ specJson: JSON.stringify(mesh.spec) }), checkpoint: { directory: "out" } }),
     SubmitJob: ({ request }, reply) => {
       sent = request;
       reply(null, { jobId: 12, faults: [] });
