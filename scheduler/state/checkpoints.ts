@@ -153,10 +153,10 @@ function mayHoldNoSave(
 
 /** It has only logs and uploaded files, or besides those a few small files that the program has not looked at. */
 function cannotHoldSave(
-  { snapshot, verdict, parts, savedBytes }: CheckpointRecord,
+  { snapshot, verdict, unusedBy, parts, savedBytes }: CheckpointRecord,
   isUnread: boolean,
 ): boolean {
-  if (snapshot?.kind === "marked" || verdict === "resumed") return false;
+  if (snapshot?.kind === "marked" || (verdict === "resumed" && unusedBy === undefined)) return false;
   // The size of a directory on shared storage is unknown.
   const bytes = savedBytes ?? parts[0]?.bytes ?? Infinity;
   return bytes === 0 || (isUnread && bytes < NO_SAVE_BYTES_MAX);
