@@ -90,6 +90,7 @@ export class TestDaemon {
       },
       START_MS_MAX,
       () => `${this.name} does not serve: ${this.log()}`,
+      { firstMs: 20, maxMs: 20 },
     );
   }
 
@@ -226,11 +227,12 @@ export async function untilOrThrow(
   holds: () => boolean | Promise<boolean>,
   msMax: number,
   what: () => string,
+  pace = LOOKS,
 ): Promise<void> {
   const deadline = performance.now() + msMax;
   for (let looks = 1; !(await holds()); looks++) {
     if (performance.now() > deadline) throw new Error(`not within ${msMax} ms: ${what()}`);
-    await delay(backoffMs(LOOKS, looks));
+    await delay(backoffMs(pace, looks));
   }
 }
 

@@ -14,7 +14,7 @@ import { reportFiles, REPORTS_VARIABLE, VERBOSE_VARIABLE } from "./reports.ts";
 
 export interface RunOptions {
   readonly signal: AbortSignal;
-  /** The suite gets a network namespace with nothing but loopback. */
+  /** The suite gets a network namespace from which nothing can be reached. */
   readonly isIsolated: boolean;
   /** Is called now and then with the number of test files that have ended. */
   readonly onProgress: (files: number) => void;
@@ -38,7 +38,13 @@ export async function runSuite(suite: Suite, options: RunOptions): Promise<Outco
   };
 }
 
-const IN_OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+/** Like a real machine, it has a card with a route: without one, the launch of Open MPI differs. The cable leads nowhere. */
+const MAKE_NETWORK = `set -e
+ip link add eth0 type veth peer name end0
+ip address add 198.51.100.2/24 dev eth0
+for link in lo eth0 end0; do ip link set "$link" up; done
+exec "$@"`;
+const IN_OWN_NETWORK = ["unshare", "--net", "sh", "-c", MAKE_NETWORK, "sh"];
 const MARK_NAME = "GPUMESH_TEST_SUITE";
 /** Of a longer output, only the end is kept. */
 const OUTPUT_CHARACTERS_MAX = 1_000_000;

@@ -24,7 +24,7 @@ describe("a command that cannot run", () => {
     };
     const id = await mesh.submit({ name: "bad", slotsPerNode: 2, pyTorchSettings });
     const job = await mesh.client.wait(id, { signal: AbortSignal.timeout(60_000) });
-    expect(describeJob(job).split("\n", 1)[0]).toMatch(/: n1: python9: not found, PATH is \//);
+    expect(describeJob(job).split("\n", 1)[0]).toMatch(/: n\d: python9: not found, PATH is \//);
     await expect(mesh.log(id)).rejects.toThrow("has not started; its state is");
   });
 

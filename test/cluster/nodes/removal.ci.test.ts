@@ -63,8 +63,9 @@ describe("a node that is removed from the mesh", () => {
       return node?.state === "idle" && node.number === 5 && node.pool === "other";
     }, "the new node to be idle, in the pool of its token");
     // The machine that had the name before stays refused.
-    await gone.start();
+    await gone.start().catch(() => undefined);
     await mesh.until(() => gone.hasEnded, "the end of the old daemon");
+    expect(gone.log().match(/fatal: .* was removed/g)).toHaveLength(2);
   });
 
   it("never runs a job beside its next attempt, even if the mesh refuses it at once", async () => {
