@@ -5,7 +5,7 @@ import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
 import { explainWait } from "./explain/wait.ts";
 import { jobId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import { activeAttempt, type JobSpec } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 const a100: Partial<JobSpec> = {
@@ -108,5 +108,43 @@ describe("a job with volumes", () => {
     cluster.register("older");
     cluster.submit(s3);
     expect(step(cluster)).toEqual(["1 on older"]);
+  });
+});
+
+describe("a gang with a shared folder", () => {
+  const gang = { nodeCount: 2, sharedWorkingDirectory: true } as const;
+  const missing = "apt-get install sshfs";
+  const attemptOf = (cluster: TestCluster, id: number) => activeAttempt(cluster.job(jobId(id)));
+
+  it("waits for nodes that can share it, unless it accepts copies with a warning", () => {
+    const cluster = new TestCluster();
+    cluster.register("a", { format: 5 });
+    cluster.register("bare", { format: 5, volumes: ["node", "shared"].map((kind) => ({ kind, missing })) });
+    cluster.submit({ ...gang, shared: true });
+    expect(step(cluster)).toEqual([]);
+    expect(JSON.stringify(explainWait(cluster.state, jobId(1), cluster.now))).toContain(missing);
+    cluster.submit(gang);
+    step(cluster);
+    expect(attemptOf(cluster, 2)?.notShared).toContain(missing);
+  });
+
+  it("is served by a node that is not spot, and after a move by a holder of its checkpoint", () => {
+    const cluster = new TestCluster();
+    for (const name of ["a", "b"]) cluster.register(name, { format: 5, spot: name === "a" });
+    const job = cluster.submit({ ...gang, shared: true, checkpoint: { path: "out", savedBy: "everyNode" } });
+    step(cluster);
+    expect(attemptOf(cluster, 1)?.parts[0]?.node).toBe("b");
+    for (const name of ["c", "d"]) cluster.register(name, { format: 5 });
+    const parts = [{ id: "a".repeat(64), bytes: 1, nodes: ["d"] }];
+    cluster.must({
+      kind: "noteCheckpoint",
+      at: cluster.now,
+      job,
+      step: { name: "1", at: cluster.now, attempt: 1, parts },
+    });
+    cluster.stop(job);
+    cluster.skip(400_000);
+    step(cluster);
+    expect(attemptOf(cluster, 1)?.parts[0]?.node).toBe("d");
   });
 });

@@ -61,10 +61,7 @@ export class Frames {
 
   /** One call at a time. Resolves once the data may be released, also if the socket has closed. */
   async send({ head, data }: Frame): Promise<void> {
-    const start = Buffer.from(" ".repeat(LENGTHS_BYTES) + JSON.stringify(head));
-    start.writeUInt32BE(start.length - LENGTHS_BYTES, 0);
-    start.writeUInt32BE(data.length, 4);
-    await this.#write(start);
+    await this.#write(frameStart({ head, data }));
     for (let at = 0; at < data.length && !this.#socket.destroyed; at += WRITE_BYTES) {
       const piece = data.subarray(at, at + WRITE_BYTES);
       const pauseMs = this.#throttles?.sending.charge(piece.length) ?? 0;
@@ -80,6 +77,14 @@ export class Frames {
       if (!isPooled(bytes) && this.#socket.writableLength < WRITE_BYTES) resolve();
     });
   }
+}
+
+/** All of a frame that comes before its data. */
+export function frameStart({ head, data }: Frame): Buffer {
+  const start = Buffer.from(" ".repeat(LENGTHS_BYTES) + JSON.stringify(head));
+  start.writeUInt32BE(start.length - LENGTHS_BYTES, 0);
+  start.writeUInt32BE(data.length, 4);
+  return start;
 }
 
 /** Yields each buffer that has to be filled next. */

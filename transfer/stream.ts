@@ -6,6 +6,8 @@ import type { Throttles } from "./throttle.ts";
 
 /** Selects the transfer process at a daemon's port. */
 export const TRANSFER_SERVER_NAME = "transfer.gpumesh";
+/** A name that ends with this selects the SFTP process there. */
+export const FOLDER_DOMAIN = ".folder.gpumesh";
 /** A transfer has no deadline but this: it is interrupted when nothing has moved for so long. */
 export const STALL_MS_MAX = 30_000;
 /** Bytes that are requested and not yet answered: enough for 5 Gbit/s with a round trip of 50 ms. */
@@ -56,17 +58,9 @@ export class TransferStream {
   ) {
     signal.throwIfAborted();
     this.node = node;
-    // With `onread`, Node allocates no buffer for each TLS record.
-    const buffer = Buffer.allocUnsafe(65_536);
-    const callback = (bytes: number): void => this.#frames.receive(buffer.subarray(0, bytes));
-    const options = { ...credentials, ...parseAddress(address), onread: { buffer, callback } };
-    const socket = connect({
-      ...options,
-      ciphers: "TLS_AES_128_GCM_SHA256",
-      servername: TRANSFER_SERVER_NAME,
-      checkServerIdentity: (_, certificate) => checkServerIdentity(`${node}.daemon.gpumesh`, certificate),
-    });
-    this.#socket = socket.setNoDelay().setTimeout(CONNECT_MS_MAX);
+    const target = { node, address, servername: TRANSFER_SERVER_NAME };
+    const socket = dialStream(target, credentials, (bytes) => this.#frames.receive(bytes));
+    this.#socket = socket.setTimeout(CONNECT_MS_MAX);
     this.#frames = new Frames(socket, (frame) => this.#answer(frame), throttles);
     const cancel = (): void => this.close();
     signal.addEventListener("abort", cancel);
@@ -109,4 +103,22 @@ export class TransferStream {
     if (head === null) reply?.resolve(data);
     else reply?.reject(toError(head as Fault));
   }
+}
+
+/** Opens a mutual TLS stream to a process behind a daemon's port. The bytes of `onBytes` are valid only during that call. */
+export function dialStream(
+  { node, address, servername }: Omit<Grant, "grant"> & { readonly servername: string },
+  credentials: SecureContextOptions,
+  onBytes: (bytes: Buffer) => void,
+): TLSSocket {
+  // With `onread`, Node allocates no buffer for each TLS record.
+  const buffer = Buffer.allocUnsafe(65_536);
+  const callback = (bytes: number): void => onBytes(buffer.subarray(0, bytes));
+  const options = { ...credentials, ...parseAddress(address), onread: { buffer, callback } };
+  return connect({
+    ...options,
+    ciphers: "TLS_AES_128_GCM_SHA256",
+    servername,
+    checkServerIdentity: (_, certificate) => checkServerIdentity(`${node}.daemon.gpumesh`, certificate),
+  }).setNoDelay();
 }

@@ -1,8 +1,17 @@
 import { hash } from "node:crypto";
-import { closeSync, existsSync, fdatasyncSync, mkdirSync, readSync, realpathSync, statSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  mkdirSync,
+  readSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { BLOCK_BYTES, shownPath } from "../../transfer/manifest.ts";
+import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
 import {
   scanFolder,
   signature,
@@ -12,9 +21,10 @@ import {
 } from "../artifacts/trees/scan-folder.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
-import { COMMON, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
+import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./merge.ts";
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
 import { ReadWatch, type RestoredUse } from "./read-watch.ts";
+import { RenameWatch } from "./rename-watch.ts";
 import { restoreDirectory, withoutBlocks, type Restore } from "./restore-directory.ts";
 import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
@@ -43,6 +53,8 @@ export interface DirectoryOptions {
   readonly mark: string;
   /** Patterns as in .gitignore. */
   readonly exclude?: readonly string[] | undefined;
+  /** Other nodes have their own copies of it. */
+  readonly hasPeers?: boolean;
 }
 
 export interface Observation {
@@ -95,6 +107,7 @@ export class CheckpointDirectory {
   #listing: Listing = new Map();
   /** These have changed during a copy since the last snapshot. */
   readonly #unsteady = new Set<string>();
+  readonly #renames = new RenameWatch();
 
   constructor(options: DirectoryOptions, now = (): number => performance.now()) {
     this.#options = options;
@@ -228,6 +241,23 @@ export class CheckpointDirectory {
     }
   }
 
+  /** Deletes those of these folders that hold nothing but what the snapshot of this generation has. */
+  prune(generation: number, folders: readonly string[]): void {
+    const tree = this.#tree(generation);
+    if (tree.id === null) return;
+    const stored = new Map(
+      tree.entries<NodeEntry>(tree.id).map((one) => [one.path, one.kind !== "deleted" && one.signature]),
+    );
+    const root = this.#ownFolder();
+    // Excluded files count too, because no checkpoint has them.
+    const present = scanFolder(root);
+    const changed = withParents([...present.values()], (one) => stored.get(one.path) !== signature(one));
+    const kept = new Set(changed.map(({ path }) => path));
+    for (const path of folders)
+      if (present.has(path) && !kept.has(path))
+        rmSync(pathOnDisk(root, path), { recursive: true, force: true });
+  }
+
   /** Does all that need not be done while the ranks are frozen. */
   #begin(generation: number, pids: readonly number[]): DirectorySnapshot {
     const snapshot = new DirectorySnapshot((number) => this.#tree(number), generation);
@@ -266,7 +296,8 @@ export class CheckpointDirectory {
       ),
     );
     const files = new PinnedFiles(this.#ownFolder(), join(store, "trees", `${attempt}.pinned`), [...toRead]);
-    this.#pin = { listing, toRead, files, mapped, isExact: open !== null };
+    const gone = [...this.#renames.successors].filter(([path]) => !this.#listing.has(path));
+    this.#pin = { listing, toRead, files, mapped, gone, isExact: open !== null };
     if (open === null) return;
     for (const scanned of [...toRead].toSorted((a, b) => a.size - b.size)) {
       const { path, size } = scanned;
@@ -320,6 +351,7 @@ export class CheckpointDirectory {
     const at = this.#now();
     this.#detector.take(listing, at, markedAt);
     this.#listing = listing;
+    if (this.#options.hasPeers) this.#renames.follow(this.#options.folder, listing);
     this.#reads?.watch.take(listing, this.#detector.savedBytes - this.#reads.savedBytes);
     this.#scan = { at, nextAt: begunAt + (user + system) / 1_000 / SCAN_SHARE, markedAt };
     return listing;

@@ -8,6 +8,7 @@ import {
   type DirectoryOptions,
   type PinRequest,
 } from "./checkpoint-directory.ts";
+import { compareNodes, type Comparison } from "./compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, type NodeEntry } from "./merge.ts";
 import { isKnownLog } from "./save-detector.ts";
@@ -32,7 +33,7 @@ interface Merge {
   readonly marks: { readonly isSaving: boolean } | null;
 }
 
-export interface MergedTree {
+export interface MergedTree extends Comparison {
   readonly id: string;
   readonly bytes: number;
   /** As in `CheckpointRecord`. */
@@ -59,6 +60,9 @@ export const calls = {
     { onBytes }: CallContext,
   ) => open(input).capture(input, input.pids, onBytes),
 
+  prune: (input: WorkerDirectory & { readonly generation: number; readonly folders: readonly string[] }) =>
+    open(input).prune(input.generation, input.folders),
+
   /** Null if the nodes are at different saves. */
   merge: ({ store, name, ids, marks }: Merge): MergedTree | null => {
     const tree = new StoredTree(store, name);
@@ -69,7 +73,7 @@ export const calls = {
     const files = merged.filter((entry) => entry.kind === "file");
     const sum = (some: typeof files): number => some.reduce((bytes, { size }) => bytes + size, 0);
     const savedBytes = sum(files.filter(({ path, shipped }) => !shipped && !isKnownLog(path)));
-    return { id: tree.writeManifest(merged), bytes: sum(files), savedBytes };
+    return { id: tree.writeManifest(merged), bytes: sum(files), savedBytes, ...compareNodes(level) };
   },
 };
 

@@ -89,7 +89,7 @@ export class Checkpoints implements JobCheckpoints {
     { signal, onFetched, onWritten }: RestoreProgress,
   ): Promise<Readiness> {
     const { id, nodes: from } = treeOfStep(step);
-    const gang = place.entry.attempt.parts.map(({ node }) => node);
+    const gang = place.entry.spec.shared ? [] : place.entry.attempt.parts.map(({ node }) => node);
     const fault = await fetchAndUse(
       () => this.#options.transfers.fetch({ id, from, gang, isCache: true }, { signal, onBytes: onFetched }),
       () =>

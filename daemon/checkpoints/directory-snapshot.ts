@@ -2,7 +2,7 @@ import type { Block } from "../../transfer/block-cutter.ts";
 import { byPath, type FileEntry } from "../../transfer/manifest.ts";
 import type { StoredTree } from "../artifacts/trees/block-store.ts";
 import { signature, type Scanned } from "../artifacts/trees/scan-folder.ts";
-import type { LiveEntry, NodeEntry } from "./merge.ts";
+import { COMMON, type LiveEntry, type NodeEntry } from "./merge.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
 import { withoutBlocks } from "./restore-directory.ts";
 import { isKnownLog } from "./save-detector.ts";
@@ -57,7 +57,7 @@ export class DirectorySnapshot {
 
   /** @throws FileChanged */
   store(
-    { listing, files, toRead, mapped, isExact }: Pin,
+    { listing, files, toRead, mapped, isExact, gone }: Pin,
     isLog: (path: string) => boolean,
     isMarked: boolean,
     onBytes: (bytes: number) => void,
@@ -91,8 +91,12 @@ export class DirectorySnapshot {
       });
     }
     for (const [path, old] of this.#previous)
-      if (!entries.has(path))
+      if (!entries.has(path) && (old.kind !== "deleted" || old.generation > COMMON))
         entries.set(path, old.kind === "deleted" ? old : { kind: "deleted", path, generation });
+    for (const [path, successor] of gone) {
+      const entry = entries.get(path) ?? { kind: "deleted", path, generation: COMMON };
+      if (entry.kind === "deleted") entries.set(path, { ...entry, successor });
+    }
 
     const all = [...entries.values()].toSorted(byPath);
     const own = all
@@ -125,4 +129,6 @@ export interface Pin {
   readonly mapped: ReadonlySet<Scanned>;
   /** Its logs too are those of that instant. */
   readonly isExact: boolean;
+  /** The paths that have gone lately, each with its successor. */
+  readonly gone: readonly (readonly [string, string])[];
 }

@@ -184,6 +184,7 @@ export class GangSnapshots {
         parts: [{ id: tree.id, bytes: tree.bytes, nodes: holders }],
         snapshot: { generation, kind },
         ...(supports(entry.attempt, "savedBytes") && { savedBytes: tree.savedBytes }),
+        ...(supports(entry.attempt, "sharedFolder") && tree.gang.writers > 1 && { gang: tree.gang }),
       });
       const labelJson = JSON.stringify({ job: entry.job, step: heldBy([this.#mesh.self]) });
       await this.#mesh.transfers.label(tree.id, labelJson);
@@ -198,6 +199,13 @@ export class GangSnapshots {
       this.#release(this.#uncommitted.filter(({ node }) => !nodes.includes(node)));
       this.#release(dropped.flatMap(copiesOfStep));
       this.#uncommitted = [];
+      if (
+        entry.spec.shared === false &&
+        (kind === "quiet" || kind === "marked") &&
+        !tree.gang.split &&
+        !decision.at.includes("exit")
+      )
+        await this.#prune(generation, tree.leftovers);
       return true;
     } finally {
       this.#release(earlier.filter(({ id }) => !this.needs(id)));
@@ -254,6 +262,22 @@ export class GangSnapshots {
     }
     if (faults.length > 0) throw new Error(`cannot replicate to any other node: ${faults.join("; ")}`);
     return [];
+  }
+
+  /** A node that fails at this is asked again after the next save. */
+  async #prune(generation: number, leftovers: MergedTree["leftovers"]): Promise<void> {
+    const { peers, self } = this.#mesh;
+    const attempt = entryKey(this.#own.entry);
+    await Promise.allSettled(
+      this.#nodes.map(async (node, index) => {
+        const folders = [...(leftovers[index] ?? [])];
+        if (folders.length === 0) return;
+        if (node === self) return this.#own.prune(generation, folders);
+        await callPeer(peers, node, this.#signal, ({ peer }, done) =>
+          peer.pruneDirectory({ attempt, generation, folders }, done),
+        );
+      }),
+    );
   }
 
   /** A node that misses this call finds the copy unused later. */

@@ -18,7 +18,12 @@ interface Origin {
 /** An entry of one node's copy, or the record that the node has deleted it. */
 export type NodeEntry = { readonly generation: number } & (
   | (Entry & Origin & { readonly signature: string; readonly log?: true })
-  | { readonly kind: "deleted"; readonly path: string }
+  | {
+      readonly kind: "deleted";
+      readonly path: string;
+      /** As in `RenameWatch`. A path that no snapshot had has the generation `COMMON`, so it deletes nothing. */
+      readonly successor?: string;
+    }
 );
 export type LiveEntry = Exclude<NodeEntry, { readonly kind: "deleted" }>;
 

@@ -43,6 +43,7 @@ export class WatchedDirectory {
     const own = {
       attempt: entryKey(entry),
       node: entry.partIndex,
+      hasPeers: entry.attempt.parts.length > 1 && entry.spec.shared !== true,
       user: as.kind === "user" ? as.user : null,
     };
     this.#directory = { store, attemptDir, folder, mark, exclude: entry.spec.checkpointExclude, ...own };
@@ -97,6 +98,10 @@ export class WatchedDirectory {
     context: Partial<CallContext>,
   ): Promise<Capture | null> {
     return this.#worker.call("capture", { ...this.#directory, ...request, pids: this.place.pids() }, context);
+  }
+
+  prune(generation: number, folders: readonly string[]): Promise<void> {
+    return this.#worker.call("prune", { ...this.#directory, generation, folders });
   }
 
   merge(input: Parameters<typeof calls.merge>[0]): Promise<ReturnType<typeof calls.merge>> {

@@ -6,6 +6,7 @@ import { loadMesh } from "../../proto/load.ts";
 import { openChannel, unusedCredentials, watchConnecting } from "../mesh/tls/channels.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
+import { attachOnGrant } from "../volumes/sftp/attach-on-grant.ts";
 import { RESUME_MS_MAX, type SftpSession } from "../volumes/sftp/session.ts";
 
 const RETRY_MS = 200;
@@ -16,7 +17,7 @@ export async function connectSession(
   session: SftpSession,
   folder: DataFolder,
   node: string,
-  wanted: Pick<SharedFolder, "user" | "shared" | "job">,
+  wanted: Omit<SharedFolder, "session" | "resume">,
 ): Promise<string> {
   const id = randomUUID();
   for (let giveUpAt = 0; ; await sleep(RETRY_MS)) {
@@ -31,10 +32,11 @@ export async function connectSession(
     const resume = session.isResumable;
     if (resume) watchConnecting(channel, CONNECT_MS_MAX, () => call.cancel());
     call.on("error", () => undefined).write({ open: { ...wanted, session: id, resume } });
-    session.attach(call);
+    if (wanted.raw) attachOnGrant(session, call, { node, address }, credentials);
+    else session.attach(call);
     const { code, details } = await new Promise<StatusObject>((resolve) => call.once("status", resolve));
     channel.close();
-    if (code === status.OK) return `${node}: the sftp-server of this mount has ended`;
+    if (code === status.OK || session.hasEnded) return `${node}: the sftp-server of this mount has ended`;
     if (code === status.FAILED_PRECONDITION || code === status.UNIMPLEMENTED) return `${node}: ${details}`;
     if (call.readableDidRead && session.isResumable) giveUpAt = performance.now() + RESUME_MS_MAX;
     if (performance.now() > giveUpAt) return `${node} does not answer: ${details}`;

@@ -3,7 +3,10 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
+import { runAs } from "../executor/run-as.ts";
+import { collectRarely, optimize } from "../main/optimizer.ts";
 import { DataFolder } from "../setup/data-folder.ts";
+import { RepeatDecoder } from "../volumes/sftp/read-cache.ts";
 import { SftpSession } from "../volumes/sftp/session.ts";
 import { connectSession } from "./connect-sftp-session.ts";
 
@@ -11,6 +14,10 @@ import { connectSession } from "./connect-sftp-session.ts";
 const END_MS_MAX = 500;
 /** The changes of other nodes are seen at once. */
 const OPTIONS = "passive,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
+/** The largest requests that sshfs makes (main in sshfs.c). */
+const SIZES = "max_read=65536,max_write=65536";
+/** Of the memory, for what was read last from a working directory. */
+const CACHE_SHARE = 1 / 32;
 const isRoot = process.getuid?.() === 0;
 
 interface MountedFolder {
@@ -28,6 +35,8 @@ interface MountedFolder {
    * it. But it splits writes at pages, so lines that two nodes append to one file at once may be torn.
    */
   readonly pageCache: boolean;
+  /** As in `SharedFolder`. */
+  readonly raw: boolean;
 }
 
 /** `gpumeshd mount-folder`, which daemons run for the volumes of jobs. */
@@ -41,6 +50,7 @@ export function mountFolderCommand(): Command {
     .option("--user <name>", "whose rights it has on the other node", "")
     .option("--read-only", "only for reading", false)
     .option("--page-cache", "let programs map its files", false)
+    .option("--raw", "move its bytes past the other daemon", false)
     .action(async (options: MountedFolder) => {
       process.exit(await mountFolder(options));
     });
@@ -55,6 +65,7 @@ async function mountFolder({
   job,
   readOnly,
   pageCache,
+  raw,
 }: MountedFolder): Promise<number> {
   const colon = source.indexOf(":");
   const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
@@ -63,11 +74,19 @@ async function mountFolder({
   const { stdout: help } = spawnSync("sshfs", ["-h"], { encoding: "utf8" });
   if (help.includes("no_contain_symlinks")) more.push("no_contain_symlinks");
   if (!pageCache) more.push("direct_io");
-  const words = ["-f", "-o", [OPTIONS, ...more].join(","), `mesh:${path}`, target];
+  // An account may have another number on the first node, which checks each access by that one.
+  const as = runAs(user || undefined);
+  if (pageCache && as.kind === "user") more.push(`uid=${as.user.uid}`, `gid=${as.user.gid}`);
+  const words = ["-f", "-o", [OPTIONS, SIZES, ...more].join(","), `mesh:${path}`, target];
   const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
   process.on("SIGTERM", () => sshfs.kill());
-  const session = new SftpSession(sshfs);
-  const wanted = { user, job, shared: path.startsWith("/") ? "" : path };
+  optimize();
+  collectRarely();
+  const cacheBytes = raw && pageCache ? Math.floor(process.availableMemory() * CACHE_SHARE) + 2 ** 20 : 0;
+  const decoder = cacheBytes === 0 ? null : new RepeatDecoder(cacheBytes);
+  decoder?.pipe(sshfs.stdin).on("error", () => undefined);
+  const session = new SftpSession({ stdin: decoder ?? sshfs.stdin, stdout: sshfs.stdout });
+  const wanted = { user, job, raw, cacheBytes, shared: path.startsWith("/") ? "" : path };
   const over = connectSession(session, new DataFolder(data), node, wanted)
     .catch(errorMessage)
     .then((cause) => {

@@ -19,6 +19,7 @@ import { setUpNode } from "../setup/service/set-up-node.ts";
 import { Supervisor } from "../setup/service/supervisor.ts";
 import { hasSystemd, Systemd } from "../setup/service/systemd.ts";
 import { endNode } from "./end-node.ts";
+import { installSharingPackages } from "./install-packages.ts";
 import { loadLateModules } from "./late-modules.ts";
 import { readMachineFacts } from "./machine-facts.ts";
 import {
@@ -34,6 +35,10 @@ import { overSshCommand } from "./over-ssh-command.ts";
 import { restoreCommand } from "./restore/restore-command.ts";
 import { removeIfEmpty } from "../../runtime/remove-if-empty.ts";
 
+const NO_PACKAGES = [
+  "--no-packages",
+  "do not install sshfs and sftp-server, which jobs with --shared need",
+] as const;
 const HTTP_PORT = 7481;
 /** The daemons that are asked to remove this node. One is enough. */
 const ADDRESSES_MAX = 16;
@@ -46,11 +51,13 @@ export function serviceCommand(): Command {
   command.addCommand(
     nodeCommand("init", defaults)
       .description("make a new mesh")
+      .option(...NO_PACKAGES)
       .action((_: NodeOptions, init: Command) => setUp(init, null, user)),
   );
   command.addCommand(
     nodeCommand("join", defaults)
       .description("join a mesh")
+      .option(...NO_PACKAGES)
       .argument("<token>", "from gpumesh join-token")
       .option(
         "--credentials",
@@ -121,6 +128,7 @@ async function setUp(command: Command, token: string | null, user: User): Promis
   const config = await configOf(command, existing, parsed?.token.address ?? null);
   const service = serviceFor(installation, folder);
   await loadLateModules();
+  if (command.getOptionValue("packages") === true) await installSharingPackages(say);
   const owner = { uid: user.uid, gid: user.gid, contextDir };
   const done = await setUpNode({
     installation,

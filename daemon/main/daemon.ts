@@ -20,7 +20,6 @@ import type { ApiContext } from "../api/api-context.ts";
 import { Receipts, receiptsFolder } from "../artifacts/receipts.ts";
 import { retentionPolicyOf } from "../disk-space/retention-policy.ts";
 import { Scratch } from "../disk-space/scratch.ts";
-import { fetchSettledJobs } from "../disk-space/settled-jobs.ts";
 import { BlamingExecutor } from "../executor/blaming-executor.ts";
 import { bootClockMs, readBootId } from "../executor/boot-clock.ts";
 import { partOfProcess } from "../executor/processes/part-of-process.ts";
@@ -47,7 +46,6 @@ import { KeptDirectory } from "../setup/kept-directory.ts";
 import { listenAddress, localAddress } from "../setup/listen-address.ts";
 import { lockDataFolder } from "../setup/lock.ts";
 import { followAddress, followInterface } from "../setup/present-address.ts";
-import { FolderServer } from "../volumes/sftp/folder-server.ts";
 import { openStorage, type NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { diskUsers, type DiskUser } from "../disk-space/disk-users.ts";
 import { DiskWatch } from "../disk-space/disk-watch.ts";
@@ -305,6 +303,12 @@ export class Daemon {
       transferLimit: this.#config.transferLimit,
       folders: this.#options.folder,
       running: () => new Set(this.#agent?.parts().map(({ name }) => name)),
+      runAs: this.#config.runAs,
+      deadlineMs: (part) =>
+        this.#agent
+          ?.parts()
+          .find(({ name }) => name === part)
+          ?.deadlineMs(),
       cgroupBaseName: processes.cgroupBaseName,
       directory: this.#directory,
       peers: this.#peers,
@@ -404,13 +408,6 @@ export class Daemon {
       commands: new ExecSessions(agent, nodeCommands),
       gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
-      folders: new FolderServer({
-        dataFolder: folder.path,
-        jobsDir: jobs.jobsDir,
-        runAs: this.#config.runAs,
-        findEnded: (ids) => fetchSettledJobs(mesh, ids).then(({ ended, removed }) => [...ended, ...removed]),
-        signal: this.#ending.signal,
-      }),
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
       retention: openRetention(folder, this.#config, agent, mesh, this.#ending.signal),
@@ -431,7 +428,10 @@ export class Daemon {
     return servers;
   }
 
-  async #listen({ mutual, joining, connectionEnded }: Servers, { transfers }: NodeStorage): Promise<void> {
+  async #listen(
+    { mutual, joining, connectionEnded }: Servers,
+    { transfers, folders }: NodeStorage,
+  ): Promise<void> {
     const listen = listenAddress(this.#config);
     const address = parseAddress(listen);
     if (address === null) throw new SetupError(`${listen} is not host:port`);
@@ -441,6 +441,7 @@ export class Daemon {
       mutual,
       joining,
       onTransfer: (socket) => transfers.accept(socket),
+      onFolder: (socket, serverName) => folders.accept(socket, serverName),
       onClientDownload: (socket) => void (this.#http === null ? socket.destroy() : this.#http.accept(socket)),
       onEndedByPeer: connectionEnded,
       onRefused: (refusal, from) => this.#trail.noteConnection(refusal, from),

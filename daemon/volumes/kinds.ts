@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { constants, existsSync, readFileSync, statSync } from "node:fs";
 import { release } from "node:os";
 import { join } from "node:path";
-import { VOLUME_KINDS, type Volume, type VolumeKind } from "../../scheduler/model/job/volume.ts";
+import { SHARED_KIND, VOLUME_KINDS, type Volume, type VolumeKind } from "../../scheduler/model/job/volume.ts";
 import type { VolumeSupport } from "../../scheduler/model/node/node.ts";
+import { canMount } from "../executor/processes/own-mounts.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { azureBlobByRclone } from "./azure-blob.ts";
 import { ownCommand } from "./command.ts";
@@ -34,10 +35,37 @@ export function toolFor(volume: Volume): Tool | { readonly missing: string } {
 
 /** What this node can mount now. */
 export function mountableKinds(): readonly VolumeSupport[] {
-  return VOLUME_KINDS.map((kind) => {
+  const volumes = VOLUME_KINDS.map((kind) => {
     const tools = TOOLS[kind];
     return tools.some(isHere) ? { kind } : { kind, missing: lackOf(tools) };
   });
+  return [...volumes, sharingSupport()];
+}
+
+/** Any node of a gang may become the first, so each must be able to serve the folder and to mount it. */
+function sharingSupport(): VolumeSupport {
+  const kind = SHARED_KIND;
+  if (!hasSharingPrograms()) return { kind, missing: `apt-get install ${SHARING_PACKAGES.join(" ")}` };
+  return hasFuse() ? { kind } : { kind, missing: "it needs /dev/fuse, and permission to mount" };
+}
+
+export const SHARING_PACKAGES = ["sshfs", "openssh-sftp-server"];
+
+export function hasSharingPrograms(): boolean {
+  return isOnPath("sshfs") && findSftpServer() !== undefined;
+}
+
+export function hasFuse(): boolean {
+  const device = statSync("/dev/fuse", { throwIfNoEntry: false });
+  if (device === undefined || !kernelHas("fuse")) return false;
+  return process.getuid?.() === 0 ? canMount() : (device.mode & constants.S_IWOTH) !== 0;
+}
+
+/** Looks where Debian, Fedora, Arch and Alpine put it. */
+export function findSftpServer(): string | undefined {
+  return ["/usr/lib/openssh", "/usr/libexec/openssh", "/usr/lib/ssh"]
+    .map((folder) => `${folder}/sftp-server`)
+    .find((path) => existsSync(path));
 }
 
 /** What is missing for the last of the tools, which needs the least. */

@@ -70,6 +70,12 @@ export async function abortConnection(target: string): Promise<void> {
   await writeFile(`${FUSE_CONTROL}/${minor}/abort`, "1").catch(() => undefined);
 }
 
+/** Only root may, and it only changes the speed (the kernel's sysfs-class-bdi). */
+export async function setReadAhead(target: string, kiB: number): Promise<void> {
+  const device = readMounts().get(target)?.device;
+  await writeFile(`/sys/class/bdi/${device}/read_ahead_kb`, String(kiB)).catch(() => undefined);
+}
+
 /** Removes the empty folders in which volumes were mounted. Whatever is still mounted there stays untouched. */
 export async function removeFolders(root: string): Promise<void> {
   if (mountsBelow(root).length > 0) return;

@@ -8,7 +8,7 @@ import type { Executor, PartHandle } from "../executor/executor.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { attempt } from "./attempt.ts";
 import { toolFor } from "./kinds.ts";
-import { abortConnection, isEmpty, isMounted, lookInto, unmount } from "./mount-point.ts";
+import { abortConnection, isEmpty, isMounted, lookInto, setReadAhead, unmount } from "./mount-point.ts";
 import type { Mounting, VolumePaths } from "./tool.ts";
 import { lastErrorIn } from "./rclone-log.ts";
 import { SaveProgress } from "./save-progress.ts";
@@ -186,7 +186,7 @@ export class MountedVolume {
   }
 
   /** Starts a helper, and waits until it serves the volume's files. */
-  async #serve({ argv, secrets = {}, file = "", existence }: Mounting): Promise<string | null> {
+  async #serve({ argv, secrets = {}, file = "", existence, readAheadKiB }: Mounting): Promise<string | null> {
     const { place, executor, part } = this.#options;
     this.#starts += 1;
     const name = this.#helper ?? "";
@@ -216,6 +216,7 @@ export class MountedVolume {
       const found = await attempt(existence, EXISTENCE_MS_MAX, secrets);
       if (found !== null && found.code !== 0) return `there is no ${this.volume.source}: ${found.said}`;
     }
+    if (readAheadKiB !== undefined) await setReadAhead(place.target, readAheadKiB);
     void this.#watch(name);
     return null;
   }

@@ -11,6 +11,7 @@ export const folderOfOtherNode: Tool = {
     if (path === FIRST_PART_FOLDER) words.push("--page-cache");
     return {
       argv: [...otherNodes, ...words, ...(readOnly === true ? ["--read-only"] : [])],
+      readAheadKiB: 1_024,
       keepsRunning: true,
     };
   },

@@ -38,6 +38,8 @@ export interface Mounting {
   readonly file?: string;
   /** A command that fails if what is mounted does not exist. Asked about an empty volume, which may be a wrong name. */
   readonly existence?: readonly string[];
+  /** How far the kernel reads ahead, in place of 128 KiB. */
+  readonly readAheadKiB?: number;
   /** The program runs as long as the volume is mounted. Else the kernel serves the volume, and the program ends at once. */
   readonly keepsRunning: boolean;
 }

@@ -5,7 +5,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import type { PartVolumes, VolumeMounts } from "../agent/part/hooks/volumes.ts";
 import { readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
-import { isOfPool } from "../../scheduler/model/job/volume.ts";
+import { FIRST_PART_FOLDER, isOfPool } from "../../scheduler/model/job/volume.ts";
 import { setDeadlineIfOpen, type Executor, type PartHandle } from "../executor/executor.ts";
 import { runAs } from "../executor/run-as.ts";
 import { mayEnter } from "../executor/may-enter.ts";
@@ -101,6 +101,10 @@ export class Volumes implements VolumeMounts {
     await Promise.all((await this.#of(wanted)).map((mounted) => mounted.free()));
   }
 
+  async leaveSharedFolder(wanted: PartVolumes): Promise<void> {
+    await (await this.#of(wanted)).find(({ volume }) => volume.path === FIRST_PART_FOLDER)?.end();
+  }
+
   async unmount(wanted: PartVolumes): Promise<void> {
     await Promise.all((await this.#of(wanted)).map((mounted) => mounted.end()));
     this.#mounted.delete(wanted.part);
@@ -153,7 +157,12 @@ export class Volumes implements VolumeMounts {
         cache: join(handle.dir, String(number)),
         file: join(privateFolder, wanted.part, String(number)),
         user,
-        otherNodes: [...otherNodes, "--job", String(Number.parseInt(wanted.part, 10))],
+        otherNodes: [
+          ...otherNodes,
+          "--job",
+          String(Number.parseInt(wanted.part, 10)),
+          ...(wanted.hasRawStreams ? ["--raw"] : []),
+        ],
         ...(wanted.user !== undefined && { userName: wanted.user }),
       };
       const begun = found?.commands.filter(({ name }) => name.startsWith(`volume-${number}-`)).length ?? 0;

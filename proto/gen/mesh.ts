@@ -152,6 +152,7 @@ import type { ProbeCall as _gpumesh_v1_ProbeCall, ProbeCall__Output as _gpumesh_
 import type { ProbeListener as _gpumesh_v1_ProbeListener, ProbeListener__Output as _gpumesh_v1_ProbeListener__Output } from './gpumesh/v1/ProbeListener.ts';
 import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpumesh_v1_ProbeReply__Output } from './gpumesh/v1/ProbeReply.ts';
 import type { ProbeRequest as _gpumesh_v1_ProbeRequest, ProbeRequest__Output as _gpumesh_v1_ProbeRequest__Output } from './gpumesh/v1/ProbeRequest.ts';
+import type { PruneDirectoryRequest as _gpumesh_v1_PruneDirectoryRequest, PruneDirectoryRequest__Output as _gpumesh_v1_PruneDirectoryRequest__Output } from './gpumesh/v1/PruneDirectoryRequest.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from './gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from './gpumesh/v1/PutContentOutput.ts';
 import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from './gpumesh/v1/PutTreeOutput.ts';
@@ -412,6 +413,7 @@ export interface ProtoGrpcType {
       ProbeListener: MessageTypeDefinition<_gpumesh_v1_ProbeListener, _gpumesh_v1_ProbeListener__Output>
       ProbeReply: MessageTypeDefinition<_gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeReply__Output>
       ProbeRequest: MessageTypeDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeRequest__Output>
+      PruneDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_PruneDirectoryRequest, _gpumesh_v1_PruneDirectoryRequest__Output>
       PutContentInput: MessageTypeDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentInput__Output>
       PutContentOutput: MessageTypeDefinition<_gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentOutput__Output>
       PutTreeOutput: MessageTypeDefinition<_gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeOutput__Output>

@@ -33,6 +33,12 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   };
   const newest = job.steps?.at(-1);
   if (newest === undefined) return { ...common, whyNone: whyNone(job) };
+  const split = newest.gang?.split;
+  if (split !== undefined)
+    return {
+      ...common,
+      whyNone: `the save ${split.to} is broken, because some of its files are still in ${split.from}`,
+    };
   const until = retainedUntil(job);
   if (now >= until) return { ...common, whyNone: `it expired at ${formatInstant(until)}` };
   const nodes = [...new Set(newest.parts.flatMap((part) => located(view, part).nodes))].toSorted();
@@ -49,6 +55,26 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
 
 /** Why a restart of the job would lose work, or has lost some; empty if nothing is known. */
 export function describeProblem(job: JobRecord): string {
+  return [...separateDirectoryWarnings(job), describeResumeProblem(job)].filter(Boolean).join("\n");
+}
+
+/** Their texts do not change from save to save, because `gpumesh run` prints each new one. */
+function* separateDirectoryWarnings({
+  spec: { shared, checkpoint },
+  steps = [],
+}: JobRecord): Generator<string> {
+  const { split, leftover } = steps.at(-1)?.gang ?? {};
+  const directory = checkpoint?.path;
+  if (split !== undefined)
+    yield `saves in ${directory} are broken: one node renames their folder, and the other nodes' files stay under the old name. Submit the job with --shared`;
+  if (shared !== undefined) return;
+  if (steps.some(({ gang }) => gang !== undefined))
+    yield `several nodes write into their own copies of ${directory}, so anything that the program assembles from those files is incomplete. Submit the job with --shared, or with --no-shared if no node reads another's files`;
+  if (leftover !== undefined)
+    yield `saves that one node deletes from ${directory} pile up on the other nodes' disks. With --shared or --no-shared they go there too`;
+}
+
+function describeResumeProblem(job: JobRecord): string {
   const { id, spec, attempts, steps, checkpointProblem = "" } = job;
   const unused = steps?.find(({ unusedBy }) => unusedBy?.includes(attempts));
   if (unused === undefined || unused.verdict === "noSave") return checkpointProblem;

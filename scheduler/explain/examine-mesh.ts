@@ -1,4 +1,6 @@
+import { whyNotSharing } from "../model/job/volume.ts";
 import type { Finding } from "../model/node/finding.ts";
+import type { VolumeSupport } from "../model/node/node.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { count } from "./demand.ts";
 import { nextStep, type NodeStatus } from "./node-next-step.ts";
@@ -35,6 +37,7 @@ interface Node extends NodeStatus {
   readonly reason: string;
   readonly version: string;
   readonly canMount?: boolean | undefined;
+  readonly volumes?: readonly VolumeSupport[];
 }
 
 const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];
@@ -50,6 +53,7 @@ export function examineMesh(
     ...nodes.flatMap(nodeFindings),
     ...versionFindings(nodes),
     ...more,
+    ...sharingFindings(nodes),
     ...isolationFindings(status, nodes),
   ];
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
@@ -166,4 +170,15 @@ function leaderClockFindings({ members }: MeshPicture["voters"], nodes: readonly
       cure: `sync the clock of ${leader} with chronyd or systemd-timesyncd`,
     },
   ];
+}
+
+function sharingFindings(nodes: readonly Node[]): readonly Finding[] {
+  const byCure = Map.groupBy(nodes.length > 1 ? nodes : [], ({ volumes }) => whyNotSharing(volumes));
+  byCure.delete("");
+  return [...byCure].map(([cure, [first, ...others]]) => ({
+    grade: "note",
+    what: `${first?.name}${others.length === 0 ? "" : ` and ${others.length} more`} cannot share a folder`,
+    why: "gangs with --shared do not run there",
+    cure,
+  }));
 }

@@ -23,6 +23,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
       spec.toolkit.kind === "everyNode" ? spec.toolkit.framework : undefined,
       "a launcher",
     ],
+    ["sharedFolder", "shared", spec.shared, "the choice of a shared folder"],
     ["nodeNames", "nodeNames", spec.nodeNames, "node selection by name"],
     ["heldSubmit", "hold", spec.hold, "a job submitted on hold"],
     [

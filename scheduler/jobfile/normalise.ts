@@ -1,3 +1,4 @@
+import { locatePath } from "../model/job/locate-path.ts";
 import { durationSeconds, isoDuration } from "../model/text/duration.ts";
 import { defined, given } from "../model/defined.ts";
 import { describeGpuKind } from "../model/job/gpu-kind.ts";
@@ -72,7 +73,7 @@ export function normalise(file: NativeProperties): NormalisedJob {
     deadline: given(file.deadline, (time) => formatInstant(parseInstant(time) ?? 0)),
     maxRetries: file.maxRetries ?? 0,
     moveUpAfter: given(file.moveUpAfter, (duration) => isoDuration(durationSeconds(duration) ?? 0)),
-    sharedWorkingDirectory: file.sharedWorkingDirectory || undefined,
+    ...normaliseSharing(file),
     savesOnNotice: file.savesOnNotice || undefined,
     hangAfter: given(file.hangAfter, hangAfterOf),
     containerSettings: given(file.containerSettings, containerOf),
@@ -131,4 +132,14 @@ function hangAfterOf(duration: string): string {
 function wallClockOf(duration: string | undefined): string {
   const seconds = duration === undefined ? null : durationSeconds(duration);
   return isoDuration(seconds ?? WALL_CLOCK_SECONDS_MAX);
+}
+
+/** A job that starts on a volume has one folder for all nodes already. */
+function normaliseSharing(file: {
+  readonly shared?: boolean | undefined;
+  readonly sharedWorkingDirectory?: boolean | undefined;
+  readonly workingDirectory?: string | undefined;
+}) {
+  const shared = locatePath(file.workingDirectory ?? "") === "volume" ? undefined : file.shared;
+  return { shared, sharedWorkingDirectory: (shared ?? file.sharedWorkingDirectory) || undefined };
 }

@@ -48,6 +48,7 @@ interface Normalised {
   readonly data?: readonly JobData[];
   readonly maxRetries: number;
   readonly sharedWorkingDirectory?: true;
+  readonly shared?: boolean;
   readonly savesOnNotice?: true;
   readonly containerSettings?: NormalisedContainer;
   readonly secrets?: readonly NormalisedSecret[];

@@ -20,7 +20,7 @@ export function resumeRules(job: DocumentView, report: Report): void {
  * created. The command line resolves this if it can prove that the nodes share the folder.
  */
 export function reportForeignFolders(
-  { checkpoint, inputsFrom, workingDirectory, sharedWorkingDirectory }: NormalisedJob,
+  { checkpoint, inputsFrom, workingDirectory, shared, sharedWorkingDirectory }: NormalisedJob,
   report: Report,
 ): void {
   const start = workingDirectory === undefined ? "ownFolder" : locatePath(workingDirectory);
@@ -33,7 +33,18 @@ export function reportForeignFolders(
       `${onCopy}, because inputs overwrite files; to wait for a job without its files, use --after`,
     );
   if (sharedWorkingDirectory && workingDirectory !== undefined)
-    report("sharedWorkingDirectory", inPlace, `${onCopy}, because gpumesh can share only an uploaded copy`);
+    report(
+      shared ? "shared" : "sharedWorkingDirectory",
+      inPlace,
+      `${onCopy}, because gpumesh can share only an uploaded copy`,
+    );
+  const directory = typeof checkpoint === "object" ? checkpoint.path : (checkpoint ?? "");
+  if (shared && locatePath(directory) === "ownFolder")
+    report(
+      "checkpoint",
+      `${shownText(directory)}, which is outside the shared folder`,
+      "a relative path such as out",
+    );
   if (typeof checkpoint !== "string") return;
   const place = locatePath(checkpoint);
   const unproven = "not known to be shared and writable on all nodes";

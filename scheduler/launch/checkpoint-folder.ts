@@ -18,7 +18,7 @@ export function checkpointFolder(
   const segments = whole.split("/").filter((segment) => segment !== "" && segment !== ".");
   const path = `/${segments.join("/")}`;
   if (!segments.includes("..") && path !== paths.attemptDir) {
-    if (isWithin(path, paths.attemptDir)) return { kind: "replicated", path };
+    if (isWithin(path, paths.sharedDir ?? paths.attemptDir)) return { kind: "replicated", path };
     const volumes = paths.mountRoot ?? paths.poolMountRoot;
     if (checkpoint.automatic === true || (volumes !== undefined && isWithin(path, volumes)))
       return { kind: "shared", path };

@@ -113,7 +113,9 @@ function assemble(
   }
   const logs = directories[LOG_VARIABLE];
   if (logs === undefined) throw new Error("Every job has a folder for its output files");
-  const ownFolder = hasCodeFolder(spec) ? `$GPUMESH_ATTEMPT_DIR/${CODE_FOLDER_NAME}` : "$GPUMESH_ATTEMPT_DIR";
+  const ownFolder = hasCodeFolder(spec)
+    ? `${input.paths.sharedDir ?? "$GPUMESH_ATTEMPT_DIR"}/${CODE_FOLDER_NAME}`
+    : "$GPUMESH_ATTEMPT_DIR";
   const workingDirectory = absolute(
     expand.path(spec.workingDirectory ?? ownFolder, "workingDirectory"),
     "workingDirectory",

@@ -24,6 +24,8 @@ export interface NodePaths {
    * paths. Default: `attemptDir`.
    */
   readonly shortAttemptDir?: string;
+  /** Where all nodes of a job with a shared folder have the attempt folder of the first. */
+  readonly sharedDir?: string;
   /** The folder of the attempt from which this one may continue, whether or not that attempt ran here; null for none. */
   readonly previousDir: string | null;
   /** Where the job's volumes are mounted; absent for a job without volumes. */

@@ -64,6 +64,7 @@ const FEATURES = {
   sweepData: 4,
   sweepSecrets: 4,
   savedBytes: 5,
+  sharedFolder: 5,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

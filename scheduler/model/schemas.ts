@@ -212,6 +212,7 @@ const attempt = z.object({
   format: count.exactOptional(),
   pool: jobSettings.extend({ version: count }).exactOptional(),
   from: checkpointRecord.exactOptional(),
+  notShared: text.exactOptional(),
   startsOver: z.literal(true).exactOptional(),
   inputs: z.array(jobResults).exactOptional(),
   survey,

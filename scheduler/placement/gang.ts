@@ -10,6 +10,7 @@ import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
+import { checkpointHolders, withServerFirst } from "./folder-server.ts";
 import { rendezvousPort } from "./rendezvous-port.ts";
 import { orderFor, type GroupOrder } from "./scores.ts";
 
@@ -24,7 +25,7 @@ export type Placement =
  *
  * The nodes are as near to each other as capacity allows, unless the job is spread. Among equally near nodes the scores
  * decide, then the names. A node where the job has failed before is used only if there are not enough others. The
- * parts are sorted by node name, and the first node is the head.
+ * parts are sorted by node name, except with a shared folder, and the first node is the head.
  *
  * Nodes are evaluated by groups, so the cost grows with the differences between nodes and not with their number.
  *
@@ -42,7 +43,13 @@ export function findPlacement(
   const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };
 
-  return placeOn(draft, job, attempt, nearest(allowed, job, { order: orderFor(draft, spec), mayTake }));
+  const wanted = checkpointHolders(draft, job).filter(({ record }) => !blamedNodes(job).has(record.id));
+  return placeOn(
+    draft,
+    job,
+    attempt,
+    nearest(allowed, job, { order: orderFor(draft, spec), mayTake, wanted }),
+  );
 }
 
 /**
@@ -60,7 +67,13 @@ function nearest(
   {
     order,
     mayTake,
-  }: { readonly order: GroupOrder; readonly mayTake: (spec: JobSpec, gpus: number) => boolean },
+    wanted,
+  }: {
+    readonly order: GroupOrder;
+    readonly mayTake: (spec: JobSpec, gpus: number) => boolean;
+    /** The gang has one of these, if it is then as near. */
+    readonly wanted: readonly FreeCapacity[];
+  },
 ): readonly FreeCapacity[] {
   const { spec } = job;
   const { nodeCount, shape } = spec;
@@ -69,8 +82,12 @@ function nearest(
   let forWantOfOthers: readonly FreeCapacity[] | null = null;
   for (const domains of domainsByNearness(allowed, spec)) {
     const large = domains.filter((groups) => countNodes(groups) >= nodeCount);
-    for (const domain of large.toSorted((a, b) => compareDomains(a, b, spec, order))) {
+    const lacks = (domain: readonly NodeGroup[]): number => Number(findIn(domain, wanted) === undefined);
+    for (const domain of large.toSorted((a, b) => lacks(a) - lacks(b) || compareDomains(a, b, spec, order))) {
       nodes = firstNodes(domain, { count: nodeCount, order, blamed });
+      const one = findIn(domain, wanted);
+      if (one !== undefined && !nodes.some(({ record }) => record.id === one.record.id))
+        nodes = [one, ...firstNodes(domain, { count: nodeCount - 1, order, blamed })];
       const gpus = nodes.reduce((sum, { freeGpus: free }) => sum + free.length, 0);
       if (shape.kind !== "share" && !mayTake(spec, gpus)) continue;
       if (!nodes.some(({ record }) => blamed.has(record.id))) return nodes;
@@ -78,6 +95,12 @@ function nearest(
     }
   }
   return forWantOfOthers ?? nodes;
+}
+
+function findIn(groups: readonly NodeGroup[], wanted: readonly FreeCapacity[]): FreeCapacity | undefined {
+  return wanted.find(({ record: { id } }) =>
+    groups.some((group) => Iterator.from(group.nodes()).some(({ record }) => record.id === id)),
+  );
 }
 
 /** The domains of each level of labels within a site, then the sites, then all nodes. */
@@ -119,8 +142,9 @@ function best(groups: readonly NodeGroup[], order: GroupOrder): NodeGroup {
 }
 
 /** Places the gang on these nodes, which are sorted by name and all have capacity for one part. */
-function placeOn(draft: Draft, job: JobRecord, attempt: number, chosen: readonly FreeCapacity[]): Placement {
+function placeOn(draft: Draft, job: JobRecord, attempt: number, nodes: readonly FreeCapacity[]): Placement {
   const { id, spec } = job;
+  const chosen = withServerFirst(draft, job, nodes);
   const [head] = chosen;
   if (head === undefined) throw new Error(`job ${id} asks for no node`);
   const port = rendezvousPort(head, id, attempt);

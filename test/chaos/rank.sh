@@ -58,7 +58,9 @@ is_gang_done() {
 }
 
 save() {
-  write "$TMPDIR/shard" "$GPUMESH_JOB_NAME $step" && mv "$TMPDIR/shard" "out/shard-$rank" || return
+  # A rename is atomic only within one file system.
+  if has shared; then draft=draft-$rank; else draft=$TMPDIR/shard; fi
+  write "$draft" "$GPUMESH_JOB_NAME $step" && mv "$draft" "out/shard-$rank" || return
   if has marks; then touch "$GPUMESH_CHECKPOINT_MARK"; fi
 }
 
@@ -102,6 +104,8 @@ if has bug; then
 fi
 if has result; then persist write result "$GPUMESH_JOB_NAME"; fi
 if has volume; then persist write "$GPUMESH_JOB_MOUNT_ROOT/team/$GPUMESH_JOB_NAME" "$GPUMESH_JOB_NAME"; fi
+if has shared; then persist write "rank-$rank" "$rank"; fi
 : >"$gang.$rank.done"
 persist is_gang_done
+if has shared; then expect "the shared folder" "$(cat rank-*)" "$(seq 0 $((size - 1)))"; fi
 note "done"

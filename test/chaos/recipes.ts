@@ -42,6 +42,11 @@ export const LANES: readonly (readonly Recipe[])[] = [
     },
   ],
   [
+    {
+      features: ["gang", "shared", "checkpoint", "code"],
+      steps: 20,
+      file: { nodes: 2, gpus: 1, shared: true, checkpoint: "out" },
+    },
     { features: ["mpi", "secrets"], steps: 15, file: { nodes: 2, gpus: 1 } },
     {
       features: ["gang", "urgent", "preparation"],

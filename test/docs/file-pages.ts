@@ -34,7 +34,7 @@ export function renderJobFilePage(): string {
     "A job file is YAML or JSON. It needs one of `command`, `launch` and the [toolkit blocks](#toolkit-blocks). All other\nproperties are optional.",
     codeBlock(
       "yaml",
-      "name: train\nnodes: 2\ngpus: 8\ntime: 12h\ncheckpoint: out\ncommand: torchrun train.py",
+      "name: train\nnodes: 2\ngpus: 8\ntime: 12h\nshared: true\ncheckpoint: out\ncommand: torchrun train.py",
     ),
     "[Submitting jobs](../jobs/submitting.md) is the introduction, and `gpumesh job schema` prints the JSON Schema for\neditors. This page also covers [Batch AI's form](#batch-ais-form), the [sweep file](#sweep-file) and the [limits](#limits).",
     "## Properties",

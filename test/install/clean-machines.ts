@@ -227,3 +227,7 @@ export class CleanMachines {
     rmSync(this.#folder, { recursive: true });
   }
 }
+
+/** A line that gives a machine with systemd the FUSE device of a VM, also after a reboot. */
+export const MAKE_FUSE =
+  "echo 'c /dev/fuse 0666 - - - 10:229' | sudo tee /etc/tmpfiles.d/fuse.conf && sudo systemd-tmpfiles --create fuse.conf";

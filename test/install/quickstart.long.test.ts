@@ -4,8 +4,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { packFolder } from "../../package/archive.ts";
 import { repositoryRoot } from "../machine.ts";
 import { joinLineIn, makeArchive } from "./archive.ts";
-import { USER_NAME } from "./clean-debian.ts";
-import { CleanMachines, type CleanMachine } from "./clean-machines.ts";
+import { debianWith, USER_NAME } from "./clean-debian.ts";
+import { CleanMachines, MAKE_FUSE, type CleanMachine } from "./clean-machines.ts";
 
 const POLL = { timeout: 90_000, interval: 2_000 };
 
@@ -13,7 +13,9 @@ it(
   "takes a reader from the archive on an empty host through the quickstart",
   { timeout: 900_000 },
   async () => {
-    const all = await CleanMachines.boot(2, "systemd");
+    const all = await CleanMachines.boot(2, "systemd", [], { layers: [await debianWith(["sshfs"])] });
+    // No package mirror is in reach of the installer.
+    for (const machine of all.machines) await machine.does(MAKE_FUSE);
     onTestFinished(() => all.remove());
     const [first, second] = all.machines;
     if (first === undefined || second === undefined) throw new Error("there are no machines");

@@ -7,7 +7,7 @@ import { nextMessage, startTied, type TiedProcess } from "../bench/raft/tied-pro
 import { untilOrThrow } from "../harness/test-daemon.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
-import { CleanMachines, type CleanMachine } from "../install/clean-machines.ts";
+import { CleanMachines, MAKE_FUSE, type CleanMachine } from "../install/clean-machines.ts";
 import { FRAMEWORKS_PREFIX, OPEN_MPI_5_PREFIX } from "../machine.ts";
 
 const VOTERS = ["host-1", "host-2", "host-3"] as const;
@@ -56,7 +56,7 @@ export class Lab {
       if (emptyNodes)
         for (const name of [...VOTERS, ...WORKERS])
           await lab.machine(name).does(`sudo umount ${FRAMEWORKS_PREFIX} && sudo rmdir ${FRAMEWORKS_PREFIX}`);
-      if (sshfs) for (const worker of lab.workers) await worker.does("sudo mknod -m 666 /dev/fuse c 10 229");
+      if (sshfs) for (const worker of lab.workers) await worker.does(MAKE_FUSE);
       lab.#copyArchive();
       await lab.#installMesh(spot);
       await lab.#logIn();

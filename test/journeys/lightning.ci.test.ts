@@ -5,5 +5,5 @@ describe("README's first example, with Lightning on two nodes", () =>
   itSurvivesMoveAndNodeLoss({
     project: "lightning",
     locally: "torchrun --nproc-per-node 2 train.py",
-    inMesh: "gpumesh run --name train --nodes 2 --checkpoint out -- torchrun train.py",
+    inMesh: "gpumesh run --name train --nodes 2 --shared --checkpoint out -- torchrun train.py",
   }));

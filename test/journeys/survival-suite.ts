@@ -18,7 +18,7 @@ interface Journey {
 export function itSurvivesMoveAndNodeLoss({ project, locally, inMesh }: Journey): void {
   let lab: Lab;
   beforeAll(async () => {
-    lab = await Lab.start();
+    lab = await Lab.start({ sshfs: true });
   });
   afterAll(() => lab?.remove());
 

@@ -35,7 +35,7 @@ export async function reportStateChanges(
       if (isEnough(job)) break;
       for (const text of [
         describeRestart(job),
-        job.checkpoint?.problem ?? "",
+        ...(job.checkpoint?.problem.split("\n") ?? []),
         job.attempts.at(-1)?.networkWarning ?? "",
       ]) {
         if (text !== "" && !noted.has(text)) note(cli, `job ${jobId}: ${text}`);

@@ -25,6 +25,7 @@ export interface CommonFlags {
 /** The options of `run` and `job submit` for jobs that continue earlier work. */
 export interface ResumeFlags {
   readonly checkpoint?: string;
+  readonly shared?: boolean;
   readonly resumeArgs?: string;
   readonly checkpointExclude?: readonly string[];
   readonly resumeFrom?: string;
@@ -41,6 +42,8 @@ export const FOLLOW_LINKS_HELP = "upload the targets of links that lead out of t
 export function addResumeOptions(command: Command): Command {
   return command
     .option("--checkpoint <directory>", "replicate this directory, and restore it when the job restarts")
+    .option("--shared", "all nodes work in one folder, as on a cluster with NFS")
+    .option("--no-shared", "each node has its own folder, and sees no file of the others (the default)")
     .option(
       "--checkpoint-exclude <pattern>",
       "leave such files out of checkpoints, as in .gitignore; may be repeated",
@@ -124,6 +127,7 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     checkpoint,
     resumeArgs,
     onTimeLimit,
+    shared: flags.shared,
     checkpointExclude: flags.checkpointExclude,
     resumeFrom: flags.resumeFrom,
     begin: flags.begin,

@@ -53,7 +53,11 @@ function changed(job: Entries, properties: Entries, variables: readonly NamedVal
 export function withPlace(job: Entries, place: WorkingDirectory): Entries {
   const listed = (name: string): readonly unknown[] => [job[name] ?? []].flat();
   const { sharedCheckpoint: path } = place;
-  const placed = { ...job, ...(path !== undefined && { checkpoint: { path, shared: true } }) };
+  const placed = {
+    ...job,
+    ...(path !== undefined && { checkpoint: { path, shared: true } }),
+    ...(place.isShared && { shared: undefined }),
+  };
   if (place.kind !== "there") return placed;
   const { workdir, hasInputs } = place;
   const inputs = hasInputs && { inputsFrom: undefined, after: [...listed("after"), ...listed("inputsFrom")] };
@@ -83,7 +87,7 @@ function withVariables(given: unknown, own: readonly NamedValue[]): unknown {
 /** The place of a fault in a job file: the option, if the value came from there. */
 export function placeOfFault(path: string, typed: object): string {
   const [, property = ""] =
-    /^(?:properties\.)?(name|workspace|after|begin|array|checkpoint|checkpointExclude|resumeFrom|resumeArgs|onTimeLimit|onHang|hangAfter|inputsFrom)\b/.exec(
+    /^(?:properties\.)?(name|workspace|after|begin|array|shared|checkpoint|checkpointExclude|resumeFrom|resumeArgs|onTimeLimit|onHang|hangAfter|inputsFrom)\b/.exec(
       path,
     ) ?? [];
   return Object.hasOwn(typed, property)

@@ -15,6 +15,7 @@ import { filePath } from "./file-path.ts";
 import { withPlace } from "./over-file.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import type { PipelineFile } from "./pipeline-files.ts";
+import { noteSeparateDirectories } from "./separate-directories.ts";
 import { submissionPreparer } from "./submission.ts";
 
 export interface UploadFlags {
@@ -51,7 +52,7 @@ export function filePreparer(
     const numbered = await withJobNumbers(mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
-      /\b(?:command|setup|checkpoint|inputsFrom|workingDirectory)\b/.test(text) ||
+      /\b(?:command|setup|checkpoint|inputsFrom|shared|workingDirectory)\b/.test(text) ||
       (flags.upload ?? flags.workdir !== undefined) ||
       activeEnvironment(cli) !== null;
     const file = needsParser ? await parseNative(numbered) : null;
@@ -69,6 +70,7 @@ export function filePreparer(
     });
     if (!noted.has(place)) notePlace(cli, place);
     noted.add(place);
+    if (file !== null) noteSeparateDirectories(cli, file.job, place);
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
     const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
     return {
@@ -118,6 +120,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     upload,
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom,
+    shared: job.shared === true,
     inContainer: job.containerSettings !== undefined,
   };
   if (workingDirectory !== undefined && upload !== true)
@@ -125,7 +128,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
   // Such a job starts in an empty folder of its own, into which everything can be restored.
   if (upload === false && (need.workdir === undefined || need.isGuess))
     return { ...request, checkpoint: undefined, inputsFrom: [] };
-  const needsCopy = job.sharedWorkingDirectory === true && need.workdir !== undefined;
+  const needsCopy = job.sharedWorkingDirectory === true && !request.shared && need.workdir !== undefined;
   return needsCopy ? { ...request, upload: upload ?? true } : request;
 }
 

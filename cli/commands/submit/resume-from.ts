@@ -1,4 +1,5 @@
 import { defined } from "../../../scheduler/model/defined.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jobNamed } from "../job/choice/job-words.ts";
@@ -7,7 +8,7 @@ import type { ResumeFlags } from "./common-options.ts";
 /** The options that `--resume-from` implies: the job's number, and its checkpoint directory unless another is given. */
 export async function resolveResumeFlags(
   mesh: Mesh,
-  { resumeFrom = "", checkpoint, resumeArgs }: ResumeFlags,
+  { resumeFrom = "", checkpoint, resumeArgs, shared: typed }: ResumeFlags,
 ): Promise<ResumeFlags> {
   const [word = "", ...attempt] = resumeFrom.split("@");
   const job = await mesh.job(await jobNamed(mesh, word));
@@ -20,7 +21,10 @@ export async function resolveResumeFlags(
   return {
     resumeFrom: [job.id, ...attempt].join("@"),
     checkpoint: checkpoint ?? directory,
-    ...defined({ resumeArgs: (resumeArgs ?? job.invocation?.resumeArgs) || undefined }),
+    ...defined({
+      resumeArgs: (resumeArgs ?? job.invocation?.resumeArgs) || undefined,
+      shared: typed ?? (JSON.parse(job.specJson) as JobSpec).shared,
+    }),
     ...(!shared && { needsCopy: true }),
   };
 }

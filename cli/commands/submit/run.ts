@@ -33,6 +33,7 @@ import { addJobOptions, jobProperties, type JobFlags } from "./job-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { withPlace } from "./over-file.ts";
 import { resolveResumeFlags } from "./resume-from.ts";
+import { noteSeparateDirectories } from "./separate-directories.ts";
 import { withSettings } from "./settings.ts";
 import { prepareSubmission, submitPrepared } from "./submission.ts";
 import { faultsOfOptions } from "./typed-options.ts";
@@ -114,6 +115,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         const placed = placeTrials(withPlaceholders(job, sweep), place);
         notePlace(cli, place);
         noteIdleNodes(cli, job);
+        noteSeparateDirectories(cli, job, place);
         const { runSweep } = await import("../sweep/run-sweep.ts");
         return runSweep(cli, options, mesh, { ...sweep, job: placed, attached });
       });
@@ -149,6 +151,7 @@ async function runJob(
   notePlace(cli, place);
   await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
   noteIdleNodes(cli, job);
+  noteSeparateDirectories(cli, job, place);
   return options.detach === true
     ? leaveRunning(cli, options, mesh, submitted.jobId)
     : attend(cli, mesh, submitted.jobId, options.array, options.workdir);

@@ -274,6 +274,19 @@ describe("the working directory", () => {
     expect(await submit("run -d python3 t.py .env")).toContain("(2 files,");
   });
 
+  it.each([
+    ["run -d --nodes 2 --shared python3 t.py", ""],
+    ["job submit -", "{command: python3 t.py, nodes: 2, shared: true}"],
+  ])("is uploaded for %s %s, unless the nodes prove that they share it", async (words, stdin) => {
+    mesh.sees = (path) => path === project;
+    await submit(words, stdin);
+    expect(sent).toMatchObject({ code: { id: "copy" }, jobFile: expect.stringMatching(/shared"?: ?true/) });
+    mesh.sees = existsSync;
+    await submit(words, stdin);
+    expect(sentFile()).toMatchObject({ workingDirectory: project });
+    expect(sentFile()).not.toHaveProperty("shared");
+  });
+
   it("stops only a job that names its files if it is too large", async () => {
     touch("Makefile");
     truncateSync(join(project, "t.py"), 2 ** 31);

@@ -32,6 +32,7 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["commandLine", COMMAND],
   ["launch", COMMAND],
   ["checkpoint", "--checkpoint"],
+  ["shared", "--shared"],
   ["resumeArgs", "--resume-args"],
   ["resumeFrom", "--resume-from"],
   ["checkpointExclude", "--checkpoint-exclude"],

@@ -69,6 +69,17 @@ export interface JobStorage {
   /** Copies results to other nodes. Safe to repeat. Returns why that cannot be done, or null. */
   readonly keepResults: (made: MadeResults) => Promise<string | null>;
   readonly checkpoints: JobCheckpoints;
+  readonly folders: ServedFolders;
+}
+
+/** The working directories that this node serves to the other nodes of their gangs. A part is named as in `12.1`. */
+export interface ServedFolders {
+  /** The processes that write there for the other nodes. */
+  pids(part: string): readonly number[];
+  /** Lets their requests wait for this time, as `Executor.freeze` does with ranks. */
+  hold(part: string, forMs: number): Promise<void>;
+  /** Waits until they have unmounted the folder or are gone, and then ends those processes. */
+  finish(part: string, waitMsMax: number): Promise<void>;
 }
 
 /** An attempt's checkpoint directory, by the daemon's paths. */

@@ -10,6 +10,7 @@ import {
 } from "../../../scheduler/launch/shared-folder.ts";
 import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
 import { isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import {
   FIRST_PART_FOLDER,
@@ -27,7 +28,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import type { PartContext } from "./part-context.ts";
-import { planStablePaths, type StablePaths } from "./stable-paths.ts";
+import { planStablePaths, withWarning, type StablePaths } from "./stable-paths.ts";
 import { constrainGpus } from "./constrain-gpus.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { NodePaths } from "../../../scheduler/launch/launch-input.ts";
@@ -50,6 +51,8 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   /** The ids of the output directories of which this node keeps copies, if they are on volumes: the first node's. */
   readonly outputs: readonly string[];
   readonly hasPoolSettings: boolean;
+  /** All nodes move the bytes of their folders on raw streams. */
+  readonly hasRawStreams: boolean;
   /** The folders that are linked to their paths, because this node cannot mount. */
   readonly links: readonly FolderMount[];
 }
@@ -97,7 +100,8 @@ export function planPart(
   const input = { job, spec, attempt, partIndex, paths, gpus };
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
-  const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot);
+  const firstDir = partIndex === 0 ? dir : join(mountRoot, FIRST_PART_FOLDER);
+  const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot, firstDir);
   const { readable, grafts, links } = planReadOnlyMounts(spec, paths);
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
   const setup = {
@@ -134,6 +138,7 @@ export function planPart(
     setup,
     launch,
     ...stable,
+    jobLaunch: withWarning(stable.jobLaunch, partIndex === 0 ? attempt.notShared : undefined),
     checkpointDir,
     owner,
     setups,
@@ -141,6 +146,7 @@ export function planPart(
     mountRoot,
     outputs,
     links,
+    hasRawStreams: supports(attempt, "sharedFolder"),
     hasPoolSettings: attempt.pool !== undefined,
   };
 }

@@ -155,6 +155,11 @@ export class PartRunner implements GpuHolder {
     return this.#context.runningMs();
   }
 
+  /** Until when it may run, on the boot clock; 0 while it is paused. */
+  deadlineMs(): number {
+    return this.#context.deadlineMs();
+  }
+
   /** What the leader should know now; null while there is nothing to report. */
   report(): PartReport | null {
     return this.#state.report;

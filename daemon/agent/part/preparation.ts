@@ -58,14 +58,16 @@ export class Preparation {
       [dataOf(context), linkFolder(context, plan)],
       // A prolog needs free GPUs, and may make files that the container mounts.
       ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
-      [linkCode(plan, this.#volumes)],
+      [linkCode(plan, this.#volumes, "before setup")],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan), linkFolders(context, plan)],
       [trackTree(plan)],
       [checkpointOf(context, plan), linkCompileCache(plan)],
+      [commands.setup],
+      [linkCode(plan, this.#volumes, "after setup")],
       [commands],
       // The cache of a setup must not take up the files that other nodes write.
-      [offerCode(plan)],
+      [offerCode(context, plan)],
       // A setup that saw the files of a batch would run again for each task.
       [bringItems(context, plan)],
     ];

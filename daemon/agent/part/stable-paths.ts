@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { supports } from "../../../scheduler/model/format.ts";
-import type { LaunchInput, LaunchResult, PartLaunch } from "../../../scheduler/launch/launch.ts";
+import type { LaunchInput, LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { hasCodeFolder, isWithin } from "../../../scheduler/launch/layout.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
@@ -15,6 +15,8 @@ import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.t
 export interface StablePaths {
   /** The launch with the paths that the job's processes see. Commands start from this one. */
   readonly jobLaunch: LaunchResult;
+  /** For a job with a shared folder: its setup runs in each node's own copy, where the result can be cached. */
+  readonly setupLaunch?: LaunchResult;
   readonly view?: JobView;
   /** Where the attempt's folder is while it runs, on a node that cannot mount it. */
   readonly jobFolder?: string;
@@ -23,11 +25,13 @@ export interface StablePaths {
 /**
  * @param launch the result of `input`, with the daemon's own paths
  * @param root for the mounts; undefined if the part cannot have any
+ * @param firstDir where this node has the attempt folder of the first
  */
 export function planStablePaths(
   input: LaunchInput,
   launch: LaunchResult,
   root: string | undefined,
+  firstDir: string,
 ): StablePaths {
   const { spec, attempt, paths } = input;
   if (!supports(attempt, "attemptFormat") || launch.kind === "refused") return { jobLaunch: launch };
@@ -43,7 +47,10 @@ export function planStablePaths(
   if (root === undefined || !canHaveView(spec)) {
     if (spec.checkpoint === undefined) return { jobLaunch: launch };
     const jobFolder = join(dirname(dirname(attemptDir)), "running", name);
-    return { jobLaunch: withWarning(launch), ...(spec.container === undefined && { jobFolder }) };
+    return {
+      jobLaunch: withWarning(launch, PATHS_WARNING),
+      ...(spec.container === undefined && { jobFolder }),
+    };
   }
   // The whole folder is one mount, because rename(2) from TMPDIR into the checkpoint directory cannot cross mounts.
   const folder = join(root, name);
@@ -59,7 +66,15 @@ export function planStablePaths(
     ...(movesFolder ? [{ source: attemptDir, target: folder }] : []),
     ...(volumes === undefined ? [] : [{ source: volumes, target: mounted }]),
   ];
-  return { jobLaunch: launchPart({ ...input, paths: seen }), view: { root, mounts } };
+  const own = launchPart({ ...input, paths: seen });
+  if (spec.shared !== true) return { jobLaunch: own, view: { root, mounts } };
+  // Ranks send each other resolved paths, so a link would not do.
+  const sharedDir = `${folder}-shared`;
+  return {
+    jobLaunch: launchPart({ ...input, paths: { ...seen, sharedDir } }),
+    setupLaunch: own,
+    view: { root, mounts: [...mounts, { source: firstDir, target: sharedDir }] },
+  };
 }
 
 /** A preparation may mount something for the tasks. Where a view would hide that, only a checkpoint is worth it. */
@@ -69,12 +84,13 @@ function canHaveView({ container, preparation, checkpoint }: JobSpec): boolean {
 }
 
 const PATHS_WARNING =
-  "gpumesh: warning: this node cannot mount the job's folders, so their absolute paths may change when the job restarts, " +
+  "this node cannot mount the job's folders, so their absolute paths may change when the job restarts, " +
   "and a framework may lose track of its checkpoints. Mounts need root with CAP_SYS_ADMIN, which a container may lack, and a data folder that only root can move.";
 
 /** The node's first task begins its stderr with the warning. */
-function withWarning(launch: PartLaunch): PartLaunch {
-  const warn = ["/bin/sh", "-c", 'echo "$0" >&2; exec "$@"', PATHS_WARNING];
+export function withWarning(launch: LaunchResult, warning: string | undefined): LaunchResult {
+  if (launch.kind === "refused" || warning === undefined) return launch;
+  const warn = ["/bin/sh", "-c", 'echo "$0" >&2; exec "$@"', `gpumesh: warning: ${warning}`];
   const [first, ...others] = launch.tasks;
   if (first === undefined) return launch;
   return { ...launch, tasks: [{ ...first, argv: [...warn, ...first.argv] }, ...others] };

@@ -9,6 +9,7 @@ export const fullStorage: JobStorage = {
   bringBatch: async () => READY,
   bringData: async () => READY,
   volumes: noVolumes,
+  folders: { pids: () => [], hold: async () => undefined, finish: async () => undefined },
   keepResults: async () => null,
   checkpoints: {
     restore: async () => READY,

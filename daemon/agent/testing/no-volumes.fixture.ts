@@ -10,6 +10,7 @@ export const noVolumes: VolumeMounts = {
   whyNotShared: () => null,
   save: async () => null,
   free: async () => undefined,
+  leaveSharedFolder: async () => undefined,
   unmount: async () => undefined,
   clean: async () => undefined,
 };

@@ -1,9 +1,8 @@
-import { randomBytes } from "node:crypto";
-import type { Socket } from "node:net";
-import { createServer, type SecureContextOptions } from "node:tls";
+import type { SecureContextOptions } from "node:tls";
 import { storedPath } from "../../../transfer/manifest.ts";
-import { STALL_MS_MAX, TransferStream, type Grant } from "../../../transfer/stream.ts";
+import { TransferStream, type Grant } from "../../../transfer/stream.ts";
 import { Throttle, type Throttles } from "../../../transfer/throttle.ts";
+import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sockets.ts";
 import { Receipts } from "../receipts.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { checkTree } from "../trees/check-tree.ts";
@@ -32,7 +31,6 @@ export interface Network {
 }
 
 const grants = new Grants();
-const accepted = new Map<string, Socket>();
 const arriving = new Set<TreeName>();
 let throttles: Throttles | undefined;
 /** The tree that users have read last. They mostly read all of its files. */
@@ -70,24 +68,11 @@ export const calls = {
     return upload.complete(input.owner);
   },
 
-  /** Takes a connection. `serve` follows once the daemon has closed its duplicate, which would take bytes away. */
-  accept: (_: null, { socket }: CallContext): string => {
-    const connection = randomBytes(16).toString("hex");
-    socket?.on("error", () => undefined);
-    if (socket !== undefined) accepted.set(connection, socket);
-    return connection;
-  },
+  accept,
 
-  /** @param hello the bytes that the daemon has read */
-  serve: (input: Network & { readonly connection: string; readonly hello: Buffer }): void => {
-    const raw = accepted.get(input.connection);
-    accepted.delete(input.connection);
-    if (raw === undefined || raw.destroyed) return;
-    const server = createServer({ ...input.credentials, requestCert: true, handshakeTimeout: STALL_MS_MAX });
-    server.on("tlsClientError", (_, socket) => socket.destroy());
-    server.on("secureConnection", (socket) => grants.serve(socket, shareThrottles(input)));
-    raw.pause().unshift(input.hello);
-    server.emit("connection", raw);
+  serve: async (input: Network & HandedSocket): Promise<void> => {
+    const socket = await shakeHands(input, input.credentials);
+    if (socket !== null) grants.serve(socket, shareThrottles(input));
   },
 
   fetch: async (

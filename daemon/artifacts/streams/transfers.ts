@@ -9,6 +9,7 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";
 import type { Grant } from "../../../transfer/stream.ts";
+import { handOver } from "../../workers/handed-sockets.ts";
 import type { CopyCheck } from "../audit.ts";
 import { readLastUses } from "../last-uses.ts";
 import type { FoundFile } from "../results/find-files.ts";
@@ -113,11 +114,8 @@ export class Transfers {
   accept(socket: Socket): void {
     // A stranger must not be able to start the process.
     if (this.#offers === 0) return void socket.destroy();
-    const hello = socket.read() as Buffer;
-    this.#worker
-      .call("accept", null, { socket })
-      .finally(() => socket.destroy())
-      .then((connection) => this.#worker.call("serve", { connection, hello, ...this.#network() }))
+    handOver(socket, this.#worker)
+      .then((handed) => this.#worker.call("serve", { ...handed, ...this.#network() }))
       .catch(() => undefined);
   }
 

@@ -8,7 +8,7 @@ import {
 } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { certificatesIn, isIssuedBy, RETIRED_KEY } from "../../../runtime/certificate-chain.ts";
-import { TRANSFER_SERVER_NAME } from "../../../transfer/stream.ts";
+import { FOLDER_DOMAIN, TRANSFER_SERVER_NAME } from "../../../transfer/stream.ts";
 import { identityOf, type Identity } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { holderDigest } from "../../security/identity.ts";
@@ -33,6 +33,8 @@ export type ListenerOptions = {
   readonly joining: grpc.Server;
   /** Takes over a paused connection that asks for `transfer.gpumesh`, before its handshake, and must close it. */
   readonly onTransfer?: (socket: Socket) => void;
+  /** The same for the stream of a mounted folder. */
+  readonly onFolder?: (socket: Socket, serverName: string) => void;
   /** The same for `client.gpumesh`. */
   readonly onClientDownload?: (socket: Socket) => void;
   readonly limits?: Partial<ListenerLimits>;
@@ -258,6 +260,8 @@ class TwoEndpointListener implements Listener {
         case "hello":
           if (hello.serverName === TRANSFER_SERVER_NAME && this.#options.onTransfer)
             return this.#options.onTransfer(socket);
+          if (hello.serverName?.endsWith(FOLDER_DOMAIN) && this.#options.onFolder)
+            return this.#options.onFolder(socket, hello.serverName);
           if (hello.serverName === "client.gpumesh" && this.#options.onClientDownload)
             return this.#options.onClientDownload(socket);
           connection.stage = "handshake";

@@ -24,6 +24,7 @@ export function checkpointPeerCalls({
   | "KeepTree"
   | "ReleaseTree"
   | "PinDirectory"
+  | "PruneDirectory"
   | "ObserveDirectory"
   | "CaptureDirectory"
   | "GetSnapshotStatus"
@@ -55,6 +56,10 @@ export function checkpointPeerCalls({
     CaptureDirectory: unary(async ({ request: { attempt, generation, at, version, isPinned } }, signal) => {
       const request = { generation, isPinned, version, at: at as CaptureRequest["at"] };
       return (await checkpoints.directory(attempt).capture(request, { signal })) ?? {};
+    }),
+    PruneDirectory: unary(async ({ request: { attempt, generation, folders } }) => {
+      await checkpoints.directory(attempt).prune(generation, folders);
+      return {};
     }),
     GetSnapshotStatus: unary(async ({ request }) => checkpoints.status(request.attempt)),
     ReportCheckpoint: unary((call) =>

@@ -4,6 +4,7 @@ import type { JobStorage } from "../../agent/part/job-storage.ts";
 import { bringCode } from "../../agent/staging/bring-code.ts";
 import { BlobStore, type BlobStoreOptions } from "../../artifacts/chunks/blob-store.ts";
 import { bringInput } from "../../agent/staging/bring-input.ts";
+import { Collector } from "../../artifacts/collector.ts";
 import { LogCopies } from "../../artifacts/logs/log-copies.ts";
 import { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
@@ -14,9 +15,13 @@ import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.t
 import { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "../../artifacts/streams/transfers.ts";
 import { ItemBatches } from "../../agent/staging/item-batches.ts";
+import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
 
 interface StorageOptions
-  extends Omit<BlobStoreOptions, "folder">, Pick<TransfersOptions, "credentials" | "transferLimit"> {
+  extends
+    Omit<BlobStoreOptions, "folder">,
+    Pick<TransfersOptions, "credentials" | "transferLimit">,
+    Pick<FolderServerOptions, "runAs" | "deadlineMs"> {
   readonly folders: Pick<DataFolder, "path" | "scratch" | "jobs" | "contents" | "dataSets">;
   /** The attempts that have not stopped on this node. */
   readonly running: () => ReadonlySet<string>;
@@ -32,6 +37,7 @@ export interface NodeStorage {
   readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
+  readonly folders: FolderServer;
   readonly dataSets: DataSets;
   readonly logCopies: LogCopies;
   readonly logShipper: LogShipper;
@@ -50,7 +56,16 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree);
   const checkpoints = new Checkpoints({ ...options, isUnpacked, transfers, steps, ending });
+  const served = new FolderServer({
+    ...options,
+    dataFolder: folders.path,
+    jobsDir: folders.jobs,
+    findEnded: (ids) =>
+      new Collector(options).findSettled(new Set(ids)).then(({ ended, removed }) => [...ended, ...removed]),
+    signal: ending,
+  });
   return {
+    folders: served,
     blobStore,
     steps,
     transfers,
@@ -69,6 +84,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
+      folders: served,
     },
   };
 }

@@ -1,39 +1,53 @@
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { closeSync, existsSync, openSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { connect, type Socket } from "node:net";
-import { tmpdir, uptime } from "node:os";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import type { Socket } from "node:net";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ServerDuplexStream } from "@grpc/grpc-js";
 import type { FolderBytes, FolderBytes__Output } from "../../../proto/gen/gpumesh/v1/FolderBytes.ts";
 import type { SharedFolder__Output } from "../../../proto/gen/gpumesh/v1/SharedFolder.ts";
-import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import { every } from "../../../runtime/periodic.ts";
 import { pump } from "../../../runtime/streams.ts";
-import { ifExists } from "../../../runtime/if-exists.ts";
-import { NO_DATA } from "../../../transfer/frames.ts";
+import { FOLDER_DOMAIN } from "../../../transfer/stream.ts";
+import type { ServedFolders } from "../../agent/part/job-storage.ts";
+import { bootClockMs } from "../../executor/boot-clock.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { accountMounts, copyUserDatabase } from "../../executor/mesh-account.ts";
 import { withFolders } from "../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../executor/run-as.ts";
+import { peerKey } from "../../mesh/tls/channels.ts";
+import { secureContextOptions } from "../../mesh/tls/listener.ts";
+import type { Credentials } from "../../security/credentials-store.ts";
+import { handOver } from "../../workers/handed-sockets.ts";
 import { WorkerProcess } from "../../workers/worker-process.ts";
+import { findSftpServer } from "../kinds.ts";
+import {
+  connectToSession,
+  endSession,
+  listSessions,
+  removeStaleSockets,
+  type NotedSession,
+} from "./session-sockets.ts";
 import { messagesOn } from "./session.ts";
-import type { calls, SftpServer } from "./sftp-worker.ts";
-
-/** Where distributions put it: Debian, Fedora, Arch, Alpine. */
-const SERVERS = ["/usr/lib/openssh", "/usr/libexec/openssh", "/usr/lib/ssh"].map(
-  (folder) => `${folder}/sftp-server`,
-);
+import type { calls, SftpServer, Window } from "./sftp-worker.ts";
 
 const LOOK_MS = 50;
 const ORPHAN_CHECK_MS = 5_000;
+const WINDOWS_EVERY_MS = 250;
+/** A node that is still there has connected again within this time. */
+const RECONNECT_MS_MAX = 6_000;
+const EXIT_MS_MAX = 2_000;
+const ENDED = "the sftp-server of this mount has ended";
 
 type Call = ServerDuplexStream<FolderBytes__Output, FolderBytes>;
 
-interface FolderServerOptions {
+type Session = Pick<SftpServer, "session" | "part">;
+
+export interface FolderServerOptions {
   readonly dataFolder: string;
   /** Relative paths start there. */
   readonly jobsDir: string;
@@ -41,18 +55,27 @@ interface FolderServerOptions {
   readonly runAs: string | undefined;
   /** Those of these jobs that have ended. */
   readonly findEnded: (jobs: readonly number[]) => Promise<readonly number[]>;
+  /** Until when this node's part of an attempt may run, on the boot clock; undefined once it has ended. */
+  readonly deadlineMs: (part: string) => number | undefined;
+  readonly credentials: () => Credentials;
   readonly signal: AbortSignal;
 }
 
 /**
  * Serves the folders of this node to jobs on other ones, with the rights of the job's user here. Each mount has its own
- * sftp-server, which outlasts a restart of the daemon. Its messages pass through the daemon, so a revoked node loses access.
+ * sftp-server, which outlasts a restart of the daemon. Its stream lasts only as long as a call to the daemon, so a revoked node
+ * loses access. An attempt's working directory is served only while its ranks on this node may run.
  */
-export class FolderServer {
+export class FolderServer implements ServedFolders {
   readonly #options: FolderServerOptions;
   readonly #sockets: string;
   readonly #worker: WorkerProcess<typeof calls>;
-  readonly #attached = new Map<Call, string>();
+  readonly #attached = new Map<Call, Session>();
+  readonly #grants = new Map<string, (socket: Socket) => void>();
+  /** Until when a snapshot holds each attempt, on the boot clock. */
+  readonly #holds = new Map<string, number>();
+  #detachedAt = performance.now();
+  #renewing: NodeJS.Timeout | undefined;
   #cleaned: Promise<void> | undefined;
 
   constructor(options: FolderServerOptions) {
@@ -74,21 +97,81 @@ export class FolderServer {
     });
   }
 
-  async #serve(
+  /** Takes a granted stream before its handshake. */
+  accept(socket: Socket, grant: string): void {
+    const redeem = this.#grants.get(grant);
+    this.#grants.delete(grant);
+    if (redeem === undefined) socket.destroy();
+    else redeem(socket);
+  }
+
+  pids(part: string): readonly number[] {
+    return this.#sessions(part).map(({ pid }) => pid);
+  }
+
+  async hold(part: string, forMs: number): Promise<void> {
+    if (forMs === 0) this.#holds.delete(part);
+    else this.#holds.set(part, bootClockMs() + forMs);
+    await this.#sendWindows();
+  }
+
+  async finish(part: string, waitMsMax: number): Promise<void> {
+    const waitWhile = async (isWorthIt: () => boolean, msMax: number): Promise<void> => {
+      const untilMs = performance.now() + msMax;
+      while (this.#sessions(part).length > 0 && isWorthIt() && performance.now() < untilMs)
+        await sleep(LOOK_MS);
+    };
+    const mayWrite = (): boolean =>
+      this.#attached.values().some((one) => one.part === part) ||
+      performance.now() - this.#detachedAt < RECONNECT_MS_MAX;
+    await waitWhile(mayWrite, waitMsMax);
+    await this.#endSessions(part);
+    await waitWhile(() => true, EXIT_MS_MAX);
+    this.#holds.delete(part);
+  }
+
+  async #endSessions(part: string): Promise<void> {
+    for (const session of this.#sessions(part)) await endSession(this.#sockets, session);
+  }
+
+  #sessions(part: string): readonly NotedSession[] {
+    return listSessions(this.#sockets).filter((one) => one.part === part);
+  }
+
+  async #serve(call: Call, wanted: Partial<SharedFolder__Output>): Promise<void> {
+    const name = wanted.session || randomUUID();
+    if (!/^[\da-f-]{36}$/.test(name)) throw refusal("the id of a session must be a UUID");
+    const [, part = null] = (wanted.raw && /^(\d+\.\d+)\/\.$/.exec(wanted.shared ?? "")) || [];
+    const session = { session: name, part };
+    await (wanted.resume ? this.#attach(call, session, wanted.raw) : this.#open(call, session, wanted));
+  }
+
+  /** Resolves when the call or the session has ended. */
+  async #attach(call: Call, session: Session, isRaw = false): Promise<void> {
+    if (call.cancelled) return;
+    this.#attached.set(call, session);
+    try {
+      await (isRaw ? this.#grant(call, session) : this.#relay(call, session.session));
+    } finally {
+      this.#attached.delete(call);
+      this.#detachedAt = performance.now();
+    }
+  }
+
+  async #open(
     call: Call,
-    { user, shared = "", job = 0, ...wanted }: Partial<SharedFolder__Output>,
+    session: Session,
+    { user, shared = "", job = 0, cacheBytes = 0, raw }: Partial<SharedFolder__Output>,
   ): Promise<void> {
     const { jobsDir, runAs: byDefault } = this.#options;
-    const session = wanted.session || randomUUID();
-    if (!/^[\da-f-]{36}$/.test(session)) throw refusal("the id of a session must be a UUID");
-    if (wanted.resume) return this.#attach(call, session);
-    const program = SERVERS.find((path) => existsSync(path));
+    const program = findSftpServer();
     if (program === undefined)
       throw refusal("this node needs sftp-server to share its folders: apt-get install openssh-sftp-server");
     const as = runAs(user || byDefault);
     if (as.kind === "refused") throw refusal(as.reason);
     while (!existsSync(join(jobsDir, shared)) && !call.cancelled) await sleep(LOOK_MS);
-    const start = (argv: readonly string[]): Promise<void> => this.#start(call, { session, job, argv });
+    const start = (argv: readonly string[]): Promise<void> =>
+      this.#start(call, { ...session, job, cacheBytes, argv }).then(() => this.#attach(call, session, raw));
     if (as.kind === "daemon") return start([program]);
     const argv = asUser(as.user, [program]);
     if (as.user.isOfMesh !== true) return start(argv);
@@ -103,62 +186,76 @@ export class FolderServer {
     }
   }
 
-  async #start(call: Call, wanted: Pick<SftpServer, "session" | "job" | "argv">): Promise<void> {
+  async #start(call: Call, wanted: Omit<SftpServer, "sockets" | "cwd" | "env">): Promise<void> {
     if (call.cancelled) return;
     const sockets = this.#sockets;
     await mkdir(sockets, { recursive: true, mode: 0o700 });
     await (this.#cleaned ??= removeStaleSockets(sockets).catch(() => undefined));
     const server = { ...wanted, sockets, cwd: this.#options.jobsDir, env: { PATH: systemPath } };
     await Promise.race([this.#worker.call("serve", server), this.#worker.call("ping", undefined)]);
-    await this.#attach(call, wanted.session);
   }
 
-  /** Resolves when the call or the session has ended. */
-  async #attach(call: Call, session: string): Promise<void> {
-    const socket = await this.#connect(session).catch((error: unknown) => {
-      const isOver = hasErrorCode(error, "ENOENT") || hasErrorCode(error, "ECONNREFUSED");
-      throw isOver ? refusal("the sftp-server of this mount has ended") : error;
+  async #grant(call: Call, session: Session): Promise<void> {
+    const grant = randomUUID() + FOLDER_DOMAIN;
+    const over = new AbortController();
+    const socket = await new Promise<Socket | null>((resolve) => {
+      this.#grants.set(grant, resolve);
+      call.on("cancelled", () => {
+        this.#grants.delete(grant);
+        over.abort();
+        resolve(null);
+      });
+      call.write({ grant });
     });
+    if (socket === null) return;
+    const stream = {
+      ...session,
+      ...(await handOver(socket, this.#worker)),
+      sockets: this.#sockets,
+      credentials: secureContextOptions(this.#options.credentials()),
+      publicKey: peerKey(call),
+    };
+    await this.#sendWindows();
+    const wasThere = await this.#worker.call("attach", stream, { signal: over.signal });
+    throw wasThere ? new Error("the stream has closed") : refusal(ENDED);
+  }
+
+  /** Repeats itself while a working directory is mounted. If this daemon stalls, the windows close by themselves. */
+  async #sendWindows(): Promise<void> {
+    clearTimeout(this.#renewing);
+    const parts = new Set(this.#attached.values().flatMap(({ part }) => (part === null ? [] : [part])));
+    if (parts.size === 0) return;
+    this.#renewing = setTimeout(
+      () => void this.#sendWindows().catch(() => undefined),
+      WINDOWS_EVERY_MS,
+    ).unref();
+    const window = (part: string): Window => ({
+      fromMs: this.#holds.get(part) ?? 0,
+      untilMs: this.#options.deadlineMs(part) ?? 0,
+    });
+    await this.#worker.call("setWindows", new Map(parts.values().map((part) => [part, window(part)])));
+    // A slow node may mount only now, and must not wait for a window.
+    for (const part of parts) if (this.#options.deadlineMs(part) === undefined) await this.#endSessions(part);
+  }
+
+  /** For attempts before format 5, the messages go through the call. */
+  async #relay(call: Call, session: string): Promise<void> {
+    const socket = await connectToSession(this.#sockets, session);
+    if (socket === null) throw refusal(ENDED);
     if (call.cancelled) return void socket.destroy();
     call.on("cancelled", () => socket.destroy());
     const replies = call.pipe(messagesOn(socket)).on("end", () => call.end());
     pump(replies, call, (reply: FolderBytes) => reply);
-    this.#attached.set(call, session);
     await new Promise((resolve) => socket.once("close", resolve));
-    this.#attached.delete(call);
   }
 
   /** A client that dies, or unmounts during an outage, cannot end its session. */
   async #endOrphans(): Promise<void> {
-    const attached = new Set(this.#attached.values());
-    const waiting = (await readdir(this.#sockets)).flatMap((name) => {
-      const [session = "", job] = name.split(".");
-      return job === undefined || attached.has(session) ? [] : { name, session, job: Number(job) };
-    });
+    const attached = new Set(this.#attached.values().map(({ session }) => session));
+    const waiting = listSessions(this.#sockets).filter(({ session }) => !attached.has(session));
     if (waiting.length === 0) return;
     const ended = await this.#options.findEnded(waiting.map(({ job }) => job));
-    for (const { name, session } of waiting.filter(({ job }) => ended.includes(job)))
-      await this.#connect(session).then(
-        (socket) => messagesOn(socket).resume().end({ sequence: 0, acknowledged: 0, data: NO_DATA }),
-        () => rm(join(this.#sockets, name), { force: true }),
-      );
-  }
-
-  async #connect(session: string): Promise<Socket> {
-    // The whole path may be too long for a socket.
-    const sockets = openSync(this.#sockets, "r");
-    const socket = connect(`/proc/self/fd/${sockets}/${session}`);
-    await once(socket, "connect").finally(() => closeSync(sockets));
-    return socket;
-  }
-}
-
-/** Removes those from before the machine's boot. */
-async function removeStaleSockets(folder: string): Promise<void> {
-  const bootedAt = Date.now() - uptime() * 1_000;
-  for (const name of await readdir(folder)) {
-    const found = await ifExists(stat(join(folder, name)));
-    if (found !== null && found.mtimeMs < bootedAt) await rm(join(folder, name), { force: true });
+    for (const session of waiting) if (ended.includes(session.job)) await endSession(this.#sockets, session);
   }
 }
 

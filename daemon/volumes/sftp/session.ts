@@ -1,13 +1,14 @@
 import type { Socket } from "node:net";
 import { Duplex, type Readable, type Writable } from "node:stream";
 import type { FolderBytes__Output } from "../../../proto/gen/gpumesh/v1/FolderBytes.ts";
-import { Frames, NO_DATA } from "../../../transfer/frames.ts";
+import { Frames, frameStart, NO_DATA } from "../../../transfer/frames.ts";
 import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
 
 /** A session waits this long for its next connection, as a paused job does for its node. Programs that use the folder wait too. */
 export const RESUME_MS_MAX = PAUSE_MS_MAX;
+const HELD_LOOK_MS = 50;
 
-type Message = Omit<FolderBytes__Output, "open">;
+type Message = Omit<FolderBytes__Output, "open" | "grant">;
 type Connection = Readable & { write(message: Message): boolean; end(): unknown };
 
 /**
@@ -21,6 +22,7 @@ export class SftpSession {
   #connection: Connection | null = null;
   #sent = 0;
   #received = 0;
+  #hasEnded = false;
 
   constructor({ stdin, stdout }: { readonly stdin: Writable; readonly stdout: Readable }) {
     this.#input = stdin.on("error", () => undefined).on("drain", () => this.#connection?.resume());
@@ -30,6 +32,10 @@ export class SftpSession {
   /** False until the other end has sent something, and if it is older than format 3. */
   get isResumable(): boolean {
     return this.#received > 0;
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
   }
 
   /** Goes on over this stream of messages, in place of the one before. */
@@ -43,6 +49,7 @@ export class SftpSession {
 
   /** Tells the other end not to wait for another connection. */
   end(): void {
+    this.#hasEnded = true;
     this.#send(NO_DATA);
     this.#connection?.end();
   }
@@ -63,8 +70,8 @@ export class SftpSession {
   }
 }
 
-/** The messages of a session, on the socket between a daemon and the SFTP process. The two may differ in version. */
-export function messagesOn(socket: Socket): Duplex {
+/** The messages of a session, on a raw stream or on the socket of an SFTP process. The two ends may differ in version. */
+export function messagesOn(socket: Socket, mayReceive = (): boolean => true): Duplex {
   const frames = new Frames(socket, ({ head, data }) => {
     const [sequence, acknowledged] = head as [number, number];
     if (!messages.push({ sequence, acknowledged, data })) socket.pause();
@@ -72,11 +79,22 @@ export function messagesOn(socket: Socket): Duplex {
   const messages = new Duplex({
     objectMode: true,
     read: () => void socket.resume(),
-    write: ({ sequence, acknowledged, data }: Message, _, done) =>
-      void frames.send({ head: [sequence, acknowledged], data }).then(() => done()),
+    writev: (batch, done) => {
+      socket.cork();
+      for (const { chunk } of batch) {
+        const { sequence, acknowledged, data } = chunk as Message;
+        socket.write(frameStart({ head: [sequence, acknowledged], data }));
+        socket.write(data, chunk === batch.at(-1)?.chunk ? () => done() : undefined);
+      }
+      socket.uncork();
+    },
     final: (done) => void socket.end(() => done()),
   });
-  socket.on("data", (bytes: Buffer) => frames.receive(bytes));
+  socket.on("data", (bytes: Buffer) => {
+    if (mayReceive()) return frames.receive(bytes);
+    socket.pause().unshift(bytes);
+    setTimeout(() => socket.resume(), HELD_LOOK_MS);
+  });
   socket.on("error", () => undefined).on("close", () => messages.push(null));
   return messages;
 }

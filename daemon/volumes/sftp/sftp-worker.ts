@@ -2,6 +2,13 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
+import { addAbortSignal, type Duplex } from "node:stream";
+import type { SecureContextOptions } from "node:tls";
+import { bootClockMs } from "../../executor/boot-clock.ts";
+import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sockets.ts";
+import type { CallContext } from "../../workers/worker-calls.ts";
+import { RepeatEncoder } from "./read-cache.ts";
+import { connectToSession } from "./session-sockets.ts";
 import { messagesOn, RESUME_MS_MAX, SftpSession } from "./session.ts";
 
 const FIRST_CONNECTION_MS_MAX = 30_000;
@@ -10,42 +17,118 @@ export interface SftpServer {
   /** The folder and the name of the socket at which daemons attach connections. */
   readonly sockets: string;
   readonly session: string;
-  /** Noted beside the socket as the empty file SESSION.JOB, for later daemons. */
   readonly job: number;
+  /** The attempt whose working directory it serves; null for any other folder. */
+  readonly part: string | null;
+  /** As in `SharedFolder`. */
+  readonly cacheBytes: number;
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
 }
+
+interface RawStream extends HandedSocket, Pick<SftpServer, "sockets" | "session" | "part"> {
+  readonly credentials: SecureContextOptions;
+  /** Of the node to which it was granted. */
+  readonly publicKey: Uint8Array;
+}
+
+/** When requests may reach an attempt's working directory, on the boot clock. */
+export interface Window {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** How each session of this process takes its next connection. */
+const sessions = new Map<string, (socket: Socket, messages: Duplex) => void>();
+/** By the attempt, and by `performance.now`, which is cheaper to read. */
+let windows = new Map<string, Window>();
 
 /** The calls of the SFTP process. It outlives its daemon for as long as it has sessions. */
 export const calls = {
   ping: () => undefined,
 
   /** Listens before it first waits, and resolves when the session is over. */
-  serve: async ({ sockets, session: name, job, argv: [command = "", ...words], cwd, env }: SftpServer) => {
+  serve: async ({ sockets, session: name, job, part, cacheBytes, argv, cwd, env }: SftpServer) => {
     // A socket's path has at most 107 bytes (unix(7)).
     process.chdir(sockets);
+    const [command = "", ...words] = argv;
     const server = spawn(command, words, { cwd, env, stdio: ["pipe", "pipe", "ignore"] });
-    const session = new SftpSession(server);
+    const stdout = cacheBytes === 0 ? server.stdout : server.stdout.pipe(new RepeatEncoder(cacheBytes));
+    const session = new SftpSession({ stdin: server.stdin, stdout: stdout.on("error", () => server.kill()) });
     const expireIn = (ms: number): NodeJS.Timeout => setTimeout(() => server.kill(), ms);
     let expiry = expireIn(FIRST_CONNECTION_MS_MAX);
     let attached: Socket | undefined;
-    const listener = createServer((socket) => {
+    const attach = (socket: Socket, messages = messagesOn(socket)): void => {
       clearTimeout(expiry);
       attached?.destroy();
       attached = socket.on("close", () => {
-        if (attached === socket) expiry = expireIn(session.isResumable ? RESUME_MS_MAX : 0);
+        if (attached === socket && sessions.has(name))
+          expiry = expireIn(session.isResumable ? RESUME_MS_MAX : 0);
       });
-      session.attach(messagesOn(socket));
-    }).listen({ path: name });
+      session.attach(messages);
+    };
+    const listener = createServer(attach).listen({ path: name });
+    const note = part === null ? `${name}.${job}` : `${name}.${part}.${server.pid}`;
+    sessions.set(name, attach);
     try {
-      if (job > 0) writeFileSync(`${name}.${job}`, "");
+      if (job > 0) writeFileSync(note, "");
       await Promise.race([once(server, "exit"), once(listener, "close")]);
     } finally {
+      sessions.delete(name);
+      clearTimeout(expiry);
       server.kill();
       listener.close();
-      rmSync(`${name}.${job}`, { force: true });
+      rmSync(note, { force: true });
       attached?.destroy();
     }
   },
+
+  setWindows: (all: ReadonlyMap<string, Window>): void => {
+    const offset = performance.now() - bootClockMs();
+    windows = new Map(
+      all
+        .entries()
+        .map(([part, { fromMs, untilMs }]) => [part, { fromMs: fromMs + offset, untilMs: untilMs + offset }]),
+    );
+  },
+
+  accept,
+
+  /** Resolves when the stream has closed, with whether its session was there. A stream ends with its daemon. */
+  attach: async (stream: RawStream, { signal }: CallContext): Promise<boolean> => {
+    const { sockets, session, part } = stream;
+    const socket = await shakeHands(stream, stream.credentials);
+    if (socket === null) return true;
+    const closed = new Promise((resolve) => addAbortSignal(signal, socket).once("close", resolve));
+    const messages = messagesOn(
+      socket.setNoDelay(),
+      () => process.connected && (part === null || isOpen(part)),
+    );
+    const orphaned = setInterval(() => process.connected || socket.destroy(), 1_000);
+    let earlier: Socket | null = null;
+    try {
+      if (socket.getPeerCertificate().pubkey?.equals(stream.publicKey) !== true)
+        throw new Error("the stream was granted to another node");
+      const own = sessions.get(session);
+      if (own !== undefined) own(socket, messages);
+      else {
+        // Only a parent can hand over a socket, so the sessions of an earlier daemon's process take one more hop.
+        earlier = await connectToSession(sockets, session);
+        if (earlier === null) return false;
+        messages.pipe(messagesOn(earlier.on("close", () => socket.destroy()))).pipe(messages);
+      }
+      await closed;
+      return true;
+    } finally {
+      clearInterval(orphaned);
+      earlier?.destroy();
+      socket.destroy();
+    }
+  },
 };
+
+function isOpen(part: string): boolean {
+  const [window, now] = [windows.get(part), performance.now()];
+  return window !== undefined && window.fromMs <= now && now < window.untilMs;
+}

@@ -278,10 +278,16 @@ const nativeOnlyShape = {
   workingDirectory: absolutePath("the folder in which commands start")
     .describe("The absolute path of the folder in which commands start. Default: the attempt's own folder.")
     .optional(),
+  shared: z
+    .boolean("true or false")
+    .describe(
+      "All nodes work in one folder, as on a cluster with NFS. By default, and with false, each has its own. See docs/jobs/shared-folder.md.",
+    )
+    .optional(),
   sharedWorkingDirectory: z
     .boolean("true or false")
     .describe(
-      "All nodes use the first node's copy of the working directory. Default: false, each has its own.",
+      "Like `shared`, but a node that cannot mount the folder gets a copy of its own. `shared` takes precedence.",
     )
     .optional(),
   data: dataSets

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { count, GANG_NODES_MAX, name, time } from "../schema-words.ts";
+import { count, GANG_NODES_MAX, name, text, time } from "../schema-words.ts";
 import type { Code } from "./job.ts";
 
 /** Which nodes of a gang save a part of each step. */
@@ -18,6 +18,16 @@ export interface Checkpoint {
  */
 const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
 
+const gangWrites = z.object({
+  /** How many nodes have written files other than logs. */
+  writers: count,
+  /** One node has renamed a folder, and another's files are still under the old name. */
+  split: z.object({ from: text, to: text }).exactOptional(),
+  /** A save that one node has deleted, and others still have. */
+  leftover: text.exactOptional(),
+});
+export type GangWrites = Readonly<z.infer<typeof gangWrites>>;
+
 /** A checkpoint that is complete and replicated. */
 export interface CheckpointRecord {
   /** Unique within the job. */
@@ -34,6 +44,8 @@ export interface CheckpointRecord {
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
+  /** Format 5, for nodes with separate directories. */
+  readonly gang?: GangWrites;
   /**
    * `resumed`: an attempt has gone on from it. `skipped`: one has failed on it, so the job uses an older one. `cleared`: it has
    * failed on that too. `noSave`: one has failed on it and there is no older one, so the job goes without its resume arguments.
@@ -68,6 +80,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     .max(GANG_NODES_MAX),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   savedBytes: count.exactOptional(),
+  gang: gangWrites.exactOptional(),
 });
 
 /** Each holder of a checkpoint keeps this beside it, for a mesh that has lost its state. */

@@ -278,6 +278,8 @@ export const jobSpec = z.object({
   workingDirectory: text.nullable(),
   /** All nodes use the first node's copy of the working directory. Format 3. */
   sharedWorkingDirectory: z.literal(true).exactOptional(),
+  /** The user's choice. True comes with the field above, and no node then falls back to its own copy. Format 5. */
+  shared: z.boolean().exactOptional(),
   /** The job's uploaded code; absent if the job uses only what its nodes have. */
   code: code.exactOptional(),
   /** The data sets that the job reads. */

@@ -200,8 +200,10 @@ export interface Attempt {
   readonly previous: number | null;
   /** The checkpoint with which it begins; absent for none. */
   readonly from?: CheckpointRecord;
-  /** Its program is not told of that checkpoint. From format 4 on, as the next. */
+  /** Its program is not told of that checkpoint. Format 4, as `restoreMs`. */
   readonly startsOver?: true;
+  /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */
+  readonly notShared?: string;
   /** The longest time that one of its nodes took to restore it. */
   readonly restoreMs?: number;
   /** The results of the jobs in `inputsFrom`; absent for none. */

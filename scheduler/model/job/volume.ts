@@ -37,6 +37,21 @@ export const GANG_FOLDER = ".gang";
 /** Where it has the first node's attempt folder, for a job with `sharedWorkingDirectory`. */
 export const FIRST_PART_FOLDER = ".first";
 
+/** In a node's facts, the kind that stands for serving and mounting a gang's shared folder. */
+export const SHARED_KIND = "shared";
+
+/** The cure for a node that lacks that kind; empty if it has it, or is too old to say. */
+export function whyNotSharing(
+  volumes: readonly { readonly kind: string; readonly missing?: string }[] = [],
+): string {
+  return volumes.find(({ kind }) => kind === SHARED_KIND)?.missing ?? "";
+}
+
+/** Whether the job runs only on nodes that have that kind. */
+export function needsSharing({ shared, nodeCount }: Pick<JobSpec, "shared" | "nodeCount">): boolean {
+  return shared === true && nodeCount > 1;
+}
+
 export function isOfPool({ path }: Pick<Volume, "path">): boolean {
   return path.startsWith(`${POOL_FOLDER}/`);
 }

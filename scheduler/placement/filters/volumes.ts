@@ -1,13 +1,19 @@
-import { whyNotMounted } from "../../state/nodes/node-kind.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { needsSharing, SHARED_KIND } from "../../model/job/volume.ts";
+import { whyNotMounted, type NodeKind } from "../../state/nodes/node-kind.ts";
 import type { Filter } from "../filter.ts";
 
 /**
- * A node has the programs that mount the job's volumes. One that does not say what it can mount is not refused: it refuses
+ * A node has the programs that mount the job's volumes and its shared folder. One that does not say what it can mount is not refused: it refuses
  * the job itself.
  */
 export const volumes: Filter = {
   name: "volumes",
-  check: ({ kind }, { spec }) => kind === null || whyNotMounted(kind, spec.volumes) === null,
-  explain: ({ traits: { kind } }, { spec }) =>
-    (kind && whyNotMounted(kind, spec.volumes)) ?? "can mount its volumes",
+  check: ({ kind }, { spec }) => kind === null || whyNot(kind, spec) === null,
+  explain: ({ traits: { kind } }, { spec }) => (kind && whyNot(kind, spec)) ?? "can mount its volumes",
 };
+
+function whyNot(kind: NodeKind, spec: JobSpec): string | null {
+  const missing = needsSharing(spec) ? kind.missing.get(SHARED_KIND) : undefined;
+  return missing === undefined ? whyNotMounted(kind, spec.volumes) : `cannot share a folder: ${missing}`;
+}

@@ -90,10 +90,24 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         previous: job.history.findLast(hadRanks)?.number ?? null,
         ...(from === undefined ? {} : { from }),
         ...(from?.verdict === "noSave" && { startsOver: true }),
+        ...(job.spec.sharedWorkingDirectory &&
+          supports(state, "sharedFolder") &&
+          warnOfOwnCopy(state, parts)),
       },
     },
   });
   return APPLIED;
+}
+
+function warnOfOwnCopy(state: State, [, ...others]: readonly Part[]): { readonly notShared: string } | null {
+  for (const { node } of others) {
+    const missing = state.freeCapacityOf(node)?.traits.kind?.missing.get("node");
+    if (missing !== undefined)
+      return {
+        notShared: `${node} cannot mount the shared working directory (${missing}). It works in its own copy, and sees no file that other nodes write`,
+      };
+  }
+  return null;
 }
 
 function hadRanks({ startedAt, noRankBegan }: PastAttempt): boolean {

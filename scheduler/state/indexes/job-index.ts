@@ -8,6 +8,7 @@ import {
   type JobSpec,
   type Priority,
 } from "../../model/job/job.ts";
+import { needsSharing, SHARED_KIND } from "../../model/job/volume.ts";
 import { nameOfKind } from "../../model/queueing/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
 import { isDeferred } from "../../model/job/job-change.ts";
@@ -29,6 +30,7 @@ export type ResourceRequest = Pick<
   | "nodeNames"
   | "sameLabel"
   | "volumes"
+  | "shared"
   | "maxRunSeconds"
   | "alternatives"
 >;
@@ -214,7 +216,8 @@ export function requestOf(request: ResourceRequest): string {
   const kind = isAny ? "" : JSON.stringify([gpu, spot, nodeLabels, sameLabel]);
   const names = request.nodeNames === undefined ? "" : JSON.stringify(request.nodeNames);
   const others = alternatives === undefined ? "" : ` of ${alternatives.map(requestOf).join(", ")}`;
-  const kinds = new Set(volumes?.map((volume) => volume.kind));
+  const kinds = new Set<string>(volumes?.map((volume) => volume.kind));
+  if (needsSharing(request)) kinds.add(SHARED_KIND);
   const mounts = kinds.size === 0 ? "" : ` ${[...kinds].toSorted().join(",")}`;
   return `${pool} ${nodeCount} ${each} ${shape.memoryMiB ?? 0} ${kind}${names}${mounts}${others}`;
 }

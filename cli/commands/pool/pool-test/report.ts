@@ -39,7 +39,16 @@ export type Measurement = { readonly nodes: readonly string[] } & (
 export interface Problem {
   /** Empty if the test cannot tell. */
   readonly nodes: readonly string[];
-  readonly step: "health" | "job" | "software" | "gpu" | "all-reduce" | "bandwidth" | "pause" | "isolation";
+  readonly step:
+    | "health"
+    | "job"
+    | "software"
+    | "gpu"
+    | "all-reduce"
+    | "bandwidth"
+    | "pause"
+    | "isolation"
+    | "shared folder";
   readonly message: string;
 }
 

@@ -1,6 +1,7 @@
 import { appendFileSync, lstatSync, rmSync, writeFileSync } from "node:fs";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { describeFaultForTerminal } from "../../../../scheduler/model/fault.ts";
+import { SHARED_KIND, whyNotSharing } from "../../../../scheduler/model/job/volume.ts";
 import { note, present, withMesh, type Cli, type GlobalOptions } from "../../../cli.ts";
 import type { Job, Mesh, Node } from "../../../client/client.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -19,6 +20,7 @@ import {
   whyUnavailable,
 } from "./allocation.ts";
 import { countNodes, describeReport, emptyReport, type Backend } from "./report.ts";
+import { checkSharing } from "./sharing.ts";
 import { checkIsolation, runSteps, STEPS_MAX, type TestRun } from "./steps.ts";
 
 export interface TestOptions {
@@ -147,6 +149,7 @@ async function testNodes(test: PoolTest): Promise<readonly Node[]> {
     if (fewer !== null)
       report.notes.push(`GPU isolation by ${gpuIds} was not tested: the nodes are no longer free`);
   }
+  await testSharing(test, await listNodes());
   if (count === 0) {
     const message = `no node is free. To wait for nodes: gpumesh pool test ${report.pool} --nodes COUNT`;
     report.problems.push({ nodes: [], step: "job", message });
@@ -159,6 +162,24 @@ async function testNodes(test: PoolTest): Promise<readonly Node[]> {
     if (isFaulty(node)) report.problems.push({ nodes: [node.name], step: "health", message: node.reason });
   }
   return nodes;
+}
+
+async function testSharing(test: PoolTest, nodes: readonly Node[]): Promise<void> {
+  const { report } = test;
+  for (const [cure, lacking] of Map.groupBy(nodes, ({ volumes }) => whyNotSharing(volumes)))
+    if (cure !== "")
+      report.notes.push(
+        `Jobs with --shared cannot use ${lacking.map(({ name }) => name).join(", ")}: ${cure}`,
+      );
+  const isKnown = nodes.every(({ volumes }) => volumes.some(({ kind }) => kind === SHARED_KIND));
+  const able = nodes.filter(
+    ({ name, volumes }) => whyNotSharing(volumes) === "" && report.tested.some(({ node }) => node === name),
+  );
+  if (!isKnown || able.length < 2 || report.problems.length > 0) return;
+  if (
+    (await runJob({ ...test, report: { ...report } }, able.length, { shared: true }, checkSharing)) !== null
+  )
+    report.notes.push("A shared folder was not tested: the nodes are no longer free");
 }
 
 /** Tests `count` nodes and returns null. If fewer can be had, as after a failed prolog, returns their number instead. */

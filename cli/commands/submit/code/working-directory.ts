@@ -23,6 +23,8 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   readonly upload: boolean | undefined;
   readonly inputsFrom: readonly string[];
   readonly inContainer: boolean;
+  /** All nodes must work in one folder. */
+  readonly shared: boolean;
   /** The job enters the folder by itself on a node that has it, so a guess need not tie it to the folder. */
   readonly triesFolder?: boolean;
   /** Where the job would need a copy of the folder, it gets an empty one. */
@@ -44,6 +46,7 @@ export function requestFromOptions(
     image,
     setup,
     workdir,
+    shared,
   } = withSettings(flags, flags);
   return {
     ...findFolderNeed(cwd, {
@@ -57,6 +60,7 @@ export function requestFromOptions(
     // `--set` may give other forms.
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom: [inputsFrom].flat().map(String),
+    shared: shared === true,
     inContainer: image !== undefined,
   };
 }
@@ -75,6 +79,8 @@ type Start =
 export type WorkingDirectory = Start & {
   /** The checkpoint directory, if it is proven that the job's nodes share it. */
   readonly sharedCheckpoint?: string;
+  /** The job has asked for a shared folder, and its nodes share this one already. */
+  readonly isShared?: true;
 };
 
 /**
@@ -86,6 +92,22 @@ export async function findWorkingDirectory(
   mesh: Mesh,
   request: PlaceRequest,
 ): Promise<WorkingDirectory> {
+  if (!request.shared) return placeWithCheckpoint(cli, mesh, request);
+  const { nodes, upload, workdir = filePath(".", cli.cwd) } = request;
+  const isHere = isFolder(cli, workdir);
+  if (upload !== true && isHere && (await isShared(mesh, nodes, callerPath(cli, shownPath(workdir))))) {
+    const place = await placeWithCheckpoint(cli, mesh, { ...request, workdir, isGuess: false });
+    return place.kind === "there" ? { ...place, isShared: true } : place;
+  }
+  const needsCopy = isHere && request.workdir !== undefined;
+  const place = await placeWithCheckpoint(cli, mesh, {
+    ...request,
+    upload: upload ?? (needsCopy || undefined),
+  });
+  return place.kind === "anywhere" ? { ...place, kind: "empty" } : place;
+}
+
+async function placeWithCheckpoint(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<WorkingDirectory> {
   const { nodes, checkpoint, inContainer } = request;
   const workdir = request.workdir ?? filePath(".", cli.cwd);
   if (checkpoint === undefined) return chooseStart(cli, mesh, request);

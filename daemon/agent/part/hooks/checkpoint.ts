@@ -18,13 +18,13 @@ import { formatBytes } from "../../../../runtime/byte-size.ts";
 export function checkpointLocation(
   entry: AssignedEntry,
   plan: PartPlan,
-  { runningMs, executor }: Pick<PartContext, "runningMs" | "executor">,
+  { runningMs, executor, storage: { folders } }: Pick<PartContext, "runningMs" | "executor" | "storage">,
 ): CheckpointLocation | null {
   const { handle, setup, launch, checkpointDir } = plan;
   if (entry.spec.checkpoint === undefined || launch.kind === "refused") return null;
   const code = join(handle.dir, CODE_FOLDER_NAME);
-  const isOnFirstNode =
-    checkpointDir !== null && isWithin(checkpointDir, code) && isCodeLinked(entry, handle.dir);
+  const isGuest = (entry.spec.shared === true && entry.partIndex > 0) || isCodeLinked(entry, handle.dir);
+  const isOnFirstNode = isGuest && checkpointDir !== null && isWithin(checkpointDir, code);
   return {
     entry,
     folder: checkpointDir ?? launch.environment["GPUMESH_CHECKPOINT_DIR"] ?? "",
@@ -35,8 +35,13 @@ export function checkpointLocation(
     mark: join(handle.dir, CHECKPOINT_MARK_NAME),
     user: setup.user,
     runningMs,
-    pids: () => executor.pids(handle),
-    freeze: (forMs) => executor.freeze(handle, forMs),
+    pids: () => [...executor.pids(handle), ...folders.pids(handle.id)],
+    freeze: async (forMs) => {
+      // The first node holds their writes, and a rank that waits for one cannot be frozen.
+      if (isOnFirstNode && plan.hasRawStreams) return;
+      await folders.hold(handle.id, forMs);
+      await executor.freeze(handle, forMs);
+    },
   };
 }
 

@@ -33,6 +33,7 @@ export class JobCommands implements PreparationHook {
   readonly #context: Pick<PartContext, "executor" | "deadlineMs">;
   readonly #plan: PartPlan;
   readonly #launch: PartLaunch;
+  readonly #setupLaunch: PartLaunch;
   readonly #secrets: PartSecrets;
   #isRunning = false;
   #activity: string | null = null;
@@ -47,6 +48,7 @@ export class JobCommands implements PreparationHook {
     this.#context = context;
     this.#plan = plan;
     this.#launch = plan.jobLaunch.kind === "launch" ? plan.jobLaunch : launch;
+    this.#setupLaunch = plan.setupLaunch?.kind === "launch" ? plan.setupLaunch : this.#launch;
     this.#secrets = secrets;
   }
 
@@ -65,21 +67,26 @@ export class JobCommands implements PreparationHook {
 
   readonly activity = (): string | null => (this.#isRunning ? this.#activity : null);
 
+  /** The step before `begin`. */
+  readonly setup: PreparationHook = {
+    begin: (entry, signal) =>
+      this.#run(async () => (await this.#startupFailure(entry, signal)) ?? this.#setupFailure(entry, signal)),
+  };
+
+  readonly begin = (_: AssignedEntry, signal: AbortSignal): Promise<Readiness> =>
+    this.#run(() => this.#failure(signal));
+
   /** @throws ExecutorError `no-deadline-ahead` while the part has no lease: call again */
-  readonly begin = async (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
+  async #run(findFailure: () => Promise<string | null>): Promise<Readiness> {
     try {
-      return readyUnless(
-        (await this.#startupFailure(entry, signal)) ??
-          (await this.#setupFailure(entry, signal)) ??
-          (await this.#failure(signal)),
-      );
+      return readyUnless(await findFailure());
     } catch (error) {
       if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
       return readyUnless(errorMessage(error));
     } finally {
       this.#isRunning = false;
     }
-  };
+  }
 
   async #startupFailure({ spec }: AssignedEntry, signal: AbortSignal): Promise<string | null> {
     const { executor } = this.#context;
@@ -90,7 +97,7 @@ export class JobCommands implements PreparationHook {
     this.#activity = "is running the startup scripts of the job's image";
     const stop = (): void => void executor.stop(handle, IMAGE_STARTUP, 0).catch(() => undefined);
     const limit = setTimeout(stop, STARTUP_SECONDS_MAX * 1_000).unref();
-    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, signal);
+    const ended = this.#endOf({ name: IMAGE_STARTUP, ...startup }, signal, this.#setupLaunch);
     const { code, endedBy, reason } = await ended.finally(() => clearTimeout(limit));
     // A job that has not asked for the entry point may need nothing of BASH_ENV.
     if (spec.container?.entrypoint !== true) return null;
@@ -102,11 +109,11 @@ export class JobCommands implements PreparationHook {
   }
 
   async #setupFailure(entry: AssignedEntry, signal: AbortSignal): Promise<string | null> {
-    const { setup } = this.#launch;
+    const { setup } = this.#setupLaunch;
     if (setup === null) return null;
     this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
     const argv = setupWords(entry.spec, this.#plan.setups, setup.argv);
-    const exit = await this.#endOf({ ...setup, argv }, signal);
+    const exit = await this.#endOf({ ...setup, argv }, signal, this.#setupLaunch);
     return exit.code === 0 ? null : setupFailure(entry.job, exit);
   }
 
@@ -129,7 +136,7 @@ export class JobCommands implements PreparationHook {
     );
   }
 
-  async #endOf(command: Command, signal: AbortSignal): Promise<ReportedExit> {
+  async #endOf(command: Command, signal: AbortSignal, launch = this.#launch): Promise<ReportedExit> {
     const { handle, owner } = this.#plan;
     const { executor, deadlineMs } = this.#context;
     const { name } = command;
@@ -138,7 +145,7 @@ export class JobCommands implements PreparationHook {
     if (untilMs === 0 && !this.#wereBegun) throw noDeadlineAhead(handle);
     this.#isRunning = true;
     await executor.setDeadline(handle, untilMs);
-    await executor.start(handle, await toCommandSpec(command, this.#launch, this.#plan, this.#secrets));
+    await executor.start(handle, await toCommandSpec(command, launch, this.#plan, this.#secrets));
     const exit = await executor.wait(handle, name, signal);
     if (exit.endedBy === "deadline")
       throw new Error("this node lost contact with the mesh while preparing the job, and its lease expired");

@@ -5,30 +5,47 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { sharesCode } from "../../../../scheduler/launch/shared-folder.ts";
+import { stopGraceMs } from "../../../../scheduler/model/job/time-limits.ts";
 import { FIRST_PART_FOLDER } from "../../../../scheduler/model/job/volume.ts";
 import { files } from "../../../guarded-fs/files.ts";
-import { CODE_READY_MARK, isCodeLinked } from "../../output/job-files.ts";
+import { CODE_READY_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
+import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
 import type { VolumesHook } from "./volumes.ts";
 
 const LOOK_MS = 200;
+/** Beside the grace period, another node needs at most this to hear of the stop and to unmount. */
+const STOP_MS_MAX = 10_000;
+const LINK = `[ ! -d "$2" ] || chmod -R u+rwX "$2"; rm -rf "$2" "$2.entries" "$3" && ln -sT "$1" "$2"`;
 
-/** Tells the other nodes that the first one's copy is complete. */
-export function offerCode({ handle, setup }: PartPlan): PreparationHook {
+/** Tells the other nodes that the first one's copy is complete, and serves it until their ranks have ended too. */
+export function offerCode(
+  { storage }: Pick<PartContext, "storage">,
+  { handle, setup, hasRawStreams }: PartPlan,
+): PreparationHook {
   return {
     begin: async ({ spec, attempt, partIndex }) => {
       if (partIndex > 0 || !sharesCode(spec, attempt)) return READY;
       return readyUnless(await runScript(`touch "$1"`, [join(handle.dir, CODE_READY_MARK)], setup.user));
     },
+    save: async ({ kind, spec, attempt, partIndex }) => {
+      if (partIndex === 0 && sharesCode(spec, attempt) && hasRawStreams)
+        await storage.folders.finish(handle.id, kind === "started" ? stopGraceMs(spec) + STOP_MS_MAX : 0);
+      return null;
+    },
   };
 }
 
-/** Waits for that copy, and links to it. A node that cannot mount it goes on to get a copy of its own. */
+/**
+ * Waits for that copy, and links to it. With `shared`, a setup first runs in a copy of this node's own, so that the setups of
+ * all nodes do not write the same files. Without it, a node that cannot mount the folder goes on with a copy of its own.
+ */
 export function linkCode(
   { handle, setup, mountRoot }: PartPlan,
   volumes: Pick<VolumesHook, "whyNotShared">,
+  when: "before setup" | "after setup",
 ): PreparationHook {
   const [mounted, link] = [join(mountRoot, FIRST_PART_FOLDER), join(handle.dir, CODE_FOLDER_NAME)];
   let activity: string | null = null;
@@ -36,6 +53,9 @@ export function linkCode(
     begin: async (entry, signal) => {
       const { spec, attempt, partIndex } = entry;
       if (partIndex === 0 || !sharesCode(spec, attempt)) return READY;
+      if (spec.shared && volumes.whyNotShared !== null)
+        return readyUnless(`this node ${volumes.whyNotShared}`);
+      if (spec.shared && spec.setup !== undefined && when === "before setup") return READY;
       if (volumes.whyNotShared !== null || isCodeLinked(entry, handle.dir)) return READY;
       activity = `is waiting for ${attempt.parts[0]?.node} to prepare the working directory`;
       try {
@@ -46,7 +66,7 @@ export function linkCode(
         activity = null;
       }
       return readyUnless(
-        await runScript(`ln -sT "$1" "$2"`, [join(mounted, CODE_FOLDER_NAME), link], setup.user),
+        await runScript(LINK, [join(mounted, CODE_FOLDER_NAME), link, unpackedMark(link)], setup.user),
       );
     },
     activity: () => activity,

@@ -17,6 +17,8 @@ export interface PartVolumes {
   /** The user whose job they are for; undefined for the daemon's own. */
   readonly user: string | undefined;
   readonly kept: readonly KeptFolder[];
+  /** As in `PartPlan`. */
+  readonly hasRawStreams?: boolean;
 }
 
 /** A folder into which the job writes, maybe on a volume. The node keeps copies, which stand in its place after the end. */
@@ -51,6 +53,8 @@ export interface VolumeMounts {
   save(wanted: PartVolumes): Promise<string | null>;
   /** Frees processes that wait for a volume whose server does not answer. */
   free(wanted: PartVolumes): Promise<void>;
+  /** Unmounts only the shared working directory, which tells the first node that this one writes no more. */
+  leaveSharedFolder(wanted: PartVolumes): Promise<void>;
   unmount(wanted: PartVolumes): Promise<void>;
   /** Unmounts what earlier daemons have left of other parts than these. */
   clean(present: readonly string[]): Promise<void>;
@@ -71,7 +75,7 @@ export class VolumesHook implements PreparationHook {
     this.#plan = plan;
     const { handle, mountRoot, volumes, setup } = plan;
     const wanted = { part: handle.id, root: mountRoot, volumes, user: setup.user };
-    this.#wanted = { ...wanted, kept: keptFolders(plan) };
+    this.#wanted = { ...wanted, kept: keptFolders(plan), hasRawStreams: plan.hasRawStreams };
     this.#secrets = secrets;
   }
 
@@ -89,6 +93,10 @@ export class VolumesHook implements PreparationHook {
 
   readonly activity = (): string | null =>
     this.#isNone ? null : this.#context.storage.volumes.activity(this.#wanted);
+
+  readonly release = async (): Promise<void> => {
+    if (!this.#isNone) await this.#context.storage.volumes.leaveSharedFolder(this.#wanted);
+  };
 
   readonly save = async (): Promise<string | null> =>
     this.#isNone ? null : this.#context.storage.volumes.save(this.#wanted);

@@ -20,6 +20,10 @@ export interface FolderBytes {
    * The last `sequence` that the sender has received. A call that resumes a session repeats all later messages.
    */
   'acknowledged'?: (number | string | Long);
+  /**
+   * The only answer to `raw`: the TLS server name under which the caller may open one stream. That ends with this call.
+   */
+  'grant'?: (string);
 }
 
 /**
@@ -39,4 +43,8 @@ export interface FolderBytes__Output {
    * The last `sequence` that the sender has received. A call that resumes a session repeats all later messages.
    */
   'acknowledged': (number);
+  /**
+   * The only answer to `raw`: the TLS server name under which the caller may open one stream. That ends with this call.
+   */
+  'grant': (string);
 }

@@ -59,6 +59,7 @@ import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifac
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from '../../gpumesh/v1/PlaceArtifactRequest.ts';
 import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpumesh_v1_ProbeReply__Output } from '../../gpumesh/v1/ProbeReply.ts';
 import type { ProbeRequest as _gpumesh_v1_ProbeRequest, ProbeRequest__Output as _gpumesh_v1_ProbeRequest__Output } from '../../gpumesh/v1/ProbeRequest.ts';
+import type { PruneDirectoryRequest as _gpumesh_v1_PruneDirectoryRequest, PruneDirectoryRequest__Output as _gpumesh_v1_PruneDirectoryRequest__Output } from '../../gpumesh/v1/PruneDirectoryRequest.ts';
 import type { ReadContentRequest as _gpumesh_v1_ReadContentRequest, ReadContentRequest__Output as _gpumesh_v1_ReadContentRequest__Output } from '../../gpumesh/v1/ReadContentRequest.ts';
 import type { ReadHeldLogRequest as _gpumesh_v1_ReadHeldLogRequest, ReadHeldLogRequest__Output as _gpumesh_v1_ReadHeldLogRequest__Output } from '../../gpumesh/v1/ReadHeldLogRequest.ts';
 import type { ReadJobFileRequest as _gpumesh_v1_ReadJobFileRequest, ReadJobFileRequest__Output as _gpumesh_v1_ReadJobFileRequest__Output } from '../../gpumesh/v1/ReadJobFileRequest.ts';
@@ -478,6 +479,21 @@ export interface PeerClient extends grpc.Client {
   probe(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply__Output>;
   
   /**
+   * Format 5. Deletes this node's parts of saves that another node of the gang has deleted.
+   */
+  PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  PruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Format 5. Deletes this node's parts of saves that another node of the gang has deleted.
+   */
+  pruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  pruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  pruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  pruneDirectory(argument: _gpumesh_v1_PruneDirectoryRequest, callback: grpc.requestCallback<_gpumesh_v1_TreeReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * The chunks of a folder that travels with jobs.
    */
   ReadContent(argument: _gpumesh_v1_ReadContentRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ContentPiece__Output>;
@@ -788,6 +804,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   Probe: grpc.handleBidiStreamingCall<_gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply>;
   
   /**
+   * Format 5. Deletes this node's parts of saves that another node of the gang has deleted.
+   */
+  PruneDirectory: grpc.handleUnaryCall<_gpumesh_v1_PruneDirectoryRequest__Output, _gpumesh_v1_TreeReply>;
+  
+  /**
    * The chunks of a folder that travels with jobs.
    */
   ReadContent: grpc.handleServerStreamingCall<_gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece>;
@@ -887,6 +908,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   PinDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_PinDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply__Output>
   PlaceArtifact: MethodDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
+  PruneDirectory: MethodDefinition<_gpumesh_v1_PruneDirectoryRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_PruneDirectoryRequest__Output, _gpumesh_v1_TreeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
   ReadHeldCheckpoint: MethodDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_HeldCheckpointRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>

@@ -24,6 +24,14 @@ export interface SharedFolder {
    * The job that mounts it. A session without a connection ends with its job. 0 before format 4.
    */
   'job'?: (number | string | Long);
+  /**
+   * Format 5. The messages go over a raw stream to the port of the called node.
+   */
+  'raw'?: (boolean);
+  /**
+   * Format 5. The caller keeps so much of what it has read last, and the called node does not send that again.
+   */
+  'cacheBytes'?: (number | string | Long);
 }
 
 export interface SharedFolder__Output {
@@ -48,4 +56,12 @@ export interface SharedFolder__Output {
    * The job that mounts it. A session without a connection ends with its job. 0 before format 4.
    */
   'job': (number);
+  /**
+   * Format 5. The messages go over a raw stream to the port of the called node.
+   */
+  'raw': (boolean);
+  /**
+   * Format 5. The caller keeps so much of what it has read last, and the called node does not send that again.
+   */
+  'cacheBytes': (number);
 }
