@@ -83,9 +83,7 @@ async function mountFolder({
   optimize();
   collectRarely();
   const cacheBytes = raw && pageCache ? Math.floor(process.availableMemory() * CACHE_SHARE) + 2 ** 20 : 0;
-  const decoder = cacheBytes === 0 ? null : new RepeatDecoder(cacheBytes);
-  decoder?.pipe(sshfs.stdin).on("error", () => undefined);
-  const session = new SftpSession({ stdin: decoder ?? sshfs.stdin, stdout: sshfs.stdout });
+  const session = new SftpSession(sshfs, cacheBytes === 0 ? undefined : new RepeatDecoder(cacheBytes).decode);
   const wanted = { user, job, raw, cacheBytes, shared: path.startsWith("/") ? "" : path };
   const over = connectSession(session, new DataFolder(data), node, wanted)
     .catch(errorMessage)

@@ -25,7 +25,7 @@ it("gives back the same bytes, however they are cut and whatever the ring has lo
       );
       const decoded = Readable.from(pieces)
         .pipe(new RepeatEncoder(RING_BYTES))
-        .pipe(new RepeatDecoder(RING_BYTES));
+        .map(new RepeatDecoder(RING_BYTES).decode);
       expect(Buffer.concat(await decoded.toArray()).equals(all)).toBe(true);
     }),
   );
@@ -36,11 +36,10 @@ it("sends data once, and again after an idle minute", () => {
   onTestFinished(() => void vi.useRealTimers());
   const [encoder, decoder] = [new RepeatEncoder(RING_BYTES), new RepeatDecoder(RING_BYTES)];
   const kilobytesSent = (): number => {
-    let bytes = 0;
     encoder.write(reply(10));
-    for (let packet: Buffer | null; (packet = encoder.read()); bytes += packet.length) decoder.write(packet);
-    expect(decoder.read()).toEqual(reply(10));
-    return Math.round(bytes / 1_000);
+    const sent = Array.from({ length: encoder.readableLength }, () => encoder.read() as Buffer);
+    expect(Buffer.concat(sent.map(decoder.decode))).toEqual(reply(10));
+    return Math.round(Buffer.concat(sent).length / 1_000);
   };
   expect([kilobytesSent(), kilobytesSent()]).toEqual([10, 0]);
   vi.advanceTimersByTime(60_000);

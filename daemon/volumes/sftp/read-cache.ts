@@ -1,5 +1,6 @@
 import { createCipheriv, createSecretKey, randomBytes } from "node:crypto";
 import { Transform, type TransformCallback } from "node:stream";
+import { NO_DATA } from "../../../transfer/frames.ts";
 
 /*
  * Each open drops the kernel's cache of a file, because SFTP's whole seconds cannot prove that it is unchanged. So that the ranks
@@ -80,34 +81,33 @@ export class RepeatEncoder extends Transform {
 }
 
 /** Gives sshfs the packets that sftp-server wrote. */
-export class RepeatDecoder extends Transform {
+export class RepeatDecoder {
   readonly #ring: Ring;
   /** It takes only the pages that are written, and returns them when it shrinks. */
   readonly #memory: ArrayBuffer;
 
   constructor(ringBytes: number) {
-    super({ objectMode: true });
     this.#ring = new Ring(ringBytes);
     this.#memory = new ArrayBuffer(0, { maxByteLength: ringBytes });
   }
 
-  override _transform(packet: Buffer, _: string, done: TransformCallback): void {
+  readonly decode = (packet: Buffer): Buffer => {
     if (packet[TYPE_AT] === FORGET) {
       this.#memory.resize(0);
-      return done();
+      return NO_DATA;
     }
     if (packet[TYPE_AT] === REPEATED) {
       const data = this.#view(packet.readUIntBE(DATA_AT, PLACE_BYTES), packet.readUInt32BE(DATA_LENGTH_AT));
       const whole = Buffer.concat([packet.subarray(0, DATA_AT), data]);
       whole[TYPE_AT] = DATA;
-      return done(null, whole);
+      return whole;
     }
     if (isCached(packet)) {
       const data = packet.subarray(DATA_AT);
       this.#view(this.#ring.add(data.length) % this.#ring.bytes, data.length).set(data);
     }
-    done(null, packet);
-  }
+    return packet;
+  };
 
   #view(at: number, bytes: number): Uint8Array {
     if (this.#memory.byteLength < at + bytes)

@@ -7,6 +7,7 @@ import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
 /** A session waits this long for its next connection, as a paused job does for its node. Programs that use the folder wait too. */
 export const RESUME_MS_MAX = PAUSE_MS_MAX;
 const HELD_LOOK_MS = 50;
+const BUFFERED_BYTES_MAX = 1_048_576;
 
 type Message = Omit<FolderBytes__Output, "open" | "grant">;
 type Connection = Readable & { write(message: Message): boolean; end(): unknown };
@@ -18,13 +19,18 @@ type Connection = Readable & { write(message: Message): boolean; end(): unknown 
 export class SftpSession {
   readonly #input: Writable;
   readonly #output: Readable;
+  readonly #decode: (data: Buffer) => Buffer;
   readonly #unacknowledged: Message[] = [];
   #connection: Connection | null = null;
   #sent = 0;
   #received = 0;
   #hasEnded = false;
 
-  constructor({ stdin, stdout }: { readonly stdin: Writable; readonly stdout: Readable }) {
+  constructor(
+    { stdin, stdout }: { readonly stdin: Writable; readonly stdout: Readable },
+    decode = (data: Buffer): Buffer => data,
+  ) {
+    this.#decode = decode;
     this.#input = stdin.on("error", () => undefined).on("drain", () => this.#connection?.resume());
     this.#output = stdout.pause().on("data", (data: Buffer) => this.#send(data));
   }
@@ -66,7 +72,7 @@ export class SftpSession {
     this.#received = sequence;
     while ((this.#unacknowledged[0]?.sequence ?? Infinity) <= acknowledged) this.#unacknowledged.shift();
     if (data.length === 0) this.#input.end();
-    else if (!this.#input.write(data)) connection.pause();
+    else if (!writeSoon(this.#input, this.#decode(data))) connection.pause();
   }
 }
 
@@ -79,14 +85,10 @@ export function messagesOn(socket: Socket, mayReceive = (): boolean => true): Du
   const messages = new Duplex({
     objectMode: true,
     read: () => void socket.resume(),
-    writev: (batch, done) => {
-      socket.cork();
-      for (const { chunk } of batch) {
-        const { sequence, acknowledged, data } = chunk as Message;
-        socket.write(frameStart({ head: [sequence, acknowledged], data }));
-        socket.write(data, chunk === batch.at(-1)?.chunk ? () => done() : undefined);
-      }
-      socket.uncork();
+    write: ({ sequence, acknowledged, data }: Message, _, done) => {
+      writeSoon(socket, frameStart({ head: [sequence, acknowledged], data }));
+      if (writeSoon(socket, data)) done();
+      else socket.once("drain", done);
     },
     final: (done) => void socket.end(() => done()),
   });
@@ -97,4 +99,13 @@ export function messagesOn(socket: Socket, mayReceive = (): boolean => true): Du
   });
   socket.on("error", () => undefined).on("close", () => messages.push(null));
   return messages;
+}
+
+/** The writes of one turn of the event loop take one system call. False if the caller should wait for `drain`. */
+function writeSoon(stream: Writable, data: Buffer): boolean {
+  if (stream.writableCorked === 0) {
+    stream.cork();
+    setImmediate(() => stream.uncork());
+  }
+  return stream.write(data) || stream.writableLength < BUFFERED_BYTES_MAX;
 }
