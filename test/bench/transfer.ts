@@ -18,6 +18,7 @@ import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
+import { measureSharedFolder } from "./transfer/shared-folder.ts";
 
 const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
@@ -44,19 +45,48 @@ interface Cost {
  *
  *   --gb N      the size of the large files together (2); they are moved seven times
  *   --files N   the number of files of 20 kB (50000)
+ *   --shared    measures only the shared folder, which needs root, sshfs and openssh-server
  *   --release   compares with the daemons of the last release instead
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const options = {
     gb: { type: "string", default: "2" },
     files: { type: "string", default: "50000" },
+    shared: { type: "boolean", default: false },
     release: { type: "boolean", default: false },
   } as const;
   const { values } = parseArgs({ args: [...flags], options });
   const [gb, count] = [Number(values.gb), Number(values.files)];
   if (!(gb > 0 && Number.isInteger(count) && count >= 100))
     throw new Error("--gb wants a number above 0, and --files a whole number from 100 on");
-  return values.release ? compareWithRelease(gb, count) : measure(repositoryRoot, gb, count);
+  if (values.release) return compareWithRelease(gb, count);
+  const shared = await compareSharedFolder(Math.min(gb, 2));
+  if (values.shared) return shared;
+  const others = await measure(repositoryRoot, gb, count);
+  return { table: `${others.table}\n\n${shared.table}`, result: { ...others.result, ...shared.result } };
+}
+
+async function compareSharedFolder(gb: number) {
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), "gm-plain-"));
+  const bytes = Math.round(gb * 1e9);
+  const plain = await measurePlain({ dir: folder.path }, { count: 1, bytesEach: bytes });
+  const shared = await measureSharedFolder(bytes);
+  const cpu = (ms: number): string => `${(ms / 1_000 / gb).toFixed(2)} (${(ms / plain.cpuMs).toFixed(1)})`;
+  const rows = shared.map(({ way, ms, mountingCpuMs, servingCpuMs, sshMs }) => [
+    way,
+    cpu(mountingCpuMs),
+    cpu(servingCpuMs),
+    ((gb * 1e6) / ms).toFixed(0),
+    (sshMs / ms).toFixed(2),
+  ]);
+  const heads = [
+    "shared folder",
+    "mounting: CPU s/GB (to plain)",
+    "serving",
+    "MB/s",
+    "to sshfs over OpenSSH",
+  ];
+  return { table: table(heads, [...rows, ["goal", "(3.5)", "(3.5)", "", "1"]], 120), result: { shared } };
 }
 
 /** The two take turns, and the smallest cost of each counts. */
@@ -129,7 +159,7 @@ async function measure(root: string, gb: number, count: number) {
   }
 }
 
-async function measurePlain(mesh: TestMesh, files: Files): Promise<Pick<Cost, "ms" | "cpuMs">> {
+async function measurePlain(mesh: Pick<TestMesh, "dir">, files: Files): Promise<Pick<Cost, "ms" | "cpuMs">> {
   const { ca, daemon } = await makeTestMesh();
   const credentials = { ca, cert: daemon.certificate, key: daemon.key };
   const folder = makeFolder(mesh, files);
@@ -223,7 +253,7 @@ async function succeed(mesh: TestMesh, id: number): Promise<void> {
 }
 
 /** Writes every `step`th file. No two blocks are equal. */
-function makeFolder(mesh: TestMesh, { count, bytesEach }: Files, step = 1): string {
+function makeFolder(mesh: Pick<TestMesh, "dir">, { count, bytesEach }: Files, step = 1): string {
   const folder = fs.mkdtempSync(join(mesh.dir, "files-"));
   const piece = randomBytes(Math.min(bytesEach, 1_000_000));
   for (let file = step; file <= count; file += step)
