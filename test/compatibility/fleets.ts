@@ -5,7 +5,7 @@ import { makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
 import { type CleanMachine, CleanMachines } from "../install/clean-machines.ts";
 import { Lab } from "../journeys/lab.ts";
-import { COMPATIBILITY_PREFIXES, repositoryRoot } from "../machine.ts";
+import { COMPATIBILITY_PREFIXES, FRAMEWORKS_PREFIX, repositoryRoot } from "../machine.ts";
 
 /** A folder with DeepSpeed's sources and the package hjson: conda-forge's DeepSpeed cannot be installed. */
 export const deepspeedSource = process.env["DEEPSPEED_SOURCE"];
@@ -51,7 +51,7 @@ export function openShell(
   environment = "",
   folder = "programs",
 ): CleanMachine["does"] {
-  const prefix = COMPATIBILITY_PREFIXES.get(environment);
+  const prefix = environment === "frameworks" ? FRAMEWORKS_PREFIX : COMPATIBILITY_PREFIXES.get(environment);
   const activate = prefix === undefined ? ":" : `export CONDA_PREFIX=${prefix} PATH=${prefix}/bin:$PATH`;
   return (line, onOutput) =>
     machine.does(`${activate} && cd "$(mktemp -d -p ~)" && cp -r /srv/${folder}/* . && ${line}`, onOutput);

@@ -5,14 +5,22 @@ import { repositoryRoot } from "../machine.ts";
 
 const PAGE = join(repositoryRoot, "docs/reference/compatibility.md");
 
-/** Adds or replaces a row of the manual's table, with the first version number in `versionText`. */
-export async function recordRow(name: string, versionText: string, ran: string): Promise<void> {
+/** Writes one cell of the manual's table, with the first version number in `versionText`. */
+export async function recordRow(
+  name: string,
+  versionText: string,
+  text: string,
+  column: "ran" | "checkpoints" = "ran",
+): Promise<void> {
   const [version] = /\d+(?:\.\d+)+/.exec(versionText) ?? [];
   if (version === undefined) throw new Error(`${name} has no version: ${versionText}`);
   const lines = readFileSync(PAGE, "utf8").trimEnd().split("\n");
-  const rows = lines
-    .splice(lines.findIndex((line) => line.startsWith("| -")) + 1)
-    .filter((row) => row.split("|")[1]?.trim() !== name);
-  const sorted = [...rows, `| ${name} | ${version} | ${ran} |`].toSorted((a, b) => a.localeCompare(b, "en"));
+  const rows = lines.splice(lines.findIndex((line) => line.startsWith("| -")) + 1);
+  const old = rows.find((row) => row.split("|")[1]?.trim() === name);
+  const [ran = "", checkpoints = ""] = old?.split("|").slice(3) ?? [];
+  const cells = Object.values({ name, version, ran, checkpoints, [column]: text });
+  const sorted = [...rows.filter((row) => row !== old), `| ${cells.join(" | ")} |`].toSorted((a, b) =>
+    a.localeCompare(b, "en"),
+  );
   writeFileSync(PAGE, await format([...lines, ...sorted].join("\n"), { parser: "markdown" }));
 }
