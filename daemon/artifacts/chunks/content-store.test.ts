@@ -17,3 +17,18 @@ it("removes a content that has more chunks than a call takes arguments", async (
   await store.remove([large]);
   expect([await store.digests(large), (await store.digests(small))?.length]).toEqual([null, 1]);
 });
+
+it("removes no chunk while a list cannot be read", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "gm-contents-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const store = new ContentStore(folder);
+  const [live, stray] = [await store.add(Buffer.from("live")), await store.add(Buffer.from("stray"))];
+  const list = join(folder, "lists", await store.keep(live));
+  rmSync(list);
+  mkdirSync(list);
+  await expect(store.removeStrays(Infinity)).rejects.toMatchObject({ code: "EISDIR" });
+  rmSync(list, { recursive: true });
+  writeFileSync(list, live);
+  await store.removeStrays(Infinity);
+  expect([await store.has(live), await store.has(stray)]).toEqual([true, false]);
+});

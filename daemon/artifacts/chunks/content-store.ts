@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { syncToDisk } from "../../../runtime/durable-file.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
+import { listNames } from "../../../runtime/list-names.ts";
 import type { CopyCheck } from "../audit.ts";
 import { CACHE_MS, type Cache } from "../collector.ts";
 import { readLastUses } from "../last-uses.ts";
@@ -136,8 +137,8 @@ export class ContentStore implements Cache {
   /** Removes chunks older than this time (Unix ms) that belong to no content, such as those of broken transfers. */
   async removeStrays(time: number): Promise<void> {
     const needed = await this.#needed();
-    for (const folder of await namesIn(join(this.#folder, "chunks")))
-      for (const name of await namesIn(join(this.#folder, "chunks", folder))) {
+    for (const folder of await listNames(join(this.#folder, "chunks")))
+      for (const name of await listNames(join(this.#folder, "chunks", folder))) {
         if (needed.has(name)) continue;
         const path = join(this.#folder, "chunks", folder, name);
         const found = await ifExists(stat(path));
@@ -164,11 +165,13 @@ export class ContentStore implements Cache {
     return sum;
   }
 
-  /** The names of the chunks that belong to a content, or to one that is on its way. */
+  /** The names of the chunks that belong to a content, or to one that is on its way. Throws if a list cannot be read. */
   async #needed(): Promise<ReadonlySet<string>> {
     const names = new Set<string>();
-    for (const id of await namesIn(join(this.#folder, "lists")))
-      for (const digest of (await this.digests(id).catch(() => null)) ?? []) names.add(nameOf(digest));
+    for (const id of (await listNames(join(this.#folder, "lists"))).filter((name) =>
+      /^[0-9a-f]{64}$/.test(name),
+    ))
+      for (const digest of (await this.digests(id)) ?? []) names.add(nameOf(digest));
     return new Set([names, ...this.#coming].flatMap((some) => [...some]));
   }
 
@@ -181,10 +184,6 @@ export class ContentStore implements Cache {
     if (!/^[0-9a-f]{64}$/.test(id)) throw new Error(`${JSON.stringify(id)} is not a valid content id`);
     return join(this.#folder, "lists", id);
   }
-}
-
-function namesIn(folder: string): Promise<readonly string[]> {
-  return readdir(folder).catch(() => []);
 }
 
 export function nameOf(digest: Uint8Array): string {
