@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { lifeOf } from "../../proto/renewal-due.ts";
 import type { RenewalAnswer } from "../mesh/tls/ask-renewal.ts";
 import { makeMesh, type TestMesh } from "../mesh/tls/listener.fixture.ts";
 import {
@@ -61,6 +62,12 @@ async function after(days: number): Promise<void> {
 }
 
 describe("a daemon's own certificate", () => {
+  it("is renewed again if a clock that was ahead has made it begin in the future", async () => {
+    await after(251);
+    await after(-31);
+    expect(used.map(({ certificatePem }) => lifeOf(certificatePem).beginsAt <= now)).toEqual([false, true]);
+  });
+
   it("is renewed after two thirds of its life, again and again, in memory and on disk", async () => {
     own.start();
     await after(243);

@@ -120,7 +120,9 @@ export class OwnCertificate {
   }
 
   get #isDue(): boolean {
-    return this.#options.now() >= this.#life.dueAt;
+    const now = this.#options.now();
+    // A voter whose clock was ahead may have signed it.
+    return now < this.#life.beginsAt || now >= this.#life.dueAt;
   }
 
   /** Resolves with the pause before the next try, in ms. */
