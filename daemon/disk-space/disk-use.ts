@@ -32,6 +32,9 @@ export async function removeFolders(folders: readonly string[]): Promise<void> {
   const faults: string[] = [];
   for (let at = 0; at < free.length; at += FOLDERS_AT_ONCE) {
     const some = free.slice(at, at + FOLDERS_AT_ONCE);
+    // Only root can empty a read-only folder.
+    if (process.getuid?.() !== 0)
+      await run("find", [...some, ..."-xdev -type d ! -perm -700 -exec chmod u+rwx {} ;".split(" ")]);
     const { code, fault } = await run("rm", ["-rf", "--one-file-system", "--", ...some]);
     if (code !== 0) faults.push(fault);
   }

@@ -39,3 +39,14 @@ it("leaves a copy as it is that was never complete", async () => {
   await cleanUp(folder, undefined, fail);
   expect(readdirSync(join(folder, "code"))).toEqual(["unknown"]);
 });
+
+it("removes read-only folders from the temporary files of a user who is not root", async () => {
+  const folder = temporaryFolder();
+  const user = process.getuid?.() === 0 ? "nobody" : undefined;
+  execFileSync("sh", ["-c", "mkdir -p tmp/cache && touch tmp/cache/module && chmod 555 tmp/cache"], {
+    cwd: folder,
+  });
+  if (user !== undefined) execFileSync("chown", ["-R", user, folder]);
+  await cleanUp(folder, user, fail);
+  expect(readdirSync(folder)).toEqual([]);
+});

@@ -6,7 +6,7 @@ import { unpackedMark } from "../../output/job-files.ts";
 import { runScript } from "./run-script.ts";
 
 /** Leaves what the job has written into its copy of a folder, and its mark. */
-const SCRIPT = `rm -rf "$1"
+const SCRIPT = `rm -rf "$1" 2>/dev/null || { find "$1" -xdev -type d ! -perm -700 -exec chmod u+rwx {} \\; ; rm -rf "$1"; }
 [ ! -e "$3" ] || find "$2" ! -type d ! -cnewer "$3" -delete
 [ ! -d "$2" ] || find "$2" -mindepth 1 -type d -empty -delete`;
 
