@@ -188,7 +188,10 @@ export class GangSnapshots {
       });
       const labelJson = JSON.stringify({ job: entry.job, step: heldBy([this.#mesh.self]) });
       await this.#mesh.transfers.label(tree.id, labelJson);
-      const nodes = [this.#mesh.self, ...(await this.#replicate(tree.id, labelJson, before.candidates))];
+      const { others, problem } = await this.#replicate(tree.id, labelJson, before.candidates);
+      // A running job tries again, and keeps its replicated checkpoints meanwhile. Repair copies the last save of an attempt.
+      if (problem !== "" && seen.some(({ ranks }) => ranks === "running")) throw new Error(problem);
+      const nodes = [this.#mesh.self, ...others];
       const step = heldBy(nodes);
       const after = await reportCheckpoint(this.#mesh, entry, {
         step,
@@ -245,8 +248,12 @@ export class GangSnapshots {
     }
   }
 
-  /** The node that now holds the tree too; none if the mesh has no other. */
-  async #replicate(id: string, labelJson: string, candidates: readonly string[]): Promise<readonly string[]> {
+  /** The node that now holds the tree too; none if the mesh has no other, or with a problem. */
+  async #replicate(
+    id: string,
+    labelJson: string,
+    candidates: readonly string[],
+  ): Promise<{ readonly others: readonly string[]; readonly problem: string }> {
     const { peers, self } = this.#mesh;
     const faults: string[] = [];
     for (const node of candidates) {
@@ -255,13 +262,15 @@ export class GangSnapshots {
         await callPeer(peers, node, this.#signal, ({ peer }, done) =>
           peer.keepTree({ id, from: [self], labelJson }, done),
         );
-        return [node];
+        return { others: [node], problem: "" };
       } catch (error) {
         faults.push(errorMessage(error));
       }
     }
-    if (faults.length > 0) throw new Error(`cannot replicate to any other node: ${faults.join("; ")}`);
-    return [];
+    return {
+      others: [],
+      problem: faults.length === 0 ? "" : `cannot replicate to any other node: ${faults.join("; ")}`,
+    };
   }
 
   /** A node that fails at this is asked again after the next save. */

@@ -1,6 +1,6 @@
 import { backoffMs } from "../../runtime/backoff.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
+import { type JobId, type NodeId } from "../../scheduler/model/ids.ts";
 import { catalogue, recentArtifacts, type Artifact } from "../../scheduler/state/artifacts/catalogue.ts";
 import { isToBeEmptied, nextEmptying } from "../../scheduler/state/artifacts/emptying.ts";
 import { canHold, durability } from "../../scheduler/state/artifacts/placement.ts";
@@ -33,6 +33,8 @@ export class Replication {
   readonly #failures = new Map<string, { readonly count: number; readonly until: number }>();
   #nodes = "";
   #newestJob = 0;
+  /** The jobs that held nodes at the last check. One that has ended since may have saved once more. */
+  #placed = new Set<JobId>();
   /** When (Unix ms) the next scan of the whole catalogue is due. */
   #scanAt = 0;
   /** The earliest time (`performance.now`) for it. */
@@ -70,15 +72,19 @@ export class Replication {
     const isEmptying = view.nodes.values().some(isToBeEmptied);
     if (nodes !== this.#nodes || isEmptying) this.#scanAt = 0;
     this.#nodes = nodes;
+    const placed = new Set(
+      view.nodes.keys().flatMap((node) => view.allocationsOf(node).map(({ job }) => job)),
+    );
     if (this.#scanAt <= now && performance.now() >= this.#backOffUntilMs) this.#scan(view, now);
     else {
-      const submitted = [];
+      const jobs = [...this.#placed.difference(placed)];
       for (const id of view.jobNumbers())
-        if (id > this.#newestJob) submitted.push(id);
+        if (id > this.#newestJob) jobs.push(id);
         else break;
-      this.#enqueue(view, recentArtifacts(view, submitted, now).values(), now);
+      this.#enqueue(view, recentArtifacts(view, jobs, now).values(), now);
     }
     this.#newestJob = view.newestJob;
+    this.#placed = placed;
     this.#fill();
     clearTimeout(this.#later);
     // The wall clock may jump, so no timer is longer than the longest back-off.

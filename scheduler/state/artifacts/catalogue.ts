@@ -65,17 +65,17 @@ export function catalogue(
   });
 }
 
-/** The artifacts that can have appeared or changed while the nodes stayed the same, and those of these new submissions. */
+/** The artifacts that can have appeared or changed while the nodes stayed the same, and those of these jobs and arrays. */
 export function recentArtifacts(
   view: StateView,
-  submitted: Iterable<JobId>,
+  jobs: Iterable<JobId>,
   now: number,
 ): ReadonlyMap<string, Artifact> {
   return merged(function* () {
     yield* ofMesh(view);
     for (const job of view.files.readers.values()) yield* ofJob(job, now);
     yield* logsOnNodes(view, view.nodes.keys());
-    for (const id of submitted) {
+    for (const id of jobs) {
       const [job, array] = [view.jobs.get(id), view.array(id)];
       if (job !== undefined) yield* ofJob(job, now);
       if (array !== undefined) yield* ofArray(array);
