@@ -37,7 +37,7 @@ interface Node extends NodeStatus {
   readonly reason: string;
   readonly version: string;
   readonly canMount?: boolean | undefined;
-  readonly volumes?: readonly VolumeSupport[];
+  readonly volumes: readonly VolumeSupport[];
 }
 
 const GRADES: readonly Finding["grade"][] = ["error", "warning", "note"];

@@ -52,8 +52,15 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
         .toSorted((a, b) => a.number - b.number)
         .map((record) => {
           const shares = view.allocationsOf(record.id).map(({ job }) => ({ jobId: job }));
-          const { version = "", canMount } = record.facts ?? {};
-          return { name: record.id, ...conditionOf(record, shares.length > 0), version, canMount, shares };
+          const { version = "", canMount, volumes = [] } = record.facts ?? {};
+          return {
+            name: record.id,
+            ...conditionOf(record, shares.length > 0),
+            version,
+            canMount,
+            volumes,
+            shares,
+          };
         });
       const voters = members.flatMap(({ name = "", role }) => (role === "voter" ? name : []));
       const findings = examineMesh(
