@@ -42,11 +42,6 @@ export const LANES: readonly (readonly Recipe[])[] = [
     },
   ],
   [
-    {
-      features: ["gang", "shared", "checkpoint", "code"],
-      steps: 20,
-      file: { nodes: 2, gpus: 1, shared: true, checkpoint: "out" },
-    },
     { features: ["mpi", "secrets"], steps: 15, file: { nodes: 2, gpus: 1 } },
     {
       features: ["gang", "urgent", "preparation"],
@@ -75,6 +70,13 @@ export const LANES: readonly (readonly Recipe[])[] = [
       features: ["array", "long"],
       steps: 60,
       file: { slotsPerNode: 1, spread: true, nodeLabels: { docker: "false" }, array: `1-${TASKS}` },
+    },
+  ],
+  [
+    {
+      features: ["gang", "shared", "checkpoint", "code"],
+      steps: 20,
+      file: { nodes: 2, gpus: 1, shared: true, checkpoint: "out" },
     },
   ],
 ];
