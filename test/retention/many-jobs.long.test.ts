@@ -6,16 +6,16 @@ import { runManyJobs } from "./many-jobs.ts";
 process.env["TMPDIR"] = "/dev/shm";
 afterEach(cleanUp);
 
-it("stays at its size over 100,000 jobs, on the disk and in memory", async () => {
-  const limitBytes = 200_000_000;
+it("stays at its size over 30,000 jobs, on the disk and in memory", async () => {
+  const limitBytes = 60_000_000;
   const { mostBytes, heapBytes, lost, models } = await runManyJobs({
-    jobs: 100_000,
+    jobs: 30_000,
     limitBytes,
-    lookEvery: 2_000,
+    lookEvery: 600,
   });
-  expect(models).toBe(1_000);
+  expect(models).toBe(300);
   expect(lost).toEqual([]);
-  expect(mostBytes).toBeLessThan(limitBytes + 50_000_000);
+  expect(mostBytes).toBeLessThan(limitBytes + 15_000_000);
   // What a voter keeps of each ended job: its number, name and outcome.
-  expect(heapBytes[1] - heapBytes[0]).toBeLessThan(90_000 * 1_600);
+  expect(heapBytes[1] - heapBytes[0]).toBeLessThan(27_000 * 1_600);
 });

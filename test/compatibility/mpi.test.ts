@@ -1,0 +1,4 @@
+import { itChecksMeshes, itTrainsWith } from "./frameworks-suite.ts";
+
+itTrainsWith("MPI");
+itChecksMeshes();
