@@ -57,7 +57,7 @@ const mustRun = named(options["must-run"]) ?? [];
 const chosen = takeShard(chosenSuites().flatMap(splitByFile), options.shard).filter(
   ({ name }) => !(name in tally),
 );
-/** What each running suite has done so far. */
+/** The progress line of each running suite. */
 const progress = new Map<Suite, string>();
 // Without namespaces, the jobs of two suites would want the same ports.
 const canIsolate = whyNot("network namespaces") === undefined;

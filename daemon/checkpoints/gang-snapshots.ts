@@ -189,8 +189,9 @@ export class GangSnapshots {
       const labelJson = JSON.stringify({ job: entry.job, step: heldBy([this.#mesh.self]) });
       await this.#mesh.transfers.label(tree.id, labelJson);
       const { others, problem } = await this.#replicate(tree.id, labelJson, before.candidates);
+      const isRunning = seen.some(({ ranks }) => ranks === "running");
       // A running job tries again, and keeps its replicated checkpoints meanwhile. Repair copies the last save of an attempt.
-      if (problem !== "" && seen.some(({ ranks }) => ranks === "running")) throw new Error(problem);
+      if (problem !== "" && isRunning) throw new Error(problem);
       const nodes = [this.#mesh.self, ...others];
       const step = heldBy(nodes);
       const after = await reportCheckpoint(this.#mesh, entry, {
@@ -202,12 +203,8 @@ export class GangSnapshots {
       this.#release(this.#uncommitted.filter(({ node }) => !nodes.includes(node)));
       this.#release(dropped.flatMap(copiesOfStep));
       this.#uncommitted = [];
-      if (
-        entry.spec.shared === false &&
-        (kind === "quiet" || kind === "marked") &&
-        !tree.gang.split &&
-        !decision.at.includes("exit")
-      )
+      const isWhole = (kind === "quiet" || kind === "marked") && !tree.gang.split;
+      if (entry.spec.shared === false && isWhole && isRunning && others.length > 0)
         await this.#prune(generation, tree.leftovers);
       return true;
     } finally {
