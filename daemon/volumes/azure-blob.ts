@@ -2,8 +2,8 @@ import { createHmac } from "node:crypto";
 import { remoteMountCommand, RCLONE_NEEDS } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
-/** A job of Batch AI runs for a week at most. */
-const SIGNED_MS = 30 * 24 * 3_600_000;
+/** A mount cannot get a new signature, so this outlasts the longest time limit. It ends with the account key. */
+const SIGNED_MS = 11 * 365 * 24 * 3_600_000;
 
 export const azureBlobByRclone: Tool = {
   ...RCLONE_NEEDS,
