@@ -3,6 +3,7 @@ import { hasErrorCode } from "../../runtime/errors.ts";
 import { BlockCutter, SHARED_BYTES_MAX, type Block } from "../../transfer/block-cutter.ts";
 import { releaseBuffer } from "../../transfer/buffers.ts";
 import { byPath, pathOnDisk, shownPath, type FileEntry } from "../../transfer/manifest.ts";
+import { hasSpace } from "../artifacts/trees/block-store.ts";
 import { withDaemonRights } from "../artifacts/trees/rights.ts";
 import { unlessGone, type Scanned } from "../artifacts/trees/scan-folder.ts";
 import * as fs from "node:fs";
@@ -74,7 +75,10 @@ export class PinnedFiles implements Disposable {
   setAside(scanned: Scanned): boolean {
     const file = openScanned(this.#folder, scanned.path);
     if (file === null) return false;
-    const fits = this.#copiedBytes + scanned.size <= COPIED_BYTES_MAX;
+    // The job needs the space for its own save.
+    const fits =
+      this.#copiedBytes + scanned.size <= COPIED_BYTES_MAX &&
+      hasSpace(fs.statfsSync(this.#folder), scanned.size);
     const copy = join(this.#staging, String(this.#copies.size));
     try {
       if (hasChanged(file, scanned)) return false;
