@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { testSuites } from "./suites.ts";
+import { deletionComplaints } from "./tidy/deletion.ts";
 import { generateAgain, readGenerated, staleComplaints } from "./tidy/generated.ts";
 import { importComplaints } from "./tidy/imports.ts";
 import { markComplaints } from "./tidy/marks.ts";
@@ -25,6 +26,11 @@ const modules = files.filter(({ path }) => isModule(path));
 describe("the project", () => {
   it("keeps every import within the layers that may know each other", () => {
     expectNone(modules.flatMap((file) => importComplaints(file)));
+  });
+
+  it("deletes stored files only in the collector's layer", () => {
+    expectNone(modules.flatMap(deletionComplaints));
+    expect(deletionComplaints({ path: "daemon/artifacts/new.ts", text: "await rm(path);" })).toHaveLength(1);
   });
 
   it("keeps the pure layers pure", () => {

@@ -3,6 +3,7 @@ import type { ExpectedArtifact__Output } from "../../proto/gen/gpumesh/v1/Expect
 import type { ListExpectedReply__Output } from "../../proto/gen/gpumesh/v1/ListExpectedReply.ts";
 import type { ReportHoldingsRequest } from "../../proto/gen/gpumesh/v1/ReportHoldingsRequest.ts";
 import { backoffMs } from "../../runtime/backoff.ts";
+import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
@@ -11,6 +12,8 @@ const LOOK_EVERY_MS = 1_000;
 const AUDIT_EVERY_MS = 24 * 3_600_000;
 const VERIFY_EVERY_MS = 7 * AUDIT_EVERY_MS;
 const RETRY = { firstMs: 1_000, maxMs: 60_000 };
+/** An election explains so many. */
+const FAILURES_UNLOGGED = 5;
 const CALL_MS_MAX = 30_000;
 const LABELS_PER_CALL = 1_000;
 
@@ -24,6 +27,8 @@ export interface AuditOptions extends MeshAccess {
   /** By encoding. */
   readonly checks: Readonly<Record<string, CopyCheck>>;
   readonly labels: () => Promise<readonly string[]>;
+  /** Those that have left results here, such as `12.1`. */
+  readonly attempts: () => Promise<string[]>;
   /** Changes whenever this node returns to the mesh; null until a leader has accepted it. */
   readonly session: () => number | null;
   readonly log: Logger;
@@ -53,7 +58,12 @@ export class Audit {
       const over = AbortSignal.any([signal, current.signal]);
       this.#run(over).then(
         () => (failures = 0),
-        () => over.aborted || (dueAtMs = performance.now() + backoffMs(RETRY, (failures += 1))),
+        (error: unknown) => {
+          if (over.aborted) return;
+          dueAtMs = performance.now() + backoffMs(RETRY, (failures += 1));
+          if (failures === FAILURES_UNLOGGED + 1)
+            this.#options.log(`cannot audit this node's copies: ${errorMessage(error)}`, "warn");
+        },
       );
     };
     every(LOOK_EVERY_MS, look, { signal, onError: () => undefined });
@@ -93,13 +103,21 @@ export class Audit {
   ): Promise<boolean> {
     signal.throwIfAborted();
     await nextTurn();
-    return (await this.#options.checks[encoding]?.(id, { verify, signal })) ?? isCounted;
+    try {
+      return (await this.#options.checks[encoding]?.(id, { verify, signal })) ?? isCounted;
+    } catch (error) {
+      if (!hasErrorCode(error, "EIO")) throw error;
+      this.#options.log(`cannot read this node's copy of ${id}: ${errorMessage(error)}`, "error");
+      return false;
+    }
   }
 
   async #listExpected(after: string): Promise<readonly ExpectedArtifact__Output[]> {
     const reply = await this.#leader.call<ListExpectedReply__Output>(CALL_MS_MAX, ({ peer }, options, done) =>
       peer.listExpected({ after }, options, done),
     );
+    if (reply.wantsAttempts && after === "")
+      await this.#report({ attempts: { names: await this.#options.attempts() } });
     return reply.artifacts;
   }
 
@@ -110,12 +128,19 @@ export class Audit {
         `copies missing or damaged on this node: ${missing.length}, such as ${missing[0]}`,
         "warn",
       );
-    await this.#leader.call(CALL_MS_MAX, ({ peer }, options, done) =>
-      peer.reportHoldings(request, options, done),
-    );
+    await reportHoldings(this.#options, request);
   }
 
   get #leader(): LeaderClient {
     return new LeaderClient(this.#options.peers, this.#options.leaderName);
   }
+}
+
+export async function reportHoldings(
+  { peers, leaderName }: MeshAccess,
+  request: ReportHoldingsRequest,
+): Promise<void> {
+  await new LeaderClient(peers, leaderName).callIdempotent(CALL_MS_MAX, ({ peer }, options, done) =>
+    peer.reportHoldings(request, options, done),
+  );
 }

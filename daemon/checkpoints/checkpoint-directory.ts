@@ -4,14 +4,17 @@ import {
   existsSync,
   fdatasyncSync,
   mkdirSync,
+  readdirSync,
   readSync,
   realpathSync,
   rmSync,
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import type { CoveredFile } from "../artifacts/results/coverage.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
+import { withDaemonRights } from "../artifacts/trees/rights.ts";
 import {
   scanFolder,
   signature,
@@ -256,6 +259,26 @@ export class CheckpointDirectory {
     for (const path of folders)
       if (present.has(path) && !kept.has(path))
         rmSync(pathOnDisk(root, path), { recursive: true, force: true });
+  }
+
+  /** The files that are still as the attempt's newest snapshot on this node has them. */
+  covered(): readonly CoveredFile[] {
+    const { store, attempt } = this.#options;
+    const generations = withDaemonRights(() => readdirSync(join(store, "trees")))
+      .map((name) => (name.startsWith(`${attempt}.`) ? Number(name.slice(attempt.length + 1)) : 0))
+      .filter((generation) => generation > 0 && this.#tree(generation).id !== null);
+    const tree = this.#tree(Math.max(RESTORED, ...generations));
+    if (tree.id === null) return [];
+    const present = scanFolder(this.#ownFolder(), this.#isExcluded);
+    return tree
+      .entries<NodeEntry>(tree.id)
+      .flatMap((entry): readonly CoveredFile[] => {
+        const found = present.get(entry.path);
+        const isCovered =
+          found && entry.kind === "file" && !entry.shipped && entry.signature === signature(found);
+        return isCovered ? [[found.path, found.size, Math.floor(found.mtimeMs), entry.generation]] : [];
+      })
+      .toArray();
   }
 
   /** Does all that need not be done while the ranks are frozen. */

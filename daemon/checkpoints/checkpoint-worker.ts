@@ -1,3 +1,4 @@
+import { deleteCovered, type Coverage } from "../artifacts/results/coverage.ts";
 import type { User } from "../executor/run-as.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { actAs } from "../artifacts/trees/rights.ts";
@@ -10,7 +11,7 @@ import {
 } from "./checkpoint-directory.ts";
 import { compareNodes, type Comparison } from "./compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
-import { mergeNodes, type NodeEntry } from "./merge.ts";
+import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
 import { isKnownLog } from "./save-detector.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
@@ -62,6 +63,18 @@ export const calls = {
 
   prune: (input: WorkerDirectory & { readonly generation: number; readonly folders: readonly string[] }) =>
     open(input).prune(input.generation, input.folders),
+
+  covered: (input: WorkerDirectory) => open(input).covered(),
+
+  /** Needs a process of its own. Returns the bytes that it has freed. */
+  deleteStored: (input: {
+    readonly coverage: Coverage;
+    readonly generation: number;
+    readonly user: User | null;
+  }) => {
+    if (input.user !== null) actAs(input.user);
+    return deleteCovered(input.coverage, Math.max(RESTORED, input.generation));
+  },
 
   /** Null if the nodes are at different saves. */
   merge: ({ store, name, ids, marks }: Merge): MergedTree | null => {

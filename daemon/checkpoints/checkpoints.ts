@@ -1,14 +1,17 @@
 import { setMaxListeners } from "node:events";
+import { relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SnapshotStatus__Output } from "../../proto/gen/gpumesh/v1/SnapshotStatus.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import { resultsKey } from "../../scheduler/model/job/results.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
-import { Collector, type Cache } from "../artifacts/collector.ts";
+import type { Cache } from "../artifacts/cache.ts";
+import type { CoverageRecords } from "../artifacts/results/coverage.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { CheckpointDownloads } from "./checkpoint-downloads.ts";
@@ -19,8 +22,6 @@ import { reportCheckpoint } from "./report-checkpoint.ts";
 import { SharedDirectories } from "./shared-directory.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
-/** A younger tree may be a copy of which the leader has yet to hear. */
-const UNCOMMITTED_MS_MAX = 600_000;
 const STATUS_EVERY_MS = 250;
 const STATUS_MS_MAX = 4_000;
 /** SIGTERM waits no longer for a look at the directory. */
@@ -28,6 +29,7 @@ const STOP_DELAY_MS_MAX = 500;
 
 interface CheckpointsOptions extends MeshAccess {
   readonly transfers: Transfers;
+  readonly coverage: CoverageRecords;
   /** For attempts that were placed before format 3, and for their checkpoints. */
   readonly steps: LegacyCheckpoints;
   /** The blocks of such a tree stay, so that its next version needs only those that have changed. */
@@ -142,15 +144,25 @@ export class Checkpoints implements JobCheckpoints {
       // Ranks that were killed during a pause may have a successor, which has chosen its checkpoint.
       const isGivenUp = entry.exits.some(({ endedBy }) => endedBy === "deadline");
       if (entry.kind === "started" && !isGivenUp) await this.#awaitLastSnapshot(place);
+      const trees = (await transfers.trees()).filter((name) => name.startsWith(`${attempt}.`));
+      if (trees.length > 0 && supports(entry.attempt, "deletionGate")) await this.#recordCoverage(place);
       this.#close(attempt);
-      const trees = await transfers.trees();
-      await transfers.remove(trees.filter((name) => name.startsWith(`${attempt}.`)));
+      await transfers.discard(trees);
     } catch (error) {
       this.#close(attempt);
       log(`the checkpoint directory of attempt ${attempt}: ${errorMessage(error)}`, "warn");
     }
     // The next daemon takes the last snapshot.
     this.#options.ending.throwIfAborted();
+  }
+
+  async #recordCoverage(place: CheckpointLocation): Promise<void> {
+    const { coverage, self } = this.#options;
+    const { entry, folder, attemptDir, user } = place;
+    const files = await this.#watch(place).directory.covered();
+    const id = resultsKey(entry.job, entry.attempt.number, self);
+    if (files.length > 0)
+      await coverage.write(id, { root: attemptDir, directory: relative(attemptDir, folder), user, files });
   }
 
   /** The first node needs all others until then. If one has gone, it stops trying, unless it has their blocks. */
@@ -196,18 +208,13 @@ export class Checkpoints implements JobCheckpoints {
 
   /** All trees of this node, which its attempts and downloads may pin. */
   readonly trees: Cache = {
-    unusedMsMax: UNCOMMITTED_MS_MAX,
-    lastUses: () => this.#options.transfers.lastUses(),
-    remove: (trees) => this.#options.transfers.remove(trees.filter((tree) => !this.#isPinned(tree))),
+    kind: "content",
+    unusedMsMax: 0,
+    lastUses: async () =>
+      new Map([...(await this.#options.transfers.lastUses())].filter(([tree]) => !this.#isPinned(tree))),
+    graceMs: (tree) => this.#options.transfers.graceMs(tree),
+    deleteStored: (trees) => this.#options.transfers.deleteStored(trees),
   };
-
-  /** Deletes those of these trees that neither an attempt on this node nor the leader needs here. */
-  async release(trees: readonly string[]): Promise<void> {
-    const { unneeded } = await new Collector(this.#options).findUnneeded(
-      trees.filter((tree) => !this.#isPinned(tree)),
-    );
-    await this.trees.remove([...unneeded]);
-  }
 
   #isPinned(tree: string): boolean {
     return (

@@ -1,15 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { status } from "@grpc/grpc-js";
 import type { CaptureDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/CaptureDirectoryReply.ts";
 import type { DirectoryObservation__Output } from "../../proto/gen/gpumesh/v1/DirectoryObservation.ts";
 import type { PinDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/PinDirectoryReply.ts";
 import { backoffMs } from "../../runtime/backoff.ts";
-import { errorMessage } from "../../runtime/errors.ts";
+import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
 import { supports } from "../../scheduler/model/format.ts";
-import { savingNodes, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import { NOT_REPLICATED, savingNodes, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
-import type { MeshAccess } from "../mesh/leader-client.ts";
+import { NoLeader, type MeshAccess } from "../mesh/leader-client.ts";
 import type { CaptureRequest, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
 import type { MergedTree } from "./checkpoint-worker.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
@@ -102,6 +103,18 @@ export class GangSnapshots {
     return supports(this.#own.entry.attempt, "snapshots");
   }
 
+  /** The last save waits for a leader without limit. Without one, the job could not start again either. */
+  async #report(report: Parameters<typeof reportCheckpoint>[2]): ReturnType<typeof reportCheckpoint> {
+    for (;;)
+      try {
+        return await reportCheckpoint(this.#mesh, this.#own.entry, report);
+      } catch (error) {
+        const isLeaderless =
+          error instanceof NoLeader || hasErrorCode(error, status.UNAVAILABLE, status.DEADLINE_EXCEEDED);
+        if (!isLeaderless || this.#own.endsAt === null || this.#signal.aborted) throw error;
+      }
+  }
+
   async #observeAll(): Promise<readonly NodeObservation[]> {
     const nodes = await Promise.all(this.#nodes.map((node) => this.#observe(node)));
     const uses = new Set(nodes.map(({ restored }) => restored));
@@ -154,7 +167,7 @@ export class GangSnapshots {
     const { number: attempt, from } = entry.attempt;
     this.#isCopying = true;
     const savedAt = Date.now();
-    const before = await reportCheckpoint(this.#mesh, entry, {});
+    const before = await this.#report({});
     const last = before.steps.findLast((step) => step.attempt === attempt);
     const generation = Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1;
     this.#hasSaved ||= before.steps.some(({ snapshot }) => snapshot?.kind !== "minor");
@@ -190,13 +203,13 @@ export class GangSnapshots {
       await this.#mesh.transfers.label(tree.id, labelJson);
       const { others, problem } = await this.#replicate(tree.id, labelJson, before.candidates);
       const isRunning = seen.some(({ ranks }) => ranks === "running");
-      // A running job tries again, and keeps its replicated checkpoints meanwhile. Repair copies the last save of an attempt.
-      if (problem !== "" && isRunning) throw new Error(problem);
+      // Repair adds the second copy. Before format 5, this one could push the replicated checkpoints out.
+      if (problem !== "" && isRunning && !supports(entry.attempt, "deletionGate")) throw new Error(problem);
       const nodes = [this.#mesh.self, ...others];
       const step = heldBy(nodes);
-      const after = await reportCheckpoint(this.#mesh, entry, {
+      const after = await this.#report({
         step,
-        problem: this.#hasSaved ? captured.problem : this.#straySave,
+        problem: (isRunning && problem) || (this.#hasSaved ? captured.problem : this.#straySave),
       });
       this.#generation = generation;
       const dropped = before.steps.filter((old) => !after.steps.some((kept) => kept.name === old.name));
@@ -241,7 +254,7 @@ export class GangSnapshots {
     } catch (error) {
       throw new Error(`node ${self} cannot collect the checkpoint: ${errorMessage(error)}`, { cause: error });
     } finally {
-      await transfers.remove([name]);
+      await transfers.discard([name]);
     }
   }
 
@@ -266,7 +279,7 @@ export class GangSnapshots {
     }
     return {
       others: [],
-      problem: faults.length === 0 ? "" : `cannot replicate to any other node: ${faults.join("; ")}`,
+      problem: faults.length === 0 ? "" : `${NOT_REPLICATED}: ${faults.join("; ")}`,
     };
   }
 

@@ -3,6 +3,7 @@ import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
+import type { CoveredFile } from "../artifacts/results/coverage.ts";
 import { runAs } from "../executor/run-as.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
 import { WorkerProcess } from "../workers/worker-process.ts";
@@ -102,6 +103,10 @@ export class WatchedDirectory {
 
   prune(generation: number, folders: readonly string[]): Promise<void> {
     return this.#worker.call("prune", { ...this.#directory, generation, folders });
+  }
+
+  covered(): Promise<readonly CoveredFile[]> {
+    return this.#worker.call("covered", this.#directory);
   }
 
   merge(input: Parameters<typeof calls.merge>[0]): Promise<ReturnType<typeof calls.merge>> {

@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { statfsSync, statSync } from "node:fs";
 import type { Logger } from "../../runtime/logger.ts";
 import { bootClockMs } from "../executor/boot-clock.ts";
 import { missingOn, readDisk, type Disk } from "../hardware/machine-health.ts";
@@ -6,6 +6,13 @@ import { DiskReserve } from "./disk-reserve.ts";
 import { writtenTo, type DiskUser, type Written } from "./disk-users.ts";
 
 const LOOK_MS = 1_000;
+/** While several jobs run and the disk has less than `LOW_BYTES` free. */
+const QUICK_LOOK_MS = 100;
+const LOW_BYTES = 4 * 2 ** 30;
+/** The job that fills the disk is ended when this much is left, or a 25th of a small disk, so that its neighbours can write on. */
+const NEIGHBOURS_BYTES = 64 * 2 ** 20;
+/** A job may take so long to fail after a write. */
+const EXCUSED_MS = 30_000;
 /** If a search finds no job to end, the next one waits so many times as long as the search took. */
 const REST_FACTOR = 3;
 
@@ -37,6 +44,8 @@ export class DiskWatch {
   #searchAgainMs = 0;
   /** Whether a job was already ended for the present shortage. */
   #isExplained = false;
+  /** The job that has filled the disk, and when the shortage was last seen. */
+  #culprit: { readonly name: string; atMs: number } | null = null;
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
@@ -47,11 +56,44 @@ export class DiskWatch {
   /** First frees some space, if needed, for what a starting daemon writes. */
   start(): void {
     if (!this.#reserve.hasSpace()) this.#reserve.giveUp(true);
-    this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
+    const look = (): void => {
+      this.#look();
+      this.#timer = setTimeout(look, this.#isCrowded(LOW_BYTES, 1) ? QUICK_LOOK_MS : LOOK_MS).unref();
+    };
+    this.#timer = setTimeout(look, LOOK_MS).unref();
+  }
+
+  /** The job that has just filled the disk; null for none. To be asked when a command has failed. */
+  async findCulprit(): Promise<string | null> {
+    const disk =
+      this.#isCrowded(NEIGHBOURS_BYTES, 25) && !this.#isExplained
+        ? await readDisk(this.#options.folder)
+        : null;
+    if (disk !== null) await this.#search(disk);
+    return this.#culprit !== null && bootClockMs() - this.#culprit.atMs < EXCUSED_MS
+      ? this.#culprit.name
+      : null;
+  }
+
+  /** Whether several jobs run, and the disk has less free than both these bytes and one of so many parts. */
+  #isCrowded(bytes: number, parts: number): boolean {
+    if (this.folderProblem() !== null) return false;
+    const { bavail, blocks, bsize } = statfsSync(this.#options.folder);
+    return bavail * bsize < bytes && bavail < blocks / parts && this.#options.users().length > 1;
+  }
+
+  async #search(disk: Disk): Promise<{ readonly user: DiskUser; readonly written: Written } | null> {
+    const { folder, users } = this.#options;
+    const counted = await Promise.all(
+      users().map(async (user) => ({ user, written: await writtenTo(folder, user) })),
+    );
+    const found = whoExplains(disk, counted);
+    if (found !== null) this.#culprit = { name: found.user.name, atMs: bootClockMs() };
+    return found;
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     await this.#reserve.refilled();
   }
 
@@ -79,7 +121,8 @@ export class DiskWatch {
   /** Ends the job that filled the disk, then uses the reserve. In the other order, the job could fill the reserve too. */
   async #makeRoom(): Promise<void> {
     const hasSpace = this.#reserve.hasSpace();
-    if (hasSpace && !this.#isExplained) return;
+    if (hasSpace && !this.#isExplained && !this.#isCrowded(NEIGHBOURS_BYTES, 25)) return;
+    if (this.#isExplained && this.#culprit !== null) this.#culprit.atMs = bootClockMs();
     const disk = await readDisk(this.#options.folder);
     if (disk === null) return;
     const missing = missingOn(disk, true);
@@ -91,12 +134,9 @@ export class DiskWatch {
   }
 
   async #endWhoFilledIt(disk: Disk): Promise<void> {
-    const { folder, users, onChange, log } = this.#options;
+    const { folder, onChange, log } = this.#options;
     const beganMs = bootClockMs();
-    const counted = await Promise.all(
-      users().map(async (user) => ({ user, written: await writtenTo(folder, user) })),
-    );
-    const found = whoExplains(disk, counted);
+    const found = await this.#search(disk);
     if (found === null) {
       this.#searchAgainMs = bootClockMs() + REST_FACTOR * (bootClockMs() - beganMs);
       return onChange(null);

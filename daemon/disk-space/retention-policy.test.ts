@@ -3,31 +3,22 @@ import { describe, expect, it } from "vitest";
 import { DEFAULT_RETENTION_POLICY, selectForDeletion } from "./retention-policy.ts";
 
 const DAY_MS = 86_400_000;
-const now = { nowMs: 100 * DAY_MS, sinceMs: 0, diskBytes: 1_000 };
+const DISK_BYTES = 1_000;
 const ended = (daysAgo: number, outputBytes = 1) => ({
   name: `${daysAgo}.1`,
-  endedAtMs: (100 - daysAgo) * DAY_MS,
+  ageMs: daysAgo * DAY_MS,
   outputBytes,
 });
 
 describe("what a node removes by itself", () => {
   it("is output by its age, and nothing else unless the operator says so", () => {
     const attempts = [ended(1), ended(29), ended(31), ended(99)];
-    expect(selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, now)).toEqual({
+    expect(selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, DISK_BYTES)).toEqual({
       folders: [],
       outputs: ["31.1", "99.1"],
     });
     const rules = { ...DEFAULT_RETENTION_POLICY, filesMs: 40 * DAY_MS };
-    expect(selectForDeletion(attempts, rules, now)).toEqual({ folders: ["99.1"], outputs: ["31.1"] });
-  });
-
-  it("is never from before this node had the rules", () => {
-    const since = { ...now, sinceMs: 50 * DAY_MS };
-    const rules = { outputMs: 0, outputShare: 0, filesMs: 0 };
-    expect(selectForDeletion([ended(51), ended(49)], rules, since)).toEqual({
-      folders: ["49.1"],
-      outputs: [],
-    });
+    expect(selectForDeletion(attempts, rules, DISK_BYTES)).toEqual({ folders: ["99.1"], outputs: ["31.1"] });
   });
 
   it("keeps output within its share of the disk, whatever there is, and no newer one goes before an older one", () => {
@@ -38,14 +29,14 @@ describe("what a node removes by itself", () => {
           ...ended(daysAgo, bytes),
           name: `${n + 1}.1`,
         }));
-        const { outputs } = selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, now);
+        const { outputs } = selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, DISK_BYTES);
         const left = attempts.filter(({ name }) => !outputs.includes(name));
         expect(left.reduce((sum, { outputBytes }) => sum + outputBytes, 0)).toBeLessThanOrEqual(100);
-        const newestGone = Math.max(
-          ...attempts.filter(({ name }) => outputs.includes(name)).map(({ endedAtMs }) => endedAtMs),
+        const newestGone = Math.min(
+          ...attempts.filter(({ name }) => outputs.includes(name)).map(({ ageMs }) => ageMs),
         );
-        for (const { endedAtMs, outputBytes } of left)
-          if (outputBytes > 0) expect(endedAtMs).toBeGreaterThanOrEqual(newestGone);
+        for (const { ageMs, outputBytes } of left)
+          if (outputBytes > 0) expect(ageMs).toBeLessThanOrEqual(newestGone);
       }),
     );
   });

@@ -35,8 +35,8 @@ export function retentionPolicyOf(config: {
 export interface EndedAttempt {
   /** `12.1` */
   readonly name: string;
-  /** Unix ms. */
-  readonly endedAtMs: number;
+  /** Since the end of its job. */
+  readonly ageMs: number;
   readonly outputBytes: number;
 }
 
@@ -46,24 +46,15 @@ export interface Deletion {
   readonly outputs: readonly string[];
 }
 
-/** @param sinceMs nothing that ended before this goes: this node did not have these rules then */
 export function selectForDeletion(
   attempts: readonly EndedAttempt[],
   rules: RetentionPolicy,
-  {
-    nowMs,
-    sinceMs,
-    diskBytes,
-  }: { readonly nowMs: number; readonly sinceMs: number; readonly diskBytes: number },
+  diskBytes: number,
 ): Deletion {
   const folders: string[] = [];
   const outputs: string[] = [];
   let budgetBytes = rules.outputShare * diskBytes;
-  const newestFirst = attempts
-    .filter(({ endedAtMs }) => endedAtMs >= sinceMs)
-    .toSorted((a, b) => b.endedAtMs - a.endedAtMs);
-  for (const { name, endedAtMs, outputBytes } of newestFirst) {
-    const ageMs = nowMs - endedAtMs;
+  for (const { name, ageMs, outputBytes } of attempts.toSorted((a, b) => a.ageMs - b.ageMs)) {
     if (ageMs > rules.filesMs) {
       folders.push(name);
       continue;

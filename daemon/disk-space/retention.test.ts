@@ -5,13 +5,14 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { Ledger } from "../agent/ledger.ts";
-import { Retention, type Settled } from "./retention.ts";
+import { Retention } from "./retention.ts";
 import { DEFAULT_RETENTION_POLICY, type RetentionPolicy } from "./retention-policy.ts";
 
 const DAY_MS = 86_400_000;
 let folder: string;
 let ledger: Ledger;
-let answer: Omit<Settled, "term">;
+let answer: Record<"removed" | "ended", number[]>;
+const ages = new Map<number, number>();
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "gm-retention-"));
@@ -29,7 +30,15 @@ const retentionWith = (rules: Partial<RetentionPolicy> = {}): Retention =>
       endedAtMs: (attempt) => ledger.endedAtMs(attempt),
     },
     rules: { ...DEFAULT_RETENTION_POLICY, outputShare: 1, ...rules },
-    askLeader: () => Promise.resolve({ ...answer, term: 5 }),
+    self: "n1",
+    gate: {
+      settle: async () => ({
+        ...answer,
+        ages: new Map([...ages].filter(([job]) => answer.ended.includes(job))),
+        term: 5,
+      }),
+      reportExpiry: async () => undefined,
+    },
     log: () => undefined,
   });
 
@@ -41,6 +50,7 @@ async function attempt(job: number, daysAgo: number): Promise<string> {
     attemptNumber: 1,
     fence: { epoch: 0, index: job },
   });
+  ages.set(job, daysAgo * DAY_MS);
   const seconds = (Date.now() - daysAgo * DAY_MS) / 1_000;
   utimesSync(join(folder, `ledger/${job}.1.json`), seconds, seconds);
   const path = join(folder, `jobs/${job}.1`);
@@ -63,6 +73,14 @@ describe("the folder of ended jobs", () => {
     expect(retention.isGone("1.1", join(old, "logs/stdout.txt"))).toBe(true);
     expect(retention.isGone("2.1", join(young, "logs/stdout.txt"))).toBe(false);
     expect(await retention.leftovers()).toMatchObject({ jobs: 3 });
+  });
+
+  it("counts the age of a log from the end of its job, by the leader's clock", async () => {
+    const first = await attempt(1, 40);
+    ages.set(1, DAY_MS);
+    answer = { removed: [], ended: [1] };
+    await retentionWith().tidy();
+    expect(readdirSync(first)).toEqual(["logs", "work"]);
   });
 
   it("loses everything once the operator says after how long", async () => {

@@ -1,11 +1,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { readdir, statfs } from "node:fs/promises";
+import { statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { setImmediate as pause } from "node:timers/promises";
-import type { HeldJobsReply } from "../../proto/gen/gpumesh/v1/HeldJobsReply.ts";
 import type { HeldJobsRequest__Output } from "../../proto/gen/gpumesh/v1/HeldJobsRequest.ts";
 import type { Leftovers } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
-import type { SettledJobsReply__Output } from "../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
+import { listNames } from "../../runtime/list-names.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import { jobId, type JobId } from "../../scheduler/model/ids.ts";
@@ -14,22 +13,15 @@ import { jobOfKey } from "../agent/ledger.ts";
 import { TRACES, unpackedMark } from "../agent/output/job-files.ts";
 import { timesFolder } from "../agent/output/output-times.ts";
 import { diskUseOf, removeEmptyFolders, removeFolders } from "./disk-use.ts";
+import type { GateClient, Settled } from "./gate-client.ts";
 import { selectForDeletion, type EndedAttempt, type RetentionPolicy } from "./retention-policy.ts";
 
-/** Between two looks at the disk; less where the rules have shorter times. */
-const LOOK_MS_MAX = 600_000;
-const LOOK_MS_MIN = 10_000;
-/** While no leader answers. */
-const AGAIN_MS = 5_000;
-const ASKED_AT_ONCE = 10_000;
+const LARGEST_NAMED = 10;
 const NAMES_AT_ONCE = 500;
 /** The folders of an attempt with nothing but output texts. */
 const OUTPUT_FOLDERS = [LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME] as const;
 /** Besides its texts, an attempt has its own folder and an entry in the ledger. */
 const ATTEMPT_BYTES = 8_192;
-
-/** What the leader says about jobs of which this node has files. */
-export type Settled = Pick<SettledJobsReply__Output, "removed" | "ended" | "term">;
 
 export interface RetentionOptions {
   /** The daemon's data folder. */
@@ -38,12 +30,12 @@ export interface RetentionOptions {
   readonly scratch?: string;
   readonly agent: Pick<Agent, "forget" | "endedAtMs">;
   readonly rules: RetentionPolicy;
-  /** Rejects while no leader answers. */
-  readonly askLeader: (jobs: readonly number[]) => Promise<Settled>;
+  readonly self: string;
+  readonly gate: Pick<GateClient, "settle" | "reportExpiry">;
   readonly log: Logger;
 }
 
-/** What ended jobs take of this node's disk, and how it becomes free. */
+/** Deletes the folders of this node's own attempts, for the collector. */
 export class Retention {
   readonly #options: RetentionOptions;
   readonly #jobsDir: string;
@@ -55,10 +47,10 @@ export class Retention {
     this.#sinceMs = firstUse(join(options.folder, "job-room"));
   }
 
-  /** Answers the leader. */
-  async clear({ jobIds, onlyCount, term }: HeldJobsRequest__Output): Promise<HeldJobsReply> {
+  /** Returns the bytes that it has freed, or would free. */
+  async clear({ jobIds, onlyCount, term }: HeldJobsRequest__Output): Promise<number> {
     const jobs = new Set(jobIds.map(jobId));
-    return { bytes: onlyCount ? await this.bytesOf(jobs) : await this.remove(jobs, term) };
+    return onlyCount ? this.bytesOf(jobs) : this.remove(jobs, term);
   }
 
   /** What the folders of these jobs take on the disk. */
@@ -79,57 +71,35 @@ export class Retention {
   }
 
   async leftovers(): Promise<Leftovers> {
-    const ended = (await this.#endedAmong(await this.#names())).map(({ name }) => name);
-    const folders = ended.map((name) => join(this.#jobsDir, name));
+    const names = await this.#names();
+    const ended = new Set((await this.#endedAmong(names)).map(({ name }) => name));
+    // A running attempt's folder may be a link.
+    const uses = await diskUseOf(names.map((name) => join(this.#jobsDir, name, "/")));
+    const byJob = Array.from(
+      Map.groupBy(uses, (_, at) => jobOfKey(names[at] ?? "")),
+      ([job, all]) => [String(job), sum(all)] as const,
+    );
+    const folder = dirname(this.#jobsDir);
+    const { bavail, bsize } = await statfs(folder);
     return {
-      jobs: new Set(ended.map(jobOfKey)).size,
-      bytes: sum(await diskUseOf(folders)),
-      outputBytes: sum(await this.#outputsOf(ended)),
+      jobs: new Set([...ended].map(jobOfKey)).size,
+      bytes: sum(uses.filter((_, at) => ended.has(names[at] ?? ""))),
+      outputBytes: sum(await this.#outputsOf([...ended])),
+      largest: Object.fromEntries(byJob.toSorted(([, a], [, b]) => b - a).slice(0, LARGEST_NAMED)),
+      folder,
+      freeBytes: bavail * bsize,
     };
   }
 
   /** Removes what was removed while this node was away, and then what the rules say. */
-  async tidy(nowMs = Date.now()): Promise<void> {
+  async tidy(): Promise<void> {
     const names = await this.#names();
-    const jobs = [...new Set(names.flatMap((name) => jobOfKey(name) ?? []))];
-    const ended = new Set<number>();
-    let term = 0;
-    for (let at = 0; at < jobs.length; at += ASKED_AT_ONCE) {
-      const settled = await this.#options.askLeader(jobs.slice(at, at + ASKED_AT_ONCE));
-      ({ term } = settled);
-      if (settled.removed.length > 0) await this.remove(new Set(settled.removed.map(jobId)), term);
-      for (const job of settled.ended) ended.add(job);
-    }
+    const settled = await this.#options.gate.settle(names.flatMap((name) => jobOfKey(name) ?? []));
+    if (settled.removed.length > 0) await this.remove(new Set(settled.removed.map(jobId)), settled.term);
     await this.#keepRules(
-      names.filter((name) => ended.has(jobOfKey(name) ?? 0)),
-      term,
-      nowMs,
+      names.filter((name) => settled.ages.has(jobOfKey(name) ?? 0)),
+      settled,
     );
-  }
-
-  /** Tidies as soon as a leader answers, and then from time to time. */
-  tidyUntil(signal: AbortSignal): void {
-    const { rules, log } = this.#options;
-    const shortestMs = Math.min(rules.outputMs, rules.filesMs) / 10;
-    const everyMs = Math.max(LOOK_MS_MIN, Math.min(LOOK_MS_MAX, shortestMs));
-    let timer: NodeJS.Timeout | undefined;
-    let told = "";
-    const later = (ms: number): void => {
-      if (!signal.aborted) timer = setTimeout(look, ms).unref();
-    };
-    const look = (): void => {
-      this.tidy().then(
-        () => later(everyMs),
-        (error: unknown) => {
-          const why = String(error);
-          if (why !== told) log(`the files of ended jobs cannot be inspected: ${why}`, "warn");
-          told = why;
-          later(AGAIN_MS);
-        },
-      );
-    };
-    signal.addEventListener("abort", () => clearTimeout(timer), { once: true });
-    later(AGAIN_MS);
   }
 
   /** Whether this node has removed the output texts of the ended attempt, of which `path` was one. */
@@ -139,13 +109,14 @@ export class Retention {
     return folder !== undefined && !existsSync(folder) && this.#options.agent.endedAtMs(attempt) !== null;
   }
 
-  async #keepRules(names: readonly string[], term: number, nowMs: number): Promise<void> {
-    const { rules, log } = this.#options;
+  async #keepRules(names: readonly string[], { ages, term }: Settled): Promise<void> {
+    const { rules, gate, self, log } = this.#options;
     const { bsize, blocks, bfree } = await statfs(dirname(this.#jobsDir));
     const diskBytes = bsize * blocks;
     const isNew = ({ endedAtMs }: { readonly endedAtMs: number }): boolean => endedAtMs >= this.#sinceMs;
-    const oldMs = nowMs - Math.min(rules.outputMs, rules.filesMs);
-    const ended = (await this.#endedAmong(names)).filter(isNew);
+    const ended = (await this.#endedAmong(names))
+      .filter(isNew)
+      .map(({ name }) => ({ name, ageMs: ages.get(jobOfKey(name) ?? 0) ?? 0 }));
     const untidy = ended.filter(({ name }) => existsSync(join(this.#jobsDir, name, TRACES[0])));
     await this.#prune(
       untidy.map(({ name }) => name),
@@ -154,21 +125,18 @@ export class Retention {
     );
     // Measuring takes long with many jobs, and is seldom needed.
     const isTight = bsize * (blocks - bfree) > rules.outputShare * diskBytes;
-    if (!isTight && !ended.some(({ endedAtMs }) => endedAtMs < oldMs)) return;
+    if (!isTight && !ended.some(({ ageMs }) => ageMs > Math.min(rules.outputMs, rules.filesMs))) return;
     const sizes = await this.#outputsOf(ended.map(({ name }) => name));
     const attempts = ended.map((one, at): EndedAttempt => ({
       ...one,
       outputBytes: sizes[at] ? sizes[at] + ATTEMPT_BYTES : 0,
     }));
-    const { folders, outputs } = selectForDeletion(attempts, rules, {
-      nowMs,
-      sinceMs: this.#sinceMs,
-      diskBytes,
-    });
+    const { folders, outputs } = selectForDeletion(attempts, rules, diskBytes);
     // A job's attempts go together, after the last one.
     const kept = new Set(names.filter((name) => !folders.includes(name)).map(jobOfKey));
     const jobs = new Set(folders.flatMap((name) => jobOfKey(name) ?? []).filter((job) => !kept.has(job)));
     if (jobs.size > 0) {
+      await gate.reportExpiry(folders.flatMap((name) => (kept.has(jobOfKey(name)) ? [] : `${name}/${self}`)));
       const bytes = await this.remove(jobs, term);
       log(`removed the files of ${jobs.size} ended jobs (${mib(bytes)}), as set by --keep-job-files`);
     }
@@ -196,8 +164,8 @@ export class Retention {
     if (jobs.size > 0) await this.#options.agent.forget(jobs, term);
   }
 
-  async #endedAmong(names: readonly string[]): Promise<readonly Pick<EndedAttempt, "name" | "endedAtMs">[]> {
-    const ended: Pick<EndedAttempt, "name" | "endedAtMs">[] = [];
+  async #endedAmong(names: readonly string[]): Promise<readonly { name: string; endedAtMs: number }[]> {
+    const ended: { name: string; endedAtMs: number }[] = [];
     for (const [nth, name] of names.entries()) {
       // The daemon has to renew its lease meanwhile.
       if (nth % NAMES_AT_ONCE === 0) await pause();
@@ -237,7 +205,7 @@ export class Retention {
 
   /** The attempts with a folder here; none before the first job. */
   async #names(): Promise<readonly string[]> {
-    const names = await readdir(this.#jobsDir).catch(() => []);
+    const names = await listNames(this.#jobsDir);
     return names.filter((name) => jobOfKey(name) !== null);
   }
 }

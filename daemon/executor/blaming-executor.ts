@@ -1,3 +1,4 @@
+import { DISK_FILLED_BY } from "../../scheduler/model/job/part-report.ts";
 import type { CommandExit, PartHandle } from "./executor.ts";
 import { tokenEntry } from "./part-folder.ts";
 import { ProcessExecutor } from "./process-executor.ts";
@@ -9,6 +10,8 @@ const EXIT_TERM = 143;
 
 /** Runs commands as processes. It can also end the commands of a job because of something that the job has done. */
 export class BlamingExecutor extends ProcessExecutor {
+  /** The job, such as `job 12`, that has just filled a disk of this node; null for none. */
+  findCulprit = (): Promise<string | null> => Promise.resolve(null);
   readonly #reasons = new Map<string, string>();
 
   /** The live processes of the part. */
@@ -35,6 +38,10 @@ export class BlamingExecutor extends ProcessExecutor {
     const exit = await super.wait(part, name, signal);
     const reason = this.#reasons.get(part.id);
     const { code, endedBy } = exit;
+    const culprit =
+      reason === undefined && endedBy === "itself" && code !== 0 ? await this.findCulprit() : null;
+    if (culprit !== null && culprit !== `job ${Number.parseInt(part.id, 10)}`)
+      return { ...exit, reason: `${DISK_FILLED_BY} ${culprit}` };
     if (reason === undefined || endedBy === "deadline" || (endedBy === "itself" && code === 0)) return exit;
     // A command that exits with 0 when it is asked to end has failed all the same.
     return { ...exit, code: code === 0 ? EXIT_TERM : code, endedBy: "itself", reason };

@@ -57,7 +57,7 @@ describe("checkMachineHealth", () => {
     [{ disk: { ...disk, freeFiles: 0 } }, "the disk of /data has only 0 free inodes: delete files"],
     [
       { clockAheadMs: -47_100 },
-      "its clock is 47 s behind the leader's: sync both clocks with chronyd or systemd-timesyncd",
+      "its clock is 47 s behind the mesh's: sync it and the leader's with chronyd or systemd-timesyncd",
     ],
     [
       { hanging: ["/mnt/a"] },

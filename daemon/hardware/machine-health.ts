@@ -78,7 +78,7 @@ export function checkMachineHealth(
   if (diskProblem !== null) found.push({ kind: "disk", stopsJobs: true, reason: diskProblem });
   if (Math.abs(clockAheadMs) > CLOCK_OFF_MAX_MS) {
     const off = `${Math.round(Math.abs(clockAheadMs) / 1_000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
-    const reason = `its clock is ${off} the leader's: sync both clocks with chronyd or systemd-timesyncd`;
+    const reason = `its clock is ${off} the mesh's: sync it and the leader's with chronyd or systemd-timesyncd`;
     // Jobs may go on, because the wrong clock may be the leader's. Then all other machines seem to be off.
     found.push({ kind: "clock", stopsJobs: false, reason });
   }

@@ -61,7 +61,7 @@ export function startCaRotation(options: RotationOptions): () => void {
 }
 
 /** Resolves once the node has a new certificate and the trusted authorities on its disk. */
-async function update({ peers, now }: RotationOptions, keys: MeshKeys, node: NodeRecord): Promise<KeyHolder> {
+async function update({ peers }: RotationOptions, keys: MeshKeys, node: NodeRecord): Promise<KeyHolder> {
   const signal = AbortSignal.timeout(NODE_TIMEOUT_MS);
   const authorities = trustedAuthorities(keys);
   const shown = await callPeer<{ certificate: string }>(peers, node.id, signal, ({ nodeCertificate }, done) =>
@@ -72,7 +72,7 @@ async function update({ peers, now }: RotationOptions, keys: MeshKeys, node: Nod
     throw new Error(`node ${node.id}: its certificate is not signed by a trusted CA key`);
   const { authority, rotation } = keys;
   const request = {
-    certificate: await renewed(authority, present, new Date(now())),
+    certificate: await renewed(authority, present, new Date()),
     authorities,
     keptHolders: rotation?.stage.kind === "retired" ? rotation.certified.map(({ digest }) => digest) : [],
   };

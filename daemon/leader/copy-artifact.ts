@@ -6,7 +6,8 @@ import { supports } from "../../scheduler/model/format.ts";
 import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
 import { RESULT_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
 import { holdersOf, logsOnNodes } from "../../scheduler/state/artifacts/catalogue.ts";
-import { sourcesOf, type DueCopy } from "../../scheduler/state/artifacts/plan.ts";
+import { sourcesOf } from "../../scheduler/state/artifacts/plan.ts";
+import type { PlannedCopy } from "../../scheduler/state/artifacts/repair-queue.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import { resultSources } from "../mesh/members/preferred.ts";
@@ -24,11 +25,7 @@ export interface CopyOptions {
   readonly now: () => number;
 }
 
-interface Try {
-  readonly due: DueCopy;
-  readonly to: NodeId;
-  /** Of the earlier tries. */
-  readonly failures: number;
+interface Try extends PlannedCopy {
   readonly signal: AbortSignal;
 }
 
@@ -79,30 +76,34 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
 
 /** Returns the part with its new holders, or as lost. Null if no node has the files of a part that is not at risk. */
 async function copyResults(
-  { directory, peers, store }: CopyOptions,
+  { directory, peers, store, now }: CopyOptions,
   part: ResultPart,
   { due: { why, artifact }, to, failures }: Try,
 ): Promise<ResultPart | null> {
   const { job, attempt, node, holders } = part;
   const request = { jobId: job, attempt, node, to };
   const isOld = !supports(store.view(), "artifacts");
+  const hasGate = supports(store.view(), "deletionGate");
   // With any limit, the copy leaves some of the other disk free.
-  const limit = isOld || why === "eager" ? RESULT_BYTES_MAX : Number.MAX_SAFE_INTEGER;
+  const limit = isOld || (why === "eager" && !hasGate) ? RESULT_BYTES_MAX : Number.MAX_SAFE_INTEGER;
   const maxBytes = why === "repair" || part.atRisk === "keep" ? 0 : limit;
   const [logsOn] = logsOnNodes(store.view(), [node])
     .flatMap((logs) => sourcesOf(store.view(), logs))
     .filter((holder) => holder !== node);
-  // Only `outputs.keep` makes whole copies that the state does not know of.
+  // Before format 5, `outputs.keep` made whole copies that the state does not know of.
   const sources = artifact.copies === 1 || part.lost ? holders : resultSources(directory, part);
-  const gone = { ...part, lost: { reason: "no other node had a copy", ...(logsOn && { logsOn }) } };
+  const { noSpaceOn, ...rest } = part;
+  const gone = { ...rest, lost: { reason: "no other node had a copy", ...(logsOn && { logsOn }) } };
   try {
     const made = await copy(peers, sources, { ...request, maxBytes });
     if (made !== null)
       return { job, attempt, node, holders: [made.source, to], ...(!isOld && { bytes: made.bytes }) };
   } catch (error) {
     const { code, details: reason } = error as ServiceError;
+    if (hasGate && code === status.RESOURCE_EXHAUSTED && noSpaceOn === undefined)
+      await store.propose({ kind: "noteResultCopy", at: now(), part: { ...part, noSpaceOn: to } });
     if (why === "eager" && (code === status.OUT_OF_RANGE || code === status.DATA_LOSS))
-      return { ...part, notCopied: reason };
+      return { ...rest, notCopied: reason };
     if (!isOld && why !== "orphan") throw error;
     if (why === "repair" || (code !== status.OUT_OF_RANGE && failures < EVACUATION_FAILURES_MAX)) throw error;
     if (why === "orphan") return gone;

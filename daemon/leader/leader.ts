@@ -3,9 +3,11 @@ import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Directory } from "../mesh/members/directory.ts";
+import type { MeshClock } from "../mesh/mesh-clock.ts";
 import type { Leadership, Store } from "../state-store/store.ts";
 import { startCaRotation } from "./ca-rotation.ts";
 import { startBackups } from "../backup/schedule.ts";
+import { startClockJumps } from "./clock-jumps.ts";
 import { startEvictions } from "./evictions.ts";
 import { startBootstrap } from "./bootstrap.ts";
 import type { Answers } from "./inquiry.ts";
@@ -40,6 +42,8 @@ export interface LeaderOptions {
   /** Reaches the nodes that copy results; absent where none does. */
   readonly peers?: Peers;
   readonly now: () => number;
+  /** The source of `now`; absent where nobody watches for jumps. */
+  readonly clock?: MeshClock | undefined;
   /** The first commands of a new mesh; null on every daemon except the bootstrap node. */
   readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
   readonly log: Logger;
@@ -100,7 +104,8 @@ export class Leader {
   }
 
   #begin(term: number): void {
-    const { store, directory, inquire, notifier, maker, peers, now, meshBootstrap, log } = this.#options;
+    const { store, directory, inquire, notifier, maker, peers, now, clock, meshBootstrap, log } =
+      this.#options;
     log(`leading in term ${term}`);
     const leases = new Leases({ store, inquire, now, log });
     const onClone = (original: string, address: string): void =>
@@ -114,6 +119,9 @@ export class Leader {
       () => sessions.stop(),
       startMembership(store, directory),
       startScheduling({ store, now, token, log, isInDoubt: (node) => leases.isInDoubt(node) }),
+      ...(clock === undefined
+        ? []
+        : [startClockJumps({ store, clock, clocks: () => sessions.clocks(), log })]),
       startNodeTimeouts({ store, now, log }),
       startSweeping({ store, now, log }),
       startVoters({ store, now, log }),

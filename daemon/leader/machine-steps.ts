@@ -1,7 +1,7 @@
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
-import { catalogue } from "../../scheduler/state/artifacts/catalogue.ts";
-import { isWorthWaitingFor } from "../../scheduler/state/artifacts/emptying.ts";
+import { decideDeletion } from "../../scheduler/state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../scheduler/state/artifacts/lookup.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
 import { failsByVanishing } from "../../scheduler/state/cloud/probation.ts";
@@ -83,7 +83,11 @@ function withMachine(
   if (state.kind === "asked") return propose({ kind: "noteMachine", at, machine: name, is: "made" });
   if (there.state === "starting" || there.state === "running") return [];
   // Its disk is intact, and it may be started again. The autoscaler gives it up once it has no last copy.
-  if (there.state === "stopped" && isWorthWaitingFor(view, catalogue(view, at).values(), name)) return [];
+  if (
+    there.state === "stopped" &&
+    decideDeletion(new CatalogueLookup(view, at), name, { kind: "eviction" }).kind === "keep"
+  )
+    return [];
   const { problem } = there;
   // A shortage passes by itself, so it must not count towards stopping the pool.
   const isShortage = problem?.kind === "capacity" || problem?.kind === "quota";

@@ -39,6 +39,8 @@ export interface SessionsOptions {
 }
 
 interface NodeConnection {
+  /** Its machine's clock, compared with the mesh's. */
+  clockAheadMs?: number;
   readonly node: NodeId;
   readonly stream: SessionStream;
   readonly session: Session;
@@ -142,7 +144,8 @@ export class Sessions {
     }
     if (message.report) return this.#report(line, message.report);
     if (!message.renewal) return;
-    const { sequence, witnessGeneration, activities, gpuReadings } = message.renewal;
+    const { sequence, witnessGeneration, activities, gpuReadings, wallMs } = message.renewal;
+    if (wallMs > 0) line.clockAheadMs = wallMs - this.#options.now();
     const hadEnded = (name: string): boolean => line.activities[name]?.ranksEnded === true;
     const hasChanged = Object.entries(activities).some(
       ([name, { ranksEnded }]) => ranksEnded && !hadEnded(name),
@@ -154,6 +157,14 @@ export class Sessions {
     const acknowledge = (): void =>
       this.#send(line, { renewalAccepted: { sequence, nowMs: this.#options.now() } });
     this.#options.leases.renewed(line.node, line.session, witnessGeneration, acknowledge);
+  }
+
+  /** How far the clock of each ready node is ahead of the mesh's. */
+  clocks(): readonly number[] {
+    const { nodes } = this.#options.store.view();
+    return [...this.#lines.values()].flatMap(({ node, clockAheadMs }) =>
+      nodes.get(node)?.state.kind === "ready" ? (clockAheadMs ?? []) : [],
+    );
   }
 
   /** Every renewal repeats the readings of the node's trials, so a rung that was not committed comes again. */

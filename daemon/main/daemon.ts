@@ -30,11 +30,13 @@ import { deviceHolders } from "../hardware/device-holders.ts";
 import type { HttpPort } from "../http/http-port.ts";
 import { PeerDiscovery } from "../mesh/members/peer-discovery.ts";
 import { Directory } from "../mesh/members/directory.ts";
+import type { MeshClock } from "../mesh/mesh-clock.ts";
 import { createListener } from "../mesh/tls/listener.ts";
 import { Peers } from "../mesh/peers.ts";
 import { whyRevoked } from "../mesh/tls/revocation.ts";
 import { Witness } from "../mesh/witness/witness.ts";
 import { LinkWatch } from "../node/link-watch.ts";
+import { openClock } from "../node/open-clock.ts";
 import type { Credentials } from "../security/credentials-store.ts";
 import { readDaemonCredentials } from "../security/credentials-store.ts";
 import { formatJoinToken } from "../security/join-token.ts";
@@ -51,13 +53,12 @@ import { diskUsers, type DiskUser } from "../disk-space/disk-users.ts";
 import { DiskWatch } from "../disk-space/disk-watch.ts";
 import { AuditTrail } from "../api/audit/audit-trail.ts";
 import { HttpService, openHttp } from "../http/http-service.ts";
-import { openRetention } from "../disk-space/open-retention.ts";
 import { OwnCertificate, renewalBy } from "../node/own-certificate.ts";
 import { OwnFacts } from "../node/own-facts.ts";
 import { machineMaker, ownProviders } from "./machine-maker.ts";
 import { VERSION } from "../setup/version.ts";
 import { processesOf } from "../node/processes-of.ts";
-import { maintainStorage } from "./maintain-storage.ts";
+import { maintainStorage, openCollector } from "./maintain-storage.ts";
 import { NodeRefused } from "./refusal.ts";
 import { RaftMember } from "./raft-member.ts";
 import { jobPaths } from "../node/job-paths.ts";
@@ -89,6 +90,7 @@ export class Daemon {
   readonly #links: LinkWatch;
   readonly #witness = new Witness();
   readonly #facts: OwnFacts;
+  readonly #clock: MeshClock;
   readonly #trail: AuditTrail;
   readonly #raft: RaftMember;
   readonly #events = new EventEmitter<{
@@ -112,6 +114,7 @@ export class Daemon {
     this.#options = options;
     this.#config = config;
     this.#facts = facts;
+    this.#clock = openClock(options.folder.path, this.#ending.signal);
     this.#trail = new AuditTrail(join(options.folder.path, "audit"), options.log);
     this.#directory = options.folder.readDirectory() ?? new Directory(config.meshId, []);
     this.#kept = new KeptDirectory(this.#directory, options.folder, options.log);
@@ -145,6 +148,7 @@ export class Daemon {
       openChannel: this.#certificate.openChannel,
       maker: () => machineMaker(options.folder, config, this.#apiContext()),
       inquiry: { self: config.name, peers: this.#peers, witness: this.#witness, bootClockMs },
+      clock: this.#clock,
       onRole: () => this.#agent?.factsChanged(),
       log: options.log,
       onFatal: options.onFatal,
@@ -208,7 +212,7 @@ export class Daemon {
         log: options.log,
       });
       daemon = new Daemon(options, config, credentials.credentials, facts);
-      await daemon.#start(scratch);
+      await daemon.#start(scratch, watches);
       daemon.#unlock = unlock;
       return daemon;
     } catch (error) {
@@ -236,7 +240,7 @@ export class Daemon {
     await this.#unlock();
   }
 
-  async #start(scratch: Scratch): Promise<void> {
+  async #start(scratch: Scratch, disks: readonly DiskWatch[]): Promise<void> {
     const { folder, log } = this.#options;
     const { name, meshId, advertise } = this.#config;
     if (folder.readWelcomedBoot() === readBootId()) this.#witness.open();
@@ -246,6 +250,9 @@ export class Daemon {
     });
 
     const execution = prepareExecution(folder, this.#config, this.#facts);
+    // A search that fails must not hide the command's exit.
+    execution.executor.findCulprit = async () =>
+      (await Promise.all(disks.map((disk) => disk.findCulprit().catch(() => null)))).find(Boolean) ?? null;
     const stores = this.#openStorage(execution);
     const agent = await this.#openAgent(execution, stores);
     await this.#startShell(agent);
@@ -253,9 +260,10 @@ export class Daemon {
     // A voter can do this while all certificates of the mesh have ended.
     if (this.#raft.replica !== null) await this.#certificate.check();
     const http = this.#createHttpService(stores);
+    const deleting = openCollector(stores, { folder, agent }, retentionPolicyOf(this.#config));
     const servers = this.#createServers(
       execution,
-      { ...stores, scratchProblem: scratch.problem },
+      { ...stores, ...deleting, scratchProblem: scratch.problem },
       agent,
       http,
     );
@@ -265,15 +273,19 @@ export class Daemon {
     this.#peerDiscovery.start();
     await this.#links.start(folder.readWelcomedBoot() === null, this.#ending.signal);
     agent.start();
-    this.#maintain(stores, scratch);
+    this.#restartOnChanges(scratch);
+    if (scratch.problem === null) {
+      maintainStorage(stores, { folder, agent }, () => this.#options.lease.session, this.#ending.signal);
+      deleting.collector.runUntil(this.#ending.signal);
+    }
     await this.#facts.watch(() => agent.factsChanged());
     await this.#openHttpPort(http);
     writeFileSync(folder.readyFile, `${advertise}\n`);
     log(`serving on ${advertise} as ${name} of mesh ${meshId}`);
   }
 
-  #maintain(stores: NodeStorage, scratch: Scratch): void {
-    const { folder, lease, onFatal } = this.#options;
+  #restartOnChanges(scratch: Scratch): void {
+    const { folder, onFatal } = this.#options;
     const ending = this.#ending.signal;
     const restartOnChange = (): void => {
       if (scratch.hasChanged)
@@ -287,13 +299,6 @@ export class Daemon {
     };
     if (this.#config.followsAddress)
       every(2_000, restartAtNewAddress, { signal: ending, onError: () => undefined });
-    if (scratch.problem === null)
-      maintainStorage(stores, {
-        folder,
-        policy: retentionPolicyOf(this.#config),
-        session: () => lease.session,
-        ending,
-      });
   }
 
   #openStorage({ processes }: Execution): NodeStorage {
@@ -359,7 +364,10 @@ export class Daemon {
         this.#options.onFatal(new NodeRefused(reason));
       },
       onWelcome: () => this.#welcomed(),
-      onLeaderClock: (nowMs) => this.#facts.leaderClock(nowMs),
+      onLeaderClock: (nowMs) => {
+        if (this.#leaderName() !== this.#config.name) this.#clock.set(nowMs);
+        this.#facts.leaderClock(nowMs);
+      },
       onPoolSettings: (settingsJson) => void this.#facts.followPool(settingsJson),
       log,
     });
@@ -392,7 +400,7 @@ export class Daemon {
 
   #createServers(
     { processes, jobs }: Execution,
-    stores: NodeStorage & Pick<ServersOptions, "scratchProblem">,
+    stores: NodeStorage & Pick<ServersOptions, "scratchProblem" | "collector" | "retention">,
     agent: Agent,
     http: HttpService,
   ): Servers {
@@ -410,7 +418,6 @@ export class Daemon {
       ...stores,
       jobFiles: new JobFilesService(agent, jobs),
       trail: this.#trail,
-      retention: openRetention(folder, this.#config, agent, mesh, this.#ending.signal),
       runAs: this.#config.runAs,
       replica: () => this.#raft.replica,
       voter: () => this.#raft.voter,
@@ -498,7 +505,7 @@ export class Daemon {
       store: () => this.#raft.voter?.store ?? null,
       directory: this.#directory,
       peers: this.#peers,
-      now: () => Date.now(),
+      now: this.#clock.now,
       silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
       gpuMeterOf: (node) => this.#raft.replica?.leader.gpuMeterOf(node) ?? null,
       activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,

@@ -1,26 +1,35 @@
 import { existsSync } from "node:fs";
-import { rm, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { listNames } from "../../runtime/list-names.ts";
 import { parseLogsKey } from "../../scheduler/model/copies.ts";
 import { parseResultsKey } from "../../scheduler/model/job/results.ts";
+import type { Agent } from "../agent/agent.ts";
+import { jobOfKey } from "../agent/ledger.ts";
 import { cleanSetups } from "../agent/part/code-setup/clean-setups.ts";
 import { Audit, type AuditOptions } from "../artifacts/audit.ts";
-import { CACHE_MS, Collector } from "../artifacts/collector.ts";
+import { CACHE_MS } from "../artifacts/cache.ts";
 import { collectReceipts } from "../artifacts/receipts.ts";
-import { selectForDeletion, type RetentionPolicy } from "../disk-space/retention-policy.ts";
+import { Collector } from "../disk-space/collector.ts";
+import { GateClient } from "../disk-space/gate-client.ts";
+import type { RetentionPolicy } from "../disk-space/retention-policy.ts";
+import { Retention } from "../disk-space/retention.ts";
+import { PulledImages } from "../executor/containers/pulled-images.ts";
 import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 
-interface Maintenance {
+interface Maintained {
   readonly folder: DataFolder;
-  readonly policy: RetentionPolicy;
-  readonly session: () => number | null;
-  readonly ending: AbortSignal;
+  readonly agent: Agent;
 }
 
-/** Copies this node's logs, audits its artifacts and collects the unneeded ones, until the daemon shuts down. */
-export function maintainStorage(stores: NodeStorage, { folder, policy, session, ending }: Maintenance): void {
-  const { mesh, blobStore, transfers, checkpoints, dataSets, logCopies, logShipper, receiptsRoot } = stores;
+/** Copies this node's logs and audits its artifacts, until the daemon shuts down. */
+export function maintainStorage(
+  stores: NodeStorage,
+  { folder, agent }: Maintained,
+  session: () => number | null,
+  ending: AbortSignal,
+): void {
+  const { mesh, blobStore, transfers, logCopies, logShipper } = stores;
   const { chunks, results } = blobStore;
   logShipper.shipUntil(ending);
 
@@ -34,38 +43,42 @@ export function maintainStorage(stores: NodeStorage, { folder, policy, session, 
       return isOwn || (await results.written(part)) !== null;
     },
   };
-  new Audit({ ...mesh, checks, labels: () => transfers.labels(), session }).repeatUntil(ending);
+  const attempts = async (): Promise<string[]> =>
+    (await listNames(folder.jobs)).filter((name) => {
+      const [job, attempt] = [jobOfKey(name), Number(name.split(".")[1])];
+      return job !== null && agent.part(job, attempt)?.entry.noResults !== true;
+    });
+  new Audit({ ...mesh, checks, attempts, labels: () => transfers.labels(), session }).repeatUntil(ending);
+}
 
-  const collector = new Collector(mesh);
+export function openCollector(
+  stores: NodeStorage,
+  { folder, agent }: Maintained,
+  policy: RetentionPolicy,
+): { readonly collector: Collector; readonly retention: Retention } {
+  const { mesh, blobStore, transfers, checkpoints, dataSets, logCopies, receiptsRoot } = stores;
+  const { chunks, results } = blobStore;
+  const common = { gate: new GateClient(mesh), scratch: folder.scratch, log: mesh.log };
+  const retention = new Retention({ ...common, folder: folder.path, self: mesh.self, agent, rules: policy });
   const isStored = async (digest: string): Promise<boolean> =>
     (await transfers.hasBlock(digest)) ||
     (await chunks.has(Buffer.from(digest, "hex"))) ||
     blobStore.has(digest);
-  const collectLogs = async (): Promise<void> => {
-    const attempts = [];
-    for await (const attempt of logCopies.attempts()) attempts.push(attempt);
-    const { ended, removed } = await collector.findSettled(new Set(attempts.map(({ job }) => job)));
-    const { bsize, blocks } = await statfs(folder.scratch);
-    const disk = { nowMs: Date.now(), sinceMs: 0, diskBytes: bsize * blocks };
-    const { folders, outputs } = selectForDeletion(
-      attempts.filter(({ job }) => ended.has(job)),
-      policy,
-      disk,
-    );
-    for (const path of [
-      ...folders,
-      ...outputs,
-      ...attempts.flatMap(({ job, name }) => (removed.has(job) ? name : [])),
-    ])
-      await rm(path, { recursive: true, force: true });
-  };
-  const passes = [
-    ...[dataSets, chunks, checkpoints.trees].map((cache) => () => collector.collect(cache)),
-    async () => results.remove((await collector.findSettled(await results.jobs())).removed),
-    collectLogs,
-    () => chunks.removeStrays(Date.now() - CACHE_MS),
-    () => collectReceipts(receiptsRoot, isStored),
-    () => cleanSetups(folder.scratch),
-  ];
-  Collector.repeatUntil(ending, passes, mesh.log);
+  const collector = new Collector({
+    ...common,
+    retention,
+    results,
+    logCopies,
+    policy,
+    isMember: (node) => mesh.directory.byName(node) !== undefined,
+    trees: checkpoints.trees,
+    caches: [dataSets, chunks, checkpoints.trees, new PulledImages(folder.executor)],
+    labels: () => transfers.labels(),
+    housekeeping: [
+      () => chunks.removeStrays(Date.now() - CACHE_MS),
+      () => collectReceipts(receiptsRoot, isStored),
+      (isUrgent) => cleanSetups(folder.scratch, isUrgent),
+    ],
+  });
+  return { collector, retention };
 }

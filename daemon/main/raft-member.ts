@@ -1,6 +1,7 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import type { MachineMaker } from "../leader/machines.ts";
 import type { RaftRole } from "../mesh/members/directory.ts";
+import type { MeshClock } from "../mesh/mesh-clock.ts";
 import { LogSuperseded } from "../raft/log/raft-log.ts";
 import { bootstrapCommands } from "../setup/bootstrap-commands.ts";
 import { SetupError, type DaemonConfig, type DataFolder } from "../setup/data-folder.ts";
@@ -18,6 +19,7 @@ interface RaftMemberOptions extends Pick<
   readonly maker: () => MachineMaker;
   /** Called once this daemon has taken the role that a new directory gives it. */
   readonly onRole: () => void;
+  readonly clock: MeshClock;
 }
 
 /** Starts and retires this daemon's replica as its role in raft changes. */
@@ -118,7 +120,8 @@ export class RaftMember {
       maker: maker(),
       inquiry,
       meshBootstrap: meshBootstrap === null ? null : bootstrapCommands(meshBootstrap, config),
-      now: () => Date.now(),
+      now: this.#options.clock.now,
+      clock: this.#options.clock,
       log,
       onFatal: (error) => this.#replicaFailed(error),
     });

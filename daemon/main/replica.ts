@@ -10,6 +10,7 @@ import { Leader } from "../leader/leader.ts";
 import type { MachineMaker } from "../leader/machines.ts";
 import { decide, planScaling } from "../leader/scheduling.ts";
 import type { Directory } from "../mesh/members/directory.ts";
+import type { MeshClock } from "../mesh/mesh-clock.ts";
 import type { Message } from "../raft/core/core.ts";
 import { GrpcTransport } from "../raft/transport/grpc-transport.ts";
 import type { PeerGate } from "../raft/peers/peer-gate.ts";
@@ -32,6 +33,7 @@ export interface ReplicaOptions {
   readonly meshBootstrap: readonly (InitialiseMesh | AddJoinToken)[] | null;
   readonly maker: MachineMaker;
   readonly now: () => number;
+  readonly clock?: MeshClock;
   readonly log: Logger;
   readonly onFatal: (error: Error) => void;
 }
@@ -83,6 +85,7 @@ export class Replica {
       maker,
       peers: inquiry.peers,
       now,
+      clock: options.clock,
       meshBootstrap,
       log,
     });

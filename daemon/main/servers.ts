@@ -9,6 +9,7 @@ import type { Agent } from "../agent/agent.ts";
 import type { GpuResets } from "../agent/gpus/gpu-resets.ts";
 import type { JobFilesService } from "../agent/output/job-files-service.ts";
 import { holderReportCalls } from "../api/data/holder-reports.ts";
+import type { Collector } from "../disk-space/collector.ts";
 import type { Retention } from "../disk-space/retention.ts";
 import { serveProbe } from "../agent/network/remote-prober.ts";
 import { serveShell } from "../agent/remote-shell/shell-service.ts";
@@ -65,6 +66,7 @@ export interface ServersOptions extends NodeStorage {
   readonly folders: FolderServer;
   readonly jobFiles: JobFilesService;
   readonly retention: Retention;
+  readonly collector: Collector;
   readonly trail: AuditTrail;
   /** The user for jobs that name none; undefined for the daemon's own. */
   readonly runAs: string | undefined;
@@ -189,10 +191,10 @@ function peerService(options: ServersOptions): PeerHandlers {
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
     ListHeldFiles: (call) => options.jobFiles.list(call),
     ReadHeldFile: (call) => options.jobFiles.read(call),
-    ...holderCalls(options),
+    ...holderCalls({ ...options, peers: context.peers }),
     ...holderReportCalls(context),
     ClearJobs: (call, callback) => {
-      return void options.retention.clear(call.request).then(
+      return void options.collector.clear(call.request).then(
         (reply) => callback(null, reply),
         (error: unknown) => {
           options.log(`cannot delete the files of removed jobs: ${String(error)}`, "warn");

@@ -440,7 +440,7 @@ interface CheckpointStatus__Output {
    */
   'problem': (string);
   /**
-   * Until when ResumeJob can start from it; 0 if it cannot, or not yet.
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet. The year 9999 stands for "until it is removed".
    */
   'resumableUntilMs': (number);
   /**
@@ -632,6 +632,17 @@ interface Leftovers__Output {
    * How much of it are output texts.
    */
   'outputBytes': (number);
+  /**
+   * The bytes of the largest jobs, running ones included, by job number.
+   */
+  'largest': ({
+    [key: string]: number;
+  });
+  /**
+   * A folder on that disk, and its free bytes.
+   */
+  'folder': (string);
+  'freeBytes': (number);
 }
 interface Finding__Output {
   /**

@@ -34,6 +34,10 @@ import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output 
 import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from './gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
 import type { CreateSweepRequest as _gpumesh_v1_CreateSweepRequest, CreateSweepRequest__Output as _gpumesh_v1_CreateSweepRequest__Output } from './gpumesh/v1/CreateSweepRequest.ts';
+import type { DecideDeletionReply as _gpumesh_v1_DecideDeletionReply, DecideDeletionReply__Output as _gpumesh_v1_DecideDeletionReply__Output } from './gpumesh/v1/DecideDeletionReply.ts';
+import type { DecideDeletionRequest as _gpumesh_v1_DecideDeletionRequest, DecideDeletionRequest__Output as _gpumesh_v1_DecideDeletionRequest__Output } from './gpumesh/v1/DecideDeletionRequest.ts';
+import type { DeletionCandidate as _gpumesh_v1_DeletionCandidate, DeletionCandidate__Output as _gpumesh_v1_DeletionCandidate__Output } from './gpumesh/v1/DeletionCandidate.ts';
+import type { DeletionVerdict as _gpumesh_v1_DeletionVerdict, DeletionVerdict__Output as _gpumesh_v1_DeletionVerdict__Output } from './gpumesh/v1/DeletionVerdict.ts';
 import type { DialReply as _gpumesh_v1_DialReply, DialReply__Output as _gpumesh_v1_DialReply__Output } from './gpumesh/v1/DialReply.ts';
 import type { DialRequest as _gpumesh_v1_DialRequest, DialRequest__Output as _gpumesh_v1_DialRequest__Output } from './gpumesh/v1/DialRequest.ts';
 import type { Directory as _gpumesh_v1_Directory, Directory__Output as _gpumesh_v1_Directory__Output } from './gpumesh/v1/Directory.ts';
@@ -68,6 +72,7 @@ import type { GrantFilesRequest as _gpumesh_v1_GrantFilesRequest, GrantFilesRequ
 import type { GrantTransferRequest as _gpumesh_v1_GrantTransferRequest, GrantTransferRequest__Output as _gpumesh_v1_GrantTransferRequest__Output } from './gpumesh/v1/GrantTransferRequest.ts';
 import type { HasContentReply as _gpumesh_v1_HasContentReply, HasContentReply__Output as _gpumesh_v1_HasContentReply__Output } from './gpumesh/v1/HasContentReply.ts';
 import type { HasContentRequest as _gpumesh_v1_HasContentRequest, HasContentRequest__Output as _gpumesh_v1_HasContentRequest__Output } from './gpumesh/v1/HasContentRequest.ts';
+import type { HeldAttempts as _gpumesh_v1_HeldAttempts, HeldAttempts__Output as _gpumesh_v1_HeldAttempts__Output } from './gpumesh/v1/HeldAttempts.ts';
 import type { HeldCheckpointRequest as _gpumesh_v1_HeldCheckpointRequest, HeldCheckpointRequest__Output as _gpumesh_v1_HeldCheckpointRequest__Output } from './gpumesh/v1/HeldCheckpointRequest.ts';
 import type { HeldJobsReply as _gpumesh_v1_HeldJobsReply, HeldJobsReply__Output as _gpumesh_v1_HeldJobsReply__Output } from './gpumesh/v1/HeldJobsReply.ts';
 import type { HeldJobsRequest as _gpumesh_v1_HeldJobsRequest, HeldJobsRequest__Output as _gpumesh_v1_HeldJobsRequest__Output } from './gpumesh/v1/HeldJobsRequest.ts';
@@ -291,6 +296,10 @@ export interface ProtoGrpcType {
       CopyLogsRequest: MessageTypeDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsRequest__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
       CreateSweepRequest: MessageTypeDefinition<_gpumesh_v1_CreateSweepRequest, _gpumesh_v1_CreateSweepRequest__Output>
+      DecideDeletionReply: MessageTypeDefinition<_gpumesh_v1_DecideDeletionReply, _gpumesh_v1_DecideDeletionReply__Output>
+      DecideDeletionRequest: MessageTypeDefinition<_gpumesh_v1_DecideDeletionRequest, _gpumesh_v1_DecideDeletionRequest__Output>
+      DeletionCandidate: MessageTypeDefinition<_gpumesh_v1_DeletionCandidate, _gpumesh_v1_DeletionCandidate__Output>
+      DeletionVerdict: MessageTypeDefinition<_gpumesh_v1_DeletionVerdict, _gpumesh_v1_DeletionVerdict__Output>
       DialReply: MessageTypeDefinition<_gpumesh_v1_DialReply, _gpumesh_v1_DialReply__Output>
       DialRequest: MessageTypeDefinition<_gpumesh_v1_DialRequest, _gpumesh_v1_DialRequest__Output>
       Directory: MessageTypeDefinition<_gpumesh_v1_Directory, _gpumesh_v1_Directory__Output>
@@ -325,6 +334,7 @@ export interface ProtoGrpcType {
       GrantTransferRequest: MessageTypeDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_GrantTransferRequest__Output>
       HasContentReply: MessageTypeDefinition<_gpumesh_v1_HasContentReply, _gpumesh_v1_HasContentReply__Output>
       HasContentRequest: MessageTypeDefinition<_gpumesh_v1_HasContentRequest, _gpumesh_v1_HasContentRequest__Output>
+      HeldAttempts: MessageTypeDefinition<_gpumesh_v1_HeldAttempts, _gpumesh_v1_HeldAttempts__Output>
       HeldCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_HeldCheckpointRequest, _gpumesh_v1_HeldCheckpointRequest__Output>
       HeldJobsReply: MessageTypeDefinition<_gpumesh_v1_HeldJobsReply, _gpumesh_v1_HeldJobsReply__Output>
       HeldJobsRequest: MessageTypeDefinition<_gpumesh_v1_HeldJobsRequest, _gpumesh_v1_HeldJobsRequest__Output>

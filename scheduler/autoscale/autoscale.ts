@@ -3,23 +3,20 @@ import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud
 import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
-import { isWorthWaitingFor } from "../state/artifacts/emptying.ts";
+import { decideDeletion, silenceEndsAt } from "../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import { lastHolders } from "./spared.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, type Demand } from "./demand.ts";
 import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
 import { isReady } from "../model/node/node.ts";
 import { GPU_START_MS } from "../state/cloud/probation.ts";
-import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
-import { canHold } from "../state/artifacts/placement.ts";
-import { stays } from "../state/files/results.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 
 interface Stored {
   readonly holders: ReadonlyMap<NodeId, JobId>;
-  /** Reads every job, so it is called only for a machine that goes. */
-  readonly artifacts: () => ReadonlyMap<string, Artifact>;
+  readonly lookup: CatalogueLookup;
 }
 
 /**
@@ -41,8 +38,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   if (due.length > 0) return due;
   const demand = known ?? demandOf(view, now);
   const holders = lastHolders(view);
-  let all: ReturnType<typeof catalogue> | undefined;
-  const artifacts = () => (all ??= catalogue(view.committed, now));
+  const lookup = new CatalogueLookup(view.committed, now);
   const asks = demand.missing.map(({ pool, spot, job }): AskMachine => ({
     kind: "askMachine",
     at: now,
@@ -61,7 +57,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
       const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot).length;
       commands.push(
         ...fewest(view, plan, spot, kind.length + coming, now),
-        ...commandsForKind(view, plan, kind, { ...demand, holders, artifacts }, now),
+        ...commandsForKind(view, plan, kind, { ...demand, holders, lookup }, now),
       );
     }
   }
@@ -69,18 +65,24 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
 }
 
 /** The times (Unix ms) at which `autoscale` may have something to do even if nothing changes. */
-export function* autoscaleDue({ cloud }: Pick<PlanView, "cloud">): Generator<number> {
+export function* autoscaleDue({
+  cloud,
+  nodes,
+  mesh,
+}: Pick<PlanView, "cloud" | "nodes" | "mesh">): Generator<number> {
   for (const plan of cloud.plans.values()) {
     if (plan.trouble !== undefined) yield plan.trouble.until;
     if (Number.isFinite(backOffUntil(plan))) yield backOffUntil(plan);
   }
-  for (const { pool, idleSince, evacuatingSince, probation, state } of cloud.machines.values()) {
+  for (const { name, pool, idleSince, evacuatingSince, probation, state } of cloud.machines.values()) {
     if (state.kind === "unwanted") continue;
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
     if (state.kind !== "joined") yield state.since + JOIN_MS_MAX;
     else if (probation !== undefined) yield* [state.since + GPU_START_MS, state.since + PROBATION_MS];
     if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
+    const node = nodes.get(name);
+    if (node?.state.kind === "lost") yield silenceEndsAt({ mesh }, node);
   }
 }
 
@@ -106,7 +108,7 @@ function commandsForKind(
   view: PlanView,
   plan: PoolPlan,
   machines: readonly Machine[],
-  { needed, holders, artifacts }: Demand & Stored,
+  { needed, holders, lookup }: Demand & Stored,
   now: number,
 ): readonly AutoscaleCommand[] {
   const commands: AutoscaleCommand[] = [];
@@ -126,7 +128,7 @@ function commandsForKind(
     const note = (is: NoteMachine["is"]): number =>
       commands.push({ kind: "noteMachine", at: now, machine: name, is });
     const retire = (reason: string, more?: Partial<GiveUpMachine>): void => {
-      if (!mustEvacuate(view, machine, artifacts, now)) return giveUp(machine, reason, more);
+      if (!mustEvacuate(lookup, machine)) return giveUp(machine, reason, more);
       left -= 1;
       if (evacuatingSince === undefined) note("evacuating");
     };
@@ -173,27 +175,10 @@ function idleExpiry(
 }
 
 /** A machine stays until its last copies have moved. Before format 4, only results move, and for a limited time. */
-function mustEvacuate(
-  { committed: view }: PlanView,
-  { name, pool, evacuatingSince }: Machine,
-  artifacts: Stored["artifacts"],
-  now: number,
-): boolean {
-  const { files, nodes, cloud } = view;
-  const node = nodes.get(name);
-  if (cloud.plans.get(pool)?.leaving?.atOnce === true || node === undefined) return false;
-  // A lost machine may only be cut off.
-  if (node.state.kind !== "ready") return isWorthWaitingFor(view, artifacts().values(), name);
-  const mayWait = supports(view, "artifacts") || now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
-  if (mayWait && files.atRisk.has(name)) return true;
-  // Machines that go together must not count on each other.
-  const isSafe = (artifact: Artifact): boolean => {
-    const holders = holdersOf(view, artifact);
-    return (
-      artifact.kind === "results" ||
-      !holders.includes(name) ||
-      holders.some((other) => stays(view, other) && canHold(view, other))
-    );
-  };
-  return supports(view, "artifacts") && !artifacts().values().every(isSafe);
+function mustEvacuate(lookup: CatalogueLookup, { name, pool, evacuatingSince }: Machine): boolean {
+  const { view, now } = lookup;
+  if (view.cloud.plans.get(pool)?.leaving?.atOnce === true) return false;
+  if (supports(view, "artifacts")) return decideDeletion(lookup, name, { kind: "scaleDown" }).kind === "keep";
+  const mayWait = now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
+  return mayWait && view.nodes.get(name)?.state.kind === "ready" && view.files.atRisk.has(name);
 }

@@ -2,8 +2,9 @@ import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { locatePath } from "../model/job/locate-path.ts";
-import { retainedUntil } from "../model/job/retention.ts";
+import { NO_EXPIRY } from "../model/job/retention.ts";
 import { formatInstant } from "../model/text/instant.ts";
+import { retainedUntil } from "../state/artifacts/retention.ts";
 import type { StateView } from "../state/state-view.ts";
 import { located } from "../state/artifacts/holders.ts";
 
@@ -39,7 +40,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
       ...common,
       whyNone: `the save ${split.to} is broken, because some of its files are still in ${split.from}`,
     };
-  const until = retainedUntil(job);
+  const until = retainedUntil(view, job);
   if (now >= until) return { ...common, whyNone: `it expired at ${formatInstant(until)}` };
   const nodes = [...new Set(newest.parts.flatMap((part) => located(view, part).nodes))].toSorted();
   const isSingle = spec.member === undefined && spec.trial === undefined;
@@ -49,7 +50,8 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
     nodes,
     lostNodes: nodes.filter((name) => view.nodes.get(nodeId(name))?.state.kind !== "ready"),
-    resumableUntilMs: isSingle && isTerminal(job.state) && supports(view, "resume") ? until : 0,
+    resumableUntilMs:
+      isSingle && isTerminal(job.state) && supports(view, "resume") ? Math.min(until, NO_EXPIRY) : 0,
   };
 }
 

@@ -5,12 +5,12 @@ import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
 import { resultsKey } from "../model/job/results.ts";
 import { RETENTION_MS } from "../model/job/retention.ts";
 import { indexExpected } from "../state/artifacts/audit.ts";
+import { keepsContent } from "../state/artifacts/plan.fixture.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { catalogue, recentArtifacts } from "../state/artifacts/catalogue.ts";
-import { nextEmptying } from "../state/artifacts/emptying.ts";
+import { nextCleanUp } from "../state/artifacts/clean-up.ts";
 import { located } from "../state/artifacts/holders.ts";
 import { dueCopies, sourcesOf, targetsOf } from "../state/artifacts/plan.ts";
-import { contentsInUse } from "./data-sets.ts";
 
 /** A mesh whose leader follows the plan, with the truth about what is on each disk. */
 class World {
@@ -19,7 +19,12 @@ class World {
   /** The artifacts that users still need, each with its number of copies. */
   readonly needed = new Map<string, number>();
   readonly jobs: JobId[] = [];
+  readonly #format: number;
   #serial = 0;
+
+  constructor(format = 4) {
+    this.#format = format;
+  }
 
   join(name: string, spot = false): void {
     const { cluster } = this;
@@ -36,7 +41,7 @@ class World {
       };
       cluster.must({ kind: "admitNode", at: cluster.now, ...admission });
     }
-    cluster.register(name, { format: 4, spot });
+    cluster.register(name, { format: this.#format, spot });
     this.disks.set(nodeId(name), new Set());
   }
 
@@ -108,8 +113,9 @@ class World {
   /** Each node deletes the uploads and checkpoints that the leader does not need there. */
   collect(): void {
     for (const [node, disk] of this.disks) {
-      const used = contentsInUse(this.cluster.state, disk, node, this.cluster.now);
-      for (const id of disk) if (!id.includes("/") && !used.has(id)) disk.delete(id);
+      for (const id of disk)
+        if (!id.includes("/") && !keepsContent(this.cluster.state, node, id, this.cluster.now))
+          disk.delete(id);
     }
   }
 
@@ -129,7 +135,7 @@ class World {
     const { cluster } = this;
     const { state, now: at } = cluster;
     const all = catalogue(state, at);
-    const emptying = nextEmptying(state, all, at);
+    const emptying = nextCleanUp(state, all, at);
     if (emptying !== null) return cluster.must(emptying).kind === "applied";
     for (const node of state.nodes.keys())
       if (cluster.apply({ kind: "forgetNode", at, node }).kind === "applied") return this.disks.delete(node);
@@ -182,8 +188,8 @@ const actions = fc.array(
 
 it("loses no last copy while machines are replaced, restores the number of copies, and forgets what is not needed", () => {
   fc.assert(
-    fc.property(actions, (list) => {
-      const world = new World();
+    fc.property(actions, fc.constantFrom(4, 5), (list, format) => {
+      const world = new World(format);
       world.join("founder");
       world.join("n0");
       for (const { kind, one, other } of list) {
@@ -207,7 +213,11 @@ it("loses no last copy while machines are replaced, restores the number of copie
       expect(world.staying).toEqual([...state.nodes.keys()]);
       for (const [id, copies] of world.needed) {
         const holders = world.holders(id);
-        expect(holders.length).toBeGreaterThanOrEqual(Math.min(copies, state.nodes.size));
+        const permanent = [...state.nodes.values()].filter(({ facts }) => !facts?.spot).length;
+        const isDataSet = state.mesh?.dataSets?.some((set) => set.id === id);
+        expect(holders.length).toBeGreaterThanOrEqual(
+          Math.min(copies, isDataSet ? state.nodes.size : permanent),
+        );
         if (copies > 1 || id.includes("/"))
           expect(holders.map((node) => state.nodes.get(node)?.facts?.spot)).toContain(false);
       }

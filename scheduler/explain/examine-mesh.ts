@@ -36,6 +36,7 @@ interface IdleJob {
 interface Node extends NodeStatus {
   readonly reason: string;
   readonly version: string;
+  readonly spot?: boolean | undefined;
   readonly canMount?: boolean | undefined;
   readonly volumes: readonly VolumeSupport[];
 }
@@ -50,10 +51,11 @@ export function examineMesh(
   const found = [
     ...voterFindings(voters),
     ...leaderClockFindings(voters, nodes),
-    ...nodes.flatMap(nodeFindings),
+    ...nodes.filter((node) => !isEvicted(node)).flatMap(nodeFindings),
+    ...evictionFindings(nodes.filter(isEvicted)),
     ...versionFindings(nodes),
     ...more,
-    ...sharingFindings(nodes),
+    ...sharingFindings(nodes.filter((node) => !isEvicted(node))),
     ...isolationFindings(status, nodes),
   ];
   for (const { jobId, name, user, gpus, sinceMs } of [...status.idleJobs, ...status.idleCpuJobs])
@@ -64,6 +66,22 @@ export function examineMesh(
       cure: `gpumesh job stacks ${jobId}`,
     });
   return found.toSorted((a, b) => GRADES.indexOf(a.grade) - GRADES.indexOf(b.grade));
+}
+
+function isEvicted({ spot, state, shares }: Node): boolean {
+  return spot === true && state === "lost" && shares.length === 0;
+}
+
+function evictionFindings([first, ...others]: readonly Node[]): readonly Finding[] {
+  if (first === undefined) return [];
+  return [
+    {
+      grade: "note",
+      what: `spot nodes are gone: ${first.name}${others.length === 0 ? "" : ` and ${others.length} more`}`,
+      why: "the mesh forgets them after a week at most, unless they have the last copy of a user's work",
+      cure: `nothing, or to forget one now: gpumesh node remove ${first.name}`,
+    },
+  ];
 }
 
 /** Faults of the machine, such as a full disk or a wrong clock, are in the node's reason. */

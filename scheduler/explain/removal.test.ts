@@ -23,7 +23,7 @@ describe("the jobs that can be removed", () => {
     expect(removableJobs(cluster.state, { ...all, states: ["cancelled"] })).toEqual({ jobs: [late] });
     expect(removableJobs(cluster.state, { ...all, ids: [open] })).toMatchObject({ code: "impossible" });
     expect(removableJobs(cluster.state, { ...all, ids: [jobId(99)] })).toMatchObject({ code: "not-found" });
-    expect(nodesOf([cluster.job(early), cluster.job(late)])).toEqual(["n1"]);
+    expect(nodesOf(cluster.state, [cluster.job(early), cluster.job(late)])).toEqual(["n1"]);
     remove(cluster, [early, late]);
     expect(removableJobs(cluster.state, all)).toEqual({ jobs: [] });
   });

@@ -1,8 +1,10 @@
 import { indexesOf } from "../model/index-set.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
-import { isTerminal, type JobRecord } from "../model/job/job.ts";
+import type { JobRecord } from "../model/job/job.ts";
 import { whyNeeded, whyNotRemovable } from "../state/apply/job-removal.ts";
+import { nodesWithLogs } from "../state/artifacts/catalogue.ts";
+import { namedNodes } from "../state/artifacts/holders.ts";
 import { neededInputs } from "../state/files/results.ts";
 import type { StateView } from "../state/state-view.ts";
 
@@ -86,16 +88,12 @@ function wholesOf(view: StateView, jobs: ReadonlySet<JobId>): ReadonlySet<JobId>
   return wholes;
 }
 
-/** The nodes that may hold files of these jobs. */
-export function nodesOf(jobs: readonly JobRecord[]): readonly string[] {
-  const nodes = jobs.flatMap(({ history }) => history.flatMap((past) => past.nodes));
-  return [...new Set(nodes)].toSorted();
-}
-
-/** Those of the jobs whose files nodes may delete: they have ended, and no job waits for them as its inputs. */
-export function settledAmong(view: StateView, ids: readonly JobId[]): readonly JobRecord[] {
-  const needed = neededInputs(view);
-  return ids
-    .flatMap((id) => view.jobs.get(id) ?? [])
-    .filter(({ id, state }) => isTerminal(state) && !needed.has(id));
+/** The members that may hold files of these jobs. */
+export function nodesOf(view: StateView, jobs: readonly JobRecord[]): readonly string[] {
+  const nodes = jobs.flatMap((job) => [
+    ...nodesWithLogs(job),
+    ...(view.files.copied.get(job.id)?.parts.flatMap(({ holders }) => holders) ?? []),
+    ...(job.steps ?? []).flatMap(({ parts }) => parts.flatMap((part) => namedNodes(view, part))),
+  ]);
+  return [...new Set(nodes)].filter((node) => view.nodes.has(node)).toSorted();
 }

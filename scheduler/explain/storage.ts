@@ -1,7 +1,10 @@
+import type { NodeId } from "../model/ids.ts";
 import type { Finding } from "../model/node/finding.ts";
 import { EVACUATION_MS_MAX } from "../model/pool/machine.ts";
 import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
-import { canHold, isServing } from "../state/artifacts/placement.ts";
+import { isWorthKeeping } from "../state/artifacts/gate.ts";
+import { canHold, isPermanent, isServing } from "../state/artifacts/placement.ts";
+import { isAtRest } from "../state/artifacts/plan.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
 import { describeProblem } from "./checkpoint-status.ts";
@@ -33,14 +36,20 @@ export interface StorageReport {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-export function reportStorage(view: StateView, visibility: Visibility, now: number): StorageReport {
+export function reportStorage(
+  view: StateView,
+  visibility: Visibility,
+  now: number,
+  artifacts: Iterable<Artifact> = catalogue(view, now).values(),
+): StorageReport {
   const [kinds, workspaces, nodes] = [new Map<string, Use>(), new Map<string, Use>(), new Map<string, Use>()];
   const members = view.nodes
     .values()
     .filter(({ leaving, leftBehindAt }) => !leaving && leftBehindAt === null)
     .toArray().length;
+  const permanent = [...view.nodes.keys()].filter((node) => isPermanent(view, node)).length;
   const atRisk: AtRisk[] = [];
-  for (const artifact of catalogue(view, now).values()) {
+  for (const artifact of artifacts) {
     const { kind, title, workspace, bytes } = artifact;
     if (!(kind === "logs" ? visibility.showsAll : visibility.showsWorkspace(workspace))) continue;
     const holders = holdersOf(view, artifact).map((node) => visibility.maskNode(node));
@@ -53,7 +62,12 @@ export function reportStorage(view: StateView, visibility: Visibility, now: numb
         const use = uses.get(name) ?? { name, copies: 0, bytes: 0 };
         uses.set(name, { name, copies: use.copies + 1, bytes: use.bytes + bytes });
       }
-    const state = stateOf(view, artifact, members, now);
+    const state = stateOf(
+      view,
+      artifact,
+      isAtRest(view, artifact, holdersOf(view, artifact)) ? permanent : members,
+      now,
+    );
     if (state !== null) atRisk.push({ title, state, holders });
   }
   const sorted = (uses: ReadonlyMap<string, Use>): Use[] =>
@@ -84,6 +98,12 @@ function stateOf(
   const { encoding } = artifact;
   const holders = holdersOf(view, artifact);
   const waitsSince = holders.map((node) => view.cloud.machines.get(node)?.evacuatingSince ?? now);
+  // An eviction takes these by design.
+  const isExpendable = !isWorthKeeping(artifact, false, true);
+  const isEvicted = (node: NodeId): boolean =>
+    view.nodes.get(node)?.facts?.spot === true && !isServing(view.nodes.get(node));
+  if (isExpendable && (holders.length > 0 || encoding.kind === "folders") && holders.every(isEvicted))
+    return null;
   if (holders.length === 0) return "lost";
   if (!holders.some((node) => isServing(view.nodes.get(node)))) return "unavailable";
   if (waitsSince.every((since) => now - since > EVACUATION_MS_MAX)) return "stuck";
@@ -104,7 +124,7 @@ const FINDINGS = {
     grade: "error",
     is: "cannot be read: all copies are on unreachable nodes",
     why: "jobs that need this data must wait",
-    cure: "start those nodes",
+    cure: "start those nodes, or accept the loss with gpumesh node remove NODE --now",
   },
   stuck: {
     grade: "error",

@@ -1,3 +1,4 @@
+import type { NoteClockJump } from "./clock-jump.ts";
 import type { CaRotationCommand } from "./secrets/ca-rotation.ts";
 import type { ApiTokenCommand } from "./tokens/api-token.ts";
 import type { QueueOrder } from "./queueing/need.ts";
@@ -16,7 +17,7 @@ import type {
   TurnReservation,
 } from "./node/drain-command.ts";
 import type { ForgetNode, RemoveNode, RevokeJoinToken } from "./node/membership-command.ts";
-import type { RemoveJobs } from "./job/removal-command.ts";
+import type { PurgeJobs, RemoveJobs } from "./job/removal-command.ts";
 import type { NodeFacts, VoteWish } from "./node/node.ts";
 import type { PartReport } from "./job/part-report.ts";
 import type { PoolSettings, SetupTask } from "./pool/pool.ts";
@@ -95,6 +96,8 @@ export type Command =
   | NoteHang
   | NoteCheckpoint
   | ReportPart
+  | NoteClockJump
+  | PurgeJobs
   | CloudCommand;
 
 /** The first command of a mesh: its identity, and the authority that signs its certificates. */

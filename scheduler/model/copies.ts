@@ -1,8 +1,8 @@
 import { nodeId, type NodeId } from "./ids.ts";
 
 /**
- * What the mesh has learnt about the copies of an artifact since it was stored. Jobs and data sets name only its first
- * holders, and the record of an ended job never changes.
+ * The holders of an artifact. From format 5 on, the record of a digest has all of them, whoever has stored it. Otherwise it
+ * has the changes to the first holders, which jobs and data sets name.
  */
 export interface Copies {
   /** A digest, `resultsKey` or `logsKey`. */
@@ -10,6 +10,8 @@ export interface Copies {
   readonly added: readonly NodeId[];
   /** These have none, although they are named: another machine may have taken the name of a removed node. */
   readonly lacking: readonly NodeId[];
+  /** A holder has deleted its copy by its retention policy, so none is replaced. Format 5. */
+  readonly isExpired?: true;
 }
 
 /** From format 4 on. */
@@ -19,6 +21,10 @@ export interface NoteCopies {
   readonly changes: readonly { readonly id: string; readonly node: NodeId; readonly isThere: boolean }[];
   /** A node has found these changes on its disk. */
   readonly isAudit?: true;
+  /** The node has deleted these copies by its retention policy. Format 5, as `surplus`. */
+  readonly isExpiry?: true;
+  /** These copies no longer count, so that their nodes may delete them. */
+  readonly surplus?: readonly { readonly id: string; readonly node: NodeId }[];
   /** Artifacts that nothing needs any more. */
   readonly forget?: readonly string[];
   /** This node leaves the mesh or was wiped, and no artifact counts on it any more. */
@@ -35,4 +41,9 @@ export function logsKey(node: string): string {
 /** The reverse of `logsKey`; null for the id of another artifact. */
 export function parseLogsKey(id: string): NodeId | null {
   return id.startsWith(LOGS_PREFIX) ? nodeId(id.slice(LOGS_PREFIX.length)) : null;
+}
+
+/** Whether the id is that of an upload or a checkpoint. */
+export function isDigest(id: string): boolean {
+  return !id.includes("/");
 }

@@ -63,6 +63,8 @@ const FEATURES = {
   standby: 4,
   sweepData: 4,
   sweepSecrets: 4,
+  clockJumps: 5,
+  deletionGate: 5,
   savedBytes: 5,
   sharedFolder: 5,
 } as const;

@@ -1,12 +1,15 @@
+import { inPresentTime } from "../model/clock-jump.ts";
 import type { ApplyResult, Command } from "../model/command.ts";
 import { WHY_OUTDATED } from "../model/format.ts";
 import { createApiToken, openLink, revokeApiToken } from "./apply/api-tokens.ts";
 import { applyCaRotation } from "./apply/ca-rotation.ts";
+import { noteClockJump } from "./apply/clock-jump.ts";
 import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
 import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
 import { changeJob } from "./apply/job-changes.ts";
+import { purgeJobs } from "./apply/purge.ts";
 import { beginDue } from "./begin-times.ts";
 import { removeJobs } from "./apply/job-removal.ts";
 import { addJoinToken, admitNode, initialiseMesh, revokeJoinToken } from "./apply/mesh.ts";
@@ -32,7 +35,7 @@ import type { State } from "./state.ts";
 import { noteResultCopy } from "./files/results.ts";
 import { noteHang } from "./apply/hangs.ts";
 import { noteRungs } from "./apply/early-stopping.ts";
-import { noteCopies } from "./artifacts/holders.ts";
+import { noteCopies, prepareHolders } from "./artifacts/record-holders.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -41,8 +44,17 @@ import { noteCopies } from "./artifacts/holders.ts";
  * A refusal changes only `state.version`, which is `index` after every call. Throws if the index does not rise, and
  * for a command that only newer daemons know.
  */
-export function apply(state: State, command: Command, index: number): ApplyResult {
+export function apply(state: State, proposed: Command, index: number): ApplyResult {
   state.advance(index);
+  const command =
+    proposed.kind === "noteClockJump" ? proposed : inPresentTime(proposed, state.mesh?.clockJumps?.at(-1));
+  const recordHolders = prepareHolders(state, command);
+  const result = dispatch(state, command, index);
+  if (result.kind !== "refused") recordHolders();
+  return result;
+}
+
+function dispatch(state: State, command: Command, index: number): ApplyResult {
   switch (command.kind) {
     case "initialiseMesh":
       return initialiseMesh(state, command);
@@ -151,6 +163,10 @@ export function apply(state: State, command: Command, index: number): ApplyResul
       return leaveSpot(state, command);
     case "removeJobs":
       return removeJobs(state, command);
+    case "purgeJobs":
+      return purgeJobs(state, command);
+    case "noteClockJump":
+      return noteClockJump(state, command);
     case "noteResultCopy":
       return noteResultCopy(state, command);
     case "noteCopies":

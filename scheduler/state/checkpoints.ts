@@ -21,6 +21,7 @@ const NO_SAVE_BYTES_MAX = 1e6;
 export function withCheckpoint(
   job: Pick<JobRecord, "state" | "steps">,
   step: CheckpointRecord,
+  alsoKept?: CheckpointRecord,
 ): readonly CheckpointRecord[] {
   const attempt = "attempt" in job.state ? job.state.attempt : undefined;
   const from = isProgress(step) ? attempt?.from : undefined;
@@ -33,6 +34,7 @@ export function withCheckpoint(
     all.find(
       ({ name }) => attempt !== undefined && supports(attempt, "snapshots") && name === attempt.from?.name,
     ),
+    all.find(({ name }) => name === alsoKept?.name),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
     all.findLast((one) => isWhole(one) && one.verdict !== "skipped"),
@@ -48,7 +50,7 @@ export function withCheckpoint(
  * waits for those of the newest.
  */
 export function nextCheckpoint(
-  view: Pick<StateView, "nodes" | "files">,
+  view: Pick<StateView, "nodes" | "files" | "mesh">,
   job: Pick<JobRecord, "steps">,
 ): CheckpointRecord | undefined {
   const { nodes } = view;

@@ -1,3 +1,4 @@
+import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
@@ -24,7 +25,7 @@ import { noteResultsAtRisk } from "./files/results.ts";
 import { tallyItems } from "./item-tally.ts";
 import { reviewAbsences } from "./pause.ts";
 
-/** A job keeps at most this many past attempts; the oldest is dropped. */
+/** A job keeps the details of at most this many past attempts. */
 export const HISTORY_LENGTH_MAX = 20;
 
 /** A job whose attempt holds resources. */
@@ -82,14 +83,10 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(!supports({ format }, "attemptFormat") || from === undefined ? {} : { resumedFromAt: from.at }),
     ...(noRankBegan ? { noRankBegan } : {}),
     ...(afterLaunch === null ? {} : { launchFailed: true }),
+    ...(supports(state, "deletionGate") && describeFiles(job, next.attempt)),
     outcome,
   };
-  noteResultsAtRisk(
-    state,
-    job,
-    past,
-    next.attempt.parts.every(({ progress }) => "noResults" in progress),
-  );
+  noteResultsAtRisk(state, job, past, next.attempt);
   const items = tallyItems(state, job, next.attempt, past);
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);
@@ -104,8 +101,34 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(supports(state, "usage") ? { ...spent, used: { ...used, ...goodput } } : {}),
     spec: outcome.kind === "retry" ? specBy(job.spec) : job.spec,
     state: afterwards(outcome, at),
-    history: remembered([...job.history, past]),
+    ...withPastAttempt(state, job, past),
   });
+}
+
+function describeFiles(
+  { steps }: JobRecord,
+  { number, parts }: Attempt,
+): Pick<PastAttempt, "onlyLogs" | "generation"> {
+  return defined({
+    onlyLogs: parts.every(({ progress }) => "noResults" in progress) || undefined,
+    generation: steps?.findLast(({ attempt }) => attempt === number)?.snapshot?.generation,
+  });
+}
+
+function withPastAttempt(
+  state: State,
+  job: JobRecord,
+  past: PastAttempt,
+): Pick<JobRecord, "history" | "older"> {
+  const history = remembered([...job.history, past]);
+  const dropped = job.history.filter((one) => one.startedAt !== null && !history.includes(one));
+  if (dropped.length === 0 || !supports(state, "deletionGate")) return { history };
+  return { history, older: [...(job.older ?? []), ...dropped.map(withoutReason)] };
+}
+
+function withoutReason(attempt: PastAttempt): PastAttempt {
+  const { survey: _, outcome, ...past } = attempt;
+  return { ...past, outcome: "reason" in outcome ? { ...outcome, reason: "" } : outcome };
 }
 
 /** From when on (Unix ms) the next attempt repeats the work of this one. */

@@ -1,5 +1,6 @@
 import { supports } from "../model/format.ts";
 import type { QueueOrders } from "../model/queueing/need.ts";
+import { recordAllHolders } from "./artifacts/record-holders.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -28,6 +29,7 @@ export function raiseFormat(state: State, at: number): void {
   const isUpgrade = !supports(state, "queueOrder") && supports(raised, "queueOrder") && !isNew(state);
   // Every release has a format, so a mesh without one is new.
   const defaults = formatOf(state) === 0 && supports(raised, "userIsolation") && { userIsolation: true };
+  if (!supports(state, "deletionGate") && supports(raised, "deletionGate")) recordAllHolders(state, at);
   state.setMesh({
     ...mesh,
     format: common,

@@ -2,8 +2,8 @@
 // these checks read none of its details.
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { retainedUntil } from "../model/job/retention.ts";
 import { formatInstant } from "../model/text/instant.ts";
+import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Why a job that is submitted at `at` (Unix ms) cannot have its inputs or its checkpoint; null if it can. */
@@ -44,8 +44,8 @@ function whyNotResumable(
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
   if (!job.steps.some((step) => isChosen(step, attempt)))
     return `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
-  if (at >= retainedUntil(job))
-    return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(job))}; ${fromScratch}`;
+  if (at >= retainedUntil(view, job))
+    return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(view, job))}; ${fromScratch}`;
   return whyRunIsTaken(view, first);
 }
 

@@ -1,3 +1,4 @@
+import type { ClockJump } from "../model/clock-jump.ts";
 import type { Account } from "../model/queueing/account.ts";
 import type { MeshKeys } from "../model/secrets/ca-rotation.ts";
 import type { ApiToken } from "../model/tokens/api-token.ts";
@@ -42,6 +43,8 @@ export interface Mesh extends MeshKeys {
   /** The epoch of the newest restore; absent without one. Later nodes, users and attempts get higher numbers. */
   readonly restoreEpoch?: number;
   readonly backups?: BackupSchedule;
+  /** The oldest first; see `instantAfter`. From format 5 on. */
+  readonly clockJumps?: readonly ClockJump[];
   /** When the mesh was last recovered (Unix ms). */
   readonly recoveredAt: number | null;
   /** Jobs up to this number were submitted before the last recovery; 0 without one. */

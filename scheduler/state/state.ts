@@ -383,7 +383,7 @@ export class State implements StateView {
     this.#usage.move(before, job);
     this.durations.move(before, job);
     this.asked.move(before, job);
-    this.files.index(job);
+    this.files.index(before, job);
     if (job.state.kind === "queued") this.#noteDependencies(job.id, job.state.waitsFor);
     const attempt = activeAttempt(job);
     // Only the start of an attempt, its end and a new priority change the allocations.
@@ -395,6 +395,25 @@ export class State implements StateView {
     const { rendezvousPort } = attempt.launch;
     const gang = { job: job.id, spec: job.spec, attempt: number, parts, rendezvousPort };
     for (const [node, allocation] of allocationsBy(gang)) this.#hold(node, allocation);
+  }
+
+  /** Deletes the record of a removed job, array or sweep. */
+  purge(id: JobId): void {
+    const [job, array] = [this.#jobs.get(id), this.#arrayIndex.get(id)];
+    const { requestId = "" } = job ?? array ?? this.#sweeps.get(id) ?? {};
+    if (this.#requests.get(requestId) === id) this.#requests.delete(requestId);
+    this.durations.move(job, undefined);
+    this.asked.move(job, undefined);
+    for (const index of [
+      this.#jobs,
+      this.#sweeps,
+      this.#dependents,
+      this.#jobNumbers,
+      this.#arrayIndex,
+      this.#trials,
+    ])
+      index.delete(id);
+    this.#onChange(`${job ? "job" : array ? "array" : "sweep"}/${id}`);
   }
 
   /** @param isWaiting whether the job may still start, or a task of the array that has no record of its own */

@@ -57,7 +57,15 @@ export async function runManyJobs({ jobs, limitBytes, lookEvery }: ManyJobs): Pr
       endedAtMs: (attempt) => ledger.endedAtMs(attempt),
     },
     rules: { ...DEFAULT_RETENTION_POLICY, outputShare: limitBytes / (bsize * blocks) },
-    askLeader: (held) => Promise.resolve({ removed: [], ended: [...held], term: 1 }),
+    self: "n1",
+    gate: {
+      settle: async (held) => ({
+        removed: [],
+        ages: new Map([...held].map((job) => [job, state.view.newestJob - job])),
+        term: 1,
+      }),
+      reportExpiry: async () => undefined,
+    },
     log: () => undefined,
   });
   let index = 0;

@@ -145,6 +145,9 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/model",
   ]),
   layer("daemon/disk-space", [
+    "daemon/artifacts",
+    "daemon/checkpoints",
+    "daemon/workers",
     "daemon/agent",
     "daemon/executor",
     "daemon/guarded-fs",

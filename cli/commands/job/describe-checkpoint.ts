@@ -1,3 +1,4 @@
+import { NO_EXPIRY } from "../../../scheduler/model/job/retention.ts";
 import type { Job } from "../../client/client.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { instant, span } from "../../output/times.ts";
@@ -17,7 +18,7 @@ export function checkpointFacts(job: Job, now: number): Readonly<Record<string, 
     "to resume":
       resumableUntilMs === 0 || job.state === "succeeded"
         ? ""
-        : `gpumesh job rerun ${job.id} --resume (until ${instant(resumableUntilMs)})`,
+        : `gpumesh job rerun ${job.id} --resume${resumableUntilMs < NO_EXPIRY ? ` (until ${instant(resumableUntilMs)})` : ""}`,
   };
 }
 

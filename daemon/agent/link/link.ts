@@ -236,6 +236,7 @@ export class Link {
     const { lease, witnessGeneration, activities } = this.#options;
     const renewal = {
       witnessGeneration: witnessGeneration(),
+      wallMs: Date.now(),
       activities: activities(),
       gpuReadings: this.#dueReadings(now),
     };

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { PRIVATE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import { CACHE_MS, type Cache } from "../../artifacts/collector.ts";
+import { CACHE_MS, type Cache } from "../../artifacts/cache.ts";
 import { readLastUses } from "../../artifacts/last-uses.ts";
 import type { WantedData } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
@@ -27,7 +27,7 @@ interface Coming {
 /** The data sets and environments that jobs of this node read. Each version is unpacked once, for all of them. */
 export class DataSets implements Cache {
   readonly unusedMsMax = CACHE_MS;
-  readonly isDerived = true;
+  readonly kind = "unpacked";
   readonly #folder: string;
   readonly #contents: BlobStore;
   readonly #transfers: Transfers;
@@ -84,7 +84,7 @@ export class DataSets implements Cache {
     return new Map([...uses].filter(([name]) => !this.#coming.has(name.split(".", 1)[0] ?? "")));
   }
 
-  async remove(names: readonly string[]): Promise<void> {
+  async deleteStored(names: readonly string[]): Promise<void> {
     for (const below of ["", PRIVATE_FOLDER_NAME])
       for (const name of names) {
         const path = join(this.#folder, below, name);

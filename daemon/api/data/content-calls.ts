@@ -1,21 +1,25 @@
-import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
 import type { UsedContentsReply } from "../../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
 import type { UsedContentsRequest__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsRequest.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { collectionHold } from "../../../scheduler/state/artifacts/audit.ts";
+import type { NodeId } from "../../../scheduler/model/ids.ts";
+import { collectionHold, decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import type { GetStorageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetStorageRequest.ts";
 import type { Storage } from "../../../proto/gen/gpumesh/v1/Storage.ts";
 import { reportStorage } from "../../../scheduler/explain/storage.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 
+/** The deletion gate, as daemons before format 5 ask it. They apply the hold themselves. */
 export async function usedContents(
   context: ApiContext,
   { ids, keeper }: UsedContentsRequest__Output,
 ): Promise<UsedContentsReply> {
   const view = (await freshStore(context)).view();
+  const lookup = new CatalogueLookup(view, context.now());
+  const files = { kind: keeper === "" ? "unpacked" : "content", usedAtMs: Infinity } as const;
   return {
-    ids: [...contentsInUse(view, new Set(ids), keeper, context.now())],
+    ids: ids.filter((id) => decideDeletion(lookup, keeper as NodeId, { ...files, id }).kind === "keep"),
     ...defined({ keepBeforeMs: collectionHold(view, context.now()) }),
   };
 }

@@ -1,9 +1,18 @@
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
-import { logsKey } from "../../../scheduler/model/copies.ts";
+import { isDigest, logsKey } from "../../../scheduler/model/copies.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { checkpointLabel } from "../../../scheduler/model/job/checkpoint.ts";
-import { indexExpected, isAdoptable } from "../../../scheduler/state/artifacts/audit.ts";
+import { parseResultsKey } from "../../../scheduler/model/job/results.ts";
+import type { StoredFiles } from "../../../scheduler/model/verdict.ts";
+import {
+  auditMachine,
+  indexExpected,
+  isAdoptable,
+  noteExpiry,
+} from "../../../scheduler/state/artifacts/audit.ts";
 import { holdersOf, logsOnNodes } from "../../../scheduler/state/artifacts/catalogue.ts";
+import { decideDeletion, mayHaveUnknownFiles } from "../../../scheduler/state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import { isServing, replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -17,7 +26,7 @@ const INDEX_SHARE = 20;
 /** The leader's answers to the nodes that hold artifacts. */
 export function holderReportCalls(
   context: ApiContext,
-): Pick<PeerHandlers, "PlaceArtifact" | "ListExpected" | "ReportHoldings"> {
+): Pick<PeerHandlers, "PlaceArtifact" | "ListExpected" | "ReportHoldings" | "DecideDeletion"> {
   let index: { readonly untilMs: number; readonly find: ReturnType<typeof indexExpected> } | undefined;
   const openStore = async (): Promise<Store> => {
     const store = await freshStore(context);
@@ -27,8 +36,12 @@ export function holderReportCalls(
   return {
     PlaceArtifact: unary(async (call) => {
       const node = nodeId(callingDaemon(call));
-      if (call.request.id !== "")
-        return { nodes: [...replicaCandidates(storeOf(context).view(), undefined, [node])] };
+      if (call.request.id !== "") {
+        const { id, failing: tried } = call.request;
+        const view = storeOf(context).view();
+        const job = isDigest(id) ? undefined : view.jobs.get(jobId(parseResultsKey(id).jobId));
+        return { nodes: [...replicaCandidates(view, job, [node], (name) => !tried.includes(name))] };
+      }
       const store = await openStore();
       const holders = [...logsOnNodes(store.view(), [node])].flatMap((logs) => holdersOf(store.view(), logs));
       const others = holders.filter((name) => name !== node && isServing(store.view().nodes.get(name)));
@@ -52,19 +65,34 @@ export function holderReportCalls(
         const find = indexExpected(view, context.now());
         index = { find, untilMs: beganMs + INDEX_SHARE * (performance.now() - beganMs) };
       }
-      const left = index.find(nodeId(callingDaemon(call))).filter(({ id }) => id > call.request.after);
-      return { artifacts: left.slice(0, EXPECTED_PER_PAGE) };
+      const node = nodeId(callingDaemon(call));
+      const left = index.find(node).filter(({ id }) => id > call.request.after);
+      return { artifacts: left.slice(0, EXPECTED_PER_PAGE), wantsAttempts: mayHaveUnknownFiles(view, node) };
+    }),
+
+    DecideDeletion: unary(async (call) => {
+      const [store, node] = [await freshStore(context), nodeId(callingDaemon(call))];
+      const lookup = new CatalogueLookup(store.view(), context.now());
+      const verdicts = call.request.candidates
+        .map((files) => ({ id: files.id, ...decideDeletion(lookup, node, files as StoredFiles) }))
+        .filter(({ kind }) => kind !== "keep");
+      return { verdicts, term: store.leadership().term };
     }),
 
     ReportHoldings: unary(async (call) => {
       const [store, node, at] = [await openStore(), nodeId(callingDaemon(call)), context.now()];
-      const { missing, found, labelsJson } = call.request;
+      const { missing, found, expired, attempts, labelsJson } = call.request;
+      if (attempts !== null) await store.propose(auditMachine(store.view(), node, attempts.names, at));
+      const expiry = noteExpiry(store.view(), node, expired, at);
+      if (expiry !== null) await resultOf(store.propose(expiry));
       const changes = [
         ...missing.map((id) => ({ id, node, isThere: false })),
         ...found.map((id) => ({ id, node, isThere: true })),
       ];
+      // A copy for `outputs.keep` is no reason to read the whole catalogue.
+      const isAudit = missing.length > 0 || found.some(isDigest);
       if (changes.length > 0)
-        await resultOf(store.propose({ kind: "noteCopies", at, changes, isAudit: true }));
+        await resultOf(store.propose({ kind: "noteCopies", at, changes, ...(isAudit && { isAudit }) }));
       const labels = labelsJson.map((json) => checkpointLabel.parse(JSON.parse(json)));
       for (const label of labels.toSorted((a, b) => a.step.at - b.step.at)) {
         if (!isAdoptable(store.view(), label)) continue;

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import type { SweepRules } from "../../../scheduler/model/job/sweep.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
+import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
 import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { resubmitJob, resumeJob } from "./resubmit-job.ts";
 import { submitJob, submitJobs } from "./submit-calls.ts";
@@ -54,8 +54,7 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
         workspace,
         token: { id: name, secretHash: "hash", expiresAt: NOW + 1 },
       }),
-    keeps: (id: string, afterMs: number) =>
-      contentsInUse(store.view(), new Set([id]), "one", NOW + afterMs).has(id),
+    keeps: (id: string, afterMs: number) => keepsContent(store.view(), "one", id, NOW + afterMs),
     spec: (id: number) => store.view().job(jobId(id))?.spec,
   };
 }

@@ -1,5 +1,6 @@
 import { networkWarning } from "../../../scheduler/explain/network-warning.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { NOT_REPLICATED } from "../../../scheduler/model/job/checkpoint.ts";
 import { setupCommand } from "../../../scheduler/model/job/setup-command.ts";
 import { specBy, writtenNumber } from "../../../scheduler/model/job/alternatives.ts";
 import { describeGpuPart, gpuPartOf } from "../../../scheduler/model/job/gpu-part.ts";
@@ -98,10 +99,13 @@ function presentLosses(
   { id }: JobRecord,
 ): Pick<Job, "lostFiles" | "filesAtRisk"> {
   const parts = files.copied.get(id)?.parts.filter(({ lost, node }) => lost && !nodes.has(node)) ?? [];
-  const single = files.copied.get(id)?.parts.find(({ notCopied }) => notCopied !== undefined);
+  const single = files.copied
+    .get(id)
+    ?.parts.find(({ notCopied, noSpaceOn }) => (notCopied ?? noSpaceOn) !== undefined);
+  const why = single?.notCopied ?? `${single?.noSpaceOn} has too little free disk space; see gpumesh doctor`;
   return {
     ...(parts.length > 0 && { lostFiles: parts.slice(-LOSSES_SHOWN_MAX).map(describeLostFiles).join("\n") }),
-    ...(single && { filesAtRisk: `the results on ${single.node} are not replicated: ${single.notCopied}` }),
+    ...(single && { filesAtRisk: `the results on ${single.node} are not replicated: ${why}` }),
   };
 }
 
@@ -133,7 +137,7 @@ function timesOf(record: JobRecord): { readonly startedAt: number; readonly ende
 function describeReplication(checkpoint: CheckpointStatus | null): string {
   if (!checkpoint?.directory || checkpoint.shared) return "";
   return checkpoint.savedAtMs
-    ? `checkpoint of ${formatInstant(checkpoint.savedAtMs)} is replicated`
+    ? `checkpoint of ${formatInstant(checkpoint.savedAtMs)} ${checkpoint.problem.includes(NOT_REPLICATED) ? "has one copy" : "is replicated"}`
     : `no checkpoint yet in ${checkpoint.directory}`;
 }
 
@@ -171,7 +175,7 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
 }
 
 function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
-  const past = record.history.map((attempt) => pastAttempt(record, attempt));
+  const past = [...(record.older ?? []), ...record.history].map((attempt) => pastAttempt(record, attempt));
   const active = activeAttempt(record);
   if (active === null) return past;
   const { state } = record;

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
-import { nodesOf, removableJobs, settledAmong } from "../../../scheduler/explain/removal.ts";
+import { nodesOf, removableJobs } from "../../../scheduler/explain/removal.ts";
 import { supports } from "../../../scheduler/model/format.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId, type NodeId } from "../../../scheduler/model/ids.ts";
 import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/job/removal-command.ts";
 import type { FindEndedJobsReply } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { FindEndedJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsRequest.ts";
@@ -12,6 +12,8 @@ import type { RemoveJobsReply } from "../../../proto/gen/gpumesh/v1/RemoveJobsRe
 import type { RemoveJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveJobsRequest.ts";
 import type { SettledJobsReply } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
 import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsRequest.ts";
+import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -34,7 +36,7 @@ export async function findEndedJobs(
   throw new CallError(code, found.reason);
 }
 
-/** The details go from the state first. So a node that is away now learns of it later, from `settledJobs`. */
+/** The details go from the state first. So a node that is away now learns of it later, from the deletion gate. */
 export async function removeJobs(
   context: ApiContext,
   { requestId, jobIds, onlyCount }: RemoveJobsRequest__Output,
@@ -48,7 +50,7 @@ export async function removeJobs(
     );
   const { jobs: known } = store.view();
   const found = jobIds.flatMap((id) => known.get(jobId(id)) ?? []);
-  const nodes = nodesOf(await Promise.all(found.map((job) => store.wholeJob(job))));
+  const nodes = nodesOf(store.view(), found);
   if (!onlyCount) {
     checkRequestId(requestId);
     if (!supports(store.view(), "removal"))
@@ -67,15 +69,17 @@ export async function removeJobs(
   };
 }
 
-/** Answers a node that has files of these jobs. */
+/** The deletion gate, as daemons before format 5 ask it. */
 export async function settledJobs(
   context: ApiContext,
   { jobIds }: SettledJobsRequest__Output,
 ): Promise<SettledJobsReply> {
   const store = await freshStore(context);
-  const over = settledAmong(store.view(), jobIds.map(jobId));
-  const removed = over.flatMap((job) => (job.removed === undefined ? [] : job.id));
-  const ended = over.flatMap((job) => (job.removed === undefined ? job.id : []));
+  const lookup = new CatalogueLookup(store.view(), context.now());
+  const { delete: removed = [], retention: ended = [] } = Object.groupBy(
+    jobIds,
+    (id) => decideDeletion(lookup, "" as NodeId, { kind: "job", id: String(id) }).kind,
+  );
   return { removed, ended, term: store.leadership().term };
 }
 

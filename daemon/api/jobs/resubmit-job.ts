@@ -8,10 +8,10 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
 import { memberId } from "../../../scheduler/model/job/job-array.ts";
 import type { ArrayShape, JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
-import { retainedUntil } from "../../../scheduler/model/job/retention.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { isConfined } from "../../../scheduler/model/users/confinement.ts";
+import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
+import { describeExpiredUpload, retainedUntil } from "../../../scheduler/state/artifacts/retention.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, needSupport, type ApiContext } from "../api-context.ts";
@@ -79,8 +79,9 @@ async function rerun(
   const { earlier, array } = failed ? failedTasks(store, jobId) : await singleJob(store, jobId);
   const why = whyPrivate(store, earlier, user);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
-  checkRetention(store, earlier, context.now());
-  const spec = adapt(standalone(reseal(store, earlier, requestId)), earlier);
+  const expired = describeExpiredUpload(store.view(), earlier, context.now());
+  if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
+  const spec = adapt(locatedSpec(store.view(), standalone(reseal(store, earlier, requestId))), earlier);
   const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array }], user);
   if (verdict?.kind !== "job") return { jobId: 0, faults: [...(verdict?.faults ?? [])] };
   return { jobId: await queue(context, verdict, user), faults: [] };
@@ -119,7 +120,7 @@ function failedTasks(store: Store, id: number): Original {
     ({ state, failedItems = 0 }) =>
       state.kind === "failed" || failedItems > 0 || (takesCancelled && state.kind === "cancelled"),
   );
-  const [last] = again.toSorted((a, b) => retainedUntil(b) - retainedUntil(a));
+  const [last] = again.toSorted((a, b) => retainedUntil(view, b) - retainedUntil(view, a) || 0);
   if (last === undefined)
     throw new CallError(status.FAILED_PRECONDITION, `no task of array ${id} has failed`);
   const indexes = indexSet(again.flatMap(({ spec }) => spec.member?.index ?? []));
@@ -138,24 +139,6 @@ function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: string
   const isPrivate = mesh?.userIsolation === true && isConfined(mesh, user);
   const use = (spec.code && "runs code") ?? (spec.items && "has items");
   return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
-}
-
-/** Throws a CallError if the mesh no longer keeps the job's code, its environment, or its version of a data set. */
-function checkRetention(store: Store, job: JobRecord, now: number): void {
-  if (now < retainedUntil(job)) return;
-  const { code, items, data = [], uploadedEnvironment } = job.spec;
-  const current = new Set(store.view().mesh?.dataSets?.map(({ id }) => id));
-  const replaced = data.find(({ content }) => content !== undefined && !current.has(content.id));
-  const lost =
-    (code && "its code") ??
-    (items && "its items") ??
-    (uploadedEnvironment && "its environment") ??
-    (replaced && `its version of data set ${replaced.name}`);
-  if (lost !== undefined)
-    throw refusal(
-      job.id,
-      `is past its retention period: ${lost} expired at ${formatInstant(retainedUntil(job))}`,
-    );
 }
 
 /** The job by its preferred alternative, with no tie to other jobs except those that it takes inputs from. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { contentsInUse } from "../../../scheduler/explain/data-sets.ts";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
+import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
 import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { createSweep, resubmitSweep, stopSweep } from "./sweep-calls.ts";
 
@@ -21,8 +21,7 @@ it("refuses code while an older leader would submit trials without it", async ()
 
 it("keeps the code while trials are left, and continues no sweep without it", async () => {
   const store = await storeWithSweep(3);
-  const isKept = (): boolean =>
-    contentsInUse(store.view(), new Set([code.id]), "one", NOW + 2 * RETENTION_MS).has(code.id);
+  const isKept = (): boolean => keepsContent(store.view(), "one", code.id, NOW + 2 * RETENTION_MS);
   expect(isKept()).toBe(true);
   await stopSweep(contextOf(store), { requestId: "request-2", sweepId: 1 }, "ann");
   expect(isKept()).toBe(false);

@@ -3,9 +3,11 @@ import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/C
 import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
 import { supports } from "../../../scheduler/model/format.ts";
-import { retainedUntil, storedContents } from "../../../scheduler/model/job/retention.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { storedContents } from "../../../scheduler/model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import { describeExpiredUpload } from "../../../scheduler/state/artifacts/retention.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { withSecrets } from "./job-secrets.ts";
@@ -44,8 +46,11 @@ export function sweepSecrets(
 /** Throws a CallError if the mesh no longer keeps the uploads that further trials of the sweep would need. */
 export function checkUploadsKept(context: ApiContext, sweep: Sweep): void {
   if (hasTrialsLeft(sweep) || storedContents(sweepUploads(sweep)).length === 0) return;
-  const trials = storeOf(context).view().trialsOf(sweep.id).values();
-  if (trials.some((job) => retainedUntil(job) > context.now())) return;
+  const view = storeOf(context).view();
+  const uploads = sweepUploads(sweep);
+  const isKeptFor = (job: JobRecord): boolean =>
+    describeExpiredUpload(view, { ...job, spec: { ...job.spec, ...uploads } }, context.now()) === null;
+  if (view.trialsOf(sweep.id).values().some(isKeptFor)) return;
   throw new CallError(
     status.FAILED_PRECONDITION,
     `the uploaded files of sweep ${sweep.id} have expired: submit the sweep again with gpumesh sweep create --again`,

@@ -82,7 +82,7 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   if (result.kind !== "node") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   const { mesh, tokens } = store.view();
   if (mesh === null) throw new Error("a join token was requested before the mesh existed");
-  const grant = { meshId: mesh.id, name: name.data, days: CERTIFICATE_DAYS, now: new Date(context.now()) };
+  const grant = { meshId: mesh.id, name: name.data, days: CERTIFICATE_DAYS, now: new Date() };
   const member = numbered ? { member: result.number } : {};
   const issue = async (role: Role, key: Uint8Array): Promise<string> =>
     (await certifyKey(mesh.authority, key, { ...grant, ...member, role })).certificatePem;

@@ -1,19 +1,28 @@
 import type { ListFindingsReply } from "../../../proto/gen/gpumesh/v1/ListFindingsReply.ts";
 import type { ListFindingsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFindingsRequest.ts";
 import { examineMesh } from "../../../scheduler/explain/examine-mesh.ts";
+import {
+  findFullNodes,
+  fullDiskFinding,
+  keptMachineFindings,
+  tokenFindings,
+} from "../../../scheduler/explain/findings/ageing.ts";
 import { outcomeFindings } from "../../../scheduler/explain/findings/outcomes.ts";
 import { riskFindings } from "../../../scheduler/explain/findings/risks.ts";
 import { reportStorage, storageFindings } from "../../../scheduler/explain/storage.ts";
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
+import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
+import { getLeftovers } from "../jobs/removal-calls.ts";
 import { peerFindings } from "./peer-findings.ts";
 import { presentRisks } from "./present-risks.ts";
 import { listVoters } from "./voter-calls.ts";
 
 const FINDINGS_MAX = 100;
+const DISKS_MAX = 5;
 /** Every open dashboard asks again and again. */
 const PEERS_CACHE_MS = 5_000;
 const CHECKED = [
@@ -47,17 +56,25 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
       const ofPeers = visibility.showsAll ? await checkPeers(context) : [];
       const view = storeOf(context).view();
       const mesh = { view, visibility, now: context.now() };
+      const artifacts = [...catalogue(view, mesh.now).values()];
+      const ofDisks = (visibility.showsAll ? findFullNodes(view, artifacts) : [])
+        .slice(0, DISKS_MAX)
+        .map(async (node) =>
+          // Without its answer, the catalogue alone names the owners.
+          fullDiskFinding(view, artifacts, node, await getLeftovers(context, { node }).catch(() => ({}))),
+        );
       const nodes = [...view.nodes.values()]
         .filter(({ id }) => visibility.showsNode(id))
         .toSorted((a, b) => a.number - b.number)
         .map((record) => {
           const shares = view.allocationsOf(record.id).map(({ job }) => ({ jobId: job }));
-          const { version = "", canMount, volumes = [] } = record.facts ?? {};
+          const { version = "", canMount, spot, volumes = [] } = record.facts ?? {};
           return {
             name: record.id,
             ...conditionOf(record, shares.length > 0),
             version,
             canMount,
+            spot,
             volumes,
             shares,
           };
@@ -67,9 +84,11 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
         { status: presentRisks(view, context, user), nodes, voters: { members, doing } },
         [
           ...ofPeers,
-          ...storageFindings(reportStorage(view, visibility, mesh.now)),
+          ...(await Promise.all(ofDisks)),
+          ...(visibility.showsAll ? [...keptMachineFindings(mesh), ...tokenFindings(mesh)] : []),
+          ...storageFindings(reportStorage(view, visibility, mesh.now, artifacts)),
           ...outcomeFindings(mesh, trail.all()),
-          ...riskFindings(mesh, voters),
+          ...riskFindings(mesh, voters, artifacts),
         ],
       );
       return {

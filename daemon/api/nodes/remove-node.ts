@@ -6,6 +6,9 @@ import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
 import type { RemoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
+import type { Verdict } from "../../../scheduler/model/verdict.ts";
+import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import { isServing } from "../../../scheduler/state/artifacts/placement.ts";
 import { nextStep, type VotersAtHand } from "../../voters/next-step.ts";
 import { stageOfRemoval, whyNotRemoved } from "../../voters/removal.ts";
@@ -15,7 +18,6 @@ import { checkRequestId, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { describeStep, votersAtHand } from "./voter-calls.ts";
 import { catalogue, type Artifact } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { mustMove } from "../../../scheduler/state/artifacts/emptying.ts";
 import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
 
 /** Begins the removal of a node, or reports how far it has come. */
@@ -33,7 +35,8 @@ export async function removeNode(
   if (hasBegun && known?.leaving === undefined) return { done: true };
   if (known === undefined)
     throw new CallError(status.NOT_FOUND, unknownName("node", name, [...at.view.nodes.keys()].toSorted()));
-  const artifacts = () => catalogue(at.view, context.now()).values();
+  const decide = (): Verdict =>
+    decideDeletion(new CatalogueLookup(at.view, context.now()), id, { kind: "removal" });
   const lost: Artifact[] = [];
   if (!hasBegun) {
     const refused = (why: string): CallError => new CallError(status.FAILED_PRECONDITION, why);
@@ -44,10 +47,10 @@ export async function removeNode(
     const isAway = !isServing(known);
     if (atOnce || isAway)
       lost.push(...lastCopies(at.view, catalogue(at.view, context.now(), [id]).values(), id));
-    const needed = mustMove(at.view, lost, known);
-    if (!atOnce && needed.length > 0 && supports(at.view, "artifacts"))
+    const verdict = !atOnce && isAway ? decide() : null;
+    if (verdict?.kind === "keep")
       throw refused(
-        `cannot remove ${id}: it does not answer, and has the last copy of ${summarize(needed)}. Start the node, or add --now to accept the loss`,
+        `cannot remove ${id}: it does not answer, and ${verdict.why}. Start the node, or add --now to accept the loss`,
       );
     const command = { kind: "removeNode", at: context.now(), requestId, node: id, by } as const;
     await resultOf(storeOf(context).propose(atOnce ? { ...command, atOnce } : command));
@@ -61,27 +64,19 @@ export async function removeNode(
     doing:
       done || record === undefined
         ? ""
-        : ((isMember ? null : whatMoves(at, record, artifacts)) ?? whatItWaitsFor(at, record, context.now())),
+        : ((isMember ? null : whatMoves(at, record, decide)) ?? whatItWaitsFor(at, record, context.now())),
     lost: nameLosses(lost),
     holdsKey: isMember || known.facts?.holdsKey === true,
   };
 }
 
 /** Null unless the removal waits for artifacts. */
-function whatMoves(
-  { view }: VotersAtHand,
-  node: NodeRecord,
-  artifacts: () => Iterable<Artifact>,
-): string | null {
+function whatMoves({ view }: VotersAtHand, node: NodeRecord, decide: () => Verdict): string | null {
   if (node.leaving?.holdsArtifacts !== true || view.allocationsOf(node.id).length > 0) return null;
-  const left = mustMove(view, artifacts(), node);
-  if (left.length === 0) return null;
+  const verdict = decide();
+  if (verdict.kind !== "keep") return null;
   const how = node.state.kind === "ready" ? "copying from" : "waiting for";
-  return `${how} ${node.id}: ${summarize(left)}; --now would lose this data`;
-}
-
-function summarize([first, ...others]: readonly Artifact[]): string {
-  return `${first?.title}${others.length === 0 ? "" : `, and ${others.length} more`}`;
+  return `${how} ${node.id}, which ${verdict.why}; --now would lose this data`;
 }
 
 function whatItWaitsFor(at: VotersAtHand, node: NodeRecord, now: number): string {

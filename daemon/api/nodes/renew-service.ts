@@ -55,7 +55,7 @@ async function renew(
     issuedCertificate(known.view(), request.certificate);
     const store = await freshStore(context);
     const { mesh } = issuedCertificate(store.view(), request.certificate);
-    const certificate = await renewFrom(store.view(), request.certificate, context.now());
+    const certificate = await renewFrom(store.view(), request.certificate, Date.now());
     await noteCertified(context, mesh, certificate);
     return { certificate, authorities: trustedAuthorities(mesh) };
   }

@@ -46,7 +46,7 @@ async function admit(context: ApiContext, request: LogInRequest__Output): Promis
   const fault = whyNotForLogin(token, context.now());
   if (fault !== null || token.person === undefined) throw forbidden(fault ?? "");
   const { name, number } = token.person;
-  const now = new Date(context.now());
+  const now = new Date();
   const issued = await issueCertificate(mesh.authority, {
     meshId: mesh.id,
     role: "client",

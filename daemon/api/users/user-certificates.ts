@@ -51,7 +51,7 @@ async function issue(context: ApiContext, request: IssueToUserRequest__Output): 
     name: request.name,
     requestPem: request.certificateRequest,
     days: CERTIFICATE_DAYS,
-    now: new Date(context.now()),
+    now: new Date(),
   });
   if (issued.kind === "fault") throw new CallError(status.INVALID_ARGUMENT, issued.message);
   await noteCertified(context, mesh, issued.certificatePem);

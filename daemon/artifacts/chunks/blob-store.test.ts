@@ -7,11 +7,9 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import { Directory } from "../../mesh/members/directory.ts";
 import { Peers } from "../../mesh/peers.ts";
-import { Collector } from "../collector.ts";
 import { contentId } from "./content-store.ts";
 import { BlobStore } from "./blob-store.ts";
 
-const WEEK_MS = 7 * 24 * 3_600_000;
 const digestOf = (data: string): Buffer => createHash("sha256").update(data).digest();
 const offer = (data: string): PutContentInput__Output => ({ input: "digest", digest: digestOf(data) });
 const send = (data: string): PutContentInput__Output => ({ input: "data", data: Buffer.from(data) });
@@ -32,16 +30,6 @@ function opened(): BlobStore {
   });
   const others = { directory, peers, leaderName: () => null, log: () => undefined };
   return new BlobStore({ self: "n1", folder, ...others });
-}
-
-function collectorKeeping(ids: readonly string[], keepBeforeMs?: number): Collector {
-  const usedContents = (_: unknown, __: unknown, done: (error: null, reply: object) => void) =>
-    done(null, { ids, keepBeforeMs });
-  return new Collector({
-    self: "n1",
-    leaderName: () => "n1",
-    peers: { connection: () => ({ api: { usedContents } }) as never },
-  });
 }
 
 async function take(...messages: readonly PutContentInput__Output[]): Promise<readonly unknown[]> {
@@ -92,17 +80,10 @@ describe("a folder that is sent to a node", () => {
     expect(await read("one")).toBe("one");
   });
 
-  it("is removed when no job has needed it for a week, without what others share with it", async () => {
+  it("keeps the chunks that it shares with a deleted one", async () => {
     await take(offer("old"), offer("shared"), send("old"), send("shared"), complete);
     await take(offer("new"), offer("shared"), send("new"), complete);
-    const used = contentId(Buffer.concat(["new", "shared"].map(digestOf)));
-    await collectorKeeping([]).collect(contents.chunks);
-    expect(await read("old", "shared")).toBe("oldshared");
-    const later = Date.now() + WEEK_MS + 1_000;
-    // After a restore, the mesh may not know of it.
-    await collectorKeeping([used], Date.now() + 1_000).collect(contents.chunks, later);
-    expect(await read("old")).toBe("old");
-    await collectorKeeping([used]).collect(contents.chunks, later);
+    await contents.chunks.deleteStored([contentId(Buffer.concat(["old", "shared"].map(digestOf)))]);
     await expect(read("old")).rejects.toThrow("does not have all of");
     expect(await read("new", "shared")).toBe("newshared");
   });

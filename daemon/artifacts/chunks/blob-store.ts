@@ -107,7 +107,7 @@ export class BlobStore {
   async forget(contents: readonly Pick<Code, "id" | "nodes">[]): Promise<void> {
     const { self, peers } = this.#options;
     if (contents.length === 0) return;
-    await this.#store.remove(contents.map(({ id }) => id));
+    await this.#store.deleteStored(contents.map(({ id }) => id));
     for (const { id, nodes } of contents)
       for (const name of nodes.filter((node) => node !== self)) {
         const deadline = Date.now() + ASK_MS_MAX;
@@ -122,7 +122,7 @@ export class BlobStore {
 
   /** Removes a content here. */
   async drop(id: string): Promise<void> {
-    await this.#store.remove([id]);
+    await this.#store.deleteStored([id]);
   }
 
   /** The chunks with these digests, or for none the list of all digests. Ends early if one is not here. */

@@ -14,7 +14,7 @@ it("removes a content that has more chunks than a call takes arguments", async (
     return contentId(list);
   }) as [string, string];
   const store = new ContentStore(folder);
-  await store.remove([large]);
+  await store.deleteStored([large]);
   expect([await store.digests(large), (await store.digests(small))?.length]).toEqual([null, 1]);
 });
 

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { syncToDisk } from "../../../runtime/durable-file.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import type { CopyCheck } from "../audit.ts";
-import { CACHE_MS, type Cache } from "../collector.ts";
+import { CACHE_MS, UPLOAD_GRACE_MS, type Cache } from "../cache.ts";
 import { readLastUses } from "../last-uses.ts";
+import { setAsideUnreadable, takeBackIfReadable, UNREADABLE } from "../unreadable.ts";
 import { pauseAfterVerifying } from "../verify-rate.ts";
 
 export const DIGEST_BYTES = 32;
@@ -18,7 +19,9 @@ const SOUND_MAX = 100_000;
 
 /** Uploaded code, as chunks on this node's disk. A file appears under its final name only when it is complete. */
 export class ContentStore implements Cache {
+  readonly kind = "content";
   readonly unusedMsMax = CACHE_MS;
+  readonly graceMs = (): number => UPLOAD_GRACE_MS;
   readonly #folder: string;
   /** The names of chunks that this process has written or checked. No crash of the machine can have come between. */
   readonly #sound = new Set<string>();
@@ -114,15 +117,19 @@ export class ContentStore implements Cache {
 
   readonly check: CopyCheck = async (id, { verify, signal }) => {
     const digests = await this.digests(id);
+    for (const digest of digests ?? []) takeBackIfReadable(this.#chunk(digest));
     for (const digest of verify ? (digests ?? []) : []) {
       this.#sound.delete(nameOf(digest));
-      await pauseAfterVerifying((await this.get(digest))?.length ?? 0, signal);
+      const chunk = await this.get(digest).catch((error: unknown) =>
+        setAsideUnreadable(this.#chunk(digest), error),
+      );
+      await pauseAfterVerifying(chunk?.length ?? 0, signal);
     }
     return digests !== null && (await this.bytes(digests)) !== null;
   };
 
   /** Removes contents, and the chunks that no other content has. */
-  async remove(ids: readonly string[]): Promise<void> {
+  async deleteStored(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return;
     const gone: Buffer[] = [];
     for (const id of ids) {
@@ -139,7 +146,7 @@ export class ContentStore implements Cache {
     const needed = await this.#needed();
     for (const folder of await listNames(join(this.#folder, "chunks")))
       for (const name of await listNames(join(this.#folder, "chunks", folder))) {
-        if (needed.has(name)) continue;
+        if (needed.has(basename(name, UNREADABLE))) continue;
         const path = join(this.#folder, "chunks", folder, name);
         const found = await ifExists(stat(path));
         if (found !== null && found.mtimeMs < time) await rm(path, { force: true });

@@ -58,9 +58,15 @@ export class LogCopies {
     return existsSync(join(this.folder(origin), attempt, END_MARKER));
   }
 
-  /** The folder of each attempt, with the time of its last output and its size. */
+  /** The origins of which no log is left here. */
+  async *emptyOrigins(): AsyncGenerator<string, void> {
+    for (const origin of await listNames(this.#root))
+      if ((await listNames(this.folder(origin))).length === 0) yield origin;
+  }
+
+  /** The folder of each attempt, with its size. */
   async *attempts(): AsyncGenerator<
-    { readonly name: string; readonly job: number; readonly endedAtMs: number; readonly outputBytes: number },
+    { readonly name: string; readonly job: number; readonly outputBytes: number },
     void
   > {
     for (const origin of await listNames(this.#root))
@@ -68,9 +74,8 @@ export class LogCopies {
         const name = join(this.folder(origin), attempt);
         const files = (await listNames(name)).filter((file) => file !== END_MARKER);
         const logs = await Promise.all(files.map((file) => fs.stat(join(name, file))));
-        const endedAtMs = Math.max(0, ...logs.map(({ mtimeMs }) => mtimeMs));
         const outputBytes = logs.reduce((sum, { blocks }) => sum + 512 * blocks, 4_096);
-        yield { name, job: Number.parseInt(attempt, 10), endedAtMs, outputBytes };
+        yield { name, job: Number.parseInt(attempt, 10), outputBytes };
       }
   }
 }

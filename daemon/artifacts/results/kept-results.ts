@@ -1,5 +1,5 @@
 import { constants, existsSync, lstatSync } from "node:fs";
-import { chown, mkdir, mkdtemp, readdir, statfs } from "node:fs/promises";
+import { chown, mkdir, mkdtemp, statfs, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
@@ -7,6 +7,8 @@ import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
+import { listNames } from "../../../runtime/list-names.ts";
+import { CoverageRecords, type Coverage } from "./coverage.ts";
 import { findFiles } from "./find-files.ts";
 import { openOutput, type CommandLog } from "../logs/output-file.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -22,6 +24,8 @@ import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
 
 const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
 const NODE_NAME = /^[\w][-.\w]{0,252}$/;
+/** Ends the name of an empty file beside a copy whose logs go by the retention of logs. No node has such a name. */
+export const LOGS_EXPIRE = "+logs-expire";
 const PIECE_BYTES = 262_144;
 
 /** The part of an attempt whose files are asked for. */
@@ -33,24 +37,30 @@ export interface PartOfJob {
 
 /** Copies of what jobs have written on other nodes. */
 export class KeptResults {
+  readonly coverage: CoverageRecords;
+  /** The free bytes for want of which a copy was refused. The collector resets it. */
+  wantedBytes = 0;
   readonly #folder: string;
   readonly #drafts = new Set<string>();
 
   constructor(folder: string) {
     this.#folder = folder;
+    this.coverage = new CoverageRecords(`${folder}-coverage`);
   }
 
   /** Has `copy` bring these folders. After an interruption, the next call finds the files that have come. */
   async fetch(
-    { names, freeBytesMin, ...part }: FetchResultsRequest__Output,
+    { names, freeBytesMin, coverageJson, logsExpire, ...part }: FetchResultsRequest__Output,
     copy: (wanted: Copy) => Promise<void>,
   ): Promise<void> {
     const missing = names.filter((name) => !existsSync(this.#placeOf({ ...part, name })));
     if (missing.length === 0) return;
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
     const { bavail, bsize } = await statfs(this.#folder);
-    if (bavail * bsize < freeBytesMin)
+    if (bavail * bsize < freeBytesMin) {
+      this.wantedBytes = Math.max(this.wantedBytes, freeBytesMin);
       throw new CallError(status.RESOURCE_EXHAUSTED, "the receiving node has too little free disk space");
+    }
     const draft = join(this.#folder, `${part.jobId}.new-${part.attempt}.${part.node}`);
     if (this.#drafts.has(draft))
       throw new CallError(status.UNAVAILABLE, "the receiving node is already fetching these results");
@@ -62,6 +72,16 @@ export class KeptResults {
         for (const name of missing) await publish(join(draft, name), this.#placeOf({ ...part, name }));
       else await publish(draft, this.#folderOf(part));
       await removeFolder(draft);
+      const root = this.#folderOf(part);
+      if (logsExpire) await writeFile(root + LOGS_EXPIRE, "");
+      if (coverageJson) {
+        const { directory, files: covered } = JSON.parse(coverageJson) as Coverage;
+        await this.coverage.write(resultsKey(part.jobId, part.attempt, part.node), {
+          root,
+          directory,
+          files: covered,
+        });
+      }
     } catch (error) {
       if (isDiskFull(error)) await removeFolder(draft);
       throw error;
@@ -91,8 +111,8 @@ export class KeptResults {
   /** The copied folders of this part, and the user who reads them; null if there are none. */
   async written(part: PartOfJob): Promise<Results | null> {
     const root = this.#folderOf(part);
-    const outputs = await readdir(join(root, "outputs")).catch(() => []);
-    const names = [...(await readdir(root).catch(() => [])), ...outputs.map((id) => `outputs/${id}`)];
+    const outputs = await listNames(join(root, "outputs"));
+    const names = [...(await listNames(root)), ...outputs.map((id) => `outputs/${id}`)];
     const folders = names
       .filter((name) => FOLDER_NAME.test(name))
       .map((name) => ({ name, path: join(root, name) }));
@@ -137,15 +157,30 @@ export class KeptResults {
     }
   }
 
-  /** The jobs of which something is kept here. */
-  async jobs(): Promise<ReadonlySet<number>> {
-    const names = await readdir(this.#folder).catch(() => []);
-    return new Set(names.map((name) => Number.parseInt(name, 10)));
-  }
-
-  async remove(jobs: ReadonlySet<number>): Promise<void> {
-    for (const name of await readdir(this.#folder).catch(() => []))
-      if (jobs.has(Number.parseInt(name, 10))) await removeFolder(join(this.#folder, name));
+  /** The folder of each attempt or draft, with the ids of its copies, and those of their logs that expire. */
+  async *attempts(): AsyncGenerator<
+    {
+      readonly path: string;
+      readonly job: number;
+      readonly ids: readonly string[];
+      readonly logs: readonly string[];
+    },
+    void
+  > {
+    for (const attempt of await listNames(this.#folder)) {
+      const path = join(this.#folder, attempt);
+      const names = /^\d+\.\d+$/.test(attempt) ? await listNames(path) : [];
+      const nodes = names.filter((name) => NODE_NAME.test(name));
+      const logs = nodes
+        .filter((node) => names.includes(node + LOGS_EXPIRE))
+        .map((node) => join(path, node, "logs"));
+      yield {
+        path,
+        job: Number.parseInt(attempt, 10),
+        ids: nodes.map((node) => `${attempt}/${node}`),
+        logs: logs.filter(existsSync),
+      };
+    }
   }
 
   #placeOf({ name, ...part }: ResultsFolder__Output): string {

@@ -42,7 +42,10 @@ function send(names: readonly string[], user?: string): Promise<string | null> {
     onBytes: () => undefined,
     onRetry: expect.unreachable,
   };
-  return sendResults({ self: "n1", directory: mesh.directory, peers: mesh.peers }, made);
+  return sendResults(
+    { self: "n1", directory: mesh.directory, peers: mesh.peers, leaderName: () => null },
+    made,
+  );
 }
 
 it("sends a daemon before format 3 archives, without the usage log", async () => {

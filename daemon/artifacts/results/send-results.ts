@@ -1,16 +1,21 @@
 import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
+import type { PlaceArtifactReply__Output } from "../../../proto/gen/gpumesh/v1/PlaceArtifactReply.ts";
 import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/TransferProgress.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
+import { LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
 import { findFiles } from "./find-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
-import type { Peers, PeerConnection } from "../../mesh/peers.ts";
+import type { PeerConnection } from "../../mesh/peers.ts";
 import { preferred } from "../../mesh/members/preferred.ts";
 import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { packFolder, UnreadableResults } from "./archive.ts";
+import { LOGS_EXPIRE } from "./kept-results.ts";
 import type { MadeResults } from "./made-results.ts";
 
 const IDLE_MS_MAX = 60_000;
@@ -21,20 +26,17 @@ const FAULTS_NAMED_MAX = 3;
 /** Copies that no job has asked for leave this much of a disk free. */
 export const DISK_RESERVE_BYTES = 2e9;
 
-interface Mesh {
-  readonly self: string;
+interface Mesh extends MeshAccess {
   readonly directory: Directory;
-  readonly peers: Peers;
 }
 
 /**
  * Copies what a job has written here to other nodes. Returns why that cannot be done, or null. Retries only while
  * enough nodes are left that may still take a copy.
  */
-export async function sendResults(
-  { self, directory, peers }: Mesh,
-  made: MadeResults,
-): Promise<string | null> {
+export async function sendResults(mesh: Mesh, made: MadeResults): Promise<string | null> {
+  const { self, directory, peers } = mesh;
+  const id = resultsKey(made.job, made.attempt, self);
   let until = performance.now() + TRY_MS_MAX;
   let furthest = 0;
   /** A full node starts again each time, so only a try that gets further than all before it is progress. */
@@ -53,7 +55,10 @@ export async function sendResults(
   for (;;) {
     const names = directory.members().flatMap(({ name, address }) => (address === "" ? [] : name));
     const isCandidate = (name: string): boolean => !holders.has(name) && !refusing.has(name);
-    for (const name of preferred(names.filter(isCandidate), resultsKey(made.job, made.attempt, self))) {
+    const targets = made.isRecorded
+      ? askForTargets(mesh, id, [...holders, ...refusing], made.onRetry)
+      : preferred(names.filter(isCandidate), id);
+    for await (const name of targets) {
       try {
         await send(name);
         faults.delete(name);
@@ -74,17 +79,58 @@ export async function sendResults(
   }
 }
 
+/** The other nodes by the placement rule, the best first. Waits for a leader, without which the job cannot end. */
+async function* askForTargets(
+  { peers, leaderName }: Mesh,
+  id: string,
+  tried: string[],
+  onRetry: MadeResults["onRetry"],
+): AsyncGenerator<string, void> {
+  for (;;) {
+    const reply = await new LeaderClient(peers, leaderName)
+      .callIdempotent<PlaceArtifactReply__Output>(IDLE_MS_MAX, ({ peer }, options, done) =>
+        peer.placeArtifact({ id, failing: tried }, options, done),
+      )
+      .catch((error: unknown) => {
+        onRetry(errorMessage(error));
+        return sleep(TRY_EVERY_MS, null, { ref: false });
+      });
+    if (reply === null) continue;
+    if (reply.nodes.length === 0) return;
+    tried.push(...reply.nodes);
+    yield* reply.nodes;
+  }
+}
+
 /** Copies the folders that a job has written on `node` to one other daemon. */
 export async function sendPart(
   line: PeerConnection | null,
   node: string,
-  { job: jobId, attempt, folders, user, onBytes }: Omit<MadeResults, "keep" | "onRetry">,
+  {
+    job: jobId,
+    attempt,
+    folders,
+    user,
+    onBytes,
+    coverageJson = "",
+    isRecorded = false,
+  }: Omit<MadeResults, "keep" | "onRetry">,
   freeBytesMin = 0,
 ): Promise<void> {
   if (line === null) throw new Error("its address is not known");
   const part = { jobId, attempt, node };
+  const logs = folders.find(({ name }) => name === "logs")?.path ?? "";
+  const logsExpire =
+    logs.endsWith(`/jobs/${jobId}.${attempt}/logs`) || existsSync(dirname(logs) + LOGS_EXPIRE);
   try {
-    const call = line.peer.fetchResults({ ...part, names: folders.map(({ name }) => name), freeBytesMin });
+    const call = line.peer.fetchResults({
+      ...part,
+      names: folders.map(({ name }) => name),
+      freeBytesMin,
+      coverageJson,
+      logsExpire,
+      isRecorded,
+    });
     for await (const { bytes } of call as AsyncIterable<TransferProgress__Output>) onBytes(bytes);
   } catch (error) {
     const { code, details } = error as ServiceError;

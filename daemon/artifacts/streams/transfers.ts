@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { readdir, readFile, stat, utimes } from "node:fs/promises";
+import { readFile, stat, utimes } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
@@ -7,10 +7,12 @@ import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFiles
 import { writeDurably } from "../../../runtime/durable-file.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
+import { listNames } from "../../../runtime/list-names.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";
 import type { Grant } from "../../../transfer/stream.ts";
 import { handOver } from "../../workers/handed-sockets.ts";
 import type { CopyCheck } from "../audit.ts";
+import { UPLOAD_GRACE_MS } from "../cache.ts";
 import { readLastUses } from "../last-uses.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -22,6 +24,7 @@ import type { Credentials } from "../../security/credentials-store.ts";
 import type { Unpack } from "../trees/unpack-tree.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
 import { WorkerProcess } from "../../workers/worker-process.ts";
+import { takeBackIfReadable } from "../unreadable.ts";
 import type { Copy } from "./copy-results.ts";
 import { chooseUpstream } from "./fan-out.ts";
 import type { Fetch } from "./fetch-tree.ts";
@@ -31,8 +34,8 @@ import type { calls, Network } from "./transfer-worker.ts";
 const GRANT_MS_MAX = 15_000;
 const LABEL_FILE = "label.json";
 const UPLOAD_PREFIX = "upload.";
-/** The blocks of an interrupted upload wait this much longer for their sender. */
-const UPLOAD_KEPT_MS = 24 * 3_600_000;
+/** A younger tree may be a copy of which the leader has yet to hear. */
+const UNCOMMITTED_MS_MAX = 600_000;
 
 export interface TransfersOptions {
   readonly self: string;
@@ -106,7 +109,7 @@ export class Transfers {
     onGrant(await offer.grant);
     const tree = await offer.over;
     await this.fetch({ id: tree.id, from: [] }, { signal });
-    await this.remove([name]);
+    await this.discard([name]);
     return tree;
   }
 
@@ -171,12 +174,13 @@ export class Transfers {
   }
 
   trees(): Promise<readonly string[]> {
-    return readdir(join(this.store, "trees")).catch(() => []);
+    return listNames(join(this.store, "trees"));
   }
 
   /** A fetch that found no source leaves a tree without its root block. */
   async hasRoot(id: string): Promise<boolean> {
-    const root = await stat(join(this.store, "trees", id, id)).catch(() => null);
+    takeBackIfReadable(join(this.store, "trees", id, id));
+    const root = await ifExists(stat(join(this.store, "trees", id, id)));
     return root !== null && root.size > 0;
   }
 
@@ -204,11 +208,23 @@ export class Transfers {
   async lastUses(): Promise<ReadonlyMap<string, number>> {
     const uses = await readLastUses(join(this.store, "trees"));
     for (const { name } of this.#inUse) uses.delete(name);
-    for (const [name, at] of uses) if (name.startsWith(UPLOAD_PREFIX)) uses.set(name, at + UPLOAD_KEPT_MS);
     return uses;
   }
 
-  async remove(names: readonly string[]): Promise<void> {
+  /** As in `Cache`. An interrupted upload waits for its sender, and the folder of an environment for the other folders. */
+  async graceMs(name: string): Promise<number> {
+    const root = await ifExists(readFile(join(this.store, "trees", name, name), "utf8"));
+    return name.startsWith(UPLOAD_PREFIX) || root?.includes('"owner":')
+      ? UPLOAD_GRACE_MS
+      : UNCOMMITTED_MS_MAX;
+  }
+
+  /** Deletes the working trees of an upload or an attempt, whose names have a dot. */
+  discard(names: readonly string[]): Promise<void> {
+    return this.deleteStored(names.filter((name) => name.includes(".")));
+  }
+
+  async deleteStored(names: readonly string[]): Promise<void> {
     for (const name of names) await this.#worker.call("remove", { store: this.store, name });
   }
 

@@ -13,6 +13,7 @@ import {
   encodeManifest,
   type Entry,
 } from "../../../transfer/manifest.ts";
+import { setAsideUnreadable, takeBackIfReadable } from "../unreadable.ts";
 import { withDaemonRights } from "./rights.ts";
 
 /** The store leaves this much of its disk, or a twentieth of a small one, to jobs and the daemon. */
@@ -58,6 +59,7 @@ export class StoredTree {
   }
 
   has(digest: string): boolean {
+    takeBackIfReadable(this.#path(digest));
     return hasBytes(this.#path(digest));
   }
 
@@ -101,9 +103,16 @@ export class StoredTree {
   /** @throws DamagedBlock if it is absent or has another digest; it is absent afterwards */
   read(digest: string, buffer?: Buffer): Buffer {
     const data = withDaemonRights(() => {
+      takeBackIfReadable(this.#path(digest));
       const bytes = storedBytes(this.#path(digest));
       if (bytes === 0) return Buffer.alloc(0);
-      return readStartSync(this.#path(digest), buffer?.subarray(0, bytes) ?? takeBuffer(bytes));
+      try {
+        return readStartSync(this.#path(digest), buffer?.subarray(0, bytes) ?? takeBuffer(bytes));
+      } catch (error) {
+        setAsideUnreadable(this.#path(digest), error);
+        fs.rmSync(join(this.#pool, digest), { force: true });
+        return Buffer.alloc(0);
+      }
     });
     if (digestBlock(data) === digest) return data;
     if (data.length > 0) withDaemonRights(() => fs.truncateSync(this.#path(digest)));

@@ -6,6 +6,7 @@ import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";
 import { addAccount, findGroups, type Group } from "../accounts.ts";
+import { PulledImages } from "./pulled-images.ts";
 
 /** A container as its commands find it. */
 export interface Inside extends ImageConfig {
@@ -113,7 +114,9 @@ export class Containers {
     // A part that is opened again after it was forgotten uses the same name for its container.
     await this.#clearing;
     const onPull = (progress: string): unknown => this.#pulls.set(part.id, progress);
-    const image = await makeContainer(plan, signal, onPull).finally(() => this.#pulls.delete(part.id));
+    const image = await makeContainer(plan, signal, onPull, new PulledImages(this.#options.stateDir)).finally(
+      () => this.#pulls.delete(part.id),
+    );
     const environment = { HOME: user === null ? "/root" : part.dir, ...image.environment };
     const groups = user === null ? [] : await findGroups(user);
     // When an engine stops, the container's own process ends. Then others enter through a command that still runs.

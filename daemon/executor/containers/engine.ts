@@ -52,6 +52,7 @@ export function makeContainer(
   plan: ContainerPlan,
   signal?: AbortSignal,
   onPull: (progress: string) => void = () => undefined,
+  pulled?: Readonly<Record<"add" | "touch", (id: string) => Promise<void>>>,
 ): Promise<ImageConfig> {
   const { setup } = plan;
   const name = nameOf(plan);
@@ -60,6 +61,7 @@ export function makeContainer(
       signal?.throwIfAborted();
       const made = await unless(404, engine.getContainer(name).inspect());
       if (made !== null) {
+        await pulled?.touch(made.Image);
         const image = (await unless(404, engine.getImage(made.Image).inspect()))?.Config;
         return {
           environment: environmentOf(made.Config.Env),
@@ -76,6 +78,7 @@ export function makeContainer(
             `this node cannot give GPUs to containers: ${TOOLKIT_CURE}`,
           );
         await pull(engine, plan, onPull, signal);
+        await pulled?.add((await engine.getImage(setup.image).inspect()).Id);
       }
       // A file system that hangs would block the engine, and this process too when it checks the paths.
       for (const path of [...setup.folders, ...(setup.files ?? [])]) await files.mustAnswer(path);
@@ -137,6 +140,17 @@ export function removeContainers(daemon: string, isOver: (partId: string) => boo
       await unless(409, unless(404, engine.getContainer(Id).remove({ force: true, v: true })));
     }
   });
+}
+
+/** False if the engine refuses: a container uses the image, or somebody has given it another name. */
+export function removeImage(id: string): Promise<boolean> {
+  return withEngine(
+    async (engine) =>
+      (await unless(
+        409,
+        unless(404, engine.getImage(id).remove()).then(() => true),
+      )) ?? false,
+  );
 }
 
 /**

@@ -14,7 +14,9 @@ export function checkpointPeerCalls({
   checkpoints,
   transfers,
   context,
+  collector,
 }: {
+  readonly collector: { release(tree: string): Promise<void> };
   readonly checkpoints: Checkpoints;
   readonly transfers: Transfers;
   readonly context: ApiContext;
@@ -35,13 +37,13 @@ export function checkpointPeerCalls({
     KeepTree: unary(async ({ request: { id, from, labelJson } }, signal) => {
       await transfers.fetch({ id, from }, { signal }).catch(async (error: unknown) => {
         // After any other failure the blocks stay for the next try.
-        if (isDiskFull(error)) await checkpoints.release([id]).catch(() => undefined);
+        if (isDiskFull(error)) await collector.release(id).catch(() => undefined);
         throw error;
       });
       if (labelJson !== "") await transfers.label(id, labelJson);
       return {};
     }),
-    ReleaseTree: unary(({ request }) => checkpoints.release([request.id]).then(() => ({}))),
+    ReleaseTree: unary(({ request }) => collector.release(request.id).then(() => ({}))),
     ObserveDirectory: unary(({ request }) =>
       checkpoints
         .directory(request.attempt)

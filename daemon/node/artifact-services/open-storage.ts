@@ -1,14 +1,16 @@
 import { join } from "node:path";
+import type { SettledJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
+import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
 import { bringCode } from "../../agent/staging/bring-code.ts";
 import { BlobStore, type BlobStoreOptions } from "../../artifacts/chunks/blob-store.ts";
 import { bringInput } from "../../agent/staging/bring-input.ts";
-import { Collector } from "../../artifacts/collector.ts";
 import { LogCopies } from "../../artifacts/logs/log-copies.ts";
 import { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
 import { DataSets } from "../../agent/staging/data-sets.ts";
+import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { DataFolder } from "../../setup/data-folder.ts";
 import { openVolumes } from "../../volumes/open-volumes.ts";
 import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
@@ -16,6 +18,8 @@ import { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "../../artifacts/streams/transfers.ts";
 import { ItemBatches } from "../../agent/staging/item-batches.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
+
+const CALL_MS_MAX = 15_000;
 
 interface StorageOptions
   extends
@@ -55,13 +59,18 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
   const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree);
-  const checkpoints = new Checkpoints({ ...options, isUnpacked, transfers, steps, ending });
+  const { coverage } = blobStore.results;
+  const checkpoints = new Checkpoints({ ...options, coverage, isUnpacked, transfers, steps, ending });
   const served = new FolderServer({
     ...options,
     dataFolder: folders.path,
     jobsDir: folders.jobs,
     findEnded: (ids) =>
-      new Collector(options).findSettled(new Set(ids)).then(({ ended, removed }) => [...ended, ...removed]),
+      new LeaderClient(options.peers, options.leaderName)
+        .call<SettledJobsReply__Output>(CALL_MS_MAX, ({ api }, limit, done) =>
+          api.settledJobs({ jobIds: [...ids] }, limit, done),
+        )
+        .then(({ ended, removed }) => [...ended, ...removed]),
     signal: ending,
   });
   return {
@@ -80,7 +89,13 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       bringInput: (wanted, signal) =>
         bringInput({ ...options, transfers, drafts: folders.dataSets }, wanted, signal),
       bringBatch: (wanted, signal) => batches.bring(wanted, signal),
-      keepResults: (made) => sendResults(options, made),
+      keepResults: async (made) => {
+        const coverageJson = await coverage.forCopy(
+          resultsKey(made.job, made.attempt, options.self),
+          made.folders,
+        );
+        return sendResults(options, { ...made, coverageJson });
+      },
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,

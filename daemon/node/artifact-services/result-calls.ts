@@ -1,13 +1,17 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { checkpointRecord, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import type { ApiContext } from "../../api/api-context.ts";
+import { reportHoldings } from "../../artifacts/audit.ts";
 import { isShown } from "../../artifacts/results/find-files.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { files as fileSystems } from "../../guarded-fs/files.ts";
+import type { MeshAccess } from "../../mesh/leader-client.ts";
 import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Checkpoints } from "../../checkpoints/checkpoints.ts";
@@ -33,8 +37,11 @@ export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall
   };
 }
 
-interface HolderOptions {
-  readonly self: string;
+/** The leader hears of an attempt's end before its folder is cleaned up. */
+const CLEAN_UP_MS_MAX = 30_000;
+
+interface HolderOptions extends MeshAccess {
+  readonly collector: { collectSuperseded(only: string): Promise<void> };
   readonly context: ApiContext;
   readonly checkpoints: Checkpoints;
   readonly transfers: Transfers;
@@ -43,7 +50,8 @@ interface HolderOptions {
 }
 
 /** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
-export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, transfers }: HolderOptions) {
+export function holderCalls(options: HolderOptions) {
+  const { self, context, jobFiles, blobStore, checkpoints, transfers, collector } = options;
   const held = async (part: PartOfJob) => {
     const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
     const written = own ?? (await blobStore.results.written(part));
@@ -96,18 +104,27 @@ export function holderCalls({ self, context, jobFiles, blobStore, checkpoints, t
         const progress = { signal: abortedBy(call), onBytes: (bytes: number) => void call.write({ bytes }) };
         const from = peerIdentity(call)?.name ?? "";
         await blobStore.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
+        if (request.isRecorded)
+          await reportHoldings(options, {
+            found: [resultsKey(request.jobId, request.attempt, request.node)],
+          });
         yield { bytes: 0 };
       }),
     CopyResults: unary(async (call) => {
       const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
-      if (node === self && jobFiles.isOpen(job, attempt))
-        throw new CallError(status.UNAVAILABLE, "the attempt is being cleaned up");
+      const [id, until] = [resultsKey(job, attempt, node), performance.now() + CLEAN_UP_MS_MAX];
+      if (node === self)
+        for (; jobFiles.isOpen(job, attempt); await sleep(100))
+          if (performance.now() > until)
+            throw new CallError(status.UNAVAILABLE, "the attempt is being cleaned up");
+      await collector.collectSuperseded(id);
       const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
       if (to === self) return {};
       const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
       const bytes = await measureResults(made, maxBytes || Infinity);
       const freeBytesMin = maxBytes === 0 ? 0 : bytes + DISK_RESERVE_BYTES;
-      await sendPart(context.peers.connection(to), node, { ...made, folders }, freeBytesMin);
+      const coverageJson = await blobStore.results.coverage.forCopy(id, folders);
+      await sendPart(context.peers.connection(to), node, { ...made, folders, coverageJson }, freeBytesMin);
       return { bytes };
     }),
   } satisfies Partial<PeerHandlers>;

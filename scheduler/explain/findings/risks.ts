@@ -1,6 +1,6 @@
 import type { JobRecord } from "../../model/job/job.ts";
 import type { Finding } from "../../model/node/finding.ts";
-import { catalogue, holdersOf } from "../../state/artifacts/catalogue.ts";
+import { catalogue, holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
 import { checkpointStatus } from "../checkpoint-status.ts";
 import { count } from "../demand.ts";
 import { nameLosses } from "../storage.ts";
@@ -20,7 +20,11 @@ interface Unsaved {
 }
 
 /** Findings on what could be lost: work without a checkpoint, the mesh's state, and the cost of losing machines now. */
-export function riskFindings(mesh: Examined, voters: readonly string[]): readonly Finding[] {
+export function riskFindings(
+  mesh: Examined,
+  voters: readonly string[],
+  artifacts: readonly Artifact[] = [...catalogue(mesh.view, mesh.now).values()],
+): readonly Finding[] {
   const { view, visibility, now } = mesh;
   const unsaved = [...view.activeJobs()].flatMap((job): Unsaved | [] => {
     const { state, spec } = job;
@@ -37,7 +41,9 @@ export function riskFindings(mesh: Examined, voters: readonly string[]): readonl
   });
   return [
     ...checkpointFindings(unsaved),
-    ...(visibility.showsAll ? [...backupFindings(mesh), ...lossFindings(mesh, unsaved, voters)] : []),
+    ...(visibility.showsAll
+      ? [...backupFindings(mesh), ...lossFindings(mesh, unsaved, voters, artifacts)]
+      : []),
   ];
 }
 
@@ -77,14 +83,15 @@ function backupFindings({ view }: Examined): readonly Finding[] {
 }
 
 function lossFindings(
-  { view, now }: Examined,
+  { view }: Examined,
   unsaved: readonly Unsaved[],
   voters: readonly string[],
+  artifacts: readonly Artifact[],
 ): readonly Finding[] {
   const nodes = [...view.nodes.values()].filter(({ state }) => state.kind === "ready");
   const live = new Set<string>(nodes.map(({ id }) => id));
   const spot = nodes.flatMap(({ id, facts }): string | [] => (facts?.spot ? id : []));
-  const stored = [...catalogue(view, now).values()].map((artifact) => ({
+  const stored = artifacts.map((artifact) => ({
     artifact,
     holders: holdersOf(view, artifact).filter((node) => live.has(node)),
   }));

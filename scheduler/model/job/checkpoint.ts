@@ -91,3 +91,6 @@ export type CheckpointLabel = z.infer<typeof checkpointLabel>;
 export function savingNodes({ savedBy }: Checkpoint, nodeCount: number): number {
   return savedBy === "firstNode" ? 1 : nodeCount;
 }
+
+/** Begins the problem of a job whose newest checkpoint has only one copy. */
+export const NOT_REPLICATED = "cannot replicate to any other node";

@@ -365,6 +365,10 @@ export interface PastAttempt {
   readonly noRankBegan?: true;
   /** No rank began because mpirun itself had failed. */
   readonly launchFailed?: true;
+  /** No node has written more than logs. Format 5, as the next. */
+  readonly onlyLogs?: true;
+  /** Of its newest checkpoint; absent for none. */
+  readonly generation?: number;
   readonly outcome: Outcome;
 }
 
@@ -422,7 +426,9 @@ export interface JobRecord extends Submission {
   /** This is what `inShort` gives. Only in memory. */
   readonly isShort?: true;
   /** The attempts that `inShort` has left out of `history`. Only in memory. */
-  readonly earlier?: readonly Pick<PastAttempt, "number" | "nodes" | "startedAt">[];
+  readonly earlier?: readonly AttemptFiles[];
+  /** The attempts that have run and no longer fit into `history`, without their reasons. Format 5. */
+  readonly older?: readonly PastAttempt[];
   /** The newest complete steps of its work, the newest last; absent for none. */
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
@@ -437,6 +443,14 @@ export interface JobRecord extends Submission {
   readonly stoppedEarly?: true;
   /** Newest last, at most `HISTORY_LENGTH_MAX`. */
   readonly history: readonly PastAttempt[];
+}
+
+/** Says where an ended attempt has left files. */
+export type AttemptFiles = Pick<PastAttempt, "number" | "nodes" | "startedAt" | "onlyLogs" | "generation">;
+
+/** The oldest first. Also for a job that is in memory only in short. */
+export function endedAttempts({ older = [], earlier = [], history }: JobRecord): readonly AttemptFiles[] {
+  return [...older, ...earlier, ...history];
 }
 
 /** The counters of a job that never had nodes. */

@@ -41,3 +41,6 @@ export function hasFailedSince(before: readonly ReportedExit[], now: readonly Re
   const isGood = ({ code, endedBy }: ReportedExit): boolean => code === 0 && endedBy === "itself";
   return before.every(isGood) && !now.every(isGood);
 }
+
+/** Begins the reason of a command that has failed while another job had filled the disk. That uses no retry. */
+export const DISK_FILLED_BY = "the disk was filled by";

@@ -13,3 +13,10 @@ export interface RemoveJobs {
   readonly jobs: readonly JobId[];
   readonly by: string;
 }
+
+/** Deletes the records of removed jobs, and of removed arrays and sweeps with their jobs. From format 5 on. */
+export interface PurgeJobs {
+  readonly kind: "purgeJobs";
+  readonly at: number;
+  readonly jobs: readonly JobId[];
+}

@@ -1,3 +1,4 @@
+import { defined } from "../defined.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 
 /** When a user removed an ended job's files and details, and who did. */
@@ -41,7 +42,7 @@ export function remainsOf(spec: JobSpec): JobSpec {
 
 /** The removed job: its number, name and outcome stay. */
 export function withoutDetails(job: JobRecord, removed: Removal): JobRecord {
-  const { isShort: _, earlier: _earlier, ...rest } = inShort(job);
+  const { isShort: _, earlier: _earlier, older: _older, ...rest } = inShort(job);
   return { ...rest, spec: remainsOf(job.spec), removed };
 }
 
@@ -68,7 +69,9 @@ export function inShort(job: JobRecord): JobRecord {
   const outputs = job.spec.outputs === undefined ? {} : { outputs: job.spec.outputs };
   const earlier = job.history
     .slice(0, -1)
-    .map(({ number, nodes, startedAt }) => ({ number, nodes, startedAt }));
+    .map(({ number, nodes, startedAt, onlyLogs, generation }) =>
+      defined({ number, nodes, startedAt, onlyLogs, generation }),
+    );
   const spec = { ...remainsOf(job.spec), ...gpu, ...limit, ...stored, ...outputs };
   return { ...job, spec, history, ...(earlier.length > 0 && { earlier }), isShort: true };
 }

@@ -19,6 +19,10 @@ export interface ResultPart {
   readonly bytes?: number;
   /** Why they were not copied when the job ended. */
   readonly notCopied?: string;
+  /** This node has had no space for them. Format 5, as the next. */
+  readonly noSpaceOn?: NodeId;
+  /** They do not keep a lost machine: they are only logs, or the job is repeated because it has lost that machine. */
+  readonly isExpendable?: true;
   /** Why the files were not moved off their machine, and the node that got at least the logs. */
   readonly lost?: { readonly reason: string; readonly logsOn?: NodeId };
 }
@@ -34,7 +38,7 @@ export function parseResultsKey(id: string): { jobId: number; attempt: number; n
   return { jobId: Number(number), attempt: Number(attempt), node: name };
 }
 
-/** Larger results of one part are not copied when their job ends. Logs do not count. */
+/** Before format 5, larger results of one part are not copied when their job ends. Logs do not count. */
 export const RESULT_BYTES_MAX = 10e9;
 
 /** Empty if nothing is lost. */

@@ -1,12 +1,10 @@
-import type { Code, JobRecord, JobSpec } from "./job.ts";
+import type { Code, JobSpec } from "./job.ts";
 
-/** The mesh keeps the code, environment, data versions and checkpoints of an ended job for this long. */
+/** The mesh keeps the uploads and checkpoints of an ended job for at least this long. */
 export const RETENTION_MS = 7 * 86_400_000;
 
-/** Until when (Unix ms) the mesh keeps them; Infinity for a job that has not ended. */
-export function retainedUntil({ state, removed }: Pick<JobRecord, "state" | "removed">): number {
-  return Math.min(removed?.at ?? Infinity, "endedAt" in state ? state.endedAt + RETENTION_MS : Infinity);
-}
+/** Stands for "until the job is removed" where the API has an instant: the start of the year 9999. */
+export const NO_EXPIRY = 253_370_764_800_000;
 
 /** The code, items, data versions and environment that the mesh stores for a job. */
 export function storedContents({

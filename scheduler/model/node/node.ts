@@ -88,6 +88,11 @@ export interface NodeNotice {
   readonly machines?: number;
 }
 
+/** Whether the node's cloud has announced that it takes the machine away or restarts it. */
+export function hasNotice(node: Pick<NodeRecord, "facts"> | undefined): boolean {
+  return node?.facts?.faults?.some(({ notice, stopsJobs }) => notice !== undefined && stopsJobs) === true;
+}
+
 export interface MissingGpu extends Pick<Gpu, "uuid" | "name" | "pciBusId"> {
   /** Unix ms. */
   readonly since: number;

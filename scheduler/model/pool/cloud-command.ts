@@ -1,4 +1,5 @@
 import type { JobId, NodeId, PoolId } from "../ids.ts";
+import type { Machine } from "./machine.ts";
 import type { PlanChange, PoolPlan, Problem } from "./pool-plan.ts";
 import type { ProviderRecord } from "./provider.ts";
 
@@ -68,7 +69,9 @@ export interface NoteMachine {
   readonly kind: "noteMachine";
   readonly at: number;
   readonly machine: NodeId;
-  readonly is: "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating";
+  readonly is: "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating" | "audited";
+  /** With `audited`, from format 5 on. */
+  readonly audit?: NonNullable<Machine["audit"]>;
   /** Why it has failed. */
   readonly cause?: string;
 }

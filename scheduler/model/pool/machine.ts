@@ -23,6 +23,8 @@ export interface Machine {
   };
   /** Since when (Unix ms) it stays only until its logs and results are moved. From format 3 on. */
   readonly evacuatingSince?: number;
+  /** Its report after the restore with this epoch: some attempts with files there that the backup does not know. Format 5. */
+  readonly audit?: { readonly epoch: number; readonly unknown: readonly string[] };
 }
 
 export type MachineState =

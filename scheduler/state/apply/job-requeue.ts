@@ -2,10 +2,10 @@ import type { ApplyResult } from "../../model/command.ts";
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ChangeJob, Requeue } from "../../model/job/job-change.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import { retainedUntil } from "../../model/job/retention.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { confine, confinementOf, isConfined } from "../../model/users/confinement.ts";
+import { describeExpiredUpload, retainedUntil } from "../artifacts/retention.ts";
 import { holdBy, type Target } from "../change-target.ts";
 import { brokenDependency, openDependencies } from "../dependencies.ts";
 import { neededInputs } from "../files/results.ts";
@@ -31,7 +31,7 @@ export function requeue(
   if (single !== undefined && "endedAt" in single.state) {
     if (ended?.endedAt !== single.state.endedAt || ended.attempts !== single.attempts)
       return stale(`job ${id} has just ended; try again`);
-    const { isShort: _, ...job } = single;
+    const { isShort: _, earlier: _earlier, ...job } = single;
     return reopen(state, command, withHold({ ...job, spec: ended.spec, history: ended.history }));
   }
   const active = target.jobs.filter(isRequeueable);
@@ -100,8 +100,10 @@ function whyClosed(state: State, job: JobRecord, at: number): string | null {
   const { resumes: _, ...spec } = job.spec;
   const array = spec.member && state.array(spec.member.array);
   if ((job.removed ?? array?.removed) !== undefined) return "it was removed; submit it again";
-  if (at >= retainedUntil(job))
-    return `its retention period ended at ${formatInstant(retainedUntil(job))}; submit it again`;
+  if (at >= retainedUntil(state, job))
+    return `its retention period ended at ${formatInstant(retainedUntil(state, job))}; submit it again`;
+  const expired = describeExpiredUpload(state, job, at);
+  if (expired !== null) return `${expired}; submit it again`;
   if (spec.trial !== undefined)
     return `it is a sweep trial that has ended; to rerun failed trials: gpumesh sweep resubmit-failed ${spec.trial.sweep}`;
   if (array !== undefined && state.placesLeft(array) <= 0)

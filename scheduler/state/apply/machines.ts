@@ -47,7 +47,10 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
   return APPLIED;
 }
 
-export function noteMachine(state: State, { machine: name, is, cause = "", at }: NoteMachine): ApplyResult {
+export function noteMachine(
+  state: State,
+  { machine: name, is, cause = "", audit, at }: NoteMachine,
+): ApplyResult {
   const machine = state.cloud.machines.get(name);
   if (machine === undefined || machine.state.kind === "unwanted") return stale(`${name} is not wanted`);
   const put = (change: Partial<Machine>): ApplyResult => {
@@ -64,6 +67,8 @@ export function noteMachine(state: State, { machine: name, is, cause = "", at }:
     }
     case "evacuating":
       return put({ evacuatingSince: machine.evacuatingSince ?? at });
+    case "audited":
+      return put(audit ? { audit } : {});
     case "proven":
       passProbation(state, name);
       return APPLIED;

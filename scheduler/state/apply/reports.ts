@@ -1,10 +1,11 @@
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
-import { hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
+import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
 import { cutOffPart } from "../../model/node/network-survey.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { partHasTasks } from "../../model/job/ranks.ts";
 import type { Attempt, ReportedExit, JobRecord, JobState, Outcome, Part } from "../../model/job/job.ts";
+import { located } from "../artifacts/holders.ts";
 import { isGone, settle, terminating, withAttempt, withProgress, type ActiveState } from "../finish.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
@@ -112,13 +113,28 @@ function takeStep(state: State, job: JobRecord, step: CheckpointRecord, at: numb
   const { state: current } = job;
   if (!("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
-  const { checkpointProblem: _, ...next } = { ...job, steps: withCheckpoint(job, step) };
+  const { checkpointProblem: _, ...next } = {
+    ...job,
+    steps: withCheckpoint(job, step, lastReplicated(state, job, step)),
+  };
   const savedAt = Math.min(step.at, at);
   moveJob(
     state,
     current.kind === "running" && isProgress(step) ? saved(state, next, current, savedAt) : next,
   );
   return APPLIED;
+}
+
+/** The newest save with two copies of each part. It stays while newer ones have only one. */
+function lastReplicated(
+  state: State,
+  { steps = [] }: JobRecord,
+  step: CheckpointRecord,
+): CheckpointRecord | undefined {
+  if (!supports(state, "deletionGate")) return undefined;
+  const isReplicated = (one: CheckpointRecord): boolean =>
+    one.parts.every((part) => located(state, part).nodes.length > 1);
+  return [...steps, step].findLast((one) => isProgress(one) && isReplicated(one));
 }
 
 /** Saves that are closer together count as one, because several ranks or users may report the same save. */
@@ -200,7 +216,12 @@ function takeExited(context: Context, exits: readonly ReportedExit[]): ApplyResu
   }
   const verdict = classifyExits(job, at, part.node, exits);
   if (verdict.kind === "bad") {
-    settle(state, job, terminating(current, attempt, unlessGpuFailed(context, attempt, verdict.outcome)), at);
+    settle(
+      state,
+      job,
+      terminating(current, attempt, unlessNodeFailed(context, attempt, verdict.outcome)),
+      at,
+    );
   } else if (allTasksDone(job, attempt))
     settle(state, job, terminating(current, attempt, { kind: "succeed" }), at);
   else settle(state, job, withAttempt(current, attempt), at);
@@ -221,7 +242,7 @@ function takeStopped(context: Context, report: Report<"stopped">): ApplyResult {
 
   const failure = ownFailure(job, part.node, exits);
   if (failure !== null) {
-    settle(state, job, terminating(current, attempt, unlessGpuFailed(context, attempt, failure)), at);
+    settle(state, job, terminating(current, attempt, unlessNodeFailed(context, attempt, failure)), at);
   }
   // Its tasks had already succeeded, so the gang loses nothing.
   else if (part.progress.kind === "exited") settle(state, job, withAttempt(current, attempt), at);
@@ -245,13 +266,27 @@ function endingStill(context: Context, attempt: Attempt, exits: readonly Reporte
   const excused = supports(state, "peerFailures")
     ? unlessPeerKilled(job, at, attempt, classified)
     : classified;
-  return { ...next, outcome: unlessGpuFailed(context, attempt, excused) };
+  return { ...next, outcome: unlessNodeFailed(context, attempt, excused) };
 }
 
-/** If one of its GPUs failed, the attempt counts as interrupted, and the job is not charged. */
-function unlessGpuFailed({ state, job, at }: Context, attempt: Attempt, outcome: Outcome): Outcome {
-  const failure = partToBlame(job, attempt, outcome) === undefined ? null : gpuFailure(state, attempt);
+/** If one of its GPUs failed, or another job filled a disk, the attempt counts as interrupted, and the job is not charged. */
+function unlessNodeFailed({ state, job, at }: Context, attempt: Attempt, outcome: Outcome): Outcome {
+  const failure =
+    partToBlame(job, attempt, outcome) === undefined
+      ? null
+      : (gpuFailure(state, attempt) ?? diskFailure(attempt));
   return failure === null ? outcome : interrupted(job, at, failure);
+}
+
+function diskFailure(attempt: Attempt): string | null {
+  for (const { node, progress } of supports(attempt, "deletionGate") ? attempt.parts : []) {
+    const exit =
+      "exits" in progress
+        ? progress.exits.find(({ reason }) => reason?.startsWith(DISK_FILLED_BY))
+        : undefined;
+    if (exit !== undefined) return `${exit.command} on node ${node} failed after ${exit.reason}`;
+  }
+  return null;
 }
 
 /**

@@ -1,7 +1,11 @@
+import { parseLogsKey, type NoteCopies } from "../../model/copies.ts";
+import { supports } from "../../model/format.ts";
 import { jobId, type NodeId } from "../../model/ids.ts";
 import type { CheckpointLabel } from "../../model/job/checkpoint.ts";
-import { activeAttempt, isTerminal } from "../../model/job/job.ts";
-import { RETENTION_MS } from "../../model/job/retention.ts";
+import { activeAttempt, endedAttempts, isTerminal } from "../../model/job/job.ts";
+import { parseResultsKey } from "../../model/job/results.ts";
+import type { NoteMachine } from "../../model/pool/cloud-command.ts";
+import { isPurged } from "../apply/purge.ts";
 import { isNewest } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";
 import { catalogue, holdersOf, type Artifact } from "./catalogue.ts";
@@ -46,8 +50,48 @@ export function isAdoptable({ mesh, jobs }: StateView, { job: id, step }: Checkp
   return Math.max(job.submittedAt, last?.placedAt ?? 0) <= recoveredAt && isNewest(job, step);
 }
 
-/** Nodes delete no unknown artifact that is older than this time (Unix ms); undefined if there is no such hold. */
-export function collectionHold({ mesh }: Pick<StateView, "mesh">, now: number): number | undefined {
-  const recoveredAt = mesh?.recoveredAt;
-  return recoveredAt && now < recoveredAt + RETENTION_MS ? recoveredAt : undefined;
+const UNKNOWN_NAMED_MAX = 3;
+
+/** Records which of the attempts with results on a machine, such as `12.1`, a restored state does not know there. */
+export function auditMachine(
+  view: StateView,
+  machine: NodeId,
+  attempts: readonly string[],
+  at: number,
+): NoteMachine {
+  const isKnown = (name: string): boolean => {
+    const [number = 0, attempt] = name.split(".").map(Number);
+    const job = view.jobs.get(jobId(number));
+    if (job === undefined) return isPurged(view, jobId(number));
+    const started = endedAttempts(job).filter(({ startedAt }) => startedAt !== null);
+    return (
+      job.removed !== undefined || [...started, activeAttempt(job)].some((one) => one?.number === attempt)
+    );
+  };
+  const unknown = attempts.filter((name) => !isKnown(name)).slice(0, UNKNOWN_NAMED_MAX);
+  return {
+    kind: "noteMachine",
+    at,
+    machine,
+    is: "audited",
+    audit: { epoch: view.mesh?.restoreEpoch ?? 0, unknown },
+  };
+}
+
+/** Records that a node deletes results or logs by its retention policy. Null if nothing counts on those. */
+export function noteExpiry(
+  view: StateView,
+  node: NodeId,
+  ids: readonly string[],
+  at: number,
+): NoteCopies | null {
+  const isCounted = (id: string): boolean => {
+    const origin = parseLogsKey(id);
+    if (origin !== null) return view.files.copies.has(id) && !view.nodes.has(origin);
+    const job = jobId(parseResultsKey(id).jobId);
+    return view.files.copied.has(job) || view.jobs.get(job)?.steps !== undefined;
+  };
+  const changes = ids.filter(isCounted).map((id) => ({ id, node, isThere: false }));
+  if (changes.length === 0) return null;
+  return { kind: "noteCopies", at, changes, ...(supports(view, "deletionGate") && { isExpiry: true }) };
 }

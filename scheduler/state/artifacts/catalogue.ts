@@ -1,13 +1,23 @@
-import { logsKey } from "../../model/copies.ts";
+import { isDigest, logsKey } from "../../model/copies.ts";
+import { supports } from "../../model/format.ts";
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
-import { activeAttempt, type Code, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import {
+  activeAttempt,
+  endedAttempts,
+  isTerminal,
+  type AttemptFiles,
+  type Code,
+  type JobRecord,
+  type JobSpec,
+} from "../../model/job/job.ts";
 import { resultsKey, type ResultPart } from "../../model/job/results.ts";
-import { retainedUntil } from "../../model/job/retention.ts";
-import { hasTrialsLeft, sweepUploads } from "../../model/job/sweep.ts";
+import { hasTrialsLeft, sweepUploads, type Sweep } from "../../model/job/sweep.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { isWhole } from "../checkpoints.ts";
 import { neededInputs, resultParts } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
+import { namedNodes } from "./holders.ts";
+import { canHold } from "./placement.ts";
+import { allRetainedUntil, isFinished, lastCheckpoints, retainedUntil } from "./retention.ts";
 
 export type ArtifactKind = "code" | "environment" | "data set" | "items" | "checkpoint" | "results" | "logs";
 
@@ -30,11 +40,13 @@ export interface Artifact {
     | { readonly kind: "folders"; readonly part: ResultPart; readonly isInput: boolean };
   /** The holders that its owners name; see `holdersOf` for the present ones. */
   readonly named: readonly string[];
-  /** How many it should have. Results with 1 are only moved when their node leaves. */
+  /** How many it should have. 0 for an older checkpoint, which stays where it is. */
   readonly copies: number;
+  /** Only ended jobs need it. Once a permanent node has it, it is not copied to machines that come and go. */
+  readonly isArchived: boolean;
 }
 
-const COPIES = 2;
+export const COPIES = 2;
 
 /**
  * All artifacts, by id. This reads every job. Results with one copy are listed only if they were copied, or where a leaving
@@ -57,8 +69,9 @@ export function catalogue(
     );
     const origins = new Set<NodeId>();
     for (const job of view.jobs.values()) {
-      yield* ofJob(job, now);
-      yield* resultsOf(view, job, leaving);
+      if (job.removed !== undefined) continue;
+      yield* ofJob(view, job, now).filter(isRepaired);
+      yield* resultsOf(view, job, leaving, now);
       for (const node of nodesWithLogs(job)) origins.add(node);
     }
     yield* logsOnNodes(view, origins);
@@ -73,11 +86,11 @@ export function recentArtifacts(
 ): ReadonlyMap<string, Artifact> {
   return merged(function* () {
     yield* ofMesh(view);
-    for (const job of view.files.readers.values()) yield* ofJob(job, now);
+    for (const job of view.files.readers.values()) yield* ofJob(view, job, now).filter(isRepaired);
     yield* logsOnNodes(view, view.nodes.keys());
     for (const id of jobs) {
       const [job, array] = [view.jobs.get(id), view.array(id)];
-      if (job !== undefined) yield* ofJob(job, now);
+      if (job !== undefined) yield* ofJob(view, job, now).filter(isRepaired);
       if (array !== undefined) yield* ofArray(array);
     }
   });
@@ -86,17 +99,18 @@ export function recentArtifacts(
 /** The nodes of all its attempts; none once it is removed. */
 export function nodesWithLogs(job: JobRecord): readonly NodeId[] {
   if (job.removed !== undefined) return [];
-  const past = [...(job.earlier ?? []), ...job.history].flatMap(({ nodes }) => nodes);
+  const past = endedAttempts(job).flatMap(({ nodes }) => nodes);
   return [...past, ...(activeAttempt(job)?.parts.map(({ node }) => node) ?? [])];
 }
 
 /** The logs of those of these nodes that have announced any. */
 export function* logsOnNodes(
-  { files }: Pick<StateView, "files">,
+  view: Pick<StateView, "files" | "nodes" | "cloud">,
   origins: Iterable<NodeId>,
 ): Generator<Artifact> {
-  for (const origin of origins)
-    if (files.copies.has(logsKey(origin)))
+  for (const origin of origins) {
+    const record = view.files.copies.get(logsKey(origin));
+    if (record !== undefined && (record.added.length > 0 || view.nodes.has(origin)))
       yield {
         id: logsKey(origin),
         kind: "logs",
@@ -106,78 +120,114 @@ export function* logsOnNodes(
         bytes: 0,
         encoding: { kind: "logs", origin },
         named: [],
-        copies: COPIES,
+        copies: record.isExpired ? 0 : COPIES,
+        isArchived: !canHold(view, origin),
       };
+  }
 }
 
 /** The members that have a copy, as far as the mesh knows. */
-export function holdersOf(view: Pick<StateView, "files" | "nodes">, artifact: Artifact): readonly NodeId[] {
+export function holdersOf(
+  view: Pick<StateView, "files" | "nodes" | "mesh">,
+  artifact: Artifact,
+): readonly NodeId[] {
   const lacking = view.files.copies.get(artifact.id)?.lacking ?? [];
   return namedMembers(view, artifact).filter((name) => !lacking.includes(name));
 }
 
 /** The same with those that are said to lack it. The same files may have been uploaded to them again. */
 export function namedMembers(
-  { files, nodes }: Pick<StateView, "files" | "nodes">,
+  view: Pick<StateView, "files" | "nodes" | "mesh">,
   { id, named, encoding }: Artifact,
 ): readonly NodeId[] {
+  const { files, nodes } = view;
+  const isMember = (name: NodeId): boolean => nodes.get(name)?.leftBehindAt === null;
+  if (isDigest(id)) return namedNodes(view, { id, nodes: named }).filter(isMember);
   const parts = encoding.kind === "folders" ? files.copied.get(encoding.part.job)?.parts : undefined;
   const copied =
     parts?.find(({ job, attempt, node }) => resultsKey(job, attempt, node) === id)?.holders ?? [];
   const all = new Set([...named.map(nodeId), ...copied, ...(files.copies.get(id)?.added ?? [])]);
-  return [...all].filter((name) => nodes.get(name)?.leftBehindAt === null);
+  return [...all].filter(isMember);
 }
 
-/** Several owners may have stored the same bytes on different nodes. The first one gives the title. */
-function merged(list: () => Iterable<Artifact>): ReadonlyMap<string, Artifact> {
+function isRepaired({ copies }: Artifact): boolean {
+  return copies > 0;
+}
+
+/** Several owners may have stored the same bytes. The first one gives the title. */
+export function merged(list: () => Iterable<Artifact>): ReadonlyMap<string, Artifact> {
   const all = new Map<string, Artifact>();
   for (const artifact of list()) {
     const known = all.get(artifact.id);
-    if (known === undefined) all.set(artifact.id, artifact);
-    else if (artifact.named.some((name) => !known.named.includes(name)))
-      all.set(artifact.id, { ...known, named: [...new Set([...known.named, ...artifact.named])] });
+    all.set(
+      artifact.id,
+      known === undefined
+        ? artifact
+        : {
+            ...known,
+            named: [...new Set([...known.named, ...artifact.named])],
+            copies: Math.max(known.copies, artifact.copies),
+            isArchived: known.isArchived && artifact.isArchived,
+          },
+    );
   }
   return all;
 }
 
 function* ofMesh(view: StateView): Generator<Artifact> {
-  for (const set of view.mesh?.dataSets ?? [])
-    yield stored(set, "data set", `the data set ${set.name}`, { workspace: set.workspace, job: undefined });
-  const sweeps = [...view.sweeps.values()].filter(
-    (sweep) => hasTrialsLeft(sweep) || view.openTrialsOf(sweep.id) > 0,
-  );
-  for (const sweep of sweeps) {
-    const [trial] = view.trialsOf(sweep.id).values();
-    yield* ofSpec(sweep.id, { ...sweepUploads(sweep), workspace: trial?.spec.workspace ?? "" });
-  }
-  // A lost node would otherwise take away a sweep's result before anybody could use it.
-  const winners = sweeps.flatMap(({ id }) => view.bestTrialOf(id) ?? []);
-  for (const id of new Set([...neededInputs(view).keys(), ...winners]))
-    for (const part of resultParts(view, id)) yield results(view, part, true);
+  yield* ofDataSets(view);
+  yield* ofSweeps(view);
+  yield* ofInputs(view);
   for (const [node, jobs] of view.files.atRisk)
     for (const job of jobs)
       for (const part of view.files.copied.get(job)?.parts ?? [])
         if (part.node === node && part.atRisk !== undefined) yield results(view, part, false);
 }
 
-function ofArray({ id, spec, cancelled, together }: JobArray): Iterable<Artifact> {
+export function* ofDataSets({ mesh }: StateView): Generator<Artifact> {
+  for (const set of mesh?.dataSets ?? [])
+    yield stored(set, "data set", `the data set ${set.name}`, { workspace: set.workspace, job: undefined });
+}
+
+export function* ofSweeps(view: StateView): Generator<Artifact> {
+  for (const sweep of openSweeps(view)) {
+    const [trial] = view.trialsOf(sweep.id).values();
+    yield* ofSpec(sweep.id, { ...sweepUploads(sweep), workspace: trial?.spec.workspace ?? "" });
+  }
+}
+
+export function* ofInputs(view: StateView): Generator<Artifact> {
+  // A lost node would otherwise take away a sweep's result before anybody could use it.
+  const winners = openSweeps(view).flatMap(({ id }) => view.bestTrialOf(id) ?? []);
+  for (const id of new Set([...neededInputs(view).keys(), ...winners]))
+    for (const part of resultParts(view, id)) yield results(view, part, true);
+}
+
+function openSweeps(view: StateView): readonly Sweep[] {
+  return [...view.sweeps.values()].filter((sweep) => hasTrialsLeft(sweep) || view.openTrialsOf(sweep.id) > 0);
+}
+
+export function ofArray({ id, spec, cancelled, together }: JobArray): Iterable<Artifact> {
   return cancelled === null && together.length > 0 ? ofSpec(id, spec) : [];
 }
 
-function* ofJob(job: JobRecord, now: number): Generator<Artifact> {
+/** The uploads and checkpoints that the mesh retains for the job. */
+export function* ofJob(view: StateView, job: JobRecord, now: number): Generator<Artifact> {
   const { id, spec, steps = [] } = job;
-  if (retainedUntil(job) <= now) return;
-  yield* ofSpec(id, spec);
-  // The newest, the one with which the job would go on, the last whole save, and those that are kept for the user.
-  const usable = steps.filter(({ verdict }) => verdict !== "skipped");
-  const unused = steps.filter(({ unusedBy }) => unusedBy !== undefined);
-  for (const step of new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused]))
-    for (const part of step?.parts ?? []) {
-      const content = { ...part, ...(step?.snapshot !== undefined && { tree: true as const }) };
-      yield stored(content, "checkpoint", `the checkpoint of job ${id}`, {
+  const hasAll = now < allRetainedUntil(view, job);
+  if (!hasAll && retainedUntil(view, job) <= now) return;
+  const isArchived = isTerminal(job.state);
+  for (const upload of ofSpec(id, spec))
+    if (hasAll || upload.kind !== "data set") yield { ...upload, isArchived };
+  const last = lastCheckpoints(job);
+  for (const step of steps.filter((one) => hasAll || last.has(one)).toReversed())
+    for (const part of step.parts) {
+      const content = { ...part, ...(step.snapshot !== undefined && { tree: true as const }) };
+      const artifact = stored(content, "checkpoint", `the checkpoint of job ${id}`, {
         workspace: spec.workspace,
         job: id,
       });
+      yield { ...artifact, isArchived, copies: last.has(step) ? COPIES : 0 };
     }
 }
 
@@ -193,23 +243,57 @@ export function* ofSpec(job: JobId, spec: Partial<JobSpec>): Generator<Artifact>
     yield stored({ ...content, tree: true }, "environment", `the environment of job ${job}`, owner);
 }
 
-function* resultsOf(view: StateView, job: JobRecord, leaving: ReadonlySet<string>): Generator<Artifact> {
+function* resultsOf(
+  view: StateView,
+  job: JobRecord,
+  leaving: ReadonlySet<string>,
+  now: number,
+): Generator<Artifact> {
   const isKept = (job.spec.outputs?.keep ?? 1) > 1;
-  const recorded = view.files.copied.get(job.id)?.parts ?? [];
-  if (job.removed !== undefined || (!isKept && leaving.size === 0 && recorded.length === 0)) return;
-  for (const { number: attempt, nodes, startedAt } of [...(job.earlier ?? []), ...job.history])
-    for (const node of nodes) {
-      const known = recorded.find((part) => part.attempt === attempt && part.node === node);
-      const part = known ?? { job: job.id, attempt, node, holders: [node] };
-      // An attempt that never started has only the log of its preparation, and copies none by itself.
-      if (
-        (isKept && startedAt !== null) ||
-        part.holders.length > 1 ||
-        part.notCopied !== undefined ||
-        part.holders.some((holder) => leaving.has(holder))
-      )
-        yield { ...results(view, part, false), ...(startedAt === null && { copies: 1 }) };
+  // The audit must find these, because the checkpoint expires in their favour.
+  const replacesCheckpoint =
+    supports(view, "deletionGate") && isFinished(job) && now < allRetainedUntil(view, job);
+  const hasRecord = view.files.copied.has(job.id);
+  if (job.removed !== undefined || !(isKept || replacesCheckpoint || hasRecord || leaving.size > 0)) return;
+  for (const attempt of endedAttempts(job))
+    for (const node of attempt.nodes) {
+      const artifact = ofAttempt(view, job, attempt, node);
+      const { holders, notCopied } = artifact.encoding.part;
+      const isListed =
+        artifact.copies > 1 ||
+        holders.length > 1 ||
+        notCopied !== undefined ||
+        (replacesCheckpoint && attempt.number === job.attempts) ||
+        holders.some((holder) => leaving.has(holder));
+      const isDeleted =
+        view.files.copies.get(artifact.id)?.isExpired && holdersOf(view, artifact).length === 0;
+      if (isListed && !isDeleted) yield artifact;
     }
+}
+
+type Results = Artifact & { readonly encoding: { readonly kind: "folders" } };
+
+/** The files that an ended attempt has written on one of its nodes. */
+export function ofAttempt(
+  view: StateView,
+  job: JobRecord,
+  { number: attempt, startedAt, onlyLogs }: AttemptFiles,
+  node: NodeId,
+): Results {
+  const recorded = view.files.copied
+    .get(job.id)
+    ?.parts.find((part) => part.attempt === attempt && part.node === node);
+  const isRepeated = attempt < job.attempts || !isTerminal(job.state);
+  const isExpendable = onlyLogs ?? (isRepeated || startedAt === null);
+  const part = recorded ?? {
+    job: job.id,
+    attempt,
+    node,
+    holders: [node],
+    ...(isExpendable && { isExpendable }),
+  };
+  // An attempt that never started has only the log of its preparation, and copies none by itself.
+  return { ...results(view, part, false), ...(startedAt === null && { copies: 1 }) };
 }
 
 function stored(
@@ -227,14 +311,17 @@ function stored(
     encoding: { kind: tree ? "tree" : "chunks" },
     named: nodes,
     copies: COPIES,
+    isArchived: false,
   };
 }
 
-function results({ jobs }: StateView, part: ResultPart, isInput: boolean): Artifact {
+function results({ jobs, files }: StateView, part: ResultPart, isInput: boolean): Results {
   const { job, attempt, node, holders } = part;
   const spec = jobs.get(job)?.spec;
+  const id = resultsKey(job, attempt, node);
+  const keep = files.copies.get(id)?.isExpired ? 1 : (spec?.outputs?.keep ?? 1);
   return {
-    id: resultsKey(job, attempt, node),
+    id,
     kind: "results",
     title: `the logs and results of job ${job} (attempt ${attempt} on ${node})`,
     workspace: spec?.workspace,
@@ -242,6 +329,7 @@ function results({ jobs }: StateView, part: ResultPart, isInput: boolean): Artif
     bytes: part.bytes ?? 0,
     encoding: { kind: "folders", part, isInput },
     named: holders,
-    copies: Math.max(spec?.outputs?.keep ?? 1, isInput ? COPIES : 1),
+    copies: Math.max(keep, isInput ? COPIES : 1),
+    isArchived: false,
   };
 }

@@ -33,6 +33,27 @@ export function canHold(view: View, name: NodeId): boolean {
   return durability(view, name) > DURABILITY.away;
 }
 
+/** Whether the node is in the mesh, and no scale-down can delete it. */
+export function survivesScaleDown({ nodes, cloud }: View, name: NodeId): boolean {
+  const node = nodes.get(name);
+  return (
+    node !== undefined && node.leaving === undefined && (!cloud.machines.has(name) || node.vote !== "barred")
+  );
+}
+
+/** Whether neither a scale-down nor an eviction takes the node away. */
+export function isPermanent(view: View, name: NodeId): boolean {
+  return survivesScaleDown(view, name) && view.nodes.get(name)?.facts?.spot !== true;
+}
+
+/** Whether files may be left on this node alone. A spot node has to do in a mesh without a permanent one. */
+export function stays(view: View, name: NodeId): boolean {
+  return (
+    isPermanent(view, name) ||
+    (survivesScaleDown(view, name) && !view.nodes.keys().some((other) => isPermanent(view, other)))
+  );
+}
+
 /**
  * The nodes that could hold a further copy of an artifact, the best first. Copies must not die together, so a good node is
  * not spot, stays when its pool shrinks, and is outside the job's gang and the holders' failure domains. Among equals, a

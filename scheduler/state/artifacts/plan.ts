@@ -1,18 +1,20 @@
 import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
+import { isTerminal } from "../../model/job/job.ts";
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
-import { stays } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
-import { holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
+import { COPIES, holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
 import {
   canHold,
-  durability,
   DURABILITY,
+  durability,
+  isPermanent,
   isServing,
   replicaCandidates,
+  stays,
   unreadableSince,
 } from "./placement.ts";
-import type { ResultPart } from "../../model/job/results.ts";
+import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 
 /** A reboot should move no terabytes. So repair waits for a lost holder as long as the copy would take at this rate. */
 const WAIT_BYTES_PER_MS = 10_000;
@@ -45,9 +47,23 @@ export function targetsOf(view: StateView, { artifact, why, safe }: DueCopy): re
   const holders = holdersOf(view, artifact);
   const job = artifact.job === undefined ? undefined : view.jobs.get(artifact.job);
   const floor = safe < artifact.copies ? DURABILITY.away : bestOf(view, holders);
-  const isMove = why !== "repair" || artifact.copies === 1;
-  const fits = (node: NodeId): boolean => (isMove ? stays(view, node) : durability(view, node) > floor);
-  return replicaCandidates(view, job, why === "repair" || why === "eager" ? holders : [], fits);
+  const find = (fits: (node: NodeId) => boolean): readonly NodeId[] =>
+    replicaCandidates(view, job, why === "repair" || why === "eager" ? holders : [], fits);
+  if (why === "repair" && artifact.copies > 1)
+    return find((node) =>
+      isAtRest(view, artifact, holders) ? isPermanent(view, node) : durability(view, node) > floor,
+    );
+  // While no node that stays takes a model, a second copy anywhere is better than none.
+  const interim =
+    why === "eager" && safe < COPIES && supports(view, "deletionGate")
+      ? find((node) => !stays(view, node)).slice(0, 1)
+      : [];
+  return [...find((node) => stays(view, node)), ...interim];
+}
+
+/** Whether it is archived and on a permanent node. */
+export function isAtRest(view: StateView, { isArchived }: Artifact, holders: readonly NodeId[]): boolean {
+  return isArchived && holders.some((node) => isPermanent(view, node) && canHold(view, node));
 }
 
 /** The ready nodes from which it can be copied. */
@@ -75,12 +91,17 @@ export function lastCopies(
 /** How many nodes can hold copies, and the durability of the best. */
 interface Offer {
   readonly nodes: number;
+  readonly permanent: number;
   readonly best: number;
 }
 
 function offerOf(view: StateView): Offer {
   const nodes = [...view.nodes.keys()].filter((node) => canHold(view, node));
-  return { nodes: nodes.length, best: bestOf(view, nodes) };
+  return {
+    nodes: nodes.length,
+    permanent: nodes.filter((node) => isPermanent(view, node)).length,
+    best: bestOf(view, nodes),
+  };
 }
 
 function bestOf(view: StateView, nodes: readonly NodeId[]): number {
@@ -91,21 +112,48 @@ function dueCopy(view: StateView, offer: Offer, artifact: Artifact): DueCopy | n
   const { encoding, copies } = artifact;
   const holders = holdersOf(view, artifact);
   const safe = holders.filter((node) => canHold(view, node)).length;
-  const why = encoding.kind === "folders" && !encoding.isInput ? whyMoved(view, encoding.part) : null;
+  const why =
+    encoding.kind === "folders" && !encoding.isInput ? whyMoved(view, encoding.part, holders) : null;
   if (why !== null) return { artifact, why, notBefore: 0, safe };
-  const lacksCopy = safe < Math.min(copies, offer.nodes);
+  const lacksCopy =
+    safe < Math.min(copies, isAtRest(view, artifact, holders) ? offer.permanent : offer.nodes);
   const isExposed = copies > 1 && bestOf(view, holders) < offer.best;
   if (!(lacksCopy || isExposed) || !canRepair(view, artifact, holders)) return null;
   return { artifact, why: "repair", notBefore: waitsUntil(view, artifact, holders), safe };
 }
 
 /** Null unless these results are at risk, and should be moved now. */
-function whyMoved({ nodes, cloud }: StateView, { node, atRisk }: ResultPart): DueCopy["why"] | null {
-  const machine = cloud.machines.get(node);
-  if (atRisk === undefined) return null;
-  if (!nodes.has(node) || machine?.state.kind === "unwanted") return "orphan";
-  if (machine?.evacuatingSince !== undefined) return "evacuation";
-  return atRisk === "eager" && isServing(nodes.get(node)) ? "eager" : null;
+function whyMoved(view: StateView, part: ResultPart, holders: readonly NodeId[]): DueCopy["why"] | null {
+  const machines = holders.map((node) => view.cloud.machines.get(node));
+  if (part.lost !== undefined) return null;
+  if (part.atRisk && machines.every((machine) => machine?.state.kind === "unwanted")) return "orphan";
+  if (!holders.some((node) => isServing(view.nodes.get(node)))) return null;
+  const safe = holders.filter((node) => canHold(view, node));
+  const hasHome = safe.some((node) => stays(view, node));
+  if (!hasHome && machines.some((machine) => machine?.evacuatingSince !== undefined)) return "evacuation";
+  const wasMoved = part.atRisk === undefined && part.holders.length > 1;
+  const isExpired = view.files.copies.get(resultsKey(part.job, part.attempt, part.node))?.isExpired === true;
+  const isExposed = !holders.some((node) => isPermanent(view, node)) && !(hasHome && safe.length >= COPIES);
+  return isExposed && (part.atRisk === "eager" || isSettled(view, part) || (wasMoved && !isExpired))
+    ? "eager"
+    : null;
+}
+
+/** The files of a retried attempt are copied once its checkpoint directory is superseded, or its job has ended with them. */
+function isSettled(
+  view: StateView,
+  { job: id, attempt, atRisk, isExpendable, notCopied }: ResultPart,
+): boolean {
+  const job = view.jobs.get(id);
+  if (
+    job === undefined ||
+    atRisk !== "limited" ||
+    isExpendable ||
+    notCopied ||
+    !supports(view, "deletionGate")
+  )
+    return false;
+  return (job.steps?.at(-1)?.attempt ?? 0) > attempt || (isTerminal(job.state) && job.attempts === attempt);
 }
 
 function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId[]): boolean {

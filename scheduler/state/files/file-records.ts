@@ -1,7 +1,8 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
-import type { JobResults } from "../../model/job/results.ts";
+import { resultsKey, type JobResults } from "../../model/job/results.ts";
 import type { Copies } from "../../model/copies.ts";
+import { storedContents } from "../../model/job/retention.ts";
 
 export interface FileView {
   /** Results that were copied, or made on a pool's machine. They have their own records: an ended job never changes. */
@@ -14,6 +15,10 @@ export interface FileView {
   readonly atRisk: ReadonlyMap<NodeId, ReadonlySet<JobId>>;
   /** The jobs that have not ended, and have inputs or a checkpoint. */
   readonly readers: ReadonlyMap<JobId, JobRecord>;
+  /** The jobs that name each digest and are not removed, in no fixed order. */
+  readonly owners: ReadonlyMap<string, readonly JobId[]>;
+  /** The ids of the artifacts whose records name the node. */
+  recordedOn(node: NodeId): ReadonlySet<string>;
 }
 
 /** A part of `State`: where copies of results are, and which jobs still need stored files. */
@@ -22,46 +27,82 @@ export class FileRecords implements FileView {
   readonly copies = new Map<string, Copies>();
   readonly atRisk = new Map<NodeId, Set<JobId>>();
   readonly readers = new Map<JobId, JobRecord>();
+  readonly owners = new Map<string, JobId[]>();
   audits = 0;
+  readonly #copiesOn = new Map<NodeId, Set<string>>();
+  readonly #resultsOn = new Map<NodeId, Set<string>>();
   readonly #onChange: (key: `${"results" | "copies"}/${string}`) => void;
 
   constructor(onChange: (key: `${"results" | "copies"}/${string}`) => void) {
     this.#onChange = onChange;
   }
 
+  recordedOn(node: NodeId): ReadonlySet<string> {
+    return new Set([...(this.#copiesOn.get(node) ?? []), ...(this.#resultsOn.get(node) ?? [])]);
+  }
+
   put(results: JobResults): void {
-    this.#unindex(results.job);
-    for (const { node, atRisk } of results.parts)
-      if (atRisk !== undefined)
-        this.atRisk.set(node, (this.atRisk.get(node) ?? new Set<JobId>()).add(results.job));
+    this.#indexResults(results.job, false);
     this.copied.set(results.job, results);
+    this.#indexResults(results.job, true);
     this.#onChange(`results/${results.job}`);
   }
 
   remove(job: JobId): void {
-    this.#unindex(job);
+    this.#indexResults(job, false);
     if (this.copied.delete(job)) this.#onChange(`results/${job}`);
   }
 
   putCopies(copies: Copies): void {
+    this.#indexCopies(copies.id, false);
     this.copies.set(copies.id, copies);
+    this.#indexCopies(copies.id, true);
     this.#onChange(`copies/${copies.id}`);
   }
 
   removeCopies(id: string): void {
+    this.#indexCopies(id, false);
     if (this.copies.delete(id)) this.#onChange(`copies/${id}`);
   }
 
-  index(job: JobRecord): void {
+  index(before: JobRecord | undefined, job: JobRecord): void {
     const reads = !isTerminal(job.state) && (job.spec.inputsFrom ?? job.steps) !== undefined;
     if (reads) this.readers.set(job.id, job);
     else this.readers.delete(job.id);
+    if (before?.spec === job.spec && before.steps === job.steps) return;
+    const [old, present] = [namedDigests(before), namedDigests(job)];
+    for (const id of old.difference(present)) {
+      const owners = this.owners.get(id) ?? [];
+      owners.splice(owners.indexOf(job.id), 1);
+      if (owners.length === 0) this.owners.delete(id);
+    }
+    for (const id of present.difference(old))
+      if (this.owners.get(id)?.push(job.id) === undefined) this.owners.set(id, [job.id]);
   }
 
-  #unindex(job: JobId): void {
-    for (const { node } of this.copied.get(job)?.parts ?? []) {
-      const jobs = this.atRisk.get(node);
-      if (jobs?.delete(job) === true && jobs.size === 0) this.atRisk.delete(node);
+  #indexResults(job: JobId, isIn: boolean): void {
+    for (const { attempt, node, holders, atRisk } of this.copied.get(job)?.parts ?? []) {
+      if (atRisk !== undefined) setMembership(this.atRisk, node, job, isIn);
+      const id = resultsKey(job, attempt, node);
+      for (const holder of holders) setMembership(this.#resultsOn, holder, id, isIn);
     }
   }
+
+  #indexCopies(id: string, isIn: boolean): void {
+    const { added = [], lacking = [] } = this.copies.get(id) ?? {};
+    for (const node of [...added, ...lacking]) setMembership(this.#copiesOn, node, id, isIn);
+  }
+}
+
+/** Of its uploads and checkpoints. */
+export function namedDigests(job: JobRecord | undefined): ReadonlySet<string> {
+  if (job === undefined || job.removed !== undefined) return new Set();
+  const contents = [...storedContents(job.spec), ...(job.steps ?? []).flatMap(({ parts }) => parts)];
+  return new Set(contents.map(({ id }) => id));
+}
+
+function setMembership<T>(sets: Map<NodeId, Set<T>>, node: NodeId, value: T, isIn: boolean): void {
+  const set = sets.get(node) ?? new Set<T>();
+  if (isIn) sets.set(node, set.add(value));
+  else if (set.delete(value) && set.size === 0) sets.delete(node);
 }

@@ -3,8 +3,10 @@ import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import { memberId } from "../../model/job/job-array.ts";
-import type { Attempt, JobRecord, JobSpec, PastAttempt } from "../../model/job/job.ts";
+import type { Attempt, JobRecord, JobSpec, Part, PastAttempt } from "../../model/job/job.ts";
 import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/job/results.ts";
+import { hasNotice } from "../../model/node/node.ts";
+import { isPermanent, survivesScaleDown } from "../artifacts/placement.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
@@ -53,12 +55,9 @@ export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
   return needed;
 }
 
-/** Whether the node is in the mesh, and no scale-down can delete it. */
-export function stays({ nodes, cloud }: Pick<PlanView, "nodes" | "cloud">, name: NodeId): boolean {
-  const node = nodes.get(name);
-  return (
-    node !== undefined && node.leaving === undefined && (!cloud.machines.has(name) || node.vote !== "barred")
-  );
+/** Whether results on this node are no longer at risk. */
+function isSafeHolder(state: State, node: NodeId): boolean {
+  return supports(state, "deletionGate") ? isPermanent(state, node) : survivesScaleDown(state, node);
 }
 
 /** Records the files that an attempt, which ends now, leaves on spot or autoscaled nodes, or has copied by itself. */
@@ -66,49 +65,88 @@ export function noteResultsAtRisk(
   state: State,
   { id: job, spec, history }: JobRecord,
   past: PastAttempt,
-  hasOnlyLogs: boolean,
+  { parts }: Attempt,
 ): void {
+  const hasOnlyLogs = parts.every(({ progress }) => "noResults" in progress);
+  const hasGate = supports(state, "deletionGate");
   const isEager =
-    supports(state, "artifacts") && past.outcome.kind !== "retry" && !hasOnlyLogs && state.nodes.size > 1;
+    supports(state, "artifacts") &&
+    past.outcome.kind !== "retry" &&
+    !hasOnlyLogs &&
+    (hasGate || state.nodes.size > 1);
   const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : isEager ? "eager" : "limited";
   const hasUnknownCopy = atRisk === "keep" && supports(state, "artifacts");
-  const machines = past.nodes.filter(
-    (node) =>
+  const machines = parts.filter(
+    ({ node }) =>
       hasUnknownCopy ||
       state.cloud.machines.has(node) ||
-      (isEager && state.nodes.get(node)?.facts?.spot === true),
+      ((isEager || (hasGate && !hasOnlyLogs)) && state.nodes.get(node)?.facts?.spot === true),
   );
   const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
   if (!supports(state, "evacuation") || machines.length === 0 || !hasOutput) return;
   const remembered = new Set(history.map(({ number }) => number));
-  const earlier = state.files.copied.get(job)?.parts.filter(({ attempt }) => remembered.has(attempt)) ?? [];
-  const added = machines.map((node): ResultPart => ({
-    job,
-    attempt: past.number,
-    node,
-    holders: [node],
-    atRisk,
-  }));
+  const earlier =
+    state.files.copied.get(job)?.parts.filter(({ attempt }) => hasGate || remembered.has(attempt)) ?? [];
+  const added = machines.map((part): ResultPart => {
+    const own = { job, attempt: past.number, node: part.node };
+    if (!hasGate) return { ...own, holders: [part.node], atRisk };
+    // The node has reported the copies that `outputs.keep` has made.
+    const id = resultsKey(job, past.number, part.node);
+    const holders = [part.node, ...(state.files.copies.get(id)?.added ?? [])];
+    state.files.removeCopies(id);
+    const isSafe = holders.length > 1 && holders.some((holder) => isPermanent(state, holder));
+    return {
+      ...own,
+      holders,
+      ...(!isSafe && { atRisk }),
+      ...(isExpendable(state, past, part) && { isExpendable: true }),
+    };
+  });
   state.files.put({ job, parts: [...earlier, ...added] });
 }
 
+/** As in `ResultPart`. */
+function isExpendable(
+  { nodes }: State,
+  { outcome, startedAt }: PastAttempt,
+  { node, progress }: Part,
+): boolean {
+  const hasLostNode = progress.kind === "lost" || hasNotice(nodes.get(node));
+  return "noResults" in progress || startedAt === null || (outcome.kind === "retry" && hasLostNode);
+}
+
 export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyResult {
-  const { job, attempt, node, lost, bytes, notCopied } = part;
+  const { job, attempt, node, lost, bytes, notCopied, noSpaceOn } = part;
   const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
   const { parts = [] } = state.files.copied.get(job) ?? {};
   const isKnownJob =
     supports(state, "artifacts") && state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
-  const own = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
+  const own: ResultPart | undefined = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
   const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
   if (known === undefined) return stale(`job ${job} has no results`);
-  const holders = [...new Set([...known.holders, ...part.holders])];
-  const safe = { job, attempt, node, holders, ...(bytes && { bytes }), ...(notCopied && { notCopied }) };
+  const others = parts.filter((other) => !isSame(other));
+  if (noSpaceOn !== undefined) {
+    state.files.put({ job, parts: [...others, { ...known, noSpaceOn }] });
+    return APPLIED;
+  }
+  const isNamed = (name: NodeId): boolean =>
+    name === node || state.nodes.has(name) || !supports(state, "deletionGate");
+  const holders = [...new Set([...known.holders, ...part.holders])].filter(isNamed);
+  const safe = {
+    job,
+    attempt,
+    node,
+    holders,
+    ...(bytes && { bytes }),
+    ...(notCopied && { notCopied }),
+    ...(known.isExpendable && { isExpendable: known.isExpendable }),
+  };
   const unsafe =
     lost === undefined
       ? { ...known, ...safe, ...(notCopied && { atRisk: "limited" as const }) }
       : { ...safe, lost };
-  const noted = holders.some((holder) => stays(state, holder)) ? safe : unsafe;
-  state.files.put({ job, parts: [...parts.filter((other) => !isSame(other)), noted] });
+  const noted = holders.some((holder) => isSafeHolder(state, holder)) ? safe : unsafe;
+  state.files.put({ job, parts: [...others, noted] });
   const copies = state.files.copies.get(resultsKey(job, attempt, node));
   if (copies !== undefined)
     state.files.putCopies({

@@ -37,6 +37,11 @@ export class ArrayIndex {
     else this.#open.delete(array.id);
   }
 
+  delete(id: JobId): void {
+    this.#arrays.delete(id);
+    this.#apart.delete(id);
+  }
+
   /** The member with this number, unless it has a record of its own. */
   member(id: JobId): JobRecord | undefined {
     const array = this.#arrays.nextLowerPair(id)?.[1];

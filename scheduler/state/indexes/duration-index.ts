@@ -37,11 +37,14 @@ export class DurationIndex {
     return this.#sums.get(kind)?.meanMs ?? null;
   }
 
-  move(before: JobRecord | undefined, job: JobRecord): void {
-    const [past, present] = [before === undefined ? null : secondsOf(before), secondsOf(job)];
+  move(before: JobRecord | undefined, job: JobRecord | undefined): void {
+    const [past, present] = [
+      before === undefined ? null : secondsOf(before),
+      job === undefined ? null : secondsOf(job),
+    ];
     if (past === present) return;
     if (before !== undefined && past !== null) this.#add(kindOf(before), -1, -logOf(past));
-    if (present !== null) this.#add(kindOf(job), 1, logOf(present));
+    if (job !== undefined && present !== null) this.#add(kindOf(job), 1, logOf(present));
   }
 
   #add(kind: string, moreJobs: number, moreLogs: number): void {

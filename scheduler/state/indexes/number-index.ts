@@ -11,6 +11,10 @@ export class NumberIndex {
     this.#numbers.set(id, undefined);
   }
 
+  delete(id: JobId): void {
+    this.#numbers.delete(id);
+  }
+
   /** The highest first. Each step searches anew, so numbers may be added between two steps. */
   *below(limit: number): Generator<JobId, undefined> {
     const numbers = this.#numbers;

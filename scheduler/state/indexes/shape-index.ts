@@ -52,8 +52,11 @@ export class ShapeIndex {
     return this.#pools.get(pool) ?? new PoolShapes();
   }
 
-  move(before: JobRecord | undefined, job: JobRecord): void {
-    const [old, now] = [before === undefined ? null : countedOf(before), countedOf(job)];
+  move(before: JobRecord | undefined, job: JobRecord | undefined): void {
+    const [old, now] = [
+      before === undefined ? null : countedOf(before),
+      job === undefined ? null : countedOf(job),
+    ];
     if (old === now) return;
     if (now !== null) this.#add(now, 1);
     if (old !== null) this.#add(old, -1);

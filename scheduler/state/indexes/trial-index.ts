@@ -34,6 +34,10 @@ export class TrialIndex {
     return { others: costs.length, better: countBelow(costs, cost) };
   }
 
+  delete(sweep: JobId): void {
+    for (const index of [this.#newest, this.#open, this.#best, this.#rungs]) index.delete(sweep);
+  }
+
   move(before: JobRecord | undefined, job: JobRecord): void {
     const { trial } = job.spec;
     if (trial === undefined) return;

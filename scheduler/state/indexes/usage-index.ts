@@ -14,8 +14,9 @@ export class UsageIndex {
 
   move(before: JobRecord | undefined, job: JobRecord): void {
     const held = before === undefined ? null : activeAttempt(before);
-    // What an attempt holds never changes while it is active.
-    if (held?.number === activeAttempt(job)?.number) return;
+    const holds = activeAttempt(job);
+    // The resources of an active attempt never change. Its times do at a clock jump.
+    if (held?.number === holds?.number && held?.placedAt === holds?.placedAt) return;
     if (before !== undefined) this.#add(before, -1);
     this.#add(job, 1);
   }

@@ -12,6 +12,7 @@ export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView
   const change = command?.kind === "changeJob" ? command.change.kind : command?.kind;
   for (const [id, old] of before) {
     const now = view.jobs.get(id);
+    if (now === undefined && change === "purgeJobs" && old.removed !== undefined) continue;
     if (now === undefined) throw broken("J1 no job is forgotten", `job ${id}`);
     const isReopened = change === "requeue" && isTerminal(old.state) && now.state.kind === "queued";
     if (isTerminal(old.state) && !isReopened)

@@ -234,7 +234,11 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "a node leaves before its last copies have moved",
     unitTests: "scheduler/explain/copies.test.ts",
     edits: [
-      { file: "scheduler/state/artifacts/emptying.ts", find: "node).length === 0", put: "node).length >= 0" },
+      {
+        file: "scheduler/state/artifacts/clean-up.ts",
+        find: '{ kind: "removal" }).kind === "delete"',
+        put: '{ kind: "removal" }) !== null',
+      },
     ],
   },
   {
@@ -267,7 +271,13 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     bug: "repaired-copy-collected",
     what: "a node deletes a copy that it got by repair",
     unitTests: "scheduler/explain/copies.test.ts",
-    edits: [{ file: "scheduler/explain/data-sets.ts", find: "node === keeper", put: "node === id" }],
+    edits: [
+      {
+        file: "scheduler/state/artifacts/gate.ts",
+        find: "holdersOf(view, artifact).includes(node)",
+        put: "artifact.named.includes(node)",
+      },
+    ],
   },
   {
     bug: "results-stay-on-spot",
@@ -282,7 +292,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "the record of an artifact outlives all that needed it",
     unitTests: "scheduler/explain/copies.test.ts",
     edits: [
-      { file: "scheduler/state/artifacts/emptying.ts", find: " && job.removed === undefined", put: "" },
+      { file: "scheduler/state/artifacts/clean-up.ts", find: " && job.removed === undefined", put: "" },
     ],
   },
   {

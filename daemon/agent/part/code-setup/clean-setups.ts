@@ -1,15 +1,15 @@
 import { execFile } from "node:child_process";
 import { lstatSync } from "node:fs";
-import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { listNames } from "../../../../runtime/list-names.ts";
 import { COMPILE_CACHE_NAME } from "../../../../scheduler/launch/environment.ts";
 import { SETUP_LINK_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 
 const CLEAN_MS_MAX = 600_000;
-const UNUSED_DAYS_MAX = 14;
+const UNUSED_MINUTES_MAX = { normal: 14 * 24 * 60, urgent: 60 };
 const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
 
 /**
@@ -18,17 +18,18 @@ const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
  * are the links of attempts that are not over: they use theirs now.
  */
 const SCRIPT = `cd "$1" || exit
-shift
+minutes=$2
+shift 2
 for link; do touch -c "$link/" "$link/../done" "$link/../lock"; done
 cache=${COMPILE_CACHE_NAME}
 if [ -n "$(find $cache -prune -mmin +5)" ]; then
-  [ -z "$(find $cache -prune -mtime +${UNUSED_DAYS_MAX - 1})" ] && [ "$(du -sk $cache | cut -f 1)" -le ${COMPILE_CACHE_KIB_MAX} ] || rm -rf $cache
+  [ -z "$(find $cache -prune -mmin +$minutes)" ] && [ "$(du -sk $cache | cut -f 1)" -le ${COMPILE_CACHE_KIB_MAX} ] || rm -rf $cache
 fi
 for lock in */lock; do
   folder=\${lock%/lock}
   newest=$folder/done
   [ -e "$newest" ] || newest=$lock
-  [ -z "$(find "$newest" -mtime +${UNUSED_DAYS_MAX - 1})" ] || flock -n "$lock" rm -rf "$folder"
+  [ -z "$(find "$newest" -mmin +$minutes)" ] || flock -n "$lock" rm -rf "$folder"
   for env in "$folder"/env.*; do
     [ -d "$env" ] && [ ! "$env" -ef "$folder/current" ] || continue
     [ -z "$(find "$env" -prune -mmin +60)" ] || flock -n "$lock" rm -rf "$env"
@@ -36,9 +37,10 @@ for lock in */lock; do
 done
 :`;
 
-export async function cleanSetups(dataDir: string): Promise<void> {
-  const users = await readdir(join(dataDir, "setups")).catch(() => []);
-  const attempts = await readdir(join(dataDir, "jobs")).catch(() => []);
+/** @param isUrgent the disk is short of space */
+export async function cleanSetups(dataDir: string, isUrgent = false): Promise<void> {
+  const users = await listNames(join(dataDir, "setups"));
+  const attempts = await listNames(join(dataDir, "jobs"));
   // An attempt that is over has no link.
   const links = attempts
     .flatMap((name) =>
@@ -50,7 +52,15 @@ export async function cleanSetups(dataDir: string): Promise<void> {
   for (const uid of users) {
     const as = runAs(uid);
     if (as.kind === "refused") continue;
-    const argv = ["/bin/sh", "-c", SCRIPT, "sh", join(dataDir, "setups", uid), ...links];
+    const argv = [
+      "/bin/sh",
+      "-c",
+      SCRIPT,
+      "sh",
+      join(dataDir, "setups", uid),
+      String(UNUSED_MINUTES_MAX[isUrgent ? "urgent" : "normal"]),
+      ...links,
+    ];
     const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
     await promisify(execFile)(program, words, { env: { PATH: systemPath }, timeout: CLEAN_MS_MAX });
   }

@@ -37,7 +37,16 @@ export function resultsOf(
       bytes = 0;
       const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
       const onRetry = (why: string): void => void (problem = `; retrying after ${why}`);
-      const made = { job, attempt: attempt.number, keep, folders, user, onBytes, onRetry };
+      const made = {
+        job,
+        attempt: attempt.number,
+        keep,
+        isRecorded: supports(attempt, "deletionGate"),
+        folders,
+        user,
+        onBytes,
+        onRetry,
+      };
       return context.storage.keepResults(made).finally(() => (bytes = null));
     },
     activity: () =>

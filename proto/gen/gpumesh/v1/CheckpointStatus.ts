@@ -30,7 +30,7 @@ export interface CheckpointStatus {
    */
   'problem'?: (string);
   /**
-   * Until when ResumeJob can start from it; 0 if it cannot, or not yet.
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet. The year 9999 stands for "until it is removed".
    */
   'resumableUntilMs'?: (number | string | Long);
   /**
@@ -67,7 +67,7 @@ export interface CheckpointStatus__Output {
    */
   'problem': (string);
   /**
-   * Until when ResumeJob can start from it; 0 if it cannot, or not yet.
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet. The year 9999 stands for "until it is removed".
    */
   'resumableUntilMs': (number);
   /**

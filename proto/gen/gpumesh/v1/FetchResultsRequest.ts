@@ -14,6 +14,18 @@ export interface FetchResultsRequest {
    * Refuse them unless the disk has so much free.
    */
   'freeBytesMin'?: (number | string | Long);
+  /**
+   * The files among them that snapshots have too; empty for none.
+   */
+  'coverageJson'?: (string);
+  /**
+   * The logs are in their default place, so the retention of logs applies.
+   */
+  'logsExpire'?: (boolean);
+  /**
+   * Tell the leader of the copy.
+   */
+  'isRecorded'?: (boolean);
 }
 
 export interface FetchResultsRequest__Output {
@@ -28,4 +40,16 @@ export interface FetchResultsRequest__Output {
    * Refuse them unless the disk has so much free.
    */
   'freeBytesMin': (number);
+  /**
+   * The files among them that snapshots have too; empty for none.
+   */
+  'coverageJson': (string);
+  /**
+   * The logs are in their default place, so the retention of logs applies.
+   */
+  'logsExpire': (boolean);
+  /**
+   * Tell the leader of the copy.
+   */
+  'isRecorded': (boolean);
 }

@@ -12,6 +12,15 @@ export interface Leftovers {
    * How much of it are output texts.
    */
   'outputBytes'?: (number | string | Long);
+  /**
+   * The bytes of the largest jobs, running ones included, by job number.
+   */
+  'largest'?: ({[key: string]: number | string | Long});
+  /**
+   * A folder on that disk, and its free bytes.
+   */
+  'folder'?: (string);
+  'freeBytes'?: (number | string | Long);
 }
 
 /**
@@ -24,4 +33,13 @@ export interface Leftovers__Output {
    * How much of it are output texts.
    */
   'outputBytes': (number);
+  /**
+   * The bytes of the largest jobs, running ones included, by job number.
+   */
+  'largest': ({[key: string]: number});
+  /**
+   * A folder on that disk, and its free bytes.
+   */
+  'folder': (string);
+  'freeBytes': (number);
 }

@@ -7,6 +7,10 @@ export interface ListExpectedReply {
    * In the order of their ids; none after the last page.
    */
   'artifacts'?: (_gpumesh_v1_ExpectedArtifact)[];
+  /**
+   * The mesh was restored, and asks for the caller's attempts.
+   */
+  'wantsAttempts'?: (boolean);
 }
 
 export interface ListExpectedReply__Output {
@@ -14,4 +18,8 @@ export interface ListExpectedReply__Output {
    * In the order of their ids; none after the last page.
    */
   'artifacts': (_gpumesh_v1_ExpectedArtifact__Output)[];
+  /**
+   * The mesh was restored, and asks for the caller's attempts.
+   */
+  'wantsAttempts': (boolean);
 }

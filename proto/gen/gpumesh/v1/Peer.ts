@@ -13,6 +13,8 @@ import type { ControlOwnJobRequest as _gpumesh_v1_ControlOwnJobRequest, ControlO
 import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output as _gpumesh_v1_CopyLogsReply__Output } from '../../gpumesh/v1/CopyLogsReply.ts';
 import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from '../../gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from '../../gpumesh/v1/CopyResultsRequest.ts';
+import type { DecideDeletionReply as _gpumesh_v1_DecideDeletionReply, DecideDeletionReply__Output as _gpumesh_v1_DecideDeletionReply__Output } from '../../gpumesh/v1/DecideDeletionReply.ts';
+import type { DecideDeletionRequest as _gpumesh_v1_DecideDeletionRequest, DecideDeletionRequest__Output as _gpumesh_v1_DecideDeletionRequest__Output } from '../../gpumesh/v1/DecideDeletionRequest.ts';
 import type { DialReply as _gpumesh_v1_DialReply, DialReply__Output as _gpumesh_v1_DialReply__Output } from '../../gpumesh/v1/DialReply.ts';
 import type { DialRequest as _gpumesh_v1_DialRequest, DialRequest__Output as _gpumesh_v1_DialRequest__Output } from '../../gpumesh/v1/DialRequest.ts';
 import type { DirectoryObservation as _gpumesh_v1_DirectoryObservation, DirectoryObservation__Output as _gpumesh_v1_DirectoryObservation__Output } from '../../gpumesh/v1/DirectoryObservation.ts';
@@ -212,6 +214,21 @@ export interface PeerClient extends grpc.Client {
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
   countLeftovers(argument: _gpumesh_v1_LeftoversRequest, callback: grpc.requestCallback<_gpumesh_v1_Leftovers__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * A node asks the leader which of its files it may delete.
+   */
+  DecideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  DecideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  DecideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  DecideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * A node asks the leader which of its files it may delete.
+   */
+  decideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  decideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  decideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
+  decideDeletion(argument: _gpumesh_v1_DecideDeletionRequest, callback: grpc.requestCallback<_gpumesh_v1_DecideDeletionReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Has the called daemon connect to other daemons' ports. From format 4 on.
@@ -710,6 +727,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   CountLeftovers: grpc.handleUnaryCall<_gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers>;
   
   /**
+   * A node asks the leader which of its files it may delete.
+   */
+  DecideDeletion: grpc.handleUnaryCall<_gpumesh_v1_DecideDeletionRequest__Output, _gpumesh_v1_DecideDeletionReply>;
+  
+  /**
    * Has the called daemon connect to other daemons' ports. From format 4 on.
    */
   Dial: grpc.handleUnaryCall<_gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply>;
@@ -887,6 +909,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   CopyLogs: MethodDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsReply, _gpumesh_v1_CopyLogsRequest__Output, _gpumesh_v1_CopyLogsReply__Output>
   CopyResults: MethodDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_KeepResultsReply, _gpumesh_v1_CopyResultsRequest__Output, _gpumesh_v1_KeepResultsReply__Output>
   CountLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
+  DecideDeletion: MethodDefinition<_gpumesh_v1_DecideDeletionRequest, _gpumesh_v1_DecideDeletionReply, _gpumesh_v1_DecideDeletionRequest__Output, _gpumesh_v1_DecideDeletionReply__Output>
   Dial: MethodDefinition<_gpumesh_v1_DialRequest, _gpumesh_v1_DialReply, _gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
   GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>

@@ -21,6 +21,10 @@ export interface Renewal {
    * By uuid. Only one renewal in 5 s has them.
    */
   'gpuReadings'?: ({[key: string]: _gpumesh_v1_GpuReading});
+  /**
+   * This machine's own clock (Unix ms).
+   */
+  'wallMs'?: (number | string | Long);
 }
 
 /**
@@ -40,4 +44,8 @@ export interface Renewal__Output {
    * By uuid. Only one renewal in 5 s has them.
    */
   'gpuReadings': ({[key: string]: _gpumesh_v1_GpuReading__Output});
+  /**
+   * This machine's own clock (Unix ms).
+   */
+  'wallMs': (number);
 }

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/artifacts.proto
 
+import type { HeldAttempts as _gpumesh_v1_HeldAttempts, HeldAttempts__Output as _gpumesh_v1_HeldAttempts__Output } from '../../gpumesh/v1/HeldAttempts.ts';
 
 export interface ReportHoldingsRequest {
   /**
@@ -14,6 +15,14 @@ export interface ReportHoldingsRequest {
    * The labels of the caller's checkpoints.
    */
   'labelsJson'?: (string)[];
+  /**
+   * The caller is about to delete these by its retention policy.
+   */
+  'expired'?: (string)[];
+  /**
+   * Only if the leader has asked.
+   */
+  'attempts'?: (_gpumesh_v1_HeldAttempts | null);
 }
 
 export interface ReportHoldingsRequest__Output {
@@ -29,4 +38,12 @@ export interface ReportHoldingsRequest__Output {
    * The labels of the caller's checkpoints.
    */
   'labelsJson': (string)[];
+  /**
+   * The caller is about to delete these by its retention policy.
+   */
+  'expired': (string)[];
+  /**
+   * Only if the leader has asked.
+   */
+  'attempts': (_gpumesh_v1_HeldAttempts__Output | null);
 }

@@ -1,0 +1,85 @@
+import { status } from "@grpc/grpc-js";
+import type { DecideDeletionReply__Output } from "../../proto/gen/gpumesh/v1/DecideDeletionReply.ts";
+import type { UsedContentsReply__Output } from "../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
+import { hasErrorCode } from "../../runtime/errors.ts";
+import type { StoredFiles, Verdict } from "../../scheduler/model/verdict.ts";
+import { reportHoldings } from "../artifacts/audit.ts";
+import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
+
+const CALL_MS_MAX = 15_000;
+/** The leader answers without a pause. */
+const ASKED_AT_ONCE = 2_000;
+
+/** The leader's verdicts on jobs. */
+export interface Settled {
+  readonly removed: readonly number[];
+  /** How long ago (ms) each job has ended to which the retention policy applies. */
+  readonly ages: ReadonlyMap<number, number>;
+  readonly term: number;
+}
+
+/** Asks the leader's deletion gate. Every call rejects while no leader answers. */
+export class GateClient {
+  readonly #mesh: MeshAccess;
+  readonly #leader: LeaderClient;
+  #term = 0;
+
+  constructor(mesh: MeshAccess) {
+    this.#mesh = mesh;
+    this.#leader = new LeaderClient(mesh.peers, mesh.leaderName);
+  }
+
+  /** By id. Files without a verdict stay. */
+  async decide(files: readonly StoredFiles[]): Promise<ReadonlyMap<string, Verdict>> {
+    const verdicts = new Map<string, Verdict>();
+    for (let at = 0; at < files.length; at += ASKED_AT_ONCE) {
+      const candidates = files.slice(at, at + ASKED_AT_ONCE);
+      try {
+        const reply = await this.#leader.call<DecideDeletionReply__Output>(
+          CALL_MS_MAX,
+          ({ peer }, options, done) => peer.decideDeletion({ candidates }, options, done),
+        );
+        this.#term = reply.term;
+        for (const verdict of reply.verdicts) verdicts.set(verdict.id, verdict as Verdict);
+      } catch (error) {
+        if (!hasErrorCode(error, status.UNIMPLEMENTED)) throw error;
+        for (const id of await this.#askOlderLeader(candidates)) verdicts.set(id, { kind: "delete" });
+      }
+    }
+    return verdicts;
+  }
+
+  async settle(jobs: Iterable<number>): Promise<Settled> {
+    const verdicts = [
+      ...(await this.decide([...new Set(jobs)].map((job) => ({ kind: "job", id: String(job) })))),
+    ];
+    return {
+      removed: verdicts.flatMap(([id, { kind }]) => (kind === "delete" ? Number(id) : [])),
+      ages: new Map(
+        verdicts.flatMap(([id, verdict]) =>
+          verdict.kind === "retention" ? [[Number(id), verdict.ageMs]] : [],
+        ),
+      ),
+      term: this.#term,
+    };
+  }
+
+  /** Comes before results or logs are deleted by the retention policy, so that the mesh never counts on them. */
+  async reportExpiry(ids: readonly string[]): Promise<void> {
+    for (let at = 0; at < ids.length; at += ASKED_AT_ONCE)
+      await reportHoldings(this.#mesh, { expired: ids.slice(at, at + ASKED_AT_ONCE) });
+  }
+
+  /** Old checkpoints must not pile up during an upgrade. All other files can wait for its end. */
+  async #askOlderLeader(files: readonly StoredFiles[]): Promise<readonly string[]> {
+    const contents = files.filter(({ kind }) => kind === "content");
+    const request = { ids: contents.map(({ id }) => id), keeper: this.#mesh.self };
+    const { ids, keepBeforeMs = 0 } = await this.#leader.call<UsedContentsReply__Output>(
+      CALL_MS_MAX,
+      ({ api }, options, done) => api.usedContents(request, options, done),
+    );
+    return contents.flatMap(({ id, usedAtMs = 0 }) =>
+      ids.includes(id) || usedAtMs < keepBeforeMs ? [] : id,
+    );
+  }
+}

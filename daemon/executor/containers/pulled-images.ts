@@ -1,0 +1,38 @@
+import { mkdir, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { ifExists } from "../../../runtime/if-exists.ts";
+import { listNames } from "../../../runtime/list-names.ts";
+
+/** The images that this daemon has pulled, as a `Cache`. It never deletes one that was there before, or that a container uses. */
+export class PulledImages {
+  readonly kind = null;
+  readonly unusedMsMax = 14 * 86_400_000;
+  /** Has a file for each, named by its id, with the time of its last use. */
+  readonly #folder: string;
+
+  constructor(stateDir: string) {
+    this.#folder = join(stateDir, "images");
+  }
+
+  async add(id: string): Promise<void> {
+    await mkdir(this.#folder, { recursive: true });
+    await writeFile(join(this.#folder, id), "");
+  }
+
+  async touch(id: string): Promise<void> {
+    await ifExists(utimes(join(this.#folder, id), new Date(), new Date()));
+  }
+
+  async lastUses(): Promise<ReadonlyMap<string, number>> {
+    const uses = (await listNames(this.#folder)).map(
+      async (id) => [id, (await stat(join(this.#folder, id))).mtimeMs] as const,
+    );
+    return new Map(await Promise.all(uses));
+  }
+
+  async deleteStored(ids: readonly string[]): Promise<void> {
+    const { removeImage } = await import("./engine.ts");
+    for (const id of ids)
+      await ((await removeImage(id)) ? rm(join(this.#folder, id), { force: true }) : this.touch(id));
+  }
+}
