@@ -544,6 +544,8 @@ export const suites: readonly Suite[] = [
   ),
   fuzzer("long nvidia-smi", "long", 100_000),
   program("commands through the agent", "long", "test:agent", [], 10),
+  program("a year", "long", "bench", ["year"], 28),
+  program("soak", "long", "bench", ["soak", "--minutes", "20"], 28, ["root"]),
   program("plans", "long", "test:plans", [], 28),
   ...Object.values(MUTANTS)
     .flat()

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, statfsSync } from "node:fs";
+import { existsSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
@@ -17,6 +17,9 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
   mesh = await TestMesh.start({
     daemons: 1,
     slots: 8,
+    environment: () => ({
+      NODE_OPTIONS: `--expose-gc --import ${join(import.meta.dirname, "../bench/soak/report-heap.js")}`,
+    }),
     beforeStart: (daemon) => {
       const { bsize, blocks } = statfsSync(daemon.folder);
       daemon.configure({ keepOutputMs: 100_000, outputShare: (100 * LIMIT_BYTES) / (bsize * blocks) });
@@ -33,8 +36,13 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
     expect(lines).toHaveLength(folders.length);
     return lines.reduce((sum, line) => sum + Number(line.split("\t")[0]), 0);
   };
-  const residentMb = (): number =>
-    Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${daemon.pid}/status`, "utf8"))?.[1]) / 1_024;
+  const samples = join(daemon.folder, "soak.jsonl");
+  /** After a full collection. The resident size varies by tens of MB with the allocator. */
+  const heapMb = async (): Promise<number> => {
+    writeFileSync(samples, "");
+    await mesh.until(() => readFileSync(samples, "utf8").endsWith("\n"), "the daemon to measure its heap");
+    return JSON.parse(readFileSync(samples, "utf8")).heapUsed / 1e6;
+  };
 
   const run = async (count: number): Promise<readonly number[]> => {
     const submitted = await mesh.client.submitAll(
@@ -51,10 +59,10 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
     return ids;
   };
   const first = await run(JOBS / 5);
-  const before = residentMb();
+  const before = await heapMb();
   const ids = [...first, ...(await run((4 * JOBS) / 5))];
   await mesh.until(() => used() < LIMIT_BYTES + 10_000_000, "the disk to be below its limit", 120_000);
-  expect(residentMb()).toBeLessThan(before + 60);
+  expect(await heapMb()).toBeLessThan(before + 10);
   const models = ids.filter((_, n) => (n < JOBS / 5 ? n : n - JOBS / 5) % MODEL_EVERY === 0);
   expect(models).toHaveLength(JOBS / MODEL_EVERY);
   for (const id of models)

@@ -3,6 +3,7 @@ import { FENCING_MUTANTS } from "./fencing-mutants.ts";
 import { LOG_MUTANTS } from "./log-mutants.ts";
 import { MESH_MUTANTS } from "./mesh-mutants.ts";
 import type { Mutant } from "./mutant.ts";
+import { YEAR_MUTANTS } from "./year-mutants.ts";
 
 const TICK =
   "    this.#stopTicks = this.#environment.every(timing.tickMs, () => {\n" +
@@ -159,10 +160,11 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
 ];
 
 /** By the simulator that looks for them; those of the replicas in the order of the list. */
-export const MUTANTS: Readonly<Record<"replicas" | "mesh" | "fencing", readonly Mutant[]>> = {
+export const MUTANTS: Readonly<Record<"replicas" | "mesh" | "fencing" | "year", readonly Mutant[]>> = {
   replicas: [...CORE_MUTANTS, ...LOG_MUTANTS, ...DRIVER_MUTANTS].toSorted((a, b) =>
     a.bug.localeCompare(b.bug, "en", { numeric: true }),
   ),
   mesh: MESH_MUTANTS,
   fencing: FENCING_MUTANTS,
+  year: YEAR_MUTANTS,
 };
