@@ -113,7 +113,7 @@ export function tokenFindings({ view, now }: Examined): readonly Finding[] {
         `the API token ${name}`,
         expiresAt,
         "scripts that use it will be refused",
-        "give them a new one: gpumesh token create NAME",
+        "give them a new one: gpumesh api-token create NAME",
       ),
     ),
     ...join.map(({ id, expiresAt }) =>
