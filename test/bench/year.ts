@@ -9,7 +9,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
     options: {
       seed: { type: "string", default: "1" },
       months: { type: "string", default: "12" },
-      "jobs-per-hour": { type: "string", default: "23" },
+      "jobs-per-hour": { type: "string", default: "23.5" },
     },
   });
   const result = new Year({

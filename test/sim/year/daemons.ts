@@ -18,7 +18,7 @@ import type { StoredFiles, Verdict } from "../../../scheduler/model/verdict.ts";
 
 /** Does what the real scheduler, autoscaler, planner and gate say, as the leader, the cloud and the nodes would. */
 export class Daemons {
-  /** Of the leader's cycles: their number, their time, and the records of jobs that they have read. */
+  /** Of the leader's cycles: their number, their CPU time, and the records of jobs that they have read. */
   readonly cost = { cycles: 0, ms: 0, reads: 0 };
   /** When each job has really ended. */
   readonly endedAtMs = new Map<number, number>();
@@ -208,9 +208,10 @@ export class Daemons {
   }
 
   #measured<T>(work: () => T): T {
-    const [beganMs, reads] = [performance.now(), this.#reads];
+    const [before, reads] = [process.threadCpuUsage(), this.#reads];
     const result = work();
-    this.cost.ms += performance.now() - beganMs;
+    const { user, system } = process.threadCpuUsage(before);
+    this.cost.ms += (user + system) / 1_000;
     this.cost.reads += this.#reads - reads;
     return result;
   }

@@ -89,6 +89,7 @@ export class Year {
       jobs--
     )
       users.submit();
+    for (let jobs = hour % (MONTH_HOURS / 2) === 1 ? 16 : 0; jobs > 0; jobs--) users.submit("model");
     if (random.chance(0.2)) users.replaceDataSet();
     daemons.settle();
     if (hour % 28 === 27 && this.#unknownJob === null) this.#evictLongJob();
