@@ -17,26 +17,24 @@ import type { TrainingRecord } from "./goodput/training-run.ts";
 
 /** So the runs do not start and save at the same time. */
 const STAGGER_MS = 36_000;
-const COMPARED = ["gpumesh", "release", "slurm"] as const;
+const COMPARED = ["gpumesh", "tuned slurm", "slurm"] as const;
 
 type Records = readonly TrainingRecord[];
 
 /**
- * One two-node torch training under a seeded schedule of faults: in this checkout, in the last release and in Debian's Slurm. Two
+ * One two-node torch training under a seeded schedule of faults: in gpumesh, and in Debian's Slurm with short and default timeouts. Two
  * undisturbed runs give the cost of snapshots, since Slurm takes none. The five runs go side by side, and mostly sleep.
  *
  *   --seed N   of the schedule (1)
  */
 export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({ args: [...flags], options: { seed: { type: "string", default: "1" } } });
-  const lack = (["root", "network namespaces", "frameworks", "slurm", "release"] as const)
-    .map(whyNot)
-    .find(Boolean);
+  const lack = (["root", "network namespaces", "frameworks", "slurm"] as const).map(whyNot).find(Boolean);
   if (lack !== undefined) throw new Error(lack);
   const faults = scheduleFaults(Number(values.seed));
   const runs = [
     ["gpumesh", faults],
-    ["release", faults],
+    ["tuned slurm", faults],
     ["slurm", faults],
     ["gpumesh", []],
     ["slurm", []],
@@ -45,10 +43,10 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
     runs.map(async ([system, some], nth) => (await sleep(nth * STAGGER_MS), train(system, some))),
   );
   writeFileSync(rawFile, JSON.stringify(all));
-  const [gpumesh = [], release = [], slurm = [], undisturbed = [], plain = []] = all;
+  const [gpumesh = [], tuned = [], slurm = [], undisturbed = [], plain = []] = all;
 
   const useful = between(plain, 1, STEPS);
-  const losses = [gpumesh, release, slurm].map((records) => measureLosses(records, plain, faults));
+  const losses = [gpumesh, tuned, slurm].map((records) => measureLosses(records, plain, faults));
   const cells = (kind?: string): string[] =>
     losses.map((each) => {
       const some = each.filter((loss) => loss.kind === (kind ?? loss.kind));
@@ -56,7 +54,7 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
         (some.reduce((sum, loss) => sum + loss[key], 0) / (kind ? some.length : 1)).toFixed(1);
       return `${total("lost")} (${total("least")})`;
     });
-  const goodput = [gpumesh, release, slurm].map((records) => useful / between(records, 1, STEPS));
+  const goodput = [gpumesh, tuned, slurm].map((records) => useful / between(records, 1, STEPS));
   const heldUpPercent = 100 * (between(undisturbed, 1, STEPS) / useful - 1);
   const areEqual = new Set(all.map((records) => records.at(-1)?.value)).size === 1;
   const rows = [

@@ -2,19 +2,22 @@ import { join } from "node:path";
 import { TestMesh } from "../../harness/test-mesh.ts";
 import type { Hosts } from "../../hosts/hosts.ts";
 import { FRAMEWORKS_PREFIX, repositoryRoot } from "../../machine.ts";
-import { installRelease } from "../../release/release.ts";
 import { startSlurmDaemons } from "../../slurm/slurm-daemons.ts";
 import { nextMessage, startTied, type TiedProcess } from "../raft/tied-process.ts";
 import { NOTICE_SECONDS } from "./schedule.ts";
 
 /** The hosts up to this number run no jobs. */
 export const HEADS = 3;
-const RELEASE = "0.2.0-format-3";
 const ENVIRONMENT = {
   PATH: `${FRAMEWORKS_PREFIX}/bin:/usr/bin:/bin`,
   GLOO_SOCKET_IFNAME: "eth0",
   OMP_NUM_THREADS: "1",
 };
+
+/**
+ * A spot node of the mesh is given up after about 40 s. Slurm delays a requeued job by `cred_expire`, 120 s by default (slurm.conf(5), AuthInfo).
+ */
+const SHORT_TIMEOUTS = { settings: ["SlurmdTimeout=40"], credentialLifetime: 5 };
 
 interface Site {
   readonly hosts: Hosts;
@@ -26,16 +29,13 @@ interface Site {
   readonly cleanUp: AsyncDisposableStack;
 }
 
-/** Starts a batch system with its default timeouts, and submits the training. Returns how a host gets an eviction notice. */
+/** Starts a batch system, and submits the training. Returns how a host gets an eviction notice. */
 type StartSystem = (site: Site) => Promise<(host: number) => unknown>;
 
 export const SYSTEMS = {
-  gpumesh: (site) => startMesh(site, repositoryRoot),
-  release: (site) => {
-    installRelease(join(site.folder, RELEASE), RELEASE);
-    return startMesh(site, join(site.folder, RELEASE));
-  },
-  slurm: startSlurm,
+  gpumesh: startMesh,
+  slurm: (site) => startSlurm(site, {}),
+  "tuned slurm": (site) => startSlurm(site, SHORT_TIMEOUTS),
 } satisfies Record<string, StartSystem>;
 
 function onHost(hosts: Hosts, number: number): readonly string[] {
@@ -51,7 +51,7 @@ function onHost(hosts: Hosts, number: number): readonly string[] {
 }
 
 /** The workers are spot nodes, each with a metadata server on its own loopback. */
-async function startMesh({ hosts, workers, script, cleanUp }: Site, root: string): ReturnType<StartSystem> {
+async function startMesh({ hosts, workers, script, cleanUp }: Site): ReturnType<StartSystem> {
   const clouds = new Map<string, { readonly server: TiedProcess; readonly metadataUrl: unknown }>();
   for (const number of workers) {
     const program = join(repositoryRoot, "test/journeys/metadata-server.ts");
@@ -67,7 +67,7 @@ async function startMesh({ hosts, workers, script, cleanUp }: Site, root: string
     slots: 1,
     spot: (number) => number > HEADS,
     pool: (number) => (number > HEADS ? "default" : "heads"),
-    program: () => join(root, "daemon/main.js"),
+    program: () => join(repositoryRoot, "daemon/main.js"),
     host: (number) => hosts.address(number),
     wrap: (number) => onHost(hosts, number),
     clientAddress: (daemon) => hosts.endpoint(Number(daemon.name.slice(1)), 7480, daemon.folder),
@@ -87,7 +87,10 @@ async function startMesh({ hosts, workers, script, cleanUp }: Site, root: string
 }
 
 /** All hosts share the folder, and its traffic is free. A notice drains the node and requeues the job, as a site's hook would. */
-async function startSlurm({ hosts, workers, folder, script, cleanUp }: Site): ReturnType<StartSystem> {
+async function startSlurm(
+  { hosts, workers, folder, script, cleanUp }: Site,
+  timeouts: Partial<typeof SHORT_TIMEOUTS>,
+): ReturnType<StartSystem> {
   const numberOf = (host: string): number => Number(host.slice("host-".length));
   const slurm = await startSlurmDaemons({
     folder: join(folder, "slurm"),
@@ -95,6 +98,7 @@ async function startSlurm({ hosts, workers, folder, script, cleanUp }: Site): Re
     nodes: workers.map((number) => `host-${number}`),
     resources: "CPUs=1",
     settings: [],
+    ...timeouts,
     wrap: (host) => onHost(hosts, numberOf(host)),
     address: (host) => hosts.address(numberOf(host)),
   });
