@@ -1,6 +1,7 @@
 import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { rolldown, type Plugin, type RolldownOutput } from "rolldown";
+import { blake3Package } from "./node-package.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -8,6 +9,7 @@ const root = join(import.meta.dirname, "..");
 const ENTRIES = {
   "cli/client/main": "cli/client/client.ts",
   "daemon/main": "daemon/main.js",
+  "daemon/checkpoints/lane-main": "daemon/checkpoints/lane-main.js",
   "daemon/guarded-fs/main": "daemon/guarded-fs/main.js",
   "daemon/workers/worker-main": "daemon/workers/worker-main.js",
 };
@@ -49,6 +51,9 @@ export async function writeBundle(folder: string): Promise<Bundle> {
   const command = await writeCommand(folder, used);
   const page = await writePage(folder);
   for (const path of globSync(FILES, { cwd: root })) cpSync(join(root, path), join(folder, placeOf(path)));
+  // npm leaves this out of a package, and installs the one for its machine.
+  for (const path of globSync(`node_modules/${blake3Package("*")}`, { cwd: root }))
+    cpSync(join(root, path), join(folder, path), { recursive: true });
   const description = packageJson();
   writeFileSync(join(folder, "package.json"), `${JSON.stringify(description, null, 2)}\n`);
   const missing = [...used].filter((place) => !existsSync(join(folder, place)));

@@ -10,7 +10,10 @@ export async function packClient(bundle: Bundle, work: string): Promise<string> 
     join(work, "client/package"),
     join(work, `gpumesh-client-${bundle.version}.tgz`),
   ];
-  cpSync(bundle.folder, folder, { recursive: true, filter: (path) => !path.endsWith("/prebuilds") });
+  cpSync(bundle.folder, folder, {
+    recursive: true,
+    filter: (path) => !/\/(?:prebuilds|node_modules)$/.test(path),
+  });
   cpSync(join(import.meta.dirname, "../LICENSE"), join(folder, "LICENSE"));
   writeFileSync(join(folder, "NOTICES"), noticesOf(bundle.packages));
   const manifest = join(folder, "package.json");

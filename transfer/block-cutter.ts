@@ -1,7 +1,8 @@
 import { readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { takeBuffer } from "./buffers.ts";
-import { BLOCK_BYTES, digestBlock, type FileEntry } from "./manifest.ts";
+import { digestBlock, type HashName } from "./digest.ts";
+import { BLOCK_BYTES, type FileEntry } from "./manifest.ts";
 
 /** Smaller files share blocks, so that a million of them need not be a million blocks. */
 export const SHARED_BYTES_MAX = 256 * 1024;
@@ -13,11 +14,16 @@ export interface Block {
   readonly data: Buffer;
 }
 
-type FileContent = Pick<FileEntry, "size" | "blocks" | "offset">;
+export type FileContent = Pick<FileEntry, "size" | "blocks" | "offset">;
 
 /** Reads files, and yields their blocks. */
 export class BlockCutter {
   #shared: { readonly buffer: Buffer; readonly blocks: string[]; used: number } | null = null;
+  readonly #hash: HashName;
+
+  constructor(hash: HashName = "sha256") {
+    this.#hash = hash;
+  }
 
   /**
    * Reads up to `bytes` of an open file. The `blocks` of a small one are known only after `flush`.
@@ -30,7 +36,7 @@ export class BlockCutter {
     bytes: number,
     known: readonly string[] = [],
   ): Generator<Block, FileContent> {
-    if (bytes > SHARED_BYTES_MAX) return yield* cutLarge(file, bytes, [...known]);
+    if (bytes > SHARED_BYTES_MAX) return yield* cutLarge(file, bytes, [...known], this.#hash);
     // Names decide where a block ends, so one new file does not shift all later blocks.
     const isBoundary = crc32(path) % SHARED_BLOCK_BYTES_MEAN < bytes;
     if (isBoundary || (this.#shared?.used ?? 0) + bytes > BLOCK_BYTES) yield* this.flush();
@@ -43,24 +49,29 @@ export class BlockCutter {
 
   *flush(): Generator<Block, void> {
     if (!this.#shared?.used) return;
-    const block = toBlock(this.#shared.buffer.subarray(0, this.#shared.used));
+    const block = toBlock(this.#shared.buffer.subarray(0, this.#shared.used), this.#hash);
     this.#shared.blocks.push(block.digest);
     this.#shared = null;
     yield block;
   }
 }
 
-export function toBlock(data: Buffer): Block {
-  return { digest: digestBlock(data), data };
+export function toBlock(data: Buffer, hash?: HashName): Block {
+  return { digest: digestBlock(data, hash), data };
 }
 
-function* cutLarge(file: number, bytes: number, blocks: string[]): Generator<Block, FileContent> {
+function* cutLarge(
+  file: number,
+  bytes: number,
+  blocks: string[],
+  hash: HashName,
+): Generator<Block, FileContent> {
   let size = blocks.length * BLOCK_BYTES;
   for (let read = BLOCK_BYTES; size < bytes && read === BLOCK_BYTES; size += read) {
     const buffer = takeBuffer();
     read = readSync(file, buffer, 0, Math.min(BLOCK_BYTES, bytes - size), size);
     if (read === 0) break;
-    const block = toBlock(buffer.subarray(0, read));
+    const block = toBlock(buffer.subarray(0, read), hash);
     blocks.push(block.digest);
     yield block;
   }

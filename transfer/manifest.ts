@@ -1,9 +1,8 @@
-import { hash } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 
 /*
  * A tree is a stored folder: a manifest of its entries, and the blocks that hold the files' bytes. Blocks are named by their
- * SHA-256. The manifest is stored as blocks too, so a tree of any size is named by the digest of one root block.
+ * digest. The manifest is stored as blocks too, so a tree of any size is named by the digest of one root block.
  */
 
 export const BLOCK_BYTES = 4 * 1024 * 1024;
@@ -16,10 +15,8 @@ export interface Root {
   readonly manifest: readonly string[];
   /** The user whose jobs alone may use the tree; absent for all. */
   readonly owner?: string | undefined;
-}
-
-export function digestBlock(data: Uint8Array): string {
-  return hash("sha256", data);
+  /** The tree has only its manifest. The other parts of its checkpoint have the blocks. Format 5. */
+  readonly isIndex?: true;
 }
 
 interface EntryBase {
@@ -34,7 +31,6 @@ export interface FileEntry extends EntryBase {
   readonly mode: number;
   readonly mtimeMs: number;
   readonly size: number;
-  /** In hexadecimal. */
   readonly blocks: readonly string[];
   /** Small files share a block. This one begins there; absent for 0. */
   readonly offset?: number;
@@ -45,35 +41,51 @@ export type Entry =
   | (EntryBase & { readonly kind: "folder"; readonly mode: number; readonly mtimeMs: number })
   | (EntryBase & { readonly kind: "link"; readonly target: string; readonly mtimeMs?: number });
 
-/** The blocks of a manifest: deflated JSON lines, of which none spans two blocks unless it is longer than one. */
-export function* encodeManifest(entries: Iterable<EntryBase>): Generator<Buffer, void> {
-  let lines: string[] = [];
-  let length = 0;
-  function* flush(): Generator<Buffer, void> {
-    const bytes = Buffer.from(lines.join(""), "latin1");
-    for (let at = 0; at < bytes.length; at += TEXT_BYTES)
-      yield deflateRawSync(bytes.subarray(at, at + TEXT_BYTES), { level: 1 });
-    [lines, length] = [[], 0];
+/** Cuts a manifest into blocks: deflated JSON lines, of which none spans two blocks unless it is longer than one. */
+export class ManifestWriter<Stored> {
+  readonly #store: (block: Buffer) => Stored;
+  readonly #stored: Stored[] = [];
+  #text = "";
+
+  constructor(store: (block: Buffer) => Stored) {
+    this.#store = store;
   }
-  for (const entry of entries) {
+
+  add(entry: EntryBase): void {
     const line = `${JSON.stringify(entry)}\n`;
-    if (length + line.length > TEXT_BYTES) yield* flush();
-    lines.push(line);
-    length += line.length;
+    if (this.#text.length + line.length > TEXT_BYTES) this.#flush();
+    this.#text += line;
   }
-  yield* flush();
+
+  /** Adds these, and returns all blocks. */
+  end(entries: Iterable<EntryBase> = []): Stored[] {
+    for (const entry of entries) this.add(entry);
+    this.#flush();
+    return this.#stored;
+  }
+
+  #flush(): void {
+    const bytes = Buffer.from(this.#text, "latin1");
+    for (let at = 0; at < bytes.length; at += TEXT_BYTES)
+      this.#stored.push(this.#store(deflateRawSync(bytes.subarray(at, at + TEXT_BYTES), { level: 1 })));
+    this.#text = "";
+  }
 }
 
 /** Throws for a path that could lead out of the tree's folder. */
 export function* decodeManifest<E extends EntryBase>(blocks: Iterable<Buffer>): Generator<E, void> {
   let rest = "";
+  let shared: readonly string[] = [];
   for (const block of blocks) {
     const text = inflateRawSync(block, { maxOutputLength: TEXT_BYTES }).toString("latin1");
     const lines = (rest + text).split("\n");
     rest = lines.pop() ?? "";
     for (const line of lines) {
-      const entry = JSON.parse(line) as E;
+      const entry = JSON.parse(line) as E & { blocks?: readonly string[] };
       checkPath(entry.path);
+      // Thousands of small files in a row have one block.
+      if (entry.blocks?.length === 1)
+        entry.blocks = shared = entry.blocks[0] === shared[0] ? shared : entry.blocks;
       yield entry;
     }
   }

@@ -4,7 +4,7 @@ import { Interrupted, toError, type Fault } from "./faults.ts";
 import { Frames, NO_DATA, type Frame } from "./frames.ts";
 import type { Throttles } from "./throttle.ts";
 
-/** Selects the transfer process at a daemon's port. */
+/** Selects the first transfer process at a daemon's port. A grant such as `a0b1.3` is for the one at `lane3.` and this. */
 export const TRANSFER_SERVER_NAME = "transfer.gpumesh";
 /** A name that ends with this selects the SFTP process there. */
 export const FOLDER_DOMAIN = ".folder.gpumesh";
@@ -20,6 +20,8 @@ export type Request =
   | { readonly verb: "redeem"; readonly grant: string }
   /** A block of a tree; no data if the node lacks it. `check` verifies it first, and `await` waits while it is on its way. */
   | { readonly verb: "get" | "check" | "await"; readonly digest: string }
+  /** The bytes of a `Journal` from this offset on. */
+  | { readonly verb: "journal"; readonly journal: string; readonly offset: number }
   /** For an upload. `has` answers with a byte if the node has the block. `put` carries it. */
   | { readonly verb: "has" | "put"; readonly digest: string }
   /** Ends an upload. It carries the digests of the manifest's blocks, as JSON. */
@@ -58,7 +60,8 @@ export class TransferStream {
   ) {
     signal.throwIfAborted();
     this.node = node;
-    const target = { node, address, servername: TRANSFER_SERVER_NAME };
+    const [, lane] = grant.split(".");
+    const target = { node, address, servername: (lane ? `lane${lane}.` : "") + TRANSFER_SERVER_NAME };
     const socket = dialStream(target, credentials, (bytes) => this.#frames.receive(bytes));
     this.#socket = socket.setTimeout(CONNECT_MS_MAX);
     this.#frames = new Frames(socket, (frame) => this.#answer(frame), throttles);

@@ -1,7 +1,8 @@
 import { closeSync, fstatSync, openSync } from "node:fs";
 import { BlockCutter, toBlock, type Block } from "./block-cutter.ts";
 import { releaseBuffer } from "./buffers.ts";
-import { BLOCK_BYTES, byPath, encodeManifest, parentPath, storedPath, type Entry } from "./manifest.ts";
+import { loadBlake3, type HashName } from "./digest.ts";
+import { BLOCK_BYTES, byPath, ManifestWriter, parentPath, storedPath, type Entry } from "./manifest.ts";
 import { WINDOW_BYTES, type TransferStream } from "./stream.ts";
 
 /** Each block takes two round trips. */
@@ -24,10 +25,12 @@ export async function uploadTree(
   folder: string,
   files: readonly TreeFile[],
   onBlock: (bytes: number, wasSent: boolean) => void,
+  hash: HashName = "sha256",
 ): Promise<void> {
+  if (hash === "blake3") await loadBlake3();
   const entries: Entry[] = [];
-  await sendBlocks(stream, readFiles(folder, files, entries), onBlock);
-  const manifest = Array.from(encodeManifest(entries.toSorted(byPath)), toBlock);
+  await sendBlocks(stream, readFiles(new BlockCutter(hash), folder, files, entries), onBlock);
+  const manifest = new ManifestWriter(toBlock).end(entries.toSorted(byPath));
   await sendBlocks(stream, manifest.values(), () => undefined);
   await stream.request({ verb: "finish" }, Buffer.from(JSON.stringify(manifest.map(({ digest }) => digest))));
 }
@@ -49,8 +52,12 @@ async function sendBlocks(
 }
 
 /** Adds to the entries as it goes. */
-function* readFiles(folder: string, files: readonly TreeFile[], entries: Entry[]): Generator<Block, void> {
-  const cutter = new BlockCutter();
+function* readFiles(
+  cutter: BlockCutter,
+  folder: string,
+  files: readonly TreeFile[],
+  entries: Entry[],
+): Generator<Block, void> {
   const folders = new Set([""]);
   for (const { type, path: name, target = "" } of files) {
     const path = storedPath(name);

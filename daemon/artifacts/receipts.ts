@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { listNames } from "../../runtime/list-names.ts";
+import { isBlockDigest } from "../../transfer/digest.ts";
 
 /**
  * The digests whose bytes the users of one workspace have sent to this node, as empty files. Such a user is spared the upload of
@@ -17,9 +18,7 @@ export class Receipts {
   }
 
   has(digest: string): boolean {
-    return (
-      this.#folder === undefined || (/^[0-9a-f]{64}$/.test(digest) && existsSync(join(this.#folder, digest)))
-    );
+    return this.#folder === undefined || (isBlockDigest(digest) && existsSync(join(this.#folder, digest)));
   }
 
   add(digest: string): void {

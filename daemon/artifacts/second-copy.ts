@@ -3,6 +3,7 @@ import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { PlaceArtifactReply__Output } from "../../proto/gen/gpumesh/v1/PlaceArtifactReply.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import { supports } from "../../scheduler/model/format.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -42,4 +43,16 @@ export async function makeSecondCopy(
       log(`upload ${id} was not copied: ${errorMessage(error)}`, "warn");
     }
   return [self];
+}
+
+/** Whether an upload may use BLAKE3. Without a leader's answer it takes SHA-256, which every node understands. */
+export function takesBlake3({ peers, leaderName }: MeshAccess): Promise<boolean> {
+  return new LeaderClient(peers, leaderName)
+    .call<PlaceArtifactReply__Output>(ASK_MS_MAX, ({ peer }, options, done) =>
+      peer.placeArtifact({ id: "upload" }, options, done),
+    )
+    .then(
+      (mesh) => supports(mesh, "blake3"),
+      () => false,
+    );
 }

@@ -11,9 +11,11 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import type { HashName } from "../../transfer/digest.ts";
 import type { CoveredFile } from "../artifacts/results/coverage.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
+import { PLACED, PlannedFolder } from "../artifacts/trees/placed-blocks.ts";
 import { withDaemonRights } from "../artifacts/trees/rights.ts";
 import {
   scanFolder,
@@ -22,13 +24,14 @@ import {
   type Listing,
   type Scanned,
 } from "../artifacts/trees/scan-folder.ts";
+import { CaptureLanes } from "./capture-lanes.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
 import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./merge.ts";
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
 import { ReadWatch, type RestoredUse } from "./read-watch.ts";
 import { RenameWatch } from "./rename-watch.ts";
-import { restoreDirectory, withoutBlocks, type Restore } from "./restore-directory.ts";
+import { DirectoryRestore, withoutBlocks, type Restore } from "./restore-directory.ts";
 import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
@@ -58,6 +61,10 @@ export interface DirectoryOptions {
   readonly exclude?: readonly string[] | undefined;
   /** Other nodes have their own copies of it. */
   readonly hasPeers?: boolean;
+  /** So many nodes share out the restored files, each to store some of them. Absent if this node stores all. */
+  readonly savers?: number | undefined;
+  readonly hash?: HashName;
+  readonly lanes?: number;
 }
 
 export interface Observation {
@@ -84,6 +91,12 @@ export interface CaptureRequest {
   readonly version: number;
 }
 
+export interface StoreRequest extends CaptureRequest {
+  readonly isPinned: boolean;
+  /** The name of the snapshot's `Journal`, if another node follows it. */
+  readonly journal?: string;
+}
+
 export interface PinRequest extends CaptureRequest {
   /** As observed on all nodes before any of them pins. */
   readonly revision: number;
@@ -104,6 +117,7 @@ export class CheckpointDirectory {
   #reads: { readonly watch: ReadWatch; readonly savedBytes: number } | null = null;
   #snapshot: DirectorySnapshot | null = null;
   #pin: Pin | null = null;
+  #restore: DirectoryRestore | null = null;
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
   #hasMaps = false;
@@ -121,20 +135,47 @@ export class CheckpointDirectory {
     this.#detector = new SaveDetector(this.#sample, now());
   }
 
+  /** Creates the files of a checkpoint, whose manifest the node has, for `fillFiles`. False if the directory is prepared. */
+  layOut(from: Restore): boolean {
+    const { store, attempt } = this.#options;
+    if (this.#tree(RESTORED).id !== null) return false;
+    if (this.#restore !== null) return true;
+    const [manifest, planned] = [
+      new StoredTree(store, `${attempt}.manifest`),
+      new PlannedFolder(store, attempt + PLACED),
+    ];
+    planned.tree.remove();
+    this.#restore = this.#beginRestore(manifest, from);
+    this.#restore.plan(planned);
+    return true;
+  }
+
+  #beginRestore(tree: StoredTree, from: Restore): DirectoryRestore {
+    const folder = this.#ownFolder();
+    mkdirSync(folder, { recursive: true });
+    return new DirectoryRestore(
+      tree,
+      { folder, node: this.#options.node, isExcluded: this.#isExcluded },
+      from,
+    );
+  }
+
   /**
-   * Creates the directory, restores a checkpoint whose blocks are on this node, and records with what the attempt begins.
-   * Does nothing once it has succeeded.
+   * Creates the directory, completes a restore, and records with what the attempt begins. Does nothing once it has succeeded.
    *
-   * @param from the id of the checkpoint; null for none; `present` if the caller has put one there
+   * @param from the checkpoint, which is laid out and filled, or else whole on this node; null for none; `present` if the caller
+   * has put one there
    */
-  prepare(from: Restore | "present" | null, onBytes: (bytes: number) => void): void {
-    const { store, node, attemptDir } = this.#options;
+  prepare(from: Restore | "present" | null): void {
+    const { store, node, attemptDir, savers } = this.#options;
     const base = this.#tree(RESTORED);
     if (base.id !== null) return;
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
-    const place = { store, folder, node, isExcluded: this.#isExcluded };
-    const restored = from === null || from === "present" ? null : restoreDirectory(place, from, onBytes);
+    if (from !== null && from !== "present")
+      (this.#restore ??= this.#beginRestore(new StoredTree(store, from.id), from)).complete();
+    const restored = this.#restore?.entries ?? null;
+    this.#restore = null;
     const listing = [...this.#rescan().values()];
     if (restored !== null) {
       const saves = listing.filter(
@@ -145,10 +186,28 @@ export class CheckpointDirectory {
         savedBytes: this.#detector.savedBytes,
       };
     }
-    const entries = listing.map((scanned): NodeEntry => {
-      const { node: owner, ...entry }: MergedEntry = restored?.get(scanned.path) ?? withoutBlocks(scanned);
+    const entries = listing.values().map((scanned): NodeEntry => {
+      const {
+        node: owner,
+        storedBy = 0,
+        part: _,
+        ...entry
+      }: MergedEntry = restored?.get(scanned.path) ?? withoutBlocks(scanned);
       const history = { generation: owner === node ? RESTORED : COMMON, signature: signature(scanned) };
-      return { ...entry, ...history, ...(from === null && { shipped: true }) };
+      // A node's own version, and the code that came with the job, may differ from what the others have.
+      const isForeign =
+        savers &&
+        restored?.has(entry.path) &&
+        entry.kind === "file" &&
+        !entry.shipped &&
+        owner !== node &&
+        (owner ?? storedBy) % savers !== node;
+      return {
+        ...entry,
+        ...history,
+        ...(isForeign && { foreign: true }),
+        ...(from === null && { shipped: true }),
+      };
     });
     base.create().writeManifest(entries);
   }
@@ -163,7 +222,7 @@ export class CheckpointDirectory {
       version: activity.at,
       quietMs: at - activity.at,
       busyPath,
-      savedBytes,
+      savedBytes: savedBytes - (this.#reads?.savedBytes ?? 0),
       markedAt,
       revision,
       hasMaps: this.#hasMaps,
@@ -215,11 +274,7 @@ export class CheckpointDirectory {
    *
    * @throws FileChanged
    */
-  capture(
-    request: CaptureRequest & { readonly isPinned: boolean },
-    pids: readonly number[],
-    onBytes: (bytes: number) => void,
-  ): Capture | null {
+  capture(request: StoreRequest, pids: readonly number[], onBytes: (bytes: number) => void): Capture | null {
     try {
       let isSaving = false;
       if (!request.isPinned) {
@@ -231,7 +286,19 @@ export class CheckpointDirectory {
         this.#hold(snapshot, chosen.entries, null);
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
-      const capture = this.#snapshot.store(this.#pin, this.#detector.isLog, request.at === "mark", onBytes);
+      const { store, attempt, hash: name = "sha256", lanes = 1 } = this.#options;
+      const target = {
+        store,
+        name: `${attempt}.${request.generation}`,
+        hash: name,
+        journal: request.journal ?? "",
+      };
+      const capture = this.#snapshot.store(
+        this.#pin,
+        this.#detector.isLog,
+        request.at === "mark",
+        new CaptureLanes(target, lanes, onBytes),
+      );
       this.#unsteady.clear();
       return { ...capture, isSaving };
     } catch (error) {
@@ -261,15 +328,17 @@ export class CheckpointDirectory {
         rmSync(pathOnDisk(root, path), { recursive: true, force: true });
   }
 
-  /** The files that are still as the attempt's newest snapshot on this node has them. */
+  /** The files that are still as the attempt's newest snapshot on this node has them. Takes back an unfinished restore. */
   covered(): readonly CoveredFile[] {
+    this.#restore?.undo();
+    this.#restore = null;
     const { store, attempt } = this.#options;
     const generations = withDaemonRights(() => readdirSync(join(store, "trees")))
       .map((name) => (name.startsWith(`${attempt}.`) ? Number(name.slice(attempt.length + 1)) : 0))
       .filter((generation) => generation > 0 && this.#tree(generation).id !== null);
     const tree = this.#tree(Math.max(RESTORED, ...generations));
     if (tree.id === null) return [];
-    const present = scanFolder(this.#ownFolder(), this.#isExcluded);
+    const present = scanFolder(this.#ownFolder(), this.#isExcluded, this.#listing);
     return tree
       .entries<NodeEntry>(tree.id)
       .flatMap((entry): readonly CoveredFile[] => {
@@ -286,7 +355,7 @@ export class CheckpointDirectory {
     const snapshot = new DirectorySnapshot((number) => this.#tree(number), generation);
     this.#maps = { names: findMapped(pids), flushed: new Set() };
     for (const scanned of this.#listing.values()) {
-      snapshot.adopt(snapshot.unchanged(scanned));
+      snapshot.keeps(scanned);
       if (scanned.size <= SMALL_BYTES_MAX || !this.#isMapped(scanned)) continue;
       // The first write to a clean page sets the file's times (page_mkwrite in the kernel's filesystems/locking.rst).
       this.#withFile(scanned.path, fdatasyncSync);
@@ -314,9 +383,7 @@ export class CheckpointDirectory {
     const { store, attempt } = this.#options;
     const mapped = new Set(listing.filter(this.#isMapped));
     const toRead = new Set(
-      listing.filter(
-        (one) => one.kind === "file" && (mapped.has(one) || !snapshot.adopt(snapshot.unchanged(one))),
-      ),
+      listing.filter((one) => one.kind === "file" && (mapped.has(one) || !snapshot.keeps(one))),
     );
     const files = new PinnedFiles(this.#ownFolder(), join(store, "trees", `${attempt}.pinned`), [...toRead]);
     const gone = [...this.#renames.successors].filter(([path]) => !this.#listing.has(path));
@@ -369,7 +436,7 @@ export class CheckpointDirectory {
     // The mark comes first, because the job may touch it again meanwhile.
     const markedAt = statSync(this.#options.mark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
     const cpu = process.cpuUsage();
-    const listing = scanFolder(this.#ownFolder(), this.#isExcluded);
+    const listing = scanFolder(this.#ownFolder(), this.#isExcluded, this.#listing);
     const { user, system } = process.cpuUsage(cpu);
     const at = this.#now();
     this.#detector.take(listing, at, markedAt);

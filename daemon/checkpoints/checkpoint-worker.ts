@@ -5,14 +5,15 @@ import { actAs } from "../artifacts/trees/rights.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
 import {
   CheckpointDirectory,
-  type CaptureRequest,
   type DirectoryOptions,
   type PinRequest,
+  type StoreRequest,
 } from "./checkpoint-directory.ts";
 import { compareNodes, type Comparison } from "./compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
-import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
-import { isKnownLog } from "./save-detector.ts";
+import { RESTORED, type NodeEntry } from "./merge.ts";
+import type { Restore } from "./restore-directory.ts";
+import { splitIntoParts, type Split } from "./split-parts.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
 export interface WorkerDirectory extends DirectoryOptions {
@@ -32,23 +33,22 @@ interface Merge {
   readonly ids: readonly string[];
   /** Set if they were taken at marks. */
   readonly marks: { readonly isSaving: boolean } | null;
+  /** Otherwise the first node holds all. */
+  readonly hasParts: boolean;
 }
 
-export interface MergedTree extends Comparison {
-  readonly id: string;
-  readonly bytes: number;
-  /** As in `CheckpointRecord`. */
-  readonly savedBytes: number;
-}
+export type MergedTree = Comparison & Split;
 
 let opened: CheckpointDirectory | null = null;
 
 /** The calls of the process that looks after one attempt's checkpoint directory, as the job's user. */
 export const calls = {
-  prepare: (
-    input: WorkerDirectory & { readonly from: Parameters<CheckpointDirectory["prepare"]>[0] },
-    { onBytes }: CallContext,
-  ) => open(input).prepare(input.from, onBytes),
+  ping: (): void => undefined,
+
+  layOut: (input: WorkerDirectory & { readonly from: Restore }) => open(input).layOut(input.from),
+
+  prepare: (input: WorkerDirectory & { readonly from: Parameters<CheckpointDirectory["prepare"]>[0] }) =>
+    open(input).prepare(input.from),
 
   observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
 
@@ -56,10 +56,8 @@ export const calls = {
 
   unpin: (input: WorkerDirectory) => open(input).unpin(),
 
-  capture: (
-    input: WorkerDirectory & CaptureRequest & Writers & { readonly isPinned: boolean },
-    { onBytes }: CallContext,
-  ) => open(input).capture(input, input.pids, onBytes),
+  capture: (input: WorkerDirectory & StoreRequest & Writers, { onBytes }: CallContext) =>
+    open(input).capture(input, input.pids, onBytes),
 
   prune: (input: WorkerDirectory & { readonly generation: number; readonly folders: readonly string[] }) =>
     open(input).prune(input.generation, input.folders),
@@ -77,18 +75,20 @@ export const calls = {
   },
 
   /** Null if the nodes are at different saves. */
-  merge: ({ store, name, ids, marks }: Merge): MergedTree | null => {
+  merge: ({ store, name, ids, marks, hasParts }: Merge): MergedTree | null => {
     const tree = new StoredTree(store, name);
-    const nodes = ids.map((id) => [...tree.entries<NodeEntry>(id)]);
+    const nodes = ids.map((id) => Array.from(tree.entries<NodeEntry>(id), withoutSignature));
     const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
     if (level === null) return null;
-    const merged = mergeNodes(level);
-    const files = merged.filter((entry) => entry.kind === "file");
-    const sum = (some: typeof files): number => some.reduce((bytes, { size }) => bytes + size, 0);
-    const savedBytes = sum(files.filter(({ path, shipped }) => !shipped && !isKnownLog(path)));
-    return { id: tree.writeManifest(merged), bytes: sum(files), savedBytes, ...compareNodes(level) };
+    const split = splitIntoParts(tree, level, hasParts);
+    return split && { ...split, ...compareNodes(level) };
   },
 };
+
+/** In place, to free its memory. */
+function withoutSignature(entry: NodeEntry): NodeEntry {
+  return entry.kind === "deleted" ? entry : Object.assign(entry, { signature: "" });
+}
 
 function open(directory: WorkerDirectory): CheckpointDirectory {
   if (opened === null && directory.user !== null) actAs(directory.user);

@@ -5,24 +5,28 @@ import type { SnapshotStatus__Output } from "../../proto/gen/gpumesh/v1/Snapshot
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { supports } from "../../scheduler/model/format.ts";
-import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import { LARGE_SAVE_BYTES, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import { resultsKey } from "../../scheduler/model/job/results.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
 import type { Cache } from "../artifacts/cache.ts";
-import type { CoverageRecords } from "../artifacts/results/coverage.ts";
+import type { Coverage, CoverageRecords } from "../artifacts/results/coverage.ts";
+import { PLACED } from "../artifacts/trees/placed-blocks.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { CheckpointDownloads } from "./checkpoint-downloads.ts";
 import type { LegacyCheckpoints } from "./legacy/legacy-checkpoints.ts";
-import { fetchAndUse, isDamage, isDiskFull, type Transfers } from "../artifacts/streams/transfers.ts";
+import { isDamage, isDiskFull, type Transfers } from "../artifacts/streams/transfers.ts";
 import { GangSnapshots } from "./gang-snapshots.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
+import { REUSED_BYTES_MIN } from "./restore-directory.ts";
 import { SharedDirectories } from "./shared-directory.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
-const STATUS_EVERY_MS = 250;
+/** Each has two holders, and 32 MiB on their way. */
+const PARTS_AT_ONCE = 4;
+const STATUS_EVERY_MS = 100;
 const STATUS_MS_MAX = 4_000;
 /** SIGTERM waits no longer for a look at the directory. */
 const STOP_DELAY_MS_MAX = 500;
@@ -62,7 +66,7 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   async restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness> {
-    const { signal, onFetched: onBytes } = progress;
+    const { signal, onBytes } = progress;
     if (place.isShared) return READY;
     const { entry } = place;
     const { from, parts } = entry.attempt;
@@ -88,20 +92,68 @@ export class Checkpoints implements JobCheckpoints {
   async #restoreTree(
     place: CheckpointLocation,
     step: CheckpointRecord,
-    { signal, onFetched, onWritten }: RestoreProgress,
+    { signal, onBytes }: RestoreProgress,
   ): Promise<Readiness> {
-    const { id, nodes: from } = treeOfStep(step);
-    const gang = place.entry.spec.shared ? [] : place.entry.attempt.parts.map(({ node }) => node);
-    const fault = await fetchAndUse(
-      () => this.#options.transfers.fetch({ id, from, gang, isCache: true }, { signal, onBytes: onFetched }),
-      () =>
-        this.#watch(place).directory.prepare(
-          { id, hasNewCode: step.attempt === 0 && place.entry.spec.resumes?.hasNewCode === true },
-          { signal, onBytes: onWritten },
-        ),
+    const { transfers } = this.#options;
+    const { entry } = place;
+    const [attempt, { directory }, { id, nodes }] = [entryKey(entry), this.#watch(place), treeOfStep(step)];
+    const gang = entry.spec.shared ? [] : entry.attempt.parts.map(({ node }) => node);
+    const from = { id, hasNewCode: step.attempt === 0 && entry.spec.resumes?.hasNewCode === true };
+    const refuse = (error: unknown): Promise<Readiness> => (
+      signal.throwIfAborted(),
+      this.#refuseRestore(entry, error)
     );
-    signal.throwIfAborted();
-    return fault === null ? READY : this.#refuseRestore(place.entry, fault);
+
+    directory.warmUp();
+    const manifest = {
+      id,
+      from: nodes,
+      gang,
+      name: `${attempt}.manifest`,
+      nameThere: id,
+      manifestOnly: true,
+    };
+    const noManifest = await transfers.fetch(manifest, { signal }).then(() => null, refuse);
+    if (noManifest !== null) return noManifest;
+    if (!(await directory.layOut({ ...from, earlier: await this.#findReusable(entry) }, { signal })))
+      return READY;
+
+    // All nodes take the parts in the same order, so that they can pass blocks on.
+    const parts = step.parts.entries().filter(([, { bytes }]) => bytes > 0);
+    const failed = new AbortController();
+    const progress = { signal: AbortSignal.any([signal, failed.signal]), onBytes };
+    const fillNext = async (): Promise<void> => {
+      for (const [part, tree] of parts)
+        await transfers.fillFiles(
+          {
+            id: tree.id,
+            bytes: tree.bytes,
+            from: tree.nodes,
+            gang,
+            part,
+            name: attempt + PLACED,
+            // A rank reads little of most shards.
+            isReadNext: step.parts.filter(({ bytes }) => bytes >= LARGE_SAVE_BYTES).length < 2,
+          },
+          progress,
+        );
+    };
+    const unfilled = await Promise.all(Array.from({ length: PARTS_AT_ONCE }, fillNext))
+      .finally(() => failed.abort())
+      .then(() => null, refuse);
+    if (unfilled === null) await directory.prepare(from, { signal });
+    return unfilled ?? READY;
+  }
+
+  /** A job with output directories may read those of its previous attempt, so they stay whole. */
+  async #findReusable({ job, spec }: AssignedEntry): Promise<readonly Coverage[]> {
+    const { coverage, self } = this.#options;
+    if (spec.outputDirectories.length > 0) return [];
+    const ids = (await coverage.ids()).filter((id) => id.startsWith(`${job}.`) && id.endsWith(`/${self}`));
+    const all = await Promise.all(ids.map((id) => coverage.read(id)));
+    return all.flatMap((one) =>
+      one ? { ...one, files: one.files.filter(([, size]) => size >= REUSED_BYTES_MIN) } : [],
+    );
   }
 
   /** The job waits for holders that are away. After damage it goes back to an older checkpoint, if it has one. */
@@ -119,9 +171,21 @@ export class Checkpoints implements JobCheckpoints {
     if (place.isShared) return this.#shared.watch(place);
     if (!hasSnapshots(place.entry)) return this.#options.steps.copy(place);
     const watch = this.#watch(place);
+    // All nodes have restored by now. `finish` deletes it in any case.
+    if (place.entry.attempt.from)
+      this.#options.transfers.discard([entryKey(place.entry) + PLACED]).catch(() => undefined);
     if (place.entry.partIndex > 0 || watch.gang !== null) return;
     const snapshots = new GangSnapshots(this.#options, watch.directory, watch.over.signal);
     watch.gang = { snapshots, done: snapshots.run() };
+  }
+
+  activity(attempt: string): string | null {
+    return this.#watches.get(attempt)?.directory.activity ?? null;
+  }
+
+  /** Another node has fetched so many more bytes of this tree, which may be a snapshot such as `12.1.5`. */
+  noteSent(tree: string, bytes: number): void {
+    this.#watches.get(tree.split(".", 2).join("."))?.directory.noteSent(bytes);
   }
 
   async stopping(entry: AssignedEntry): Promise<void> {
@@ -230,7 +294,7 @@ export class Checkpoints implements JobCheckpoints {
     const attempt = entryKey(place.entry);
     let watch = this.#watches.get(attempt);
     if (watch === undefined) {
-      const directory = new WatchedDirectory(place, this.#options.transfers.store);
+      const directory = new WatchedDirectory(place, this.#options.transfers);
       this.#watches.set(attempt, (watch = { directory, over: new AbortController(), gang: null }));
       // One call for each node of the gang waits for it.
       setMaxListeners(0, watch.over.signal);

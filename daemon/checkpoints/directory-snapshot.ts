@@ -1,7 +1,8 @@
-import type { Block } from "../../transfer/block-cutter.ts";
+import type { FileContent } from "../../transfer/block-cutter.ts";
 import { byPath, type FileEntry } from "../../transfer/manifest.ts";
 import type { StoredTree } from "../artifacts/trees/block-store.ts";
 import { signature, type Scanned } from "../artifacts/trees/scan-folder.ts";
+import type { CaptureLanes } from "./capture-lanes.ts";
 import { COMMON, type LiveEntry, type NodeEntry } from "./merge.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
 import { withoutBlocks } from "./restore-directory.ts";
@@ -55,63 +56,80 @@ export class DirectorySnapshot {
     return old?.kind === "file" && (old.size === 0 || old.blocks.length > 0) && old.blocks.every(adoptBlock);
   }
 
+  /** Whether the file need not be read: it is unchanged, and this node has its blocks, or leaves them to another. */
+  keeps(scanned: Scanned): boolean {
+    const old = this.unchanged(scanned);
+    return old?.foreign === true || this.adopt(old);
+  }
+
   /** @throws FileChanged */
   store(
-    { listing, files, toRead, mapped, isExact, gone }: Pin,
+    pin: Pin,
     isLog: (path: string) => boolean,
     isMarked: boolean,
-    onBytes: (bytes: number) => void,
+    lanes: CaptureLanes,
   ): Omit<Capture, "isSaving"> {
-    const { generation } = this;
-    const write = ({ data, digest }: Block): void => (
-      onBytes(data.length),
-      void this.#tree.write(data, digest)
-    );
-    const read = new Map(
-      files.store(write, (path) => !isExact && isLog(path)).map((file) => [file.path, file]),
-    );
-    const entries = new Map<string, NodeEntry>();
-    for (const scanned of listing) {
-      const { path, birthtimeMs, ctimeMs, atimeMs } = scanned;
-      const old = mapped.has(scanned) ? undefined : this.unchanged(scanned);
-      const content = toRead.has(scanned)
-        ? read.get(path)
-        : old?.kind === "file"
-          ? old
-          : withoutBlocks(scanned);
-      if (content === undefined) continue;
-      entries.set(path, {
-        ...content,
-        times: [birthtimeMs, ctimeMs, atimeMs],
-        generation: old?.generation ?? generation,
-        // So the next snapshot reads it again.
-        signature: mapped.has(scanned) ? "" : signature(scanned),
-        ...(old?.shipped && { shipped: true }),
-        ...(isLog(path) && { log: true }),
+    const read = pin.files.store(lanes, (path) => !pin.isExact && isLog(path));
+    lanes.end();
+    const live = pin.listing.filter((scanned) => !pin.toRead.has(scanned) || read.has(scanned));
+    const sums = { own: 0, saves: 0, logs: 0, isNew: false };
+    // The entries are made one by one, because a million of them would fill the memory.
+    const entries = [...live, ...this.#deleted(live, pin.gone)]
+      .toSorted(byPath)
+      .values()
+      .map((one): NodeEntry => {
+        const entry =
+          "ino" in one ? this.#describe(one, read.get(one), pin.mapped.has(one), isLog(one.path)) : one;
+        const [isFresh, isOfTool] = [entry.generation === this.generation, isKnownLog(entry.path)];
+        sums.isNew ||=
+          isFresh && (!isMarked || ((entry.kind === "file" || entry.kind === "link") && !isOfTool));
+        if (entry.kind !== "file" || entry.shipped || isOfTool) return entry;
+        sums.own += entry.size;
+        if (isFresh) sums[entry.log ? "logs" : "saves"] += entry.size;
+        return entry;
       });
-    }
-    for (const [path, old] of this.#previous)
-      if (!entries.has(path) && (old.kind !== "deleted" || old.generation > COMMON))
-        entries.set(path, old.kind === "deleted" ? old : { kind: "deleted", path, generation });
-    for (const [path, successor] of gone) {
-      const entry = entries.get(path) ?? { kind: "deleted", path, generation: COMMON };
-      if (entry.kind === "deleted") entries.set(path, { ...entry, successor });
-    }
+    const id = this.#tree.writeManifest(entries);
+    return { id, isNew: sums.isNew, newBytes: sums.saves, hasOnlyLogs: 2 * sums.logs > sums.own };
+  }
 
-    const all = [...entries.values()].toSorted(byPath);
-    const own = all
-      .filter((entry) => entry.kind === "file")
-      .filter(({ path, shipped }) => !shipped && !isKnownLog(path));
-    const sum = (some: typeof own): number => some.reduce((bytes, { size }) => bytes + size, 0);
-    const fresh = own.filter((entry) => entry.generation === generation);
-    const counts = ({ kind, path }: NodeEntry): boolean =>
-      !isMarked || ((kind === "file" || kind === "link") && !isKnownLog(path));
+  /** @param content if the file was read */
+  #describe(
+    scanned: Scanned,
+    content: FileContent | undefined,
+    isMapped: boolean,
+    isLog: boolean,
+  ): NodeEntry {
+    const old = isMapped ? undefined : this.unchanged(scanned);
     return {
-      id: this.#tree.writeManifest(all),
-      isNew: all.some((entry) => entry.generation === generation && counts(entry)),
-      newBytes: sum(fresh.filter(({ log }) => !log)),
-      hasOnlyLogs: 2 * sum(fresh.filter(({ log }) => log)) > sum(own),
+      ...(content === undefined && old?.kind === "file" ? old : withoutBlocks(scanned)),
+      ...content,
+      times: [scanned.birthtimeMs, scanned.ctimeMs, scanned.atimeMs],
+      generation: old?.generation ?? this.generation,
+      // So the next snapshot reads it again.
+      signature: isMapped ? "" : signature(scanned),
+      ...(old?.shipped && { shipped: true }),
+      ...(isLog && { log: true }),
     };
+  }
+
+  #deleted(live: readonly Scanned[], gone: Pin["gone"]): Iterable<NodeEntry> {
+    const paths = new Set(live.values().map(({ path }) => path));
+    const deleted = new Map<string, Exclude<NodeEntry, LiveEntry>>();
+    for (const [path, old] of this.#previous)
+      if (!paths.has(path) && (old.kind !== "deleted" || old.generation > COMMON))
+        deleted.set(
+          path,
+          old.kind === "deleted" ? old : { kind: "deleted", path, generation: this.generation },
+        );
+    for (const [path, successor] of gone)
+      if (!paths.has(path))
+        deleted.set(path, {
+          kind: "deleted",
+          path,
+          generation: deleted.get(path)?.generation ?? COMMON,
+          successor,
+        });
+    return deleted.values();
   }
 
   /** The job may need the space for its next save. */

@@ -6,17 +6,23 @@ import type { PinDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/PinDi
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
 import { supports } from "../../scheduler/model/format.ts";
-import { NOT_REPLICATED, savingNodes, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import {
+  LARGE_SAVE_BYTES,
+  NOT_REPLICATED,
+  savingNodes,
+  type CheckpointRecord,
+} from "../../scheduler/model/job/checkpoint.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
 import { NoLeader, type MeshAccess } from "../mesh/leader-client.ts";
-import type { CaptureRequest, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
+import type { PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
 import type { MergedTree } from "./checkpoint-worker.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { RESTORED } from "./merge.ts";
 import { GangPin, type Pinnable } from "./pin-gang.ts";
+import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
 import { findStraySave } from "./stray-saves.ts";
@@ -32,15 +38,9 @@ const INEXACT =
 
 type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
-/** A tree on a node. */
-interface Copy {
-  readonly id: string;
-  readonly node: string;
-}
-
 /**
- * The first node's work for its gang. Each node stores its own directory. This one merges the manifests, fetches the blocks
- * that it lacks, has a second node fetch the whole, and only then tells the leader.
+ * The first node's work for its gang. Each node stores its own directory. This one merges the manifests, has each part
+ * replicated, and only then tells the leader.
  */
 export class GangSnapshots {
   readonly #mesh: MeshAccess & { readonly transfers: Transfers };
@@ -49,7 +49,7 @@ export class GangSnapshots {
   /** The nodes that save, this one first. */
   readonly #nodes: readonly string[];
   /** Copies that the leader does not know of. Those of a failed try stay until the next has used their blocks. */
-  #uncommitted: readonly Copy[] = [];
+  #uncommitted: readonly TreeCopy[] = [];
   readonly #pin = new GangPin();
   /** Of the last snapshot. After a restore from a backup, the leader knows only an older one. */
   #generation = RESTORED;
@@ -58,6 +58,8 @@ export class GangSnapshots {
   /** As from `findStraySave`. */
   #straySave = "";
   #isCopying = false;
+  /** Each node's `savedBytes` at the last snapshot. */
+  #savedBytes: readonly number[] = [];
 
   constructor(
     mesh: MeshAccess & { readonly transfers: Transfers },
@@ -141,6 +143,7 @@ export class GangSnapshots {
     seen: readonly NodeObservation[],
     { at, isForced }: Snapshot,
     generation: number,
+    begin: (index: number) => { readonly journal: string; readonly bytes: number },
   ): Promise<{ readonly captures: readonly Capture[]; readonly problem: string } | null> {
     const requests = this.#nodes.map((node, index) => {
       const { version = 0, revision = 0 } = seen[index] ?? {};
@@ -155,132 +158,151 @@ export class GangSnapshots {
     )
       return null;
     const captures = await Promise.all(
-      requests.map((request) => this.#capture(request.node, { ...request, isPinned: outcome === "pinned" })),
+      requests.map((request, index) =>
+        this.#capture(request.node, { ...request, ...begin(index), isPinned: outcome === "pinned" }),
+      ),
     );
     return captures.every((capture) => capture !== null)
       ? { captures, problem: outcome === "busy" ? INEXACT : "" }
       : null;
   }
 
+  get #hasParts(): boolean {
+    return supports(this.#own.entry.attempt, "checkpointParts");
+  }
+
   async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     const { entry } = this.#own;
-    const { number: attempt, from } = entry.attempt;
+    const attempt = entryKey(entry);
     this.#isCopying = true;
-    const savedAt = Date.now();
-    const before = await this.#report({});
-    const last = before.steps.findLast((step) => step.attempt === attempt);
+    const [at, beganMs] = [Date.now(), performance.now()];
+    const savedBytes = seen.map((node, index) =>
+      Math.max(0, node.savedBytes - (this.#savedBytes[index] ?? 0)),
+    );
+    const { steps, partners } = await this.#report(this.#hasParts ? { savedBytes } : {});
+    const last = steps.findLast((step) => step.attempt === entry.attempt.number);
     const generation = Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1;
-    this.#hasSaved ||= before.steps.some(({ snapshot }) => snapshot?.kind !== "minor");
-    const captured = await this.#captureAll(seen, decision, generation);
+    this.#hasSaved ||= steps.some(({ snapshot }) => snapshot?.kind !== "minor");
+    const plan = {
+      attempt,
+      generation,
+      nodes: this.#nodes,
+      partners,
+      savedBytes,
+      isUrgent: this.#own.isStopping,
+    };
+    using replication = new PartReplication({ ...this.#mesh, ...plan, signal: this.#signal });
+    const captured = await this.#captureAll(seen, decision, generation, (index) => ({
+      journal: this.#hasParts ? replication.follow(index) : "",
+      bytes: savedBytes[index] ?? 0,
+    }));
     if (captured === null) return false;
     const { captures } = captured;
     if (!captures.some(({ isNew }) => isNew)) return true;
 
-    const isMarked = decision.at.includes("mark");
-    const earlier = this.#uncommitted;
-    this.#uncommitted = [];
+    const [earlier, manifests] = [this.#uncommitted, `${attempt}.merge`];
+    this.#uncommitted = replication.copies;
     try {
-      const tree = await this.#gather(captures, generation, isMarked);
+      const tree = await this.#merge(captures, generation, manifests, decision.at.includes("mark"));
       if (tree === null) return false;
-      const kind = isMarked
-        ? "marked"
-        : classifySnapshot(captures, tree.bytes, {
-            isForced: decision.isForced === true,
-            isFirstAfterRestore: from !== undefined && last === undefined,
-          });
-      this.#hasSaved ||= kind !== "minor";
-      const name = `${entryKey(entry)}.${generation}`;
-      const heldBy = (holders: readonly string[]): CheckpointRecord => ({
-        name,
-        at: savedAt,
-        attempt,
-        parts: [{ id: tree.id, bytes: tree.bytes, nodes: holders }],
-        snapshot: { generation, kind },
-        ...(supports(entry.attempt, "savedBytes") && { savedBytes: tree.savedBytes }),
-        ...(supports(entry.attempt, "sharedFolder") && tree.gang.writers > 1 && { gang: tree.gang }),
-      });
-      const labelJson = JSON.stringify({ job: entry.job, step: heldBy([this.#mesh.self]) });
-      await this.#mesh.transfers.label(tree.id, labelJson);
-      const { others, problem } = await this.#replicate(tree.id, labelJson, before.candidates);
+      const record = { at, ...this.#describe(tree, captures, decision, generation, last === undefined) };
+      const parts = await replication.replicate(tree.parts, manifests, (held) =>
+        JSON.stringify({ job: entry.job, step: { ...record, parts: held } }),
+      );
       const isRunning = seen.some(({ ranks }) => ranks === "running");
+      const fault =
+        isRunning && replication.faults.length > 0
+          ? `${NOT_REPLICATED}: ${[...new Set(replication.faults)].join("; ")}`
+          : "";
       // Repair adds the second copy. Before format 5, this one could push the replicated checkpoints out.
-      if (problem !== "" && isRunning && !supports(entry.attempt, "deletionGate")) throw new Error(problem);
-      const nodes = [this.#mesh.self, ...others];
-      const step = heldBy(nodes);
-      const after = await this.#report({
-        step,
-        problem: (isRunning && problem) || (this.#hasSaved ? captured.problem : this.#straySave),
-      });
-      this.#generation = generation;
-      const dropped = before.steps.filter((old) => !after.steps.some((kept) => kept.name === old.name));
-      this.#release(this.#uncommitted.filter(({ node }) => !nodes.includes(node)));
-      this.#release(dropped.flatMap(copiesOfStep));
-      this.#uncommitted = [];
-      const isWhole = (kind === "quiet" || kind === "marked") && !tree.gang.split;
-      if (entry.spec.shared === false && isWhole && isRunning && others.length > 0)
+      if (fault !== "" && !supports(entry.attempt, "deletionGate")) throw new Error(fault);
+      const bytes = Math.max(...captures.map(({ newBytes }) => newBytes));
+      const copy =
+        this.#hasParts && bytes >= LARGE_SAVE_BYTES
+          ? { bytes, ms: Math.ceil(performance.now() - beganMs) }
+          : steps.at(-1)?.copy;
+      await this.#commit(
+        { ...record, parts, ...(copy && { copy }) },
+        steps,
+        fault || (this.#hasSaved ? captured.problem : this.#straySave),
+      );
+      [this.#generation, this.#savedBytes] = [generation, seen.map((node) => node.savedBytes)];
+      const isWhole = ["quiet", "marked"].includes(record.snapshot.kind) && !tree.gang.split;
+      if (entry.spec.shared === false && isWhole && isRunning && parts.every(({ nodes }) => nodes.length > 1))
         await this.#prune(generation, tree.leftovers);
       return true;
     } finally {
       this.#release(earlier.filter(({ id }) => !this.needs(id)));
+      await this.#mesh.transfers.discard([manifests]);
     }
   }
 
-  /** Brings the merged tree onto this node. Null if the nodes are at different saves. */
-  async #gather(
+  #describe(
+    tree: MergedTree,
+    captures: readonly Capture[],
+    { at, isForced = false }: Snapshot,
+    generation: number,
+    isFirst: boolean,
+  ) {
+    const { entry } = this.#own;
+    const isFirstAfterRestore = isFirst && entry.attempt.from !== undefined;
+    const kind = at.includes("mark")
+      ? ("marked" as const)
+      : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
+    this.#hasSaved ||= kind !== "minor";
+    return {
+      name: `${entryKey(entry)}.${generation}`,
+      attempt: entry.attempt.number,
+      snapshot: { generation, kind },
+      ...(supports(entry.attempt, "savedBytes") && { savedBytes: tree.savedBytes }),
+      ...(supports(entry.attempt, "sharedFolder") && tree.gang.writers > 1 && { gang: tree.gang }),
+    };
+  }
+
+  /** Tells the leader, and releases the copies that no longer count. */
+  async #commit(step: CheckpointRecord, before: readonly CheckpointRecord[], problem: string): Promise<void> {
+    const { steps } = await this.#report({ step, problem });
+    const kept = new Set(steps.flatMap(copiesOfStep).map(({ id, node }) => `${id} ${node}`));
+    const copies = [...this.#uncommitted, ...before.flatMap(copiesOfStep)];
+    this.#uncommitted = [];
+    this.#release(copies.filter(({ id, node }) => !kept.has(`${id} ${node}`)));
+  }
+
+  /** Writes the manifests of the parts into the tree of this name. Null if the nodes are at different saves. */
+  async #merge(
     captures: readonly Capture[],
     generation: number,
+    name: string,
     isMarked: boolean,
   ): Promise<MergedTree | null> {
     const { transfers, self } = this.#mesh;
     const context = { signal: this.#signal };
-    const attempt = entryKey(this.#own.entry);
-    const [name, nameThere] = [`${attempt}.merge`, `${attempt}.${generation}`];
+    const nameThere = `${entryKey(this.#own.entry)}.${generation}`;
+    const ids = captures.map(({ id }) => id);
     try {
-      for (const [index, { id }] of captures.entries()) {
-        const from = this.#nodes.slice(index, index + 1);
-        await transfers.fetch({ id, from, name, nameThere, manifestOnly: true }, context);
-      }
+      await Promise.all(
+        ids.map((id, index) =>
+          transfers.fetch(
+            { id, from: this.#nodes.slice(index, index + 1), name, nameThere, manifestOnly: true },
+            context,
+          ),
+        ),
+      );
       const marks = isMarked ? { isSaving: captures.some(({ isSaving }) => isSaving) } : null;
       const tree = await this.#own.merge({
         store: transfers.store,
         name,
-        ids: captures.map(({ id }) => id),
+        ids,
         marks,
+        hasParts: this.#hasParts,
       });
-      if (tree === null) return null;
-      this.#uncommitted = [{ id: tree.id, node: self }];
-      await transfers.fetch({ id: tree.id, from: this.#nodes, nameThere }, context);
+      // Before format 5, this node holds all files.
+      for (const { id } of this.#hasParts ? [] : (tree?.parts ?? []))
+        await transfers.fetch({ id, from: this.#nodes, name, nameThere }, context);
       return tree;
     } catch (error) {
       throw new Error(`node ${self} cannot collect the checkpoint: ${errorMessage(error)}`, { cause: error });
-    } finally {
-      await transfers.discard([name]);
     }
-  }
-
-  /** The node that now holds the tree too; none if the mesh has no other, or with a problem. */
-  async #replicate(
-    id: string,
-    labelJson: string,
-    candidates: readonly string[],
-  ): Promise<{ readonly others: readonly string[]; readonly problem: string }> {
-    const { peers, self } = this.#mesh;
-    const faults: string[] = [];
-    for (const node of candidates) {
-      this.#uncommitted = [...this.#uncommitted, { id, node }];
-      try {
-        await callPeer(peers, node, this.#signal, ({ peer }, done) =>
-          peer.keepTree({ id, from: [self], labelJson }, done),
-        );
-        return { others: [node], problem: "" };
-      } catch (error) {
-        faults.push(errorMessage(error));
-      }
-    }
-    return {
-      others: [],
-      problem: faults.length === 0 ? "" : `${NOT_REPLICATED}: ${faults.join("; ")}`,
-    };
   }
 
   /** A node that fails at this is asked again after the next save. */
@@ -300,7 +322,7 @@ export class GangSnapshots {
   }
 
   /** A node that misses this call finds the copy unused later. */
-  #release(copies: readonly Copy[]): void {
+  #release(copies: readonly TreeCopy[]): void {
     for (const { id, node } of copies)
       callPeer(this.#mesh.peers, node, AbortSignal.timeout(RELEASE_MS_MAX), ({ peer }, done) =>
         peer.releaseTree({ id }, done),
@@ -335,10 +357,7 @@ export class GangSnapshots {
     return { pin: act, freeze: () => act("freeze"), unpin: () => act("unpin") };
   }
 
-  async #capture(
-    node: string,
-    request: CaptureRequest & { readonly isPinned: boolean },
-  ): Promise<Capture | null> {
+  async #capture(node: string, request: StoreRequest & { readonly bytes: number }): Promise<Capture | null> {
     if (node === this.#mesh.self)
       return this.#own
         .capture(request, { signal: this.#signal })
@@ -354,6 +373,6 @@ export class GangSnapshots {
   }
 }
 
-function copiesOfStep({ parts }: CheckpointRecord): readonly Copy[] {
+function copiesOfStep({ parts }: CheckpointRecord): readonly TreeCopy[] {
   return parts.flatMap(({ id, nodes }) => nodes.map((node) => ({ id, node })));
 }

@@ -39,7 +39,7 @@ export class TestGang implements Disposable {
     ship(this);
     this.restartDaemons();
     for (const node of this.#nodes)
-      node.prepare(this.newest === null ? null : { id: this.newest, hasNewCode }, ignore);
+      node.prepare(this.newest === null ? null : { id: this.newest, hasNewCode });
   }
 
   restartDaemons(): void {
@@ -131,7 +131,7 @@ export class TestGang implements Disposable {
     if (level === null) return false;
     [this.#taken, this.#sameAt] = [nodes, this.#now];
     if (!captures.some(({ isNew }) => isNew)) return false;
-    const merged = mergeNodes(level);
+    const merged = [...mergeNodes(level)];
     const id = new StoredTree(this.store, "merge").create().writeManifest(merged);
     const tree = new StoredTree(this.store, id).create();
     tree.writeManifest(merged);

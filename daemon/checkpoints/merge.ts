@@ -17,7 +17,12 @@ interface Origin {
 
 /** An entry of one node's copy, or the record that the node has deleted it. */
 export type NodeEntry = { readonly generation: number } & (
-  | (Entry & Origin & { readonly signature: string; readonly log?: true })
+  | (Entry &
+      Origin & {
+        readonly signature: string;
+        readonly log?: true;
+        /** It was restored, and another node stores its blocks. */ readonly foreign?: true;
+      })
   | {
       readonly kind: "deleted";
       readonly path: string;
@@ -28,15 +33,21 @@ export type NodeEntry = { readonly generation: number } & (
 export type LiveEntry = Exclude<NodeEntry, { readonly kind: "deleted" }>;
 
 /** With `node`, it is the version of that node index. The first version of a path is for nodes that have none. */
-export type MergedEntry = Entry & Origin & { readonly node?: number };
+export type MergedEntry = Entry &
+  Origin & {
+    readonly node?: number;
+    /** For a file, from format 5 on: the index of the node that has stored it, and of its tree among the parts. Absent for 0. */
+    readonly storedBy?: number;
+    readonly part?: number;
+  };
 
 /**
  * An entry that any node has written is in, unless another node has deleted it, or a folder above it, in a later generation.
  * Nodes that have written the same path each keep their version. Sorted by path.
  */
-export function mergeNodes(nodes: readonly (readonly NodeEntry[])[]): readonly MergedEntry[] {
+export function* mergeNodes(nodes: readonly (readonly NodeEntry[])[]): Generator<MergedEntry, void> {
   const deletedIn = new Map<string, number>();
-  for (const { kind, path, generation } of nodes.flat())
+  for (const { kind, path, generation } of nodes.values().flatMap((entries) => entries))
     if (kind === "deleted") deletedIn.set(path, Math.max(generation, deletedIn.get(path) ?? 0));
   const isDeleted = (path: string, generation: number): boolean =>
     path !== "" && ((deletedIn.get(path) ?? 0) > generation || isDeleted(parentPath(path), generation));
@@ -45,21 +56,25 @@ export function mergeNodes(nodes: readonly (readonly NodeEntry[])[]): readonly M
     const kept = withParents(live, ({ path, generation }) => !isDeleted(path, generation));
     return kept.map((entry) => ({ entry, node }));
   });
-  versions.sort((a, b) => byPath(a.entry, b.entry) || b.entry.generation - a.entry.generation);
+  versions.sort(
+    ({ entry: a }, { entry: b }) =>
+      byPath(a, b) || b.generation - a.generation || Number(!!a.foreign) - Number(!!b.foreign),
+  );
 
-  const merged: MergedEntry[] = [];
   const folders = new Set([""]);
-  for (const [path, all] of Map.groupBy(versions, ({ entry }) => entry.path)) {
-    const newest = all[0]?.entry;
-    if (newest === undefined || !folders.has(parentPath(path))) continue;
-    if (newest.kind === "folder") folders.add(path);
-    const written = all.filter(({ entry }) => entry.generation > COMMON && entry.kind !== "folder");
-    if (newest.kind === "folder" || written.length < 2) merged.push(withoutHistory(newest));
+  for (let [start, end] = [0, 0]; start < versions.length; start = end) {
+    const newest = versions[start]?.entry as LiveEntry;
+    while (versions[end]?.entry.path === newest.path) end += 1;
+    if (!folders.has(parentPath(newest.path))) continue;
+    if (newest.kind === "folder") folders.add(newest.path);
+    const written = versions
+      .slice(start, end)
+      .filter(({ entry }) => entry.generation > COMMON && entry.kind !== "folder");
+    if (newest.kind === "folder" || written.length < 2) yield withoutHistory(newest);
     else
       for (const { entry, node } of written.toSorted((a, b) => a.node - b.node))
-        merged.push({ ...withoutHistory(entry), node });
+        yield { ...withoutHistory(entry), node };
   }
-  return merged;
 }
 
 /** The directory that a node index restores. */
@@ -76,12 +91,13 @@ export function withParents<E extends { readonly path: string }>(
   isChosen: (entry: E) => boolean,
 ): readonly E[] {
   const paths = new Set([""]);
-  for (const entry of entries.filter(isChosen))
-    for (let { path } = entry; !paths.has(path); path = parentPath(path)) paths.add(path);
-  return entries.filter(({ path }) => paths.has(path));
+  const chosen = entries.map((entry) => isChosen(entry));
+  for (const entry of entries.values().filter((_, at) => chosen[at]))
+    for (let path = parentPath(entry.path); !paths.has(path); path = parentPath(path)) paths.add(path);
+  return entries.filter(({ path }, at) => chosen[at] || paths.has(path));
 }
 
 function withoutHistory(live: LiveEntry): MergedEntry {
-  const { generation: _, signature: __, log: ___, ...entry } = live;
+  const { generation: _, signature: __, log: ___, foreign: ____, ...entry } = live;
   return entry;
 }

@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import { hasErrorCode } from "../../runtime/errors.ts";
-import { BlockCutter, SHARED_BYTES_MAX, type Block } from "../../transfer/block-cutter.ts";
+import { BlockCutter, SHARED_BYTES_MAX, type Block, type FileContent } from "../../transfer/block-cutter.ts";
 import { releaseBuffer } from "../../transfer/buffers.ts";
-import { byPath, pathOnDisk, shownPath, type FileEntry } from "../../transfer/manifest.ts";
+import { byPath, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
 import { hasSpace } from "../artifacts/trees/block-store.ts";
 import { withDaemonRights } from "../artifacts/trees/rights.ts";
 import { unlessGone, type Scanned } from "../artifacts/trees/scan-folder.ts";
 import * as fs from "node:fs";
+import type { CaptureLanes } from "./capture-lanes.ts";
 
 const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_NOATIME, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } =
   fs.constants;
@@ -100,41 +101,44 @@ export class PinnedFiles implements Disposable {
   /**
    * Cuts the files into blocks.
    *
-   * @param write keeps a block, whose bytes are valid only during the call
    * @param mayChange such a file is stored as it is then, or left out if it has gone
    * @throws FileChanged
    */
-  store(write: (block: Block) => void, mayChange: (path: string) => boolean): FileEntry[] {
-    const cutter = new BlockCutter();
+  store(lanes: CaptureLanes, mayChange: (path: string) => boolean): ReadonlyMap<Scanned, FileContent> {
+    const contents = new Map<Scanned, FileContent>();
+    const cutter = new BlockCutter(lanes.target.hash);
     const writeAll = <T>(blocks: Generator<Block, T>): T => {
       for (;;) {
         const next = blocks.next();
         if (next.done === true) return next.value;
-        write(next.value);
+        lanes.write(next.value);
         releaseBuffer(next.value.data);
       }
     };
-    const storeOne = (scanned: Scanned): FileEntry[] => {
-      const { path, mode, mtimeMs, size } = scanned;
+    const storeOne = (scanned: Scanned): void => {
+      const { path, size } = scanned;
       const [file, prefix] = [this.#take(scanned), this.prefixes.get(scanned)];
       try {
-        const content = file === null ? null : writeAll(cutter.add(path, file, size, prefix?.known));
+        const content =
+          file === null
+            ? null
+            : writeAll(cutter.add(path, file, size, lanes.storeStart(file, size, prefix?.known)));
         const isIntact =
           file !== null &&
           (this.#copies.has(scanned) ||
             !hasChanged(file, scanned) ||
             (content?.size === size && prefix?.isIntact(file)));
         if (!isIntact && !mayChange(path)) throw new FileChanged(path);
-        return content === null ? [] : [{ path, kind: "file", mode, mtimeMs, ...content }];
+        if (content !== null) contents.set(scanned, content);
       } finally {
         if (file !== null) fs.closeSync(file);
       }
     };
     // Small files first: most of them are not open yet.
     const isLarge = ({ size }: Scanned): number => Number(size > SHARED_BYTES_MAX);
-    const entries = this.#files.toSorted((a, b) => isLarge(a) - isLarge(b) || byPath(a, b)).flatMap(storeOne);
+    this.#files.toSorted((a, b) => isLarge(a) - isLarge(b) || byPath(a, b)).forEach(storeOne);
     writeAll(cutter.flush());
-    return entries;
+    return contents;
   }
 
   [Symbol.dispose](): void {

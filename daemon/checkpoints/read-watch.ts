@@ -16,7 +16,7 @@ export type RestoredUse = "unread" | "replaced" | "none" | "";
 /** Sees from access times whether a program reads what was restored. Under relatime, the first read moves that time. */
 export class ReadWatch {
   #use: RestoredUse;
-  readonly #files: Map<string, Scanned>;
+  #files: readonly Scanned[];
   readonly #held: (readonly [file: number, atimeMs: number])[] = [];
   readonly #largest: number;
 
@@ -24,7 +24,7 @@ export class ReadWatch {
   constructor(folder: string, scratch: string, files: readonly Scanned[]) {
     const bySize = files.toSorted((a, b) => b.size - a.size);
     this.#use = files.length === 0 ? "none" : recordsReads(scratch) ? "unread" : "";
-    this.#files = new Map(this.#use === "" ? [] : bySize.map((one) => [one.path, one]));
+    this.#files = this.#use === "" ? [] : bySize;
     this.#largest = bySize[0]?.size ?? 0;
     for (const { path, atimeMs } of this.#files.values().take(HELD_MAX)) {
       const file = openScanned(folder, path);
@@ -49,7 +49,7 @@ export class ReadWatch {
     else if (savedBytes >= this.#largest / 2) this.#use = "replaced";
     else return;
     for (const [file] of this.#held.splice(0)) fs.closeSync(file);
-    this.#files.clear();
+    this.#files = [];
   }
 }
 

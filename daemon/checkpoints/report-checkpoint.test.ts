@@ -22,7 +22,7 @@ function report(code: status): ReturnType<typeof reportCheckpoint> {
 }
 
 it("outlasts an election", () =>
-  expect(report(status.UNAVAILABLE)).resolves.toEqual({ steps: [], candidates: ["n2"] }));
+  expect(report(status.UNAVAILABLE)).resolves.toEqual({ steps: [], partners: [["n2"]] }));
 
 it("does not repeat what the leader has refused", () =>
   expect(report(status.FAILED_PRECONDITION)).rejects.toThrow("refused"));

@@ -5,7 +5,7 @@ import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 
 const CALL_MS_MAX = 10_000;
 
-/** Tells the leader one of these things, or none. Returns the job's checkpoints, and the best nodes for a second copy. */
+/** Tells the leader one of these things, or none. Returns the job's checkpoints, and the best nodes for the second copy of each part. */
 export async function reportCheckpoint(
   { peers, leaderName }: MeshAccess,
   { job, attempt }: AssignedEntry,
@@ -17,8 +17,13 @@ export async function reportCheckpoint(
     readonly problem?: string;
     readonly isDamaged?: boolean;
     readonly isUnread?: boolean;
+    /** As for `choosePartners`. */
+    readonly savedBytes?: number[];
   },
-): Promise<{ readonly steps: readonly CheckpointRecord[]; readonly candidates: readonly string[] }> {
+): Promise<{
+  readonly steps: readonly CheckpointRecord[];
+  readonly partners: readonly (readonly string[])[];
+}> {
   const request = {
     jobId: job,
     attempt: attempt.number,
@@ -31,5 +36,8 @@ export async function reportCheckpoint(
     CALL_MS_MAX,
     ({ peer }, options, done) => peer.reportCheckpoint(request, options, done),
   );
-  return { steps: JSON.parse(reply.stepsJson) as CheckpointRecord[], candidates: reply.candidates };
+  return {
+    steps: JSON.parse(reply.stepsJson) as CheckpointRecord[],
+    partners: rest.savedBytes ? (JSON.parse(reply.partnersJson) as string[][]) : [reply.candidates],
+  };
 }

@@ -1,8 +1,14 @@
-import { parentPath } from "../../transfer/manifest.ts";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { hasErrorCode } from "../../runtime/errors.ts";
+import { SHARED_BYTES_MAX } from "../../transfer/block-cutter.ts";
+import { parentPath, pathOnDisk, type FileEntry } from "../../transfer/manifest.ts";
 import type { Entry } from "../../transfer/manifest.ts";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { scanFolder, type Exclusion, type Scanned } from "../artifacts/trees/scan-folder.ts";
-import { writeTree } from "../artifacts/trees/write-tree.ts";
+import type { Coverage } from "../artifacts/results/coverage.ts";
+import type { StoredTree } from "../artifacts/trees/block-store.ts";
+import type { PlannedFolder, PlannedFile } from "../artifacts/trees/placed-blocks.ts";
+import { scanFolder, unlessGone, type Exclusion, type Scanned } from "../artifacts/trees/scan-folder.ts";
+import { layOutTree, writeFiles, type Layout } from "../artifacts/trees/write-tree.ts";
 import { entriesForNode, withParents, type MergedEntry } from "./merge.ts";
 
 /** The checkpoint with which an attempt begins. */
@@ -10,44 +16,124 @@ export interface Restore {
   readonly id: string;
   /** The job has other code than the one that has saved it. */
   readonly hasNewCode?: boolean;
+  /** Of the job's earlier attempts on this node. Large files that are still as in the checkpoint move over. */
+  readonly earlier?: readonly Coverage[];
 }
 
-/** Makes the folder hold a node's view of the checkpoint, whose blocks are in the store. Returns its entries. */
-export function restoreDirectory(
-  {
-    store,
-    folder,
-    node,
-    isExcluded,
-  }: {
-    readonly store: string;
-    readonly folder: string;
-    readonly node: number;
-    readonly isExcluded: Exclusion | undefined;
-  },
+/** A moved file keeps its time of birth, so smaller ones are written anew, in their order. */
+export const REUSED_BYTES_MIN = 4e6;
+
+interface RestorePlace {
+  readonly folder: string;
+  readonly node: number;
+  readonly isExcluded: Exclusion | undefined;
+}
+
+/** A folder on its way to a node's view of a checkpoint. */
+export class DirectoryRestore {
+  readonly entries: ReadonlyMap<string, MergedEntry>;
+  /** Has the blocks of the files that `complete` writes. */
+  #tree: StoredTree;
+  readonly #folder: string;
+  readonly #layout: Layout<MergedEntry>;
+  /** Each with the path from which it has come. */
+  readonly #reused = new Map<FileEntry, fs.PathLike>();
+  #isPlanned = false;
+
+  /** Lays the folder out. @param tree has the manifest */
+  constructor(tree: StoredTree, place: RestorePlace, from: Restore) {
+    this.#tree = tree;
+    this.#folder = place.folder;
+    this.entries = chooseEntries(tree, place, from);
+    const earlier = Map.groupBy(
+      (from.earlier ?? []).flatMap(({ root, directory, files }) =>
+        files.map(([path]) => ({ path, folder: join(root, directory) })),
+      ),
+      ({ path }) => path,
+    );
+    this.#layout = layOutTree(place.folder, [...this.entries.values()], {
+      // The job's code stays untouched, so that it does not count as its output.
+      isThere: (entry, { size }) => entry.shipped === true && (entry.kind !== "file" || entry.size === size),
+      isExcluded: place.isExcluded,
+      reuse: (entry, to) =>
+        earlier
+          .get(entry.path)
+          ?.some(({ folder }) => this.#move(entry, pathOnDisk(folder, entry.path), to)) === true,
+    });
+  }
+
+  /** Leaves the large files to `fillFiles`, which brings the blocks of the small ones into the planned folder's tree. */
+  plan(planned: PlannedFolder): void {
+    const files = this.#layout.files.entries().map(([entry, ino]): PlannedFile => {
+      const { path, size, blocks, part = 0, node } = entry;
+      return {
+        path,
+        size,
+        blocks,
+        part,
+        ...(isLarge(entry) && { ino }),
+        ...(node !== undefined && { isOwn: true }),
+        ...(this.#reused.has(entry) && { isReused: true }),
+      };
+    });
+    planned.plan(this.#folder, files);
+    [this.#tree, this.#isPlanned] = [planned.tree, true];
+  }
+
+  complete(): void {
+    writeFiles(
+      this.#folder,
+      this.#layout.files.keys().filter((entry) => !(this.#isPlanned && isLarge(entry))),
+      this.#tree,
+    );
+    this.#layout.stamp();
+  }
+
+  /** Gives the moved files back, and deletes the half-written ones. */
+  undo(): void {
+    for (const entry of this.#layout.files.keys()) {
+      const [path, origin] = [pathOnDisk(this.#folder, entry.path), this.#reused.get(entry)];
+      unlessGone(() => (origin === undefined ? fs.unlinkSync(path) : fs.renameSync(path, origin)));
+    }
+  }
+
+  #move(entry: FileEntry, from: fs.PathLike, to: fs.PathLike): boolean {
+    try {
+      const found = fs.lstatSync(from);
+      const isOwn =
+        found.isFile() && found.nlink === 1 && found.uid === process.geteuid?.() && found.mode & 0o200;
+      if (!isOwn || found.size !== entry.size || Math.abs(found.mtimeMs - entry.mtimeMs) > 1) return false;
+      fs.renameSync(from, to);
+    } catch (error) {
+      if (hasErrorCode(error, "ENOENT", "ENOTDIR", "EACCES", "EPERM", "EXDEV")) return false;
+      throw error;
+    }
+    this.#reused.set(entry, from);
+    return true;
+  }
+}
+
+/** It has its blocks to itself. */
+function isLarge({ size, offset }: FileEntry): boolean {
+  return size > SHARED_BYTES_MAX && offset === undefined;
+}
+
+function chooseEntries(
+  tree: StoredTree,
+  { folder, node, isExcluded }: RestorePlace,
   { id, hasNewCode = false }: Restore,
-  onBytes: (bytes: number) => void,
 ): ReadonlyMap<string, MergedEntry> {
-  const tree = new StoredTree(store, id);
   const saved = withParents(
     entriesForNode(tree.entries(id), node),
     ({ path, kind, shipped }) =>
       !(hasNewCode && shipped) && !isExcluded?.(kind === "folder" ? `${path}/` : path),
   );
-  const entries = new Map(saved.map((entry) => [entry.path, entry]));
+  const entries = new Map(saved.values().map((entry) => [entry.path, entry]));
   for (const scanned of hasNewCode ? scanFolder(folder, isExcluded).values() : []) {
     const parent = parentPath(scanned.path);
     if (!entries.has(scanned.path) && (parent === "" || entries.get(parent)?.kind === "folder"))
       entries.set(scanned.path, { ...withoutBlocks(scanned), shipped: true });
   }
-  writeTree(folder, [...entries.values()], {
-    read: (digest, buffer) => tree.read(digest, buffer),
-    // The job's code stays untouched, so that it does not count as its output.
-    isThere: (entry, { size }) => entry.shipped === true && (entry.kind !== "file" || entry.size === size),
-    isExcluded,
-    onBytes,
-    isReadNext: true,
-  });
   return entries;
 }
 

@@ -52,7 +52,9 @@ interface Tracked {
  */
 export class SaveDetector {
   readonly #sample: Sampler;
-  readonly #tracked = new Map<string, Tracked>();
+  /** Of a million new files, most are alike, and share a value: they were rewritten at their ctime. */
+  readonly #tracked = new Map<string, Omit<Tracked, "scanned" | "rewrittenAtMs">>();
+  #listing: Listing = new Map();
   #activity: { readonly at: number; readonly path: string };
   #savedBytes = 0;
   #changedAt: number;
@@ -70,7 +72,7 @@ export class SaveDetector {
 
   /** Whether all changes since the file had this ctime have only appended to it. */
   hasOnlyGrown(path: string, ctimeMs: number): boolean {
-    return (this.#tracked.get(path)?.rewrittenAtMs ?? Infinity) <= ctimeMs;
+    return (this.#find(path)?.rewrittenAtMs ?? Infinity) <= ctimeMs;
   }
 
   /** The time of the newest scan that has found a save in progress, and an entry that showed it. */
@@ -94,9 +96,14 @@ export class SaveDetector {
         if (!isKnownLog(path)) this.#activity = { at: now, path };
       }
     let samples = 0;
+    const { rewrittenAtMs: _, ...fresh } = {
+      ...rewritten(undefined, { size: 0, ctimeMs: 0 }, now, markedAt),
+      digest: undefined,
+    };
     for (const [path, scanned] of listing) {
-      const before = this.#tracked.get(path);
-      if (before && signature(before.scanned) === signature(scanned)) continue;
+      const old = this.#listing.get(path);
+      if (old === scanned || (old && signature(old) === signature(scanned))) continue;
+      const before = this.#find(path);
       this.#changedAt = now;
       const maySample = scanned.kind === "file" && samples++ < SAMPLES_PER_SCAN_MAX;
       const sample = maySample ? this.#sample(path, scanned.size) : null;
@@ -104,11 +111,20 @@ export class SaveDetector {
       const change = hasGrown
         ? grown(before, scanned, now, sample?.isText === true)
         : rewritten(before, scanned, now, markedAt);
-      this.#tracked.set(path, { ...change, scanned, digest: sample?.digest });
+      this.#tracked.set(
+        path,
+        before === undefined && sample === null ? fresh : { ...change, digest: sample?.digest },
+      );
       if (this.isLog(path)) continue;
       this.#activity = { at: now, path };
       this.#savedBytes += scanned.size - (hasGrown ? before.scanned.size : 0);
     }
+    this.#listing = listing;
+  }
+
+  #find(path: string): Tracked | undefined {
+    const [tracked, scanned] = [this.#tracked.get(path), this.#listing.get(path)];
+    return tracked && scanned && { rewrittenAtMs: scanned.ctimeMs, ...tracked, scanned };
   }
 
   /** A file that was truncated and written again may be longer too, so its old bytes must still be there. */
@@ -129,7 +145,7 @@ function grown(before: Tracked, { size }: Scanned, now: number, isText: boolean)
 
 function rewritten(
   before: Tracked | undefined,
-  { size, ctimeMs }: Scanned,
+  { size, ctimeMs }: Pick<Scanned, "size" | "ctimeMs">,
   now: number,
   markedAt: number,
 ): Change {

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished } from "vitest";
 import { assignedEntry, cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
+import { Lanes } from "../artifacts/streams/lanes.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 afterEach(cleanUp);
@@ -22,7 +23,10 @@ it("a directory whose ranks are frozen is not quiet, because they may be in the 
     freeze: async () => undefined,
   };
   mkdirSync(folder);
-  const directory = new WatchedDirectory({ ...place, runningMs: () => runningMs }, temporaryFolder());
+  const directory = new WatchedDirectory(
+    { ...place, runningMs: () => runningMs },
+    { store: temporaryFolder(), lanes: new Lanes() },
+  );
   onTestFinished(() => directory.close());
   await directory.prepare(null, {});
   writeFileSync(join(folder, "model.pt"), "half of it");

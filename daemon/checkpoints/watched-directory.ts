@@ -1,20 +1,27 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { supports } from "../../scheduler/model/format.ts";
+import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../scheduler/model/job/checkpoint.ts";
 import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
+import { ProgressMeter } from "../artifacts/progress.ts";
 import type { CoveredFile } from "../artifacts/results/coverage.ts";
+import type { Lanes } from "../artifacts/streams/lanes.ts";
+import type { Transfers } from "../artifacts/streams/transfers.ts";
 import { runAs } from "../executor/run-as.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
-import { WorkerProcess } from "../workers/worker-process.ts";
-import type { CaptureRequest, Observation, PinOutcome, PinRequest } from "./checkpoint-directory.ts";
+import { NICE, WorkerProcess } from "../workers/worker-process.ts";
+import type { Observation, PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "./pin-gang.ts";
+import type { Restore } from "./restore-directory.ts";
 import { haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
 const STOP_SPREAD_MS = 5_000;
+const PROGRESS_IDLE_MS_MAX = 10_000;
 
 export type PinAction = PinRequest["ranks"] | "freeze" | "unpin";
 
@@ -33,15 +40,28 @@ export class WatchedDirectory {
   /** When the present freeze ends by itself; null for none. */
   #thawsAt: number | null = null;
   #hasEndedByItself = false;
+  readonly #lanes: Lanes;
+  /** From the order to stop on, nothing yields to the ranks. */
+  readonly #hurries = new DisposableStack();
+  /** Of the newest large save. */
+  #progress: ProgressMeter | null = null;
 
-  constructor(place: CheckpointLocation, store: string) {
+  constructor(place: CheckpointLocation, { store, lanes }: Pick<Transfers, "store" | "lanes">) {
     const { entry, folder, mark, attemptDir, user, runningMs } = place;
     this.place = place;
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;
     this.runningMs = runningMs;
+    this.#lanes = lanes;
+    this.#worker.nice = NICE.first;
+    const { spec, attempt } = entry;
+    const isSplit = supports(attempt, "checkpointParts") && !spec.shared && !spec.sharedWorkingDirectory;
     const own = {
+      savers: isSplit && spec.checkpoint ? savingNodes(spec.checkpoint, attempt.parts.length) : undefined,
+      hash: supports(attempt, "blake3") ? ("blake3" as const) : ("sha256" as const),
+      // One more, because each waits for the disk much of the time.
+      lanes: lanes.count + 1,
       attempt: entryKey(entry),
       node: entry.partIndex,
       hasPeers: entry.attempt.parts.length > 1 && entry.spec.shared !== true,
@@ -55,11 +75,37 @@ export class WatchedDirectory {
     return this.#endsAt;
   }
 
+  get isStopping(): boolean {
+    return this.#stop !== null;
+  }
+
+  /** As in `JobCheckpoints`. */
+  get activity(): string | null {
+    return this.#progress && this.#progress.idleMs < PROGRESS_IDLE_MS_MAX
+      ? `${REPLICATING}: ${this.#progress.text}`
+      : null;
+  }
+
+  noteSent(bytes: number): void {
+    this.#progress?.add(bytes);
+  }
+
+  /** Starts the process while the manifest is on its way. The next call meets any fault. */
+  warmUp(): void {
+    this.#worker.call("ping", undefined).catch(() => undefined);
+  }
+
+  layOut(from: Restore, context: Partial<CallContext>): Promise<boolean> {
+    return this.#worker.call("layOut", { ...this.#directory, from }, context);
+  }
+
   prepare(from: Parameters<typeof calls.prepare>[0]["from"], context: Partial<CallContext>): Promise<void> {
     return this.#worker.call("prepare", { ...this.#directory, from }, context);
   }
 
   async observe(): Promise<NodeObservation> {
+    // The first node looks again only after a snapshot.
+    this.#progress = null;
     const ranks = this.#ranks;
     const seen = await this.#look(ranks !== "running");
     const isIgnored = seen.restored === "unread" && ranks !== "running" && this.#hasEndedByItself;
@@ -95,10 +141,16 @@ export class WatchedDirectory {
   }
 
   capture(
-    request: CaptureRequest & { readonly isPinned: boolean },
+    { bytes, ...request }: StoreRequest & { readonly bytes: number },
     context: Partial<CallContext>,
   ): Promise<Capture | null> {
-    return this.#worker.call("capture", { ...this.#directory, ...request, pids: this.place.pids() }, context);
+    this.#progress = bytes < LARGE_SAVE_BYTES ? null : new ProgressMeter(bytes);
+    const onBytes = (more: number): void => this.noteSent(request.journal ? 0 : more);
+    return this.#worker.call(
+      "capture",
+      { ...this.#directory, ...request, pids: this.place.pids() },
+      { ...context, onBytes },
+    );
   }
 
   prune(generation: number, folders: readonly string[]): Promise<void> {
@@ -122,6 +174,8 @@ export class WatchedDirectory {
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off. */
   async stopping(): Promise<void> {
     const look = async (at: number): Promise<{ readonly at: number; readonly wasQuiet: boolean }> => {
+      if (!this.#hurries.disposed)
+        for (const busy of [this.#worker, this.#lanes]) this.#hurries.use(busy.hurry());
       const seen = await this.#look(true).catch(() => null);
       const wasQuiet = (seen?.quietMs ?? 0) - (performance.now() - at) >= SHORT_QUIET_MS / 2;
       if (!wasQuiet) this.#cutOffAt = at;
@@ -146,6 +200,7 @@ export class WatchedDirectory {
 
   close(): void {
     this.#worker.stop();
+    this.#hurries.dispose();
   }
 
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */

@@ -39,6 +39,7 @@ export interface NodeOptions {
   readonly outputShare?: number;
   readonly keepJobFiles?: number;
   readonly transferLimit?: number;
+  readonly transferLanes?: number;
   readonly httpPort?: number;
   readonly httpCert?: string;
   readonly httpKey?: string;
@@ -116,6 +117,11 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       spanMs,
     )
     .option(
+      "--transfer-lanes <count>",
+      "the most cores that a large transfer uses (default: half of them, at most 8)",
+      wholeNumber,
+    )
+    .option(
       "--transfer-limit <MB/s>",
       "bandwidth for checkpoints, data sets and results, in each direction (default: no limit)",
       wholeNumber,
@@ -176,6 +182,7 @@ export async function configOf(
     ...(keepOutputMs === undefined ? {} : { keepOutputMs }),
     ...(outputShare === undefined ? {} : { outputShare }),
     ...(keepJobFilesMs === undefined ? {} : { keepJobFilesMs }),
+    ...(options.transferLanes === undefined ? {} : { transferLanes: options.transferLanes }),
     ...(transferLimit === undefined ? {} : { transferLimit }),
     ...(httpPort === undefined ? {} : { httpPort }),
     ...(httpCert === undefined ? {} : { httpCert }),

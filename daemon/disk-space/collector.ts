@@ -8,7 +8,6 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
-import { checkpointLabel } from "../../scheduler/model/job/checkpoint.ts";
 import type { Cache } from "../artifacts/cache.ts";
 import type { calls } from "../checkpoints/checkpoint-worker.ts";
 import { runAs } from "../executor/run-as.ts";
@@ -33,8 +32,6 @@ export interface CollectorOptions extends CopyStores {
   readonly trees: Cache;
   /** With `trees`. */
   readonly caches: readonly Cache[];
-  /** The trees of checkpoints, each with its job. */
-  readonly labels: () => Promise<readonly string[]>;
   /** Passes over files that no user has stored, such as setups. */
   readonly housekeeping: readonly ((isUrgent: boolean) => Promise<void>)[];
   readonly log: Logger;
@@ -68,7 +65,7 @@ export class Collector {
 
   /** Answers the leader, which has removed these jobs or asks what that would free. */
   async clear(request: HeldJobsRequest__Output): Promise<HeldJobsReply> {
-    const { retention, results, labels, trees } = this.#options;
+    const { retention, results, trees } = this.#options;
     const jobs = new Set(request.jobIds);
     const copies = (await Array.fromAsync(results.attempts())).flatMap(({ job, path }) =>
       jobs.has(job) ? path : [],
@@ -76,10 +73,7 @@ export class Collector {
     const bytes = (await diskUseOf(copies)).reduce((sum, one) => sum + one, await retention.clear(request));
     if (request.onlyCount) return { bytes };
     await removeFolders(copies);
-    const saved = (await labels())
-      .map((json) => checkpointLabel.parse(JSON.parse(json)))
-      .filter(({ job }) => jobs.has(job));
-    const ids = new Set(saved.flatMap(({ step }) => step.parts.map(({ id }) => id)));
+    const ids = new Set(request.trees);
     this.#eviction.evictNow(trees, (id) => ids.has(id)).catch(this.#report);
     return { bytes };
   }

@@ -66,7 +66,7 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
   const labelJson = step ? JSON.stringify({ job, step }) : "";
   await callPeer(peers, to, signal, ({ peer }, done) =>
     encoding.kind === "tree"
-      ? peer.keepTree({ id, from, labelJson }, done)
+      ? peer.keepTree({ id, from, bytes: due.artifact.bytes, labelJson }, done)
       : peer.keepContent({ id, from: from[failures % from.length] ?? "" }, done),
   );
   if (supports(store.view(), "artifacts") || job === undefined)

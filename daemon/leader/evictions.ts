@@ -1,7 +1,7 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { DrainNodes } from "../../scheduler/model/node/drain-command.ts";
-import { evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
+import { copyReserveMs, evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
 import type { NodeRecord } from "../../scheduler/model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
@@ -50,8 +50,13 @@ export function drainFor(
   node: NodeRecord,
   now: number,
 ): Pick<DrainNodes, "by" | "reason" | "deadline"> | "resume" | null {
-  const jobs = view.allocationsOf(node.id).flatMap(({ job }) => view.jobs.get(job)?.spec ?? []);
-  const departure = evictionDeadlineOf(node, jobs, now);
+  const jobs = view.allocationsOf(node.id).flatMap(({ job }) => view.jobs.get(job) ?? []);
+  const departure = evictionDeadlineOf(
+    node,
+    jobs.map(({ spec }) => spec),
+    now,
+    jobs.reduce((sum, job) => sum + copyReserveMs(job), 0),
+  );
   const { drain, leaving } = node;
   if (departure === null) return drain?.by === DRAINER && leaving === undefined ? "resume" : null;
   const deadline = Math.max(now, departure.at);

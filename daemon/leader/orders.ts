@@ -5,7 +5,7 @@ import { hasFailedSince, type PartReport } from "../../scheduler/model/job/part-
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
 import { LAST_WORD_MS, stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import { withPoolVolumes } from "../../scheduler/model/job/volume.ts";
-import { endOf } from "../../scheduler/model/node/notice.ts";
+import { copyReserveMs, endOf } from "../../scheduler/model/node/notice.ts";
 import { withoutSealed } from "../../scheduler/model/secrets/secret.ts";
 import { isGone } from "../../scheduler/state/finish.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -144,14 +144,17 @@ function interfacesOf({ interfaces }: Attempt): string {
 
 /**
  * The time between SIGTERM and SIGKILL. It is shortened so that no process of a job is left at the job's deadline, or
- * when a cloud ends one of its machines.
+ * when a cloud ends one of its machines. Up to half of a notice is left for the copy of the last save.
  */
-function graceMsOf(view: StateView, { spec }: JobRecord, state: Terminating, now: number): number {
+function graceMsOf(view: StateView, job: JobRecord, state: Terminating, now: number): number {
+  const { spec } = job;
   const { outcome, graceMs = savesItsWork(outcome) ? stopGraceMs(spec) : STOP_GRACE_MS } = state;
   const ends = state.attempt.parts
     .filter((part) => !isGone(part))
     .map(({ node }) => endOf(view.nodes.get(node) ?? { facts: null }));
-  const leftMs = Math.min(spec.deadline ?? Infinity, ...ends) - LAST_WORD_MS - now;
+  const noticeMs = Math.min(...ends) - now;
+  const copyMs = Math.min(copyReserveMs(job), Math.max(0, Math.floor(noticeMs / 2)));
+  const leftMs = Math.min((spec.deadline ?? Infinity) - now, noticeMs - copyMs) - LAST_WORD_MS;
   return Math.min(graceMs, leftMs > 0 ? leftMs : STOP_GRACE_MS);
 }
 

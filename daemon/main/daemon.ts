@@ -305,6 +305,7 @@ export class Daemon {
     return openStorage({
       self: this.#config.name,
       credentials: () => this.#certificate.credentials,
+      transferLanes: this.#config.transferLanes,
       transferLimit: this.#config.transferLimit,
       folders: this.#options.folder,
       running: () => new Set(this.#agent?.parts().map(({ name }) => name)),
@@ -447,7 +448,7 @@ export class Daemon {
       identity: this.#certificate.credentials,
       mutual,
       joining,
-      onTransfer: (socket) => transfers.accept(socket),
+      onTransfer: (socket, serverName) => transfers.accept(socket, serverName),
       onFolder: (socket, serverName) => folders.accept(socket, serverName),
       onClientDownload: (socket) => void (this.#http === null ? socket.destroy() : this.#http.accept(socket)),
       onEndedByPeer: connectionEnded,

@@ -8,6 +8,7 @@ import { jobOfKey } from "../agent/ledger.ts";
 import { cleanSetups } from "../agent/part/code-setup/clean-setups.ts";
 import { Audit, type AuditOptions } from "../artifacts/audit.ts";
 import { CACHE_MS } from "../artifacts/cache.ts";
+import { DIGEST_BYTES } from "../artifacts/chunks/content-store.ts";
 import { collectReceipts } from "../artifacts/receipts.ts";
 import { Collector } from "../disk-space/collector.ts";
 import { GateClient } from "../disk-space/gate-client.ts";
@@ -63,7 +64,7 @@ export function openCollector(
   const isStored = async (digest: string): Promise<boolean> =>
     (await transfers.hasBlock(digest)) ||
     (await chunks.has(Buffer.from(digest, "hex"))) ||
-    blobStore.has(digest);
+    (digest.length === 2 * DIGEST_BYTES && blobStore.has(digest));
   const collector = new Collector({
     ...common,
     retention,
@@ -73,7 +74,6 @@ export function openCollector(
     isMember: (node) => mesh.directory.byName(node) !== undefined,
     trees: checkpoints.trees,
     caches: [dataSets, chunks, checkpoints.trees, new PulledImages(folder.executor)],
-    labels: () => transfers.labels(),
     housekeeping: [
       () => chunks.removeStrays(Date.now() - CACHE_MS),
       () => collectReceipts(receiptsRoot, isStored),

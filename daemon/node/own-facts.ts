@@ -105,6 +105,8 @@ export class OwnFacts {
       volumes: mountableKinds(),
       architecture: process.arch,
       canMount: canMount(),
+      ...(config.spot &&
+        config.cloud && { noticeMs: config.evictionNoticeMs ?? (config.cloud === "aws" ? 120_000 : 30_000) }),
     };
     const own = new OwnFacts(options, xids, gpus, facts);
     await own.#checkHealth();

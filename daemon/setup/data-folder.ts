@@ -41,6 +41,8 @@ export interface DaemonConfig {
   readonly outputShare?: number;
   /** The bandwidth of bulk transfers in MB/s, in each direction; absent for no limit. */
   readonly transferLimit?: number;
+  /** The most cores that one large transfer uses. */
+  readonly transferLanes?: number;
   /** Jobs and artifacts are below this folder; absent for the data folder. */
   readonly scratch?: string;
   /** For how long all other files of ended jobs stay; absent for ever. */
@@ -103,6 +105,7 @@ const configSchema = z.object({
   foreignGpuMemoryMiB: z.int().min(0).exactOptional(),
   runAs: z.string().min(1).max(64).exactOptional(),
   keepOutputMs: z.int().min(1).exactOptional(),
+  transferLanes: z.int().min(1).exactOptional(),
   transferLimit: z.int().min(1).exactOptional(),
   outputShare: z.number().min(0).max(100).exactOptional(),
   keepJobFilesMs: z.int().min(1).exactOptional(),
@@ -200,6 +203,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   foreignGpuMemoryMiB: "--foreign-gpu-memory",
   runAs: "--run-as",
   keepOutputMs: "--keep-output",
+  transferLanes: "--transfer-lanes",
   transferLimit: "--transfer-limit",
   outputShare: "--output-share",
   keepJobFilesMs: "--keep-job-files",

@@ -9,6 +9,7 @@ const { calls } = await (kind === "checkpoint"
   : kind === "sftp"
     ? import("../volumes/sftp/sftp-worker.ts")
     : import("../artifacts/streams/transfer-worker.ts"));
+if (kind !== "sftp") await (await import("../../transfer/digest.ts")).loadBlake3();
 // Node would write the cache at exit, but a worker is ended with SIGKILL.
 flushCompileCache();
 serveCalls(calls, kind === "sftp");

@@ -1,5 +1,7 @@
 import { fork, type ChildProcess } from "node:child_process";
+import { readdirSync } from "node:fs";
 import { getCompileCacheDir } from "node:module";
+import { getPriority, setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Interrupted, toError } from "../../transfer/faults.ts";
 import {
@@ -14,7 +16,10 @@ const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
 const IDLE_MS_MAX = 30_000;
 const MISSED_HEARTBEATS_MAX = 12;
 
-/** All transfers of a node share one process, and so do its SFTP sessions. The others have one task each, and may block. */
+/** Of the lanes of transfers. Ranks have 0, and the daemon less. The first must not starve on a busy node. */
+export const NICE = { first: 1, further: 10 } as const;
+
+/** The transfers of a node share a few processes, and its SFTP sessions one. The others have one task each, and may block. */
 type Kind = "transfer" | "sftp" | "checkpoint" | "unpack";
 
 interface Waiting extends PromiseWithResolvers<unknown> {
@@ -26,6 +31,9 @@ interface Waiting extends PromiseWithResolvers<unknown> {
  * the first call, and ends when it is idle. If it dies, its calls fail, and the next call starts another.
  */
 export class WorkerProcess<Calls extends WorkerCalls> {
+  /** Undefined for the daemon's own. */
+  nice: number | undefined;
+  #hurries = 0;
   readonly #kind: Kind;
   readonly #words: readonly string[];
   readonly #waiting = new Map<number, Waiting>();
@@ -78,6 +86,27 @@ export class WorkerProcess<Calls extends WorkerCalls> {
     this.#end("was stopped");
   }
 
+  /** Gives the process the daemon's priority, until the result is disposed of. */
+  hurry(): Disposable {
+    const count = (change: number): void => {
+      this.#hurries += change;
+      this.#setPriority(this.#child?.process.pid);
+    };
+    count(1);
+    return { [Symbol.dispose]: () => count(-1) };
+  }
+
+  /** On Linux each thread has its own. */
+  #setPriority(pid: number | undefined): void {
+    if (pid === undefined || this.nice === undefined) return;
+    try {
+      for (const thread of readdirSync(`/proc/${pid}/task`))
+        setPriority(Number(thread), this.#hurries > 0 ? getPriority() : this.nice);
+    } catch {
+      // It has ended, or the daemon is not root and cannot raise a priority.
+    }
+  }
+
   #end(why: string): void {
     this.#child?.process.kill("SIGKILL");
     this.#child = null;
@@ -91,11 +120,13 @@ export class WorkerProcess<Calls extends WorkerCalls> {
       detached,
       cwd: "/",
       env: { ...process.env, NODE_COMPILE_CACHE: getCompileCacheDir() },
-      execArgv: [],
+      // With a million files, V8 would let the heap grow to several times what is alive.
+      execArgv: detached ? [] : ["--max-semi-space-size=2", "--heap-growing-percent=10"],
       serialization: "advanced",
       stdio: ["ignore", "ignore", detached ? "ignore" : "inherit", "ipc"],
     });
     const ready = Promise.withResolvers<void>();
+    void ready.promise.then(() => this.#setPriority(child.pid));
     let missed = 0;
     child.on("message", (reply: WorkerReply) => {
       ready.resolve();

@@ -447,6 +447,13 @@ interface CheckpointStatus__Output {
    * The job from whose checkpoint this job started.
    */
   'resumesJobId': (number);
+  /**
+   * How long the newest large save took to be replicated, and the most that one node had saved. Absent before the first.
+   */
+  'copyMs'?: (number);
+  'copiedBytes'?: (number);
+  '_copyMs'?: "copyMs";
+  '_copiedBytes'?: "copiedBytes";
 }
 /**
  * The ranks on a lost node are frozen, and the mesh waits for that node.
@@ -2196,7 +2203,7 @@ interface JobFile {
   readonly link: string;
   /** The permission bits; 0 or absent if they are not known. */
   readonly mode?: number;
-  /** Identifies the checkpoint to which it belongs, so that all files of a list are read from the same one. */
+  /** Identifies the part of the checkpoint that has it, so that all files of a list are read from the same checkpoint. */
   readonly checkpoint?: string;
 }
 interface JobFileList {

@@ -1,8 +1,9 @@
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
-import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { locatePath } from "../model/job/locate-path.ts";
 import { NO_EXPIRY } from "../model/job/retention.ts";
+import { LAST_WORD_MS } from "../model/job/time-limits.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { retainedUntil } from "../state/artifacts/retention.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -17,6 +18,8 @@ export interface CheckpointStatus {
   readonly whyNone?: string;
   readonly savedAtMs?: number;
   readonly bytes?: number;
+  readonly copyMs?: number;
+  readonly copiedBytes?: number;
   readonly nodes?: string[];
   readonly lostNodes?: string[];
   readonly resumableUntilMs?: number;
@@ -29,7 +32,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const common = {
     directory: spec.checkpoint?.path ?? "",
     shared: isShared(spec),
-    problem: describeProblem(job),
+    problem: [describeProblem(job), describeShortNotice(view, job)].filter(Boolean).join("\n"),
     resumesJobId: spec.resumes?.job ?? 0,
   };
   const newest = job.steps?.at(-1);
@@ -48,6 +51,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     ...common,
     savedAtMs: newest.at,
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
+    ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),
     nodes,
     lostNodes: nodes.filter((name) => view.nodes.get(nodeId(name))?.state.kind !== "ready"),
     resumableUntilMs:
@@ -58,6 +62,15 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
 /** Why a restart of the job would lose work, or has lost some; empty if nothing is known. */
 export function describeProblem(job: JobRecord): string {
   return [...separateDirectoryWarnings(job), describeResumeProblem(job)].filter(Boolean).join("\n");
+}
+
+/** Empty if a save like the last one would be replicated within the notice of each of the job's nodes. */
+function describeShortNotice({ nodes }: StateView, job: JobRecord): string {
+  const notices =
+    activeAttempt(job)?.parts.flatMap(({ node }) => nodes.get(node)?.facts?.noticeMs ?? []) ?? [];
+  const noticeMs = Math.min(...notices);
+  if ((job.saveMs ?? 0) + (job.steps?.at(-1)?.copy?.ms ?? 0) < noticeMs - LAST_WORD_MS) return "";
+  return `a save on notice cannot arrive in time: saving and replicating take longer than the ${noticeMs / 1_000} s before an eviction. The job would resume from an earlier checkpoint, so save regularly`;
 }
 
 /** Their texts do not change from save to save, because `gpumesh run` prints each new one. */

@@ -63,6 +63,8 @@ const FEATURES = {
   standby: 4,
   sweepData: 4,
   sweepSecrets: 4,
+  blake3: 5,
+  checkpointParts: 5,
   clockJumps: 5,
   deletionGate: 5,
   savedBytes: 5,

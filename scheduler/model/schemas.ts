@@ -113,6 +113,7 @@ const nodeFacts = z.object({
     .max(LIST_ENTRIES_MAX)
     .exactOptional(),
   architecture: name.exactOptional(),
+  noticeMs: z.number().min(0).exactOptional(),
   canMount: z.boolean().exactOptional(),
   holdsKey: z.literal(true).exactOptional(),
 });

@@ -1,6 +1,7 @@
 import type { PlannedPart } from "../model/command.ts";
 import type { NodeId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import { needsSharing } from "../model/job/volume.ts";
 import { LEVELS } from "../model/node/node-label.ts";
 import { demandOn } from "../state/capacity.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
@@ -10,7 +11,7 @@ import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
-import { checkpointHolders, withServerFirst } from "./folder-server.ts";
+import { nodesWithFiles, orderGang } from "./near-checkpoint.ts";
 import { rendezvousPort } from "./rendezvous-port.ts";
 import { orderFor, type GroupOrder } from "./scores.ts";
 
@@ -25,7 +26,7 @@ export type Placement =
  *
  * The nodes are as near to each other as capacity allows, unless the job is spread. Among equally near nodes the scores
  * decide, then the names. A node where the job has failed before is used only if there are not enough others. The
- * parts are sorted by node name, except with a shared folder, and the first node is the head.
+ * parts are sorted by node name, except as `orderGang` says, and the first node is the head.
  *
  * Nodes are evaluated by groups, so the cost grows with the differences between nodes and not with their number.
  *
@@ -43,7 +44,7 @@ export function findPlacement(
   const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };
 
-  const wanted = checkpointHolders(draft, job).filter(({ record }) => !blamedNodes(job).has(record.id));
+  const wanted = nodesWithFiles(draft, job).filter(({ record }) => !blamedNodes(job).has(record.id));
   return placeOn(
     draft,
     job,
@@ -71,23 +72,27 @@ function nearest(
   }: {
     readonly order: GroupOrder;
     readonly mayTake: (spec: JobSpec, gpus: number) => boolean;
-    /** The gang has one of these, if it is then as near. */
+    /** The gang has these, or one of them for a shared folder, if it is then as near. */
     readonly wanted: readonly FreeCapacity[];
   },
 ): readonly FreeCapacity[] {
   const { spec } = job;
   const { nodeCount, shape } = spec;
   const blamed = blamedNodes(job);
+  const most = needsSharing(spec) ? 1 : nodeCount;
   let nodes: readonly FreeCapacity[] = [];
   let forWantOfOthers: readonly FreeCapacity[] | null = null;
   for (const domains of domainsByNearness(allowed, spec)) {
     const large = domains.filter((groups) => countNodes(groups) >= nodeCount);
-    const lacks = (domain: readonly NodeGroup[]): number => Number(findIn(domain, wanted) === undefined);
+    const lacks = (domain: readonly NodeGroup[]): number => -findIn(domain, wanted, most).length;
     for (const domain of large.toSorted((a, b) => lacks(a) - lacks(b) || compareDomains(a, b, spec, order))) {
       nodes = firstNodes(domain, { count: nodeCount, order, blamed });
-      const one = findIn(domain, wanted);
-      if (one !== undefined && !nodes.some(({ record }) => record.id === one.record.id))
-        nodes = [one, ...firstNodes(domain, { count: nodeCount - 1, order, blamed })];
+      const kept = findIn(domain, wanted, most);
+      if (kept.length > 0) {
+        const names = new Set(kept.map(({ record }) => record.id));
+        const others = firstNodes(domain, { count: nodeCount - kept.length, order, blamed, except: names });
+        nodes = [...kept, ...others];
+      }
       const gpus = nodes.reduce((sum, { freeGpus: free }) => sum + free.length, 0);
       if (shape.kind !== "share" && !mayTake(spec, gpus)) continue;
       if (!nodes.some(({ record }) => blamed.has(record.id))) return nodes;
@@ -97,10 +102,19 @@ function nearest(
   return forWantOfOthers ?? nodes;
 }
 
-function findIn(groups: readonly NodeGroup[], wanted: readonly FreeCapacity[]): FreeCapacity | undefined {
-  return wanted.find(({ record: { id } }) =>
-    groups.some((group) => Iterator.from(group.nodes()).some(({ record }) => record.id === id)),
+function findIn(
+  groups: readonly NodeGroup[],
+  wanted: readonly FreeCapacity[],
+  most: number,
+): readonly FreeCapacity[] {
+  if (wanted.length === 0) return wanted;
+  const names = new Set(
+    groups
+      .values()
+      .flatMap((group) => group.nodes())
+      .map(({ record }) => record.id),
   );
+  return wanted.filter(({ record }) => names.has(record.id)).slice(0, most);
 }
 
 /** The domains of each level of labels within a site, then the sites, then all nodes. */
@@ -144,7 +158,7 @@ function best(groups: readonly NodeGroup[], order: GroupOrder): NodeGroup {
 /** Places the gang on these nodes, which are sorted by name and all have capacity for one part. */
 function placeOn(draft: Draft, job: JobRecord, attempt: number, nodes: readonly FreeCapacity[]): Placement {
   const { id, spec } = job;
-  const chosen = withServerFirst(draft, job, nodes);
+  const chosen = orderGang(draft, job, nodes);
   const [head] = chosen;
   if (head === undefined) throw new Error(`job ${id} asks for no node`);
   const port = rendezvousPort(head, id, attempt);
@@ -179,16 +193,22 @@ function firstNodes(
     count,
     order,
     blamed,
-  }: { readonly count: number; readonly order: GroupOrder; readonly blamed: ReadonlySet<NodeId> },
+    except,
+  }: {
+    readonly count: number;
+    readonly order: GroupOrder;
+    readonly blamed: ReadonlySet<NodeId>;
+    readonly except?: ReadonlySet<NodeId>;
+  },
 ): FreeCapacity[] {
   const first = best(groups, order);
-  const isEnough = first.size >= count + blamed.size;
+  const isEnough = first.size >= count + blamed.size + (except?.size ?? 0);
   const searched = isEnough ? [first] : groups.toSorted(order);
   const nodes = (areBlamed: boolean): IteratorObject<FreeCapacity> =>
     searched
       .values()
       .flatMap((group) => group.nodes())
-      .filter(({ record }) => blamed.has(record.id) === areBlamed);
+      .filter(({ record }) => blamed.has(record.id) === areBlamed && !except?.has(record.id));
   const chosen = [...nodes(false).take(count)];
   if (chosen.length < count) chosen.push(...nodes(true).take(count - chosen.length));
   return chosen.toSorted((a, b) => (a.record.id < b.record.id ? -1 : 1));

@@ -17,6 +17,7 @@ import { repositoryRoot } from "../machine.ts";
 import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
+import { measureOtherTools } from "./transfer/other-tools.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
 import { measureSharedFolder } from "./transfer/shared-folder.ts";
 
@@ -37,6 +38,8 @@ interface Cost {
   /** Of the busier side: the client, or a daemon with its child processes. */
   readonly cpuMs: number;
   readonly side: string;
+  /** Of all daemons and the client. */
+  readonly allCpuMs: number;
 }
 
 /**
@@ -45,7 +48,7 @@ interface Cost {
  *
  *   --gb N      the size of the large files together (2); they are moved seven times
  *   --files N   the number of files of 20 kB (50000)
- *   --shared    measures only the shared folder, which needs root, sshfs and openssh-server
+ *   --shared    measures the shared folder instead, which needs root, sshfs and openssh-server
  *   --release   compares with the daemons of the last release instead
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
@@ -60,10 +63,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   if (!(gb > 0 && Number.isInteger(count) && count >= 100))
     throw new Error("--gb wants a number above 0, and --files a whole number from 100 on");
   if (values.release) return compareWithRelease(gb, count);
-  const shared = await compareSharedFolder(Math.min(gb, 2));
-  if (values.shared) return shared;
-  const others = await measure(repositoryRoot, gb, count);
-  return { table: `${others.table}\n\n${shared.table}`, result: { ...others.result, ...shared.result } };
+  return values.shared ? compareSharedFolder(Math.min(gb, 2)) : measure(repositoryRoot, gb, count);
 }
 
 async function compareSharedFolder(gb: number) {
@@ -124,6 +124,8 @@ async function measure(root: string, gb: number, count: number) {
   try {
     const largeFiles = { count: LARGE_FILES, bytesEach: Math.round((gb * 1e9) / LARGE_FILES) };
     const plain = await measurePlain(mesh, largeFiles);
+    const source = makeFolder(mesh, largeFiles);
+    const tools = await measureOtherTools(source).finally(() => fs.rmSync(source, { recursive: true }));
     await takeLoopDelay(mesh);
     const large = [...(await moveDataSet(mesh, largeFiles)), ...(await moveJobFiles(mesh, largeFiles)).costs];
     const loopDelayMs = await takeLoopDelay(mesh);
@@ -143,7 +145,16 @@ async function measure(root: string, gb: number, count: number) {
     const lines = [
       table(
         ["transfer", "CPU s/GB", "to plain", "MB/s", "to plain", "CPU ms/small file"],
-        [...rows, ["goal", "", "2", "", "0.6", "0.4"]],
+        [...rows, ["goal", "", "2.5", "", "0.6", "0.4"]],
+        120,
+      ),
+      table(
+        ["the same bytes", "CPU s/GB of all ends", "MB/s"],
+        [...large.slice(2, 4), ...tools].map(({ transfer, allCpuMs, ms }) => [
+          transfer,
+          (allCpuMs / 1_000 / gb).toFixed(2),
+          ((gb * 1e6) / ms).toFixed(0),
+        ]),
         120,
       ),
       `plain stream: ${(plain.cpuMs / 1_000 / gb).toFixed(2)} CPU s/GB; ${((gb * 1e6) / plain.ms).toFixed(0)} MB/s into a file`,
@@ -152,7 +163,7 @@ async function measure(root: string, gb: number, count: number) {
     ];
     return {
       table: lines.join("\n"),
-      result: { gb, count, plain, large, small, loopDelayMs, smallLoopDelayMs, resentPercent },
+      result: { gb, count, plain, tools, large, small, loopDelayMs, smallLoopDelayMs, resentPercent },
     };
   } finally {
     await mesh.stop();
@@ -296,6 +307,7 @@ class Meter {
     this.costs.push({
       transfer,
       ms: now.at - this.#last.at,
+      allCpuMs: used.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
       ...used.reduce((a, b) => (b.cpuMs > a.cpuMs ? b : a)),
     });
     this.#last = now;

@@ -24,6 +24,7 @@ const EXEMPT = new Set(
     "checkpoints/checkpoints",
     "checkpoints/pinned-files",
     "checkpoints/read-watch",
+    "checkpoints/restore-directory",
     // It repeats a running program's own deletions on the other nodes of its gang.
     "checkpoints/checkpoint-directory",
     // Attempts from before format 3 replace their checkpoints themselves.

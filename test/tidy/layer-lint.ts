@@ -45,6 +45,7 @@ const FILE_LAYERS = new Set([
   "daemon/main",
   "daemon/http/http-service",
   "daemon/workers/worker-main",
+  "daemon/checkpoints/lane-main",
   ...PURE_RUNTIME,
   "oxlint.config",
   "vitest.config",

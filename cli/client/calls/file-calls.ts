@@ -18,7 +18,7 @@ export interface JobFile {
   readonly link: string;
   /** The permission bits; 0 or absent if they are not known. */
   readonly mode?: number;
-  /** Identifies the checkpoint to which it belongs, so that all files of a list are read from the same one. */
+  /** Identifies the part of the checkpoint that has it, so that all files of a list are read from the same checkpoint. */
   readonly checkpoint?: string;
 }
 

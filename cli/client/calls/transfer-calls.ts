@@ -34,7 +34,7 @@ export async function putTree(
     [bytes, sentBytes] = [bytes + more, sentBytes + (wasSent ? more : 0)];
     onProgress({ bytes, sentBytes });
   };
-  for await (const { grant, stored } of connection.stream<PutTreeOutput__Output>(
+  for await (const { grant, stored, blake3 } of connection.stream<PutTreeOutput__Output>(
     (api) => api.putTree({ isPrivate }),
     signal,
   )) {
@@ -43,7 +43,7 @@ export async function putTree(
     // This client may know the daemon under another address than the mesh does.
     const stream = new TransferStream({ ...grant, address }, { credentials, signal });
     try {
-      await uploadTree(stream, folder, files, onBlock);
+      await uploadTree(stream, folder, files, onBlock, blake3 ? "blake3" : "sha256");
     } catch (error) {
       signal.throwIfAborted();
       const { name, message } = toFault(error);

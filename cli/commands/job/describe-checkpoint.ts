@@ -9,9 +9,12 @@ const HOLDERS_NAMED_MAX = 8;
 export function checkpointFacts(job: Job, now: number): Readonly<Record<string, string>> {
   const { checkpoint } = job;
   if (checkpoint === null) return {};
-  const { savedAtMs, whyNone, problem, resumesJobId, resumableUntilMs } = checkpoint;
+  const { savedAtMs, whyNone, problem, resumesJobId, resumableUntilMs, copyMs, copiedBytes = 0 } = checkpoint;
   return {
     checkpoint: savedAtMs === 0 ? `none: ${whyNone}` : describeNewest(checkpoint, now),
+    replication: copyMs
+      ? `${span(copyMs)} for up to ${formatBytes(copiedBytes)} from each node (${formatBytes(Math.round((1_000 * copiedBytes) / copyMs))}/s)`
+      : "",
     warning: problem,
     continues: resumesJobId === 0 ? "" : `job ${resumesJobId}`,
     restart: describeRestart(job),

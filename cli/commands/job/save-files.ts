@@ -77,12 +77,16 @@ export async function saveFiles(
     for (const folder of new Set(drafts.map(({ path }) => dirname(path))))
       await mkdir(folder, { recursive: true });
     const left: (readonly Draft[])[] = [];
-    await someAtOnce(
-      Map.groupBy(drafts, ({ file, jobId }) => `${jobId} ${file.node}`).values(),
-      async (ofNode) => {
-        left.push(await fetchDirectly(fetching, ofNode));
-      },
-    );
+    const groups = Map.groupBy(
+      drafts,
+      ({ file, jobId }) => `${jobId} ${file.node} ${file.checkpoint}`,
+    ).values();
+    const fetchGroup = async (group: readonly Draft[]): Promise<void> =>
+      void left.push(await fetchDirectly(fetching, group));
+    // A part of a checkpoint stays only while it is read, once the job has saved again.
+    await (drafts[0]?.file.checkpoint === undefined
+      ? someAtOnce(groups, fetchGroup)
+      : Promise.all(groups.map(fetchGroup)));
     await someAtOnce(left.flat().values(), async (draft) => {
       const fault = await fetchRelayed(fetching, draft);
       if (fault !== null) missed.push(`${describe(draft.file)}: ${fault}`);

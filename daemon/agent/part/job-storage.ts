@@ -101,8 +101,7 @@ export interface CheckpointLocation extends LegacyCheckpointFolder {
 
 export interface RestoreProgress {
   readonly signal: AbortSignal;
-  readonly onFetched: (bytes: number) => void;
-  readonly onWritten: (bytes: number) => void;
+  readonly onBytes: (bytes: number) => void;
 }
 
 /** Each call is safe to repeat, also by the next daemon. */
@@ -111,6 +110,8 @@ export interface JobCheckpoints {
   restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness>;
   /** Replicates what the attempt saves, until `finish`. */
   watch(place: CheckpointLocation): void;
+  /** The progress of a large save of the attempt, such as `12.1`, on its way off this node; null for none. */
+  activity(attempt: string): string | null;
   /** Waits for up to a second, so that `stopping` does not take a save that has just ended for one in progress. */
   settle(entry: AssignedEntry): Promise<void>;
   /** To be awaited before the ranks get SIGTERM. */

@@ -6,13 +6,14 @@ import { ifExists } from "../../../runtime/if-exists.ts";
 import { PRIVATE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { CACHE_MS, type Cache } from "../../artifacts/cache.ts";
 import { readLastUses } from "../../artifacts/last-uses.ts";
+import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import type { WantedData } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { BlobStore } from "../../artifacts/chunks/blob-store.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
-import { fetchAndUse, isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
+import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
 import { untar } from "../../artifacts/untar.ts";
 import { publishFolder } from "../../artifacts/publish-folder.ts";
 
@@ -107,24 +108,32 @@ export class DataSets implements Cache {
   ): Promise<Readiness> {
     const { id } = content;
     const subject = `the ${owner === undefined ? "data set" : "environment"} ${name}`;
+    const target = {
+      id,
+      owner,
+      folder,
+      name: `${id}${dirname(folder) === this.#folder ? "" : ".private"}${PLACED}`,
+    };
+    let fault: unknown = null;
+    const fromAnyNode = (fetch: (from: readonly string[]) => Promise<void>): Promise<void> =>
+      fetchFromAnyNode(this.#others, content, signal, fetch).catch((error: unknown) =>
+        Promise.reject((fault = error)),
+      );
     try {
       await this.#makeParents(folder);
-      const fault = await fetchAndUse(
-        () =>
-          fetchFromAnyNode(this.#others, content, signal, (from) =>
-            this.#transfers.fetch({ id, from, gang }, { signal, onBytes }),
-          ),
-        () => this.#transfers.unpack({ id, owner, folder }, { signal }),
-      );
-      if (fault !== null) {
-        const reason = `${subject} cannot be fetched: ${errorMessage(fault)}`;
-        return { kind: "refused", reason, ...(!isDiskFull(fault) && { outage: "code" }) };
-      }
+      await fromAnyNode((from) => this.#transfers.fetch({ id, from, gang, manifestOnly: true }, { signal }));
+      const wanted = { id, gang, name: target.name, bytes: content.bytes, isCache: true };
+      const fill = () =>
+        fromAnyNode((from) => this.#transfers.fillFiles({ ...wanted, from }, { signal, onBytes }));
+      await this.#transfers.unpack(target, fill, { signal });
       if (owner !== undefined) this.#owners.set(id, owner);
       return READY;
     } catch (error) {
-      if (!signal.aborted) await removeFolder(`${folder}.new`).catch(() => undefined);
-      return { kind: "refused", reason: `${subject} cannot be unpacked: ${errorMessage(error)}` };
+      const isOutage = error === fault && !isDiskFull(error);
+      // Otherwise the next try goes on with the files that have come.
+      if (!signal.aborted && !isOutage) await this.deleteStored([`${id}.new`]).catch(() => undefined);
+      const reason = `${subject} cannot be ${error === fault ? "fetched" : "unpacked"}: ${errorMessage(error)}`;
+      return { kind: "refused", reason, ...(isOutage && { outage: "code" }) };
     }
   }
 

@@ -14,6 +14,7 @@ export const fullStorage: JobStorage = {
   checkpoints: {
     restore: async () => READY,
     watch: () => undefined,
+    activity: () => null,
     settle: async () => undefined,
     stopping: async () => undefined,
     finish: async () => undefined,

@@ -14,6 +14,7 @@ import { holdersOf, logsOnNodes } from "../../../scheduler/state/artifacts/catal
 import { decideDeletion, mayHaveUnknownFiles } from "../../../scheduler/state/artifacts/gate.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import { isServing, replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
+import { formatOf } from "../../../scheduler/state/format.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, needSupport, resultOf, storeOf, type ApiContext } from "../api-context.ts";
@@ -40,7 +41,10 @@ export function holderReportCalls(
         const { id, failing: tried } = call.request;
         const view = storeOf(context).view();
         const job = isDigest(id) ? undefined : view.jobs.get(jobId(parseResultsKey(id).jobId));
-        return { nodes: [...replicaCandidates(view, job, [node], (name) => !tried.includes(name))] };
+        return {
+          nodes: [...replicaCandidates(view, job, [node], (name) => !tried.includes(name))],
+          format: formatOf(view),
+        };
       }
       const store = await openStore();
       const holders = [...logsOnNodes(store.view(), [node])].flatMap((logs) => holdersOf(store.view(), logs));
@@ -96,7 +100,11 @@ export function holderReportCalls(
       const labels = labelsJson.map((json) => checkpointLabel.parse(JSON.parse(json)));
       for (const label of labels.toSorted((a, b) => a.step.at - b.step.at)) {
         if (!isAdoptable(store.view(), label)) continue;
-        const step = { ...label.step, parts: label.step.parts.map((part) => ({ ...part, nodes: [node] })) };
+        // A label is on the first part, which is stored last.
+        const step = {
+          ...label.step,
+          parts: label.step.parts.map((part, at) => (at === 0 ? { ...part, nodes: [node] } : part)),
+        };
         await store.propose({
           kind: "noteCheckpoint",
           at,

@@ -12,7 +12,7 @@ import { relayFirst, sourceAt } from "./relay-first.ts";
 const HOLDERS_MAX = 16;
 
 /**
- * Lists the newest checkpoint of a job. The reply identifies it by its root hash and its holders, so that its files can
+ * Lists the newest checkpoint of a job. The reply identifies each part by its root hash and its holders, so that its files can
  * still be read when the job's record has only newer ones.
  */
 export async function listCheckpoint(
@@ -23,21 +23,24 @@ export async function listCheckpoint(
   const located = await locateFiles(neighbours, jobId);
   if (located === null) throw refusal("the leader is too old to list checkpoints: upgrade the mesh");
   const newest = located.checkpoints.at(-1);
-  const [part] = newest?.parts ?? [];
-  if (part === undefined)
+  const { parts = [], snapshot } = newest ?? {};
+  if (parts.length === 0)
     throw refusal(`job ${jobId} has no replicated checkpoint; to see why: gpumesh job show ${jobId}`);
 
-  const request = { jobId, tree: part.id, checkpointJson: JSON.stringify(newest) };
-  const sources = part.nodes.map((node) =>
-    sourceAt<JobFiles>(neighbours.peers, node, (peer) => peer.listHeldCheckpoint(request)),
-  );
-  await relayFirst(sources, call, { checkpoint: [part.id, ...part.nodes].join(" ") }).catch(
-    (error: unknown) => {
-      throw refusal(
-        `the checkpoint of job ${jobId} cannot be read on ${part.nodes.join(" or ")}: ${callErrorOf(error).details}`,
-      );
-    },
-  );
+  // The first of several trees has no files.
+  for (const part of snapshot && parts.length > 1 ? parts.slice(1) : parts) {
+    const request = { jobId, tree: part.id, checkpointJson: JSON.stringify({ ...newest, parts: [part] }) };
+    const sources = part.nodes.map((node) =>
+      sourceAt<JobFiles>(neighbours.peers, node, (peer) => peer.listHeldCheckpoint(request)),
+    );
+    await relayFirst(sources, call, { checkpoint: [part.id, ...part.nodes].join(" ") }).catch(
+      (error: unknown) => {
+        throw refusal(
+          `the checkpoint of job ${jobId} cannot be read on ${part.nodes.join(" or ")}: ${callErrorOf(error).details}`,
+        );
+      },
+    );
+  }
   call.end();
 }
 
@@ -49,9 +52,9 @@ export async function relayFromHolder<Reply>(
 ): Promise<void> {
   const { jobId, checkpoint, path, offset } = call.request;
   const [tree = "", ...listedHolders] = checkpoint.split(" ", 1 + HOLDERS_MAX);
-  const step = (await locateFiles(neighbours, jobId))?.checkpoints.findLast(
-    ({ parts }) => parts[0]?.id === tree,
-  );
+  const step = (await locateFiles(neighbours, jobId))?.checkpoints
+    .map((one) => ({ ...one, parts: one.parts.filter(({ id }) => id === tree) }))
+    .findLast(({ parts }) => parts.length > 0);
   const holders = step?.parts[0]?.nodes ?? listedHolders;
   if (holders.length === 0) throw new CallError(status.NOT_FOUND, `job ${jobId} has no such checkpoint`);
   const request = {

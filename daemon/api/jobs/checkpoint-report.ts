@@ -1,5 +1,6 @@
 import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
+import { choosePartners } from "../../../scheduler/state/artifacts/partners.ts";
 import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { noteCheckpoint } from "./job-calls.ts";
@@ -30,5 +31,8 @@ export async function takeCheckpointReport(
   }
   const view = store.view();
   const stepsJson = JSON.stringify(view.job(job.id)?.steps ?? []);
-  return { stepsJson, candidates: [...replicaCandidates(view, job, [caller])] };
+  const partnersJson = JSON.stringify(
+    request.savedBytes.length === 0 ? [] : choosePartners(view, job, request.savedBytes),
+  );
+  return { stepsJson, candidates: [...replicaCandidates(view, job, [caller])], partnersJson };
 }

@@ -1,4 +1,5 @@
 import type { NodeId } from "../../../scheduler/model/ids.ts";
+import { REPLICATING } from "../../../scheduler/model/job/checkpoint.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { Part } from "../../../scheduler/model/job/job.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
@@ -40,7 +41,8 @@ export function withActivity(
   });
   if (kind === "starting") return { ...job, reason: startingReason(said), attempts };
   if (kind === "terminating") return { ...job, reason: savingReason(said) ?? job.reason ?? "", attempts };
-  const reason = hangingReason(job, said);
+  const copying = said.filter(({ activity }) => activity?.text.startsWith(REPLICATING));
+  const reason = hangingReason(job, said) || (savingReason(copying) ?? "");
   return reason === "" ? { ...job, attempts } : { ...job, reason, attempts };
 }
 

@@ -13,6 +13,7 @@ import type { RemoveJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/Re
 import type { SettledJobsReply } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
 import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsRequest.ts";
 import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
+import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
@@ -21,6 +22,8 @@ import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
 /** Shorter than the caller waits. A node that needs longer goes on by itself. */
 const NODE_MS_MAX = 3_500;
+/** The node's collector finds the others later. */
+const TREES_MAX = 10_000;
 
 export async function findEndedJobs(
   context: ApiContext,
@@ -51,6 +54,11 @@ export async function removeJobs(
   const { jobs: known } = store.view();
   const found = jobIds.flatMap((id) => known.get(jobId(id)) ?? []);
   const nodes = nodesOf(store.view(), found);
+  const parts = found.flatMap(({ steps = [] }) =>
+    steps.flatMap((step) => locatedCheckpoint(store.view(), step).parts),
+  );
+  const treesOn = (node: string): string[] =>
+    parts.flatMap((part) => (part.nodes.includes(node) ? part.id : [])).slice(0, TREES_MAX);
   if (!onlyCount) {
     checkRequestId(requestId);
     if (!supports(store.view(), "removal"))
@@ -62,7 +70,9 @@ export async function removeJobs(
     await resultOf(store.propose({ kind: "removeJobs", at: context.now(), requestId, jobs, by }));
   }
   const request = { jobIds, onlyCount, term: store.leadership().term };
-  const held = await Promise.all(nodes.map((node) => heldOn(context.peers, node, request)));
+  const held = await Promise.all(
+    nodes.map((node) => heldOn(context.peers, node, { ...request, trees: treesOn(node) })),
+  );
   return {
     bytes: held.reduce<number>((sum, bytes) => sum + (bytes ?? 0), 0),
     away: nodes.filter((_, index) => held[index] === null),

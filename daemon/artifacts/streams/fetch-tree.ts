@@ -1,19 +1,25 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
-import { Interrupted, toFault } from "../../../transfer/faults.ts";
-import { BLOCK_BYTES, digestBlock } from "../../../transfer/manifest.ts";
-import { WINDOW_BYTES, type TransferStream } from "../../../transfer/stream.ts";
-import { DamagedBlock, type StoredTree } from "../trees/block-store.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
+import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
+import type { TransferStream } from "../../../transfer/stream.ts";
+import type { StoredTree } from "../trees/block-store.ts";
+import { JOURNAL_END } from "../trees/journal.ts";
+import { PlacedBlocks } from "../trees/placed-blocks.ts";
+import { BlockSources, forEachBlock, isInLane, type Lane } from "./block-sources.ts";
+
+const FOLLOW_EVERY_MS = 10;
 
 export interface Fetch {
   readonly id: string;
   /** Leaves out the blocks of the files. */
   readonly manifestOnly?: boolean;
-  /** The node does not become a holder, so the blocks need not outlast a power failure. */
-  readonly isCache?: boolean;
-  /** A source that fetches the tree at the same time. It is asked first, to spare the holders. */
+  /** As for `BlockSources`. */
   readonly upstream?: string | undefined;
+  readonly lane?: Lane;
 }
+
+/** The blocks that this process is fetching. The nodes of a gang may all send it the same ones. */
+const inFlight = new Map<string, Promise<unknown>>();
 
 /**
  * Gets the blocks of a tree that this node lacks, each from any source that has it. A second call goes on where the first
@@ -23,54 +29,69 @@ export interface Fetch {
  */
 export async function fetchTree(
   tree: StoredTree,
-  { id, manifestOnly, isCache, upstream }: Fetch,
-  sources: readonly TransferStream[],
+  { id, manifestOnly, upstream, lane }: Fetch,
+  streams: readonly TransferStream[],
   onBytes: (bytes: number) => void,
 ): Promise<void> {
-  const first = sources.find(({ node }) => node === upstream);
-  const holders = sources.filter((source) => source !== first);
-  const faults = new Map<TransferStream, string>();
-  const ask = async (
-    source: TransferStream,
-    verb: "get" | "check" | "await",
-    digest: string,
-  ): Promise<boolean> => {
-    const block = await source.request({ verb, digest }).catch((error: unknown) => {
-      if (source !== first) faults.set(source, toFault(error).message);
-      return null;
+  const [sources, placed] = [new BlockSources(streams, upstream), new PlacedBlocks(tree.store)];
+  const fetchAll = (digests: Iterable<string>): Promise<void> =>
+    forEachBlock(new Set(digests).values(), async (digest, slot) => {
+      await storeBlock(tree, digest, async () => placed.read(digest) ?? sources.get(digest, slot), onBytes);
     });
-    if (!block?.length) return false;
-    if (digestBlock(block) !== digest) return verb !== "check" && ask(source, "check", digest);
+  const isLacking = (digest: string): boolean => !tree.adopt(digest) || tree.readIfIntact(digest) === null;
+  await fetchAll([id].filter(isLacking));
+  const { manifest } = tree.root(id);
+  await fetchAll(manifest.filter(isLacking));
+  if (manifestOnly === true) return;
+  await fetchAll(tree.fileBlocks(id).filter((digest) => isInLane(digest, lane)));
+  await tree.sync((digest) => isInLane(digest, lane) || digest === id || manifest.includes(digest));
+}
+
+/** Gets the blocks that a snapshot on the source stores, while it does so. It stops if this node turns out to store the same. */
+export async function followSnapshot(
+  tree: StoredTree,
+  { journal, lane }: { readonly journal: string; readonly lane?: Lane },
+  source: TransferStream,
+  onBytes: (bytes: number) => void,
+): Promise<void> {
+  const sources = new BlockSources([source]);
+  let sample: string | undefined;
+  async function* journalled(): AsyncGenerator<string, void> {
+    for (let offset = 0; ;) {
+      const lines = (await source.request({ verb: "journal", journal, offset }))
+        .toString()
+        .split("\n")
+        .slice(0, -1);
+      if (lines.length === 0) await sleep(FOLLOW_EVERY_MS);
+      for (const digest of lines) {
+        offset += digest.length + 1;
+        if (digest === JOURNAL_END || (sample !== undefined && tree.isShared(sample))) return;
+        if (isInLane(digest, lane)) yield digest;
+      }
+    }
+  }
+  await forEachBlock(journalled(), async (digest, slot) => {
+    if ((await storeBlock(tree, digest, () => sources.get(digest, slot), onBytes)) === BLOCK_BYTES)
+      sample ??= digest;
+  });
+}
+
+/** Returns the bytes that it has written. */
+async function storeBlock(
+  tree: StoredTree,
+  digest: string,
+  get: () => Promise<Buffer>,
+  onBytes: (bytes: number) => void,
+): Promise<number> {
+  const key = `${tree.store}/${digest}`;
+  if (inFlight.has(key)) await Promise.allSettled([inFlight.get(key)]);
+  if (tree.adopt(digest)) return 0;
+  const stored = get().then(async (block) => {
     await tree.receive(block, digest);
     onBytes(block.length);
     releaseBuffer(block);
-    return true;
-  };
-  const whyMissing = (digest: string): Error => {
-    if (faults.size > 0) return new Interrupted([...faults.values()].join("; "));
-    const nodes = holders.map(({ node }) => node).join(", ") || "this node";
-    return new DamagedBlock(`block ${digest.slice(0, 12)} is damaged or missing on ${nodes}`);
-  };
-  const fetchAll = async (digests: Iterable<string>): Promise<void> => {
-    const waiting = new Set(digests).values();
-    const lane = async (_: unknown, number: number): Promise<void> => {
-      // A source that had the last block of this lane probably has the next one too.
-      let turn = number;
-      for (const digest of waiting) {
-        await shareThread();
-        if (tree.adopt(digest) || (first && (await ask(first, "await", digest)))) continue;
-        for (let asked = 0; ; asked++, turn++) {
-          const source = holders[turn % holders.length];
-          if (source === undefined || asked === holders.length) throw whyMissing(digest);
-          if (await ask(source, "get", digest)) break;
-        }
-      }
-    };
-    await Promise.all(Array.from({ length: WINDOW_BYTES / BLOCK_BYTES }, lane));
-  };
-  await fetchAll([id]);
-  await fetchAll(tree.root(id).manifest);
-  if (manifestOnly === true) return;
-  await fetchAll(tree.entries(id).flatMap((entry) => (entry.kind === "file" ? entry.blocks : [])));
-  if (isCache !== true) await tree.sync();
+    return block.length;
+  });
+  inFlight.set(key, stored);
+  return stored.finally(() => inFlight.delete(key));
 }

@@ -7,8 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer, type Server } from "node:tls";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { digestBlock } from "../../../transfer/digest.ts";
 import { resuming } from "../../../transfer/faults.ts";
-import { BLOCK_BYTES, decodeManifest, digestBlock, encodeManifest } from "../../../transfer/manifest.ts";
+import { BLOCK_BYTES, decodeManifest, ManifestWriter } from "../../../transfer/manifest.ts";
 import { TransferStream, WINDOW_BYTES, type StreamOptions } from "../../../transfer/stream.ts";
 import { Throttle } from "../../../transfer/throttle.ts";
 import { uploadTree } from "../../../transfer/upload-tree.ts";
@@ -16,10 +17,12 @@ import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { secureContextOptions } from "../../mesh/tls/listener.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { StoredTree } from "../trees/block-store.ts";
-import { unpackTree } from "../trees/unpack-tree.ts";
+import { PLACED, PlannedFolder } from "../trees/placed-blocks.ts";
+import { beginUnpack } from "../trees/unpack-tree.ts";
 import { copyResults } from "./copy-results.ts";
 import { chooseUpstream } from "./fan-out.ts";
 import { fetchTree } from "./fetch-tree.ts";
+import { fillFiles } from "./fill-files.ts";
 import { Grants, type Service } from "./grants.ts";
 import { serveResults } from "./serve-results.ts";
 import { serveBlocks, Upload } from "./tree-services.ts";
@@ -93,7 +96,14 @@ async function upload(owner?: string): Promise<{ readonly id: string; readonly s
 }
 
 async function expectInStore(store: string, id: string, owner?: string): Promise<void> {
-  await unpackTree(join(root, store), { id, owner, folder: join(root, "to") }, ignore);
+  const end = await beginUnpack(join(root, store), {
+    id,
+    owner,
+    folder: join(root, "to"),
+    name: id + PLACED,
+  });
+  await fillFiles(new PlannedFolder(join(root, store), id + PLACED), { id }, [], ignore);
+  await end?.();
   expect(sh("diff -r from to || true")).toBe("");
 }
 
@@ -161,9 +171,9 @@ describe("an upload", () => {
 
   it.each(["../a", "/a", "a//b", String.raw`\u012e\u012e/a`])("cannot have the path %s", (path) => {
     const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => string };
-    expect(() => [...decodeManifest(encodeManifest([{ path: rawJSON(`"${path}"`) }]))]).toThrow(
-      "not a path inside",
-    );
+    expect(() => [
+      ...decodeManifest(new ManifestWriter((block) => block).end([{ path: rawJSON(`"${path}"`) }])),
+    ]).toThrow("not a path inside");
   });
 });
 

@@ -1,4 +1,5 @@
 import type { SecureContextOptions } from "node:tls";
+import { Interrupted } from "../../../transfer/faults.ts";
 import { storedPath } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
 import { Throttle, type Throttles } from "../../../transfer/throttle.ts";
@@ -6,11 +7,14 @@ import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sock
 import { Receipts } from "../receipts.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { checkTree } from "../trees/check-tree.ts";
+import { PlannedFolder } from "../trees/placed-blocks.ts";
 import { TreeFiles } from "../trees/tree-files.ts";
-import { unpackTree, type Unpack } from "../trees/unpack-tree.ts";
+import { beginUnpack, type Unpack } from "../trees/unpack-tree.ts";
 import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
+import type { Lane } from "./block-sources.ts";
 import { copyResults, type Copy } from "./copy-results.ts";
-import { fetchTree, type Fetch } from "./fetch-tree.ts";
+import { fetchTree, followSnapshot, type Fetch } from "./fetch-tree.ts";
+import { fillFiles, type Fill } from "./fill-files.ts";
 import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
 import { serveResults, type Results } from "./serve-results.ts";
 import { serveBlocks, Upload } from "./tree-services.ts";
@@ -30,6 +34,14 @@ export interface Network {
   readonly bytesPerSecond: number | undefined;
 }
 
+/** A call that gets blocks from other nodes. */
+export interface Pull extends TreeName, Network {
+  readonly sources: readonly Grant[];
+  readonly upstream: string | undefined;
+  readonly lane: Lane;
+}
+
+let endUnpack: Awaited<ReturnType<typeof beginUnpack>> = null;
 const grants = new Grants();
 const arriving = new Set<TreeName>();
 let throttles: Throttles | undefined;
@@ -75,27 +87,42 @@ export const calls = {
     if (socket !== null) grants.serve(socket, shareThrottles(input));
   },
 
-  fetch: async (
-    input: TreeName & Fetch & Network & { readonly sources: readonly Grant[] },
-    { signal, onBytes }: CallContext,
-  ): Promise<void> => {
-    const tree = new StoredTree(input.store, input.name).create();
-    const streams = input.sources.map((source) => dial(source, input, signal));
-    arriving.add(input);
-    await fetchTree(tree, input, streams, onBytes).finally(() => {
-      arriving.delete(input);
-      for (const stream of streams) stream.close();
-    });
-  },
+  fetch: (input: Pull & Fetch, context: CallContext) =>
+    pull(input, context, (streams) =>
+      fetchTree(new StoredTree(input.store, input.name).create(), input, streams, context.onBytes),
+    ),
+
+  follow: (input: Pull & { readonly journal: string }, context: CallContext) =>
+    pull(input, context, async ([source]) => {
+      if (source)
+        await followSnapshot(
+          new StoredTree(input.store, input.name).create(),
+          input,
+          source,
+          context.onBytes,
+        );
+    }),
+
+  fill: (input: Pull & Fill, context: CallContext) =>
+    pull(input, context, (streams) =>
+      fillFiles(new PlannedFolder(input.store, input.name), input, streams, (bytes) => {
+        // Blocks from this node need no stream, whose end would stop the call.
+        context.signal.throwIfAborted();
+        context.onBytes(bytes);
+      }),
+    ),
 
   copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {
     const stream = dial(input.source, input, signal);
     return copyResults(stream, input, onBytes).finally(() => stream.close());
   },
 
-  /** Blocks its process. */
-  unpack: (input: Unpack & { readonly store: string }, { onBytes }: CallContext) =>
-    unpackTree(input.store, input, onBytes),
+  /** These two block their process. False if the folder is there. */
+  beginUnpack: async (input: Unpack & { readonly store: string }) =>
+    (endUnpack = await beginUnpack(input.store, input)) !== null,
+
+  endUnpack: (): Promise<void> =>
+    endUnpack?.() ?? Promise.reject(new Interrupted("the unpack process has ended")),
 
   check: ({ store, name, verify }: TreeName & { readonly verify: boolean }, { signal }: CallContext) =>
     checkTree(store, name, verify, signal),
@@ -110,6 +137,19 @@ export const calls = {
   read: (input: TreeName & { readonly path: string; readonly offset: number }) =>
     openFiles(input).read(storedPath(input.path), input.offset, PIECE_BYTES),
 };
+
+async function pull(
+  input: Pull,
+  { signal }: CallContext,
+  work: (streams: readonly TransferStream[]) => Promise<void>,
+): Promise<void> {
+  const streams = input.sources.map((source) => dial(source, input, signal));
+  arriving.add(input);
+  await work(streams).finally(() => {
+    arriving.delete(input);
+    for (const stream of streams) stream.close();
+  });
+}
 
 function dial(source: Grant, network: Network, signal: AbortSignal): TransferStream {
   return new TransferStream(source, { ...network, signal, throttles: shareThrottles(network) });

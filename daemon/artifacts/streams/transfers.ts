@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
+import { setMaxListeners } from "node:events";
 import { readFile, stat, utimes } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFilesRequest.ts";
 import { writeDurably } from "../../../runtime/durable-file.ts";
-import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";
@@ -28,8 +28,11 @@ import { takeBackIfReadable } from "../unreadable.ts";
 import type { Copy } from "./copy-results.ts";
 import { chooseUpstream } from "./fan-out.ts";
 import type { Fetch } from "./fetch-tree.ts";
+import type { Fill } from "./fill-files.ts";
+import { findSources } from "./find-sources.ts";
+import { Lanes } from "./lanes.ts";
 import type { Results } from "./serve-results.ts";
-import type { calls, Network } from "./transfer-worker.ts";
+import type { calls, Network, Pull } from "./transfer-worker.ts";
 
 const GRANT_MS_MAX = 15_000;
 const LABEL_FILE = "label.json";
@@ -46,9 +49,12 @@ export interface TransfersOptions {
   readonly credentials: () => Credentials;
   /** In MB/s; undefined for none. */
   readonly transferLimit: number | undefined;
+  readonly transferLanes?: number | undefined;
 }
 
-export interface WantedTree extends Omit<Fetch, "upstream"> {
+export interface WantedTree extends Pick<Fetch, "id" | "manifestOnly"> {
+  /** Roughly; it decides the number of lanes. */
+  readonly bytes?: number;
   readonly from: readonly string[];
   /** The nodes that fetch it at the same time. */
   readonly gang?: readonly string[];
@@ -63,12 +69,17 @@ type Progress = Pick<CallContext, "signal"> & Partial<CallContext>;
 /** The daemon's side of the transfer process. The daemon only grants transfers, and sees none of their bytes. */
 export class Transfers {
   readonly #options: TransfersOptions;
-  readonly #worker = new WorkerProcess<typeof calls>("transfer");
+  readonly lanes: Lanes;
+  readonly #worker: WorkerProcess<typeof calls>;
   readonly #inUse = new Set<{ readonly name: string }>();
-  #offers = 0;
+  /** The open ones, each with its lane. */
+  readonly #offers = new Map<Grant, number>();
 
   constructor(options: TransfersOptions) {
     this.#options = options;
+    // One process enforces a limit.
+    this.lanes = new Lanes(options.transferLimit === undefined ? options.transferLanes : 1);
+    this.#worker = this.lanes.worker(0);
   }
 
   get store(): string {
@@ -76,10 +87,16 @@ export class Transfers {
   }
 
   /** Lets the holder of this key read the blocks of a tree. */
-  grantBlocks(name: string, publicKey: Uint8Array): Promise<Grant> {
+  grantBlocks(
+    name: string,
+    publicKey: Uint8Array,
+    lane: number,
+    onBytes: (bytes: number) => void,
+  ): Promise<Grant> {
     const tree = { store: this.store, name, publicKey };
-    return this.#offer((grant) => this.#using(name, this.#worker.call("offerBlocks", { ...tree, grant })))
-      .grant;
+    const offer = (grant: string) =>
+      this.lanes.worker(lane).call("offerBlocks", { ...tree, grant }, { onBytes });
+    return this.#offer((grant) => this.#using(name, offer(grant)), lane % this.lanes.count).grant;
   }
 
   /** The same for its files, by their paths. */
@@ -114,11 +131,13 @@ export class Transfers {
   }
 
   /** Passes a connection on before its handshake. Its caller reports any failure. */
-  accept(socket: Socket): void {
+  accept(socket: Socket, serverName: string): void {
+    const lane = Number(/^lane(\d+)/.exec(serverName)?.[1] ?? 0);
     // A stranger must not be able to start the process.
-    if (this.#offers === 0) return void socket.destroy();
-    handOver(socket, this.#worker)
-      .then((handed) => this.#worker.call("serve", { ...handed, ...this.#network() }))
+    if (!this.#offers.values().some((offered) => offered === lane)) return void socket.destroy();
+    const worker = this.lanes.worker(lane);
+    handOver(socket, worker)
+      .then((handed) => worker.call("serve", { ...handed, ...this.#network() }))
       .catch(() => undefined);
   }
 
@@ -127,27 +146,78 @@ export class Transfers {
    *
    * @throws an error named DamagedBlock if all sources answer, and none has some block intact
    */
-  async fetch({ gang = [], ...wanted }: WantedTree, progress: Progress): Promise<void> {
+  fetch(wanted: WantedTree, progress: Progress): Promise<void> {
+    return this.#pull(wanted, progress, (worker, pull, context) =>
+      worker.call("fetch", { ...wanted, ...pull }, context),
+    );
+  }
+
+  /** The same for the blocks that a snapshot names in its journal, until it is complete. */
+  follow(wanted: WantedTree, journal: string, progress: Progress): Promise<void> {
+    return this.#pull(wanted, progress, (worker, pull, context) =>
+      worker.call("follow", { journal, ...pull }, context),
+    );
+  }
+
+  /** The same into the files that the `PlannedFolder` of this name has planned. */
+  fillFiles(
+    wanted: WantedTree & Pick<Fill, "part" | "isReadNext" | "isCache"> & { readonly name: string },
+    progress: Progress,
+  ): Promise<void> {
+    return this.#pull({ nameThere: wanted.id, ...wanted }, progress, (worker, pull, context) =>
+      worker.call("fill", { ...wanted, ...pull }, context),
+    );
+  }
+
+  async #pull(
+    {
+      id,
+      from,
+      gang = [],
+      bytes = 0,
+      name = id,
+      nameThere = name,
+      part = 0,
+    }: WantedTree & Pick<Fill, "part">,
+    progress: Progress,
+    call: (worker: WorkerProcess<typeof calls>, pull: Pull, context: Progress) => Promise<void>,
+  ): Promise<void> {
     const { self, store } = this.#options;
-    const { from, name = wanted.id, nameThere = name } = wanted;
-    const upstream = chooseUpstream(self, gang, from);
-    const others = [...from, upstream ?? self].filter((node) => node !== self);
-    await resume(progress, async (context) => {
-      const faults: string[] = [];
-      const asked = others.map((node) =>
-        this.#askForBlocks(node, nameThere).catch((error: unknown) => {
-          if (node !== upstream) faults.push(errorMessage(error));
-          return [];
-        }),
-      );
-      const sources = (await Promise.all(asked)).flat();
-      try {
-        const input = { ...wanted, ...this.#network(), store, name, sources, upstream };
-        await this.#using(name, this.#worker.call("fetch", input, context));
-      } catch (error) {
-        throw isDamage(error) && faults.length > 0 ? new Interrupted(faults.join("; ")) : error;
-      }
-    });
+    const [upstream, holders] = [chooseUpstream(self, gang, from), from.filter((node) => node !== self)];
+    const count = this.lanes.countFor(bytes);
+    const failed = new AbortController();
+    const signal = AbortSignal.any([progress.signal, failed.signal]);
+    setMaxListeners(0, signal);
+    const runLane = (_: unknown, index: number): Promise<void> => {
+      const lane = count === 1 ? 0 : index + part * count;
+      const pullFrom = (sources: readonly Grant[], context: Progress): Promise<void> =>
+        call(
+          this.lanes.worker(lane),
+          { ...this.#network(), store, name, sources, upstream, lane: { index, count } },
+          context,
+        );
+      const ask = (node: string): Promise<Grant> =>
+        this.#askForBlocks(node, node === upstream ? name : nameThere, lane);
+      let tries = 0;
+      return resume({ ...progress, signal }, async (context) => {
+        // A holder needs the others only for a damaged block.
+        if (
+          from.includes(self) &&
+          (await pullFrom([], context).then(
+            () => true,
+            (error: unknown) => (isDamage(error) ? false : Promise.reject(error)),
+          ))
+        )
+          return;
+        const { sources, faults } = await findSources(holders, upstream, ask, tries++ > 0);
+        await pullFrom(sources, context).catch((error: unknown) => {
+          throw isDamage(error) && faults.length > 0 ? new Interrupted(faults.join("; ")) : error;
+        });
+      });
+    };
+    await this.#using(name, Promise.all(Array.from({ length: count }, runLane))).finally(() =>
+      failed.abort(),
+    );
   }
 
   /** Copies a job's folders from a node that has them. If it grants nothing, throws its gRPC error. */
@@ -164,13 +234,15 @@ export class Transfers {
     });
   }
 
-  /** Writes a tree of this node as a folder. That takes a process of its own, which leaves the streams running. */
-  async unpack(wanted: Unpack, progress: Progress): Promise<void> {
+  /** Makes a folder of a tree whose manifest is here. Its layout takes a process of its own, which leaves the streams running. */
+  async unpack(wanted: Unpack, fill: () => Promise<void>, { signal }: Progress): Promise<void> {
     const worker = new WorkerProcess<typeof calls>("unpack");
-    const unpacked = resume(progress, (context) =>
-      worker.call("unpack", { ...wanted, store: this.store }, context),
-    );
-    await this.#using(wanted.id, unpacked).finally(() => worker.stop());
+    const unpacked = resuming(async () => {
+      if (!(await worker.call("beginUnpack", { ...wanted, store: this.store }, { signal }))) return;
+      await fill();
+      await worker.call("endUnpack", undefined, { signal });
+    });
+    await this.#using(wanted.id, this.#using(wanted.name, unpacked)).finally(() => worker.stop());
   }
 
   trees(): Promise<readonly string[]> {
@@ -248,18 +320,27 @@ export class Transfers {
   }
 
   stop(): void {
-    this.#worker.stop();
+    this.lanes.stop();
   }
 
   /** `grant` resolves once the process has the offer, and rejects if it has refused it. */
-  #offer<T>(begin: (grant: string) => Promise<T>): {
+  #offer<T>(
+    begin: (grant: string) => Promise<T>,
+    lane = 0,
+  ): {
     readonly grant: Promise<Grant>;
     readonly over: Promise<T>;
   } {
-    const grant = this.#locate({ node: this.#options.self, grant: randomBytes(16).toString("hex") });
-    this.#offers += 1;
-    const over = begin(grant.grant).finally(() => (this.#offers -= 1));
-    return { grant: Promise.race([over, this.#worker.call("ping", undefined)]).then(() => grant), over };
+    const grant = this.#locate({
+      node: this.#options.self,
+      grant: randomBytes(16).toString("hex") + (lane === 0 ? "" : `.${lane}`),
+    });
+    this.#offers.set(grant, lane);
+    const over = begin(grant.grant).finally(() => this.#offers.delete(grant));
+    return {
+      grant: Promise.race([over, this.lanes.worker(lane).call("ping", undefined)]).then(() => grant),
+      over,
+    };
   }
 
   async #using<T>(name: string, work: Promise<T>): Promise<T> {
@@ -274,11 +355,13 @@ export class Transfers {
     }
   }
 
-  async #askForBlocks(node: string, tree: string): Promise<Grant> {
+  async #askForBlocks(node: string, tree: string, lane: number): Promise<Grant> {
     const signal = AbortSignal.timeout(GRANT_MS_MAX);
     const { peers } = this.#options;
     return this.#locate(
-      await callPeer<Grant>(peers, node, signal, ({ peer }, done) => peer.grantTransfer({ tree }, done)),
+      await callPeer<Grant>(peers, node, signal, ({ peer }, done) =>
+        peer.grantTransfer({ tree, lane }, done),
+      ),
     );
   }
 
@@ -309,27 +392,4 @@ export function isDamage(error: unknown): boolean {
 
 export function isDiskFull(error: unknown): boolean {
   return error instanceof Error && error.name === "DiskFull";
-}
-
-/**
- * Fetches a tree and uses it. A block that this node already had may be damaged. It is absent once it was read, so the next
- * turn fetches it. Returns the error of a failed fetch, or null.
- */
-export async function fetchAndUse(
-  fetch: () => Promise<void>,
-  use: () => Promise<void>,
-): Promise<Error | null> {
-  for (let damage = ""; ;) {
-    const fault = await fetch().then(
-      () => null,
-      (error: unknown) => error as Error,
-    );
-    try {
-      if (fault === null) await use();
-      return fault;
-    } catch (error) {
-      if (!isDamage(error) || errorMessage(error) === damage) throw error;
-      damage = errorMessage(error);
-    }
-  }
 }

@@ -1,33 +1,39 @@
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hasDigest } from "../../../transfer/digest.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
-import { digestBlock, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
+import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { STALL_MS_MAX } from "../../../transfer/stream.ts";
 import { Receipts } from "../receipts.ts";
 import { DamagedBlock, StoredTree } from "../trees/block-store.ts";
 import { shareThread } from "../../workers/worker-calls.ts";
+import { Journal } from "../trees/journal.ts";
+import { PlacedBlocks, PlannedFolder } from "../trees/placed-blocks.ts";
 import type { Service } from "./grants.ts";
 
 /** The nodes of a gang begin to fetch within about this time of each other. */
 const GANG_SPREAD_MS = 3_000;
 const LOOK_EVERY_MS = 5;
 
-/** @param isArriving whether this node is fetching the tree */
+/** Serves a tree's blocks, also from the folders into which this node has written them. @param isArriving whether it is doing so */
 export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Service {
   const beginsBy = performance.now() + GANG_SPREAD_MS;
+  const [own, placed] = [new PlannedFolder(tree.store, basename(tree.folder)), new PlacedBlocks(tree.store)];
   return async (request) => {
+    if (request.verb === "journal") return new Journal(tree, request.journal).read(request.offset);
     if (request.verb !== "get" && request.verb !== "check" && request.verb !== "await") return undefined;
     const { verb, digest } = request;
     const arrivesBy = performance.now() + STALL_MS_MAX / 2;
     if (verb === "await")
-      while (!tree.has(digest) && performance.now() < (isArriving() ? arrivesBy : beginsBy))
+      while (
+        !tree.has(digest) &&
+        !own.has(digest) &&
+        performance.now() < (isArriving() ? arrivesBy : beginsBy)
+      )
         await sleep(LOOK_EVERY_MS);
-    try {
-      return verb === "check" ? tree.read(digest) : await tree.readUnchecked(digest);
-    } catch (error) {
-      if (error instanceof DamagedBlock) return NO_DATA;
-      throw error;
-    }
+    const block = verb === "check" ? tree.readIfIntact(digest) : await tree.readUnchecked(digest);
+    return block?.length ? block : ((own.has(digest) ? own.read(digest) : placed.read(digest)) ?? NO_DATA);
   };
 }
 
@@ -59,7 +65,7 @@ export class Upload {
         tree.adopt(digest)
         ? Buffer.of(1)
         : NO_DATA;
-    if (digestBlock(data) !== digest)
+    if (!hasDigest(data, digest))
       throw new Interrupted(`block ${digest.slice(0, 12)} arrived with a wrong hash`);
     if (!tree.adopt(digest)) await tree.receive(data, digest);
     this.#receipts.add(digest);

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { syncToDisk } from "../../../runtime/durable-file.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { takeBuffer } from "../../../transfer/buffers.ts";
+import { digestBlock, hasDigest, isBlockDigest } from "../../../transfer/digest.ts";
 import { readStart, readStartSync, writeAt, writeAtSync } from "../../../transfer/direct-io.ts";
 import {
-  digestBlock,
-  type Root,
   BLOCK_BYTES,
   decodeManifest,
-  encodeManifest,
+  ManifestWriter,
   type Entry,
+  type Root,
 } from "../../../transfer/manifest.ts";
 import { setAsideUnreadable, takeBackIfReadable } from "../unreadable.ts";
 import { withDaemonRights } from "./rights.ts";
@@ -34,27 +34,31 @@ export class DamagedBlock extends Error {
  * The calls block their thread, so only worker processes make them.
  */
 export class StoredTree {
+  readonly store: string;
+  readonly folder: string;
   readonly #pool: string;
-  readonly #folder: string;
 
-  constructor(store: string, name: string) {
-    if (!/^\w[\w.]*$/.test(name)) throw new Error(`${JSON.stringify(name)} is not the name of a tree`);
+  /** @param name null to read the blocks of all trees */
+  constructor(store: string, name: string | null) {
+    if (name !== null && !/^\w[\w.]*$/.test(name))
+      throw new Error(`${JSON.stringify(name)} is not the name of a tree`);
+    this.store = store;
     this.#pool = join(store, "blocks");
-    this.#folder = join(store, "trees", name);
+    this.folder = name === null ? this.#pool : join(store, "trees", name);
   }
 
   /** Keeps the blocks that an interrupted call has left. */
   create(): this {
     withDaemonRights(() => {
-      for (const folder of [this.#pool, this.#folder]) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-      fs.utimesSync(this.#folder, new Date(), new Date());
+      for (const folder of [this.#pool, this.folder]) fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+      fs.utimesSync(this.folder, new Date(), new Date());
     });
     return this;
   }
 
   /** The digest of the root block; null before the manifest is written. */
   get id(): string | null {
-    const path = join(this.#folder, ROOT_FILE);
+    const path = join(this.folder, ROOT_FILE);
     return withDaemonRights(() => (fs.existsSync(path) ? fs.readFileSync(path, "latin1") || null : null));
   }
 
@@ -114,19 +118,22 @@ export class StoredTree {
         return Buffer.alloc(0);
       }
     });
-    if (digestBlock(data) === digest) return data;
+    if (hasDigest(data, digest)) return data;
     if (data.length > 0) withDaemonRights(() => fs.truncateSync(this.#path(digest)));
     throw new DamagedBlock(`block ${digest.slice(0, 12)} is damaged or missing`);
   }
 
   /** Stores the manifest, and returns the tree's id. */
-  writeManifest(entries: Iterable<{ readonly path: string }>): string {
-    return this.writeRoot({ manifest: Array.from(encodeManifest(entries), (block) => this.write(block)) });
+  writeManifest(entries: Iterable<{ readonly path: string }>, root: Pick<Root, "isIndex"> = {}): string {
+    return this.writeRoot({
+      ...root,
+      manifest: new ManifestWriter((block) => this.write(block)).end(entries),
+    });
   }
 
   writeRoot(root: Root): string {
     const id = this.write(Buffer.from(JSON.stringify(root)));
-    withDaemonRights(() => fs.writeFileSync(join(this.#folder, ROOT_FILE), id));
+    withDaemonRights(() => fs.writeFileSync(join(this.folder, ROOT_FILE), id));
     return id;
   }
 
@@ -139,15 +146,41 @@ export class StoredTree {
     return decodeManifest(digests.map((digest) => this.read(digest)));
   }
 
-  /** Resolves once the tree would outlast a power failure. */
-  async sync(): Promise<void> {
+  /** The digests of its files' blocks, some of them several times. */
+  *fileBlocks(id: string): Generator<string, void> {
+    if (this.root(id).isIndex) return;
+    for (const entry of this.entries(id)) if (entry.kind === "file") yield* entry.blocks;
+  }
+
+  /** Null if the tree lacks the block, or if it is damaged. */
+  readIfIntact(digest: string): Buffer | null {
+    try {
+      return hasBytes(this.#path(digest)) ? this.read(digest) : null;
+    } catch (error) {
+      if (error instanceof DamagedBlock) return null;
+      throw error;
+    }
+  }
+
+  /** Whether the tree has had this block, and it was found damaged. */
+  isDamaged(digest: string): boolean {
+    return fs.statSync(this.#path(digest), { throwIfNoEntry: false })?.size === 0;
+  }
+
+  /** Whether another tree has this block of it too. */
+  isShared(digest: string): boolean {
+    return fs.statSync(this.#path(digest)).nlink > 2;
+  }
+
+  /** Resolves once these blocks of the tree would outlast a power failure. */
+  async sync(isChosen: (digest: string) => boolean): Promise<void> {
     const names = [
       ".",
       "..",
-      ...fs.readdirSync(this.#folder).filter((name) => !name.startsWith(DRAFT)),
+      ...fs.readdirSync(this.folder).filter((name) => isBlockDigest(name) && isChosen(name)),
     ].values();
     const syncNext = async (): Promise<void> => {
-      for (const name of names) await syncToDisk(join(this.#folder, name));
+      for (const name of names) await syncToDisk(join(this.folder, name));
     };
     await Promise.all(Array.from({ length: SYNCS_AT_ONCE }, syncNext));
   }
@@ -159,9 +192,9 @@ export class StoredTree {
 
   /** Its name is free after the first step. */
   *removeInSteps(): Generator<void, void> {
-    if (!fs.existsSync(this.#folder)) return;
-    const removed = join(this.#folder, `../removed.${randomBytes(8).toString("hex")}`);
-    fs.renameSync(this.#folder, removed);
+    if (!fs.existsSync(this.folder)) return;
+    const removed = join(this.folder, `../removed.${randomBytes(8).toString("hex")}`);
+    fs.renameSync(this.folder, removed);
     for (const name of fs.readdirSync(removed)) {
       fs.rmSync(join(removed, name), { force: true });
       const pooled = join(this.#pool, name);
@@ -173,9 +206,8 @@ export class StoredTree {
 
   /** A new path, if the disk has space. */
   #draft(bytes: number): string {
-    if (!hasSpace(fs.statfsSync(this.#folder), bytes))
-      throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
-    return `${this.#folder}/${DRAFT}${randomUUID()}`;
+    needSpace(this.folder, bytes);
+    return `${this.folder}/${DRAFT}${randomUUID()}`;
   }
 
   #publish(draft: string, digest: string): void {
@@ -187,14 +219,19 @@ export class StoredTree {
   }
 
   #path(digest: string): string {
-    if (!/^[0-9a-f]{64}$/.test(digest)) throw new Error(`${JSON.stringify(digest)} is not a digest`);
-    return `${this.#folder}/${digest}`;
+    if (!isBlockDigest(digest)) throw new Error(`${JSON.stringify(digest)} is not a digest`);
+    return `${this.folder}/${digest}`;
   }
 }
 
 /** Whether copies may take so many more bytes of this disk. */
 export function hasSpace({ bavail, blocks, bsize }: fs.StatsFs, bytes: number): boolean {
   return bavail * bsize - bytes >= Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20);
+}
+
+export function needSpace(folder: string, bytes: number): void {
+  if (!hasSpace(fs.statfsSync(folder), bytes))
+    throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
 }
 
 function hasBytes(path: string): boolean {
@@ -206,7 +243,7 @@ function storedBytes(path: string): number {
 }
 
 /** False if another process has come first, or the file has as many links as it may have. */
-function tryLink(from: string, to: string): boolean {
+export function tryLink(from: string, to: string): boolean {
   try {
     fs.linkSync(from, to);
     return true;

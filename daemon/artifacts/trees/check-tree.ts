@@ -3,6 +3,7 @@ import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { shareThread } from "../../workers/worker-calls.ts";
 import { pauseAfterVerifying } from "../verify-rate.ts";
 import { DamagedBlock, StoredTree } from "./block-store.ts";
+import { PlacedBlocks } from "./placed-blocks.ts";
 
 /** As `CopyCheck`. */
 export async function checkTree(
@@ -12,6 +13,7 @@ export async function checkTree(
   signal: AbortSignal,
 ): Promise<boolean> {
   const tree = new StoredTree(store, id);
+  const placed = new PlacedBlocks(store);
   const digests = new Set<string>();
   let isWhole = true;
   const noteDamage = (error: unknown): void => {
@@ -19,9 +21,9 @@ export async function checkTree(
     isWhole = false;
   };
   try {
-    for (const entry of tree.entries(id)) {
+    for (const digest of tree.fileBlocks(id)) {
       await shareThread();
-      if (entry.kind === "file") for (const digest of entry.blocks) digests.add(digest);
+      digests.add(digest);
     }
   } catch (error) {
     noteDamage(error);
@@ -30,6 +32,9 @@ export async function checkTree(
   for (const digest of digests)
     try {
       await shareThread();
+      // A cache that the mesh has to count on becomes a copy.
+      const cached = tree.has(digest) || tree.adopt(digest) ? null : placed.read(digest);
+      if (cached !== null) await tree.receive(cached, digest);
       if (!tree.has(digest)) isWhole = false;
       else if (verify) {
         const block = tree.read(digest);

@@ -14,11 +14,10 @@ export function* replayInOrder<E>(
   time: (entry: E) => number,
 ): Generator<E, void> {
   const sorted = entries.toSorted((a, b) => time(a) - time(b));
-  const gaps = sorted
-    .map((entry, nth) => ({ entry, ms: time(entry) - time(sorted[nth - 1] ?? entry) }))
-    .filter(({ ms }) => ms > 0);
-  const longest = gaps.toSorted((a, b) => b.ms - a.ms).slice(0, TICKS_MAX.longest);
-  const afterTick = new Set([...longest, ...gaps.slice(-TICKS_MAX.newest)].map(({ entry }) => entry));
+  const gapBefore = (nth: number): number => time(sorted[nth] as E) - time(sorted[Math.max(0, nth - 1)] as E);
+  const gaps = [...sorted.keys()].filter((nth) => gapBefore(nth) > 0);
+  const longest = gaps.toSorted((a, b) => gapBefore(b) - gapBefore(a)).slice(0, TICKS_MAX.longest);
+  const afterTick = new Set([...longest, ...gaps.slice(-TICKS_MAX.newest)].map((nth) => sorted[nth]));
   const readClock = (): number => {
     utimesSync(folder, new Date(), new Date());
     return statSync(folder).ctimeMs;

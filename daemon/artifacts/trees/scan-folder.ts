@@ -29,15 +29,18 @@ export type Listing = ReadonlyMap<string, Scanned>;
 /**
  * Lists all that is below a folder, which may change meanwhile. Follows no link, enters no other file system, and leaves out
  * devices, pipes and sockets.
+ *
+ * @param before an earlier listing, whose unchanged entries take no further memory
  */
-export function scanFolder(folder: string, isExcluded?: Exclusion): Listing {
+export function scanFolder(folder: string, isExcluded?: Exclusion, before?: Listing): Listing {
   const listing = new Map<string, Scanned>();
   const top = lstatSync(folder, { throwIfNoEntry: false });
   const waiting = top?.isDirectory() === true ? [""] : [];
   let files = 0;
   for (const parent of waiting)
     for (const name of unlessGone(() => readdirSync(pathOnDisk(folder, parent), "latin1")) ?? []) {
-      const path = parent + name;
+      // A sum of strings would keep its two halves in memory.
+      const path = [parent, name].join("");
       const onDisk = pathOnDisk(folder, path);
       const found = unlessGone(() => lstatSync(onDisk));
       if (found === null || isExcluded?.(found.isDirectory() ? `${path}/` : path)) continue;
@@ -50,7 +53,19 @@ export function scanFolder(folder: string, isExcluded?: Exclusion): Listing {
         throw new Error(`the folder has more than ${TREE_FILES_MAX} files: keep fewer files in it`);
       const { ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs } = found;
       const [mode, size] = [found.mode & 0o777, kind === "file" ? found.size : 0];
-      listing.set(path, { path, kind, mode, size, ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs, target });
+      const old = before?.get(path);
+      if (
+        old?.ino === ino &&
+        old.ctimeMs === ctimeMs &&
+        old.mtimeMs === mtimeMs &&
+        old.atimeMs === atimeMs &&
+        old.size === size &&
+        old.mode === mode &&
+        old.target === target &&
+        old.kind === kind
+      )
+        listing.set(old.path, old);
+      else listing.set(path, { path, kind, mode, size, ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs, target });
     }
   return listing;
 }

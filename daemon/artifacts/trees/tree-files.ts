@@ -19,8 +19,9 @@ export class TreeFiles {
   constructor(store: string, id: string) {
     this.id = id;
     this.#tree = new StoredTree(store, id);
-    for (const entry of this.#tree.entries(id))
-      if (entry.kind !== "folder" && !this.#byPath.has(entry.path)) this.#byPath.set(entry.path, entry);
+    for (const entry of this.#tree.entries<Entry & { readonly isHidden?: true }>(id))
+      if (entry.kind !== "folder" && !entry.isHidden && !this.#byPath.has(entry.path))
+        this.#byPath.set(entry.path, entry);
     this.#inOrder = [...this.#byPath.values()];
   }
 

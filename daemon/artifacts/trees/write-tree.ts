@@ -1,20 +1,35 @@
 import * as fs from "node:fs";
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
-import { isWholeBlock, writeAll, writeAtSync } from "../../../transfer/direct-io.ts";
-import { parentPath, pathOnDisk, shownPath, type Entry, type FileEntry } from "../../../transfer/manifest.ts";
+import { writeAll } from "../../../transfer/direct-io.ts";
+import {
+  BLOCK_BYTES,
+  parentPath,
+  pathOnDisk,
+  shownPath,
+  type Entry,
+  type FileEntry,
+} from "../../../transfer/manifest.ts";
+import type { StoredTree } from "./block-store.ts";
 import { replayInOrder } from "./replay-in-order.ts";
 import { scanFolder, type Exclusion, type Scanned } from "./scan-folder.ts";
 
 export interface WriteOptions<E> {
-  /** A checked block, which may be in the buffer. */
-  readonly read: (digest: string, buffer: Buffer) => Buffer;
   /** Whether the file or link that the folder has at this entry's path is already the right one. */
   readonly isThere: (entry: E, found: Scanned) => boolean;
-  readonly onBytes: (bytes: number) => void;
-  /** The files go through the page cache, so that their reader does not wait for the disk. */
-  readonly isReadNext?: true;
+  /** The folder's files are those of an interrupted call, and keep their bytes. */
+  readonly isResumed?: boolean;
   /** Such entries of the folder stay. */
   readonly isExcluded?: Exclusion | undefined;
+  /** May move an earlier copy of the file to this path, and says whether it has. */
+  readonly reuse?: (entry: FileEntry, to: fs.PathLike) => boolean;
+}
+
+/** A folder whose files have yet to get their bytes. */
+export interface Layout<E> {
+  /** Each with its inode. */
+  readonly files: ReadonlyMap<E & FileEntry, number>;
+  /** Gives all entries their times and modes. */
+  stamp(): void;
 }
 
 /**
@@ -22,11 +37,11 @@ export interface WriteOptions<E> {
  *
  * @param entries parents before their children
  */
-export function writeTree<E extends Entry>(
+export function layOutTree<E extends Entry>(
   folder: string,
   entries: readonly E[],
   options: WriteOptions<E>,
-): void {
+): Layout<E> {
   const kept = deleteOthers(folder, entries, options);
   const folders = new Map<string, Entry | null>([["", null]]);
   for (const entry of entries) {
@@ -37,28 +52,46 @@ export function writeTree<E extends Entry>(
   }
   const changed: readonly Entry[] = entries.filter(({ kind, path }) => kind === "folder" || !kept.has(path));
   const created = new Set<Entry>();
+  const files = new Map<E & FileEntry, number>();
   const create = (entry: Entry | null | undefined): void => {
     if (!entry || created.has(entry)) return;
-    created.add(entry);
+    if (entry.kind === "folder") created.add(entry);
     create(folders.get(parentPath(entry.path)));
     if (kept.delete(entry.path)) return;
     const path = pathOnDisk(folder, entry.path);
     if (entry.kind === "folder") fs.mkdirSync(path, { mode: 0o700 });
     else if (entry.kind === "link") fs.symlinkSync(Buffer.from(entry.target, "latin1"), path);
-    else if (entry.times) fs.closeSync(fs.openSync(path, "wx", 0o600));
+    else
+      files.set(
+        entry as E & FileEntry,
+        createFile(path, entry, options.isResumed ?? options.reuse?.(entry, path)),
+      );
   };
   for (const entry of replayInOrder(folder, changed, ({ times }) => times?.[0] ?? 0)) create(entry);
-  writeFiles(
-    folder,
-    changed.filter((entry) => entry.kind === "file"),
-    options,
-  );
-  const timed = changed.filter(({ kind, times }) => kind === "folder" || times).toReversed();
+  return { files, stamp: () => stampEntries(folder, changed) };
+}
+
+function createFile(path: fs.PathLike, entry: FileEntry, mayExist = false): number {
+  const { O_CREAT, O_EXCL, O_NOFOLLOW, O_WRONLY } = fs.constants;
+  if (entry.blocks.length < entry.size / BLOCK_BYTES)
+    throw new Error(`the manifest lacks blocks of ${shownPath(entry.path)}`);
+  const file = fs.openSync(path, O_WRONLY | O_CREAT | O_NOFOLLOW | (mayExist ? 0 : O_EXCL), 0o600);
+  try {
+    // Writes that extend a file wait for each other.
+    if (entry.size > BLOCK_BYTES) fs.ftruncateSync(file, entry.size);
+    return fs.fstatSync(file).ino;
+  } finally {
+    fs.closeSync(file);
+  }
+}
+
+function stampEntries(folder: string, entries: readonly Entry[]): void {
+  const timed = entries.filter(({ kind, times }) => kind !== "link" || times).toReversed();
   for (const entry of replayInOrder(folder, timed, ({ times }) => times?.[1] ?? 0)) {
     const { mtimeMs = 0, times } = entry;
     // Hugging Face's Trainer finds its oldest checkpoint by the times of the folders (transformers/trainer_utils.py).
     fs.lutimesSync(pathOnDisk(folder, entry.path), (times?.[2] ?? mtimeMs) / 1_000, mtimeMs / 1_000);
-    if (entry.kind === "folder") fs.chmodSync(pathOnDisk(folder, entry.path), entry.mode & 0o777);
+    if (entry.kind !== "link") fs.chmodSync(pathOnDisk(folder, entry.path), entry.mode & 0o777);
   }
 }
 
@@ -66,9 +99,10 @@ export function writeTree<E extends Entry>(
 function deleteOthers<E extends Entry>(
   folder: string,
   entries: readonly E[],
-  { isThere, isExcluded }: WriteOptions<E>,
+  { isThere, isExcluded, isResumed }: WriteOptions<E>,
 ): Set<string> {
-  const wanted = new Map(entries.map((entry) => [entry.path, entry]));
+  const wanted = new Map(entries.values().map((entry) => [entry.path, entry]));
+  if (wanted.size < entries.length) throw new Error("the manifest names a path twice");
   const present = [...scanFolder(folder, isExcluded).values()];
   for (const { kind, path, mode } of present)
     if (kind === "folder") fs.chmodSync(pathOnDisk(folder, path), mode | 0o700);
@@ -77,40 +111,31 @@ function deleteOthers<E extends Entry>(
     const entry = wanted.get(found.path);
     if (entry?.kind === found.kind && (found.kind === "folder" || isThere(entry, found)))
       kept.add(found.path);
+    else if (isResumed && entry?.kind === "file" && found.kind === "file")
+      fs.chmodSync(pathOnDisk(folder, found.path), 0o600);
     else if (found.kind === "folder") fs.rmSync(pathOnDisk(folder, found.path), { recursive: true });
     else fs.unlinkSync(pathOnDisk(folder, found.path));
   }
   return kept;
 }
 
-/** Files that share a block are written together, so that it is read once. */
-function writeFiles(
-  folder: string,
-  files: readonly FileEntry[],
-  { read, onBytes, isReadNext }: Pick<WriteOptions<Entry>, "read" | "onBytes" | "isReadNext">,
-): void {
+/** Fills laid-out files from a tree of this node. Files that share a block are written together, so that it is read once. */
+export function writeFiles(folder: string, files: Iterable<FileEntry>, tree: StoredTree): void {
   const buffer = takeBuffer();
   let last: { readonly digest: string; readonly data: Buffer } | null = null;
-  const inOrder = [...Map.groupBy(files, ({ blocks }) => blocks[0]).values()].flat();
-  for (const { path, mode, mtimeMs, size, blocks, offset = 0, times } of inOrder) {
-    const file = fs.openSync(
-      pathOnDisk(folder, path),
-      times ? fs.constants.O_WRONLY | fs.constants.O_NOFOLLOW : "wx",
-      0o600,
-    );
+  for (const { path, size, blocks, offset = 0 } of [
+    ...Map.groupBy(files, (one) => one.blocks[0]).values(),
+  ].flat()) {
+    const file = fs.openSync(pathOnDisk(folder, path), fs.constants.O_WRONLY | fs.constants.O_NOFOLLOW);
     try {
       let written = 0;
       for (const digest of blocks) {
-        if (last === null || last.digest !== digest) last = { digest, data: read(digest, buffer) };
+        if (last === null || last.digest !== digest) last = { digest, data: tree.read(digest, buffer) };
         const data = last.data.subarray(offset, offset + size - written);
-        if (isWholeBlock(data) && !isReadNext) writeAtSync(pathOnDisk(folder, path), data, written);
-        else writeAll(file, data, written);
+        writeAll(file, data, written);
         written += data.length;
-        onBytes(data.length);
       }
       if (written !== size) throw new Error(`the manifest lacks blocks of ${shownPath(path)}`);
-      fs.futimesSync(file, mtimeMs / 1_000, mtimeMs / 1_000);
-      fs.fchmodSync(file, mode & 0o777);
     } finally {
       fs.closeSync(file);
     }

@@ -13,7 +13,7 @@ const maintenance = z.array(
 const TOPICS = {
   spot: {
     about: "spot interruptions",
-    everyMs: 5_000,
+    everyMs: 1_000,
     path: "/latest/meta-data/spot/instance-action",
   },
   rebalance: {

@@ -32,7 +32,7 @@ export type ListenerOptions = {
   /** Serves callers without a valid certificate. It must offer only calls that prove themselves. */
   readonly joining: grpc.Server;
   /** Takes over a paused connection that asks for `transfer.gpumesh`, before its handshake, and must close it. */
-  readonly onTransfer?: (socket: Socket) => void;
+  readonly onTransfer?: (socket: Socket, serverName: string) => void;
   /** The same for the stream of a mounted folder. */
   readonly onFolder?: (socket: Socket, serverName: string) => void;
   /** The same for `client.gpumesh`. */
@@ -258,8 +258,8 @@ class TwoEndpointListener implements Listener {
         case "refused":
           return this.#refuse(connection, hello.reason);
         case "hello":
-          if (hello.serverName === TRANSFER_SERVER_NAME && this.#options.onTransfer)
-            return this.#options.onTransfer(socket);
+          if (hello.serverName?.endsWith(TRANSFER_SERVER_NAME) && this.#options.onTransfer)
+            return this.#options.onTransfer(socket, hello.serverName);
           if (hello.serverName?.endsWith(FOLDER_DOMAIN) && this.#options.onFolder)
             return this.#options.onFolder(socket, hello.serverName);
           if (hello.serverName === "client.gpumesh" && this.#options.onClientDownload)

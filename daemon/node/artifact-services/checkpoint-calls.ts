@@ -33,16 +33,36 @@ export function checkpointPeerCalls({
   | "ReportCheckpoint"
 > {
   return {
-    GrantTransfer: unary((call) => transfers.grantBlocks(call.request.tree, peerKey(call))),
-    KeepTree: unary(async ({ request: { id, from, labelJson } }, signal) => {
-      await transfers.fetch({ id, from }, { signal }).catch(async (error: unknown) => {
-        // After any other failure the blocks stay for the next try.
-        if (isDiskFull(error)) await collector.release(id).catch(() => undefined);
-        throw error;
-      });
-      if (labelJson !== "") await transfers.label(id, labelJson);
-      return {};
+    GrantTransfer: unary((call) => {
+      const { tree, lane } = call.request;
+      return transfers.grantBlocks(tree, peerKey(call), lane, (bytes) => checkpoints.noteSent(tree, bytes));
     }),
+    KeepTree: unary(
+      async ({ request: { id, from, bytes, labelJson, nameThere, incoming, journal, isUrgent } }, signal) => {
+        using _ = isUrgent ? transfers.lanes.hurry() : null;
+        const wanted = { id, from, bytes, nameThere: nameThere || id };
+        if (journal !== "") {
+          await transfers
+            .follow({ ...wanted, name: incoming }, journal, { signal })
+            .catch(async (error: unknown) => {
+              await transfers.discard([incoming]);
+              throw error;
+            });
+          return {};
+        }
+        try {
+          await transfers.fetch(wanted, { signal });
+        } catch (error) {
+          // After any other failure the blocks stay for the next try.
+          if (isDiskFull(error)) await collector.release(id).catch(() => undefined);
+          throw error;
+        } finally {
+          await transfers.discard([incoming]);
+        }
+        if (labelJson !== "") await transfers.label(id, labelJson);
+        return {};
+      },
+    ),
     ReleaseTree: unary(({ request }) => collector.release(request.id).then(() => ({}))),
     ObserveDirectory: unary(({ request }) =>
       checkpoints
@@ -55,10 +75,12 @@ export function checkpointPeerCalls({
         .directory(attempt)
         .pin(action as PinAction, { generation, version, revision, at: at as CaptureRequest["at"] }),
     })),
-    CaptureDirectory: unary(async ({ request: { attempt, generation, at, version, isPinned } }, signal) => {
-      const request = { generation, isPinned, version, at: at as CaptureRequest["at"] };
-      return (await checkpoints.directory(attempt).capture(request, { signal })) ?? {};
-    }),
+    CaptureDirectory: unary(
+      async ({ request: { attempt, generation, at, version, isPinned, journal, bytes } }, signal) => {
+        const request = { generation, isPinned, journal, bytes, version, at: at as CaptureRequest["at"] };
+        return (await checkpoints.directory(attempt).capture(request, { signal })) ?? {};
+      },
+    ),
     PruneDirectory: unary(async ({ request: { attempt, generation, folders } }) => {
       await checkpoints.directory(attempt).prune(generation, folders);
       return {};

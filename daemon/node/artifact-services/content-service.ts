@@ -5,7 +5,7 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
-import { makeSecondCopy } from "../../artifacts/second-copy.ts";
+import { makeSecondCopy, takesBlake3 } from "../../artifacts/second-copy.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { userOfJob } from "../../executor/run-as.ts";
 import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
@@ -44,13 +44,14 @@ export function contentCalls(
           owner,
           receipts: receiptsFolder(receiptsRoot, confinementOf(call).workspace),
         };
+        const blake3 = await takesBlake3(mesh);
         const { id, bytes } = await transfers.receive(
           sender,
-          (grant) => call.write({ grant }),
+          (grant) => call.write({ grant, blake3 }),
           abortedBy(call),
         );
         const nodes = await makeSecondCopy(mesh, id, (peer, done) =>
-          peer.keepTree({ id, from: [mesh.self] }, done),
+          peer.keepTree({ id, bytes, from: [mesh.self] }, done),
         );
         call.write({ stored: { id, bytes, nodes } });
         call.end();

@@ -24,7 +24,7 @@ const CALL_MS_MAX = 15_000;
 interface StorageOptions
   extends
     Omit<BlobStoreOptions, "folder">,
-    Pick<TransfersOptions, "credentials" | "transferLimit">,
+    Pick<TransfersOptions, "credentials" | "transferLimit" | "transferLanes">,
     Pick<FolderServerOptions, "runAs" | "deadlineMs"> {
   readonly folders: Pick<DataFolder, "path" | "scratch" | "jobs" | "contents" | "dataSets">;
   /** The attempts that have not stopped on this node. */
@@ -58,7 +58,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   ending.addEventListener("abort", () => transfers.stop());
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
   const batches = new ItemBatches(blobStore);
-  const isUnpacked = (tree: string): boolean => dataSets.has(tree);
+  const isUnpacked = (tree: string): boolean => dataSets.has(tree.split(".", 1)[0] ?? tree);
   const { coverage } = blobStore.results;
   const checkpoints = new Checkpoints({ ...options, coverage, isUnpacked, transfers, steps, ending });
   const served = new FolderServer({

@@ -37,13 +37,16 @@ export interface CheckpointRecord {
   /** The attempt that has saved it; 0 for one of the job that this one resumes. */
   readonly attempt: number;
   /**
-   * With `snapshot`: one tree of the whole directory. Before format 3: a tar file for each node that saves, in the order of
-   * the gang. Empty for a shared directory, which is not copied.
+   * With `snapshot`: one tree of the whole directory; or, from format 5 on, a tree with only its manifest, and then a tree with
+   * the files of each node that has saved any. Before format 3: a tar file for each node that saves, in the order of the gang.
+   * Empty for a shared directory, which is not copied.
    */
   readonly parts: readonly Code[];
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
+  /** Format 5. Of the newest large save: the most that one node had saved, and the time until all was replicated. */
+  readonly copy?: { readonly bytes: number; readonly ms: number };
   /** Format 5, for nodes with separate directories. */
   readonly gang?: GangWrites;
   /**
@@ -77,9 +80,10 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
         nodes: z.array(name).min(1).max(16),
       }),
     )
-    .max(GANG_NODES_MAX),
+    .max(GANG_NODES_MAX + 1),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   savedBytes: count.exactOptional(),
+  copy: z.object({ bytes: count, ms: count }).exactOptional(),
   gang: gangWrites.exactOptional(),
 });
 
@@ -94,3 +98,9 @@ export function savingNodes({ savedBy }: Checkpoint, nodeCount: number): number 
 
 /** Begins the problem of a job whose newest checkpoint has only one copy. */
 export const NOT_REPLICATED = "cannot replicate to any other node";
+
+/** Begins the activity of a node that sends a large save. */
+export const REPLICATING = "is replicating the checkpoint";
+
+/** From this size on, a node's save is sent while it is stored, and its time is noted. */
+export const LARGE_SAVE_BYTES = 16e6;

@@ -38,6 +38,8 @@ export interface NodeFacts {
   readonly architecture?: string;
   /** Whether it can give a job mounts of its own; absent if its daemon does not say. */
   readonly canMount?: boolean;
+  /** How long before an eviction its cloud gives notice; absent if it listens to none. */
+  readonly noticeMs?: number;
   /** Its disk holds a copy of the mesh's state, and with it the key of the mesh's authority. */
   readonly holdsKey?: true;
 }

@@ -1,5 +1,5 @@
 import { LAST_WORD_MS, stopGraceMs } from "../job/time-limits.ts";
-import type { JobSpec } from "../job/job.ts";
+import type { JobRecord, JobSpec } from "../job/job.ts";
 import type { NodeFault, NodeRecord } from "./node.ts";
 
 /**
@@ -30,13 +30,15 @@ export interface EvictionDeadline {
  * eviction moves them at once, a reboot as late as they can still save their work.
  *
  * @param jobs what runs there
+ * @param copyMs the sum of their `copyReserveMs`
  */
 export function evictionDeadlineOf(
   { facts }: Pick<NodeRecord, "facts">,
   jobs: readonly Pick<JobSpec, "stopGrace">[],
   now: number,
+  copyMs = 0,
 ): EvictionDeadline | null {
-  const saveMs = Math.max(0, ...jobs.map(stopGraceMs)) + LAST_WORD_MS + ORDER_MS_MAX;
+  const saveMs = Math.max(0, ...jobs.map(stopGraceMs)) + copyMs + LAST_WORD_MS + ORDER_MS_MAX;
   const deadlines = (facts?.faults ?? []).flatMap(
     ({ kind, reason, stopsJobs, notice }): EvictionDeadline[] => {
       if (!stopsJobs) return [];
@@ -45,6 +47,11 @@ export function evictionDeadlineOf(
     },
   );
   return deadlines.toSorted((a, b) => a.at - b.at)[0] ?? null;
+}
+
+/** The part of a notice that is kept for the copy of a job's last save. A copy may take half as long again as the one before. */
+export function copyReserveMs({ steps }: Pick<JobRecord, "steps">): number {
+  return Math.round(1.5 * (steps?.at(-1)?.copy?.ms ?? 0));
 }
 
 /** When the machine's cloud ends everything there (Unix ms); Infinity if nobody knows of that. */

@@ -1,11 +1,17 @@
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
-import { isReady, SCRATCH_FAULT, UNREACHABLE_FAULT, type NodeRecord } from "../../model/node/node.ts";
+import {
+  hasNotice,
+  isReady,
+  SCRATCH_FAULT,
+  UNREACHABLE_FAULT,
+  type NodeRecord,
+} from "../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 
 type View = Pick<StateView, "nodes" | "cloud">;
 
-const CANDIDATES_MAX = 4;
+export const CANDIDATES_MAX = 4;
 
 /** How likely files on a node are to be there later, from worst to best. */
 export const DURABILITY = { going: 0, away: 1, spot: 2, scaled: 3, permanent: 4 } as const;
@@ -64,14 +70,17 @@ export function replicaCandidates(
   job: JobRecord | undefined,
   holders: readonly string[],
   fits: (node: NodeId) => boolean = () => true,
+  count = CANDIDATES_MAX,
 ): readonly NodeId[] {
   const gang = new Set<string>(job && activeAttempt(job)?.parts.map(({ node }) => node));
   const domains = new Set(
     holders.flatMap((name) => view.nodes.get(nodeId(name))?.facts?.failureDomain ?? []),
   );
-  const previous = job?.steps?.at(-1)?.parts[0]?.nodes ?? [];
+  const parts = job?.steps?.at(-1)?.parts ?? [];
+  const previous = parts.length === 1 ? (parts[0]?.nodes ?? []) : [];
   const cost = (node: NodeRecord): number =>
     [
+      hasNotice(node),
       !isReady(node),
       node.facts?.spot === true,
       view.cloud.machines.has(node.id),
@@ -83,10 +92,11 @@ export function replicaCandidates(
   const nodes = [...view.nodes.values()].filter(
     ({ id }) => canHold(view, id) && !holders.includes(id) && fits(id),
   );
-  const spread = job?.id ?? view.nodes.get(nodeId(holders[0] ?? "-"))?.number ?? 0;
+  const spread =
+    (parts.length > 1 ? undefined : job?.id) ?? view.nodes.get(nodeId(holders[0] ?? "-"))?.number ?? 0;
   return nodes
     .map((node, index) => ({ id: node.id, cost: cost(node), turn: (index + spread) % nodes.length }))
     .toSorted((a, b) => a.cost - b.cost || a.turn - b.turn)
-    .slice(0, CANDIDATES_MAX)
+    .slice(0, count)
     .map(({ id }) => id);
 }

@@ -117,9 +117,19 @@ function dueCopy(view: StateView, offer: Offer, artifact: Artifact): DueCopy | n
   if (why !== null) return { artifact, why, notBefore: 0, safe };
   const lacksCopy =
     safe < Math.min(copies, isAtRest(view, artifact, holders) ? offer.permanent : offer.nodes);
-  const isExposed = copies > 1 && bestOf(view, holders) < offer.best;
+  const isExposed =
+    copies > 1 && bestOf(view, holders) < Math.min(offer.best, durabilityNeeded(view, artifact, holders));
   if (!(lacksCopy || isExposed) || !canRepair(view, artifact, holders)) return null;
   return { artifact, why: "repair", notBefore: waitsUntil(view, artifact, holders), safe };
+}
+
+/** No pool deletes the machines of a running gang, so these may hold its checkpoint among themselves. */
+function durabilityNeeded(view: StateView, { kind, job: id }: Artifact, holders: readonly NodeId[]): number {
+  if (holders.some((node) => view.cloud.machines.get(node)?.evacuatingSince !== undefined))
+    return DURABILITY.permanent;
+  const job = kind === "checkpoint" && id !== undefined ? view.jobs.get(id) : undefined;
+  const isGang = job !== undefined && !isTerminal(job.state) && job.spec.nodeCount > 1;
+  return isGang && supports(view, "checkpointParts") ? DURABILITY.scaled : DURABILITY.permanent;
 }
 
 /** Null unless these results are at risk, and should be moved now. */

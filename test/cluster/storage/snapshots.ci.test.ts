@@ -51,8 +51,7 @@ it("gives each node the shards of all, as their user, after a node has died in t
   );
   await untilBytes(id, 10_000_000);
   const gang = await gangOf(id);
-  const outside = (await checkpoint(id)).nodes.filter((node) => !gang.includes(node));
-  expect(outside).toEqual([expect.not.stringMatching("n3")]);
+  expect((await checkpoint(id)).nodes.toSorted()).toEqual(gang.toSorted());
   release(id, "next");
   await mesh.until(async () => (await mesh.log(id)).includes("saving"), "the next save");
   await mesh.daemon(gang[0]!).killNode();

@@ -6,13 +6,13 @@ import {
   TMP_FOLDER_NAME,
 } from "../../../../scheduler/launch/layout.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
+import { ProgressMeter } from "../../../artifacts/progress.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { isCodeLinked } from "../../output/job-files.ts";
 import type { CheckpointLocation } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook } from "./hook.ts";
-import { formatBytes } from "../../../../runtime/byte-size.ts";
 
 /** The attempt's checkpoint directory on this node; null for a job without one. */
 export function checkpointLocation(
@@ -57,20 +57,19 @@ export function checkpointOf(
       const place = checkpointLocation(entry, plan, context);
       if (place === null) return READY;
       const all = entry.attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
-      const counter = (verb: string): ((more: number) => void) => {
-        let bytes = 0;
-        return (more) => {
-          bytes += more;
-          activity = `${verb} the checkpoint: ${formatBytes(bytes)} of ${formatBytes(all)}`;
-        };
+      const counted = new ProgressMeter(all);
+      const onBytes = (more: number): void => {
+        counted.add(more);
+        activity = `is restoring the checkpoint: ${counted.text}`;
       };
-      const progress = { signal, onFetched: counter("is fetching"), onWritten: counter("is restoring") };
       const beganMs = performance.now();
-      const readiness = await checkpoints.restore(place, progress).finally(() => (activity = null));
+      const readiness = await checkpoints
+        .restore(place, { signal, onBytes })
+        .finally(() => (activity = null));
       const isTimed = readiness.kind === "prepared" && all > 0 && supports(entry.attempt, "goodput");
       return isTimed ? { ...readiness, restoreMs: Math.round(performance.now() - beganMs) } : readiness;
     },
-    activity: () => activity,
+    activity: () => checkpoints.activity(plan.handle.id) ?? activity,
     save: async (entry) => {
       const place = checkpointLocation(entry, plan, context);
       if (place === null) return null;

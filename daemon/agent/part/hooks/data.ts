@@ -4,12 +4,12 @@ import { promisify } from "node:util";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import type { JobData, JobSpec } from "../../../../scheduler/model/job/job.ts";
 import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
+import { ProgressMeter } from "../../../artifacts/progress.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../guarded-fs/files.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
-import { formatBytes } from "../../../../runtime/byte-size.ts";
 import { isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
 
 const LOOK_MS_MAX = 5_000;
@@ -30,10 +30,10 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
           const mountPoint = privateMountPoint(one, paths);
           const isPrivate = mountPoint !== undefined;
           if (isPrivate) await mkdir(mountPoint, { recursive: true, mode: 0o711 });
-          let bytes = 0;
+          const progress = new ProgressMeter(content.bytes);
           const onBytes = (more: number): void => {
-            bytes += more;
-            activity = `is fetching data set ${name}: ${formatBytes(bytes)} of ${formatBytes(content.bytes)}`;
+            progress.add(more);
+            activity = `is fetching data set ${name}: ${progress.text}`;
           };
           const result = await storage.bringData({ name, content, isPrivate, gang, onBytes }, signal);
           if (result.kind === "refused") return result;

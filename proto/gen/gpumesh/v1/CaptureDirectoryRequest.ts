@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/checkpoints.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface CaptureDirectoryRequest {
   'attempt'?: (string);
@@ -24,6 +25,14 @@ export interface CaptureDirectoryRequest {
    * For CaptureDirectory: store what was pinned.
    */
   'isPinned'?: (boolean);
+  /**
+   * Empty if no other node follows the snapshot.
+   */
+  'journal'?: (string);
+  /**
+   * How much the job has saved since the last snapshot.
+   */
+  'bytes'?: (number | string | Long);
 }
 
 export interface CaptureDirectoryRequest__Output {
@@ -49,4 +58,12 @@ export interface CaptureDirectoryRequest__Output {
    * For CaptureDirectory: store what was pinned.
    */
   'isPinned': (boolean);
+  /**
+   * Empty if no other node follows the snapshot.
+   */
+  'journal': (string);
+  /**
+   * How much the job has saved since the last snapshot.
+   */
+  'bytes': (number);
 }

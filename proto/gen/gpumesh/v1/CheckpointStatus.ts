@@ -37,6 +37,13 @@ export interface CheckpointStatus {
    * The job from whose checkpoint this job started.
    */
   'resumesJobId'?: (number | string | Long);
+  /**
+   * How long the newest large save took to be replicated, and the most that one node had saved. Absent before the first.
+   */
+  'copyMs'?: (number | string | Long);
+  'copiedBytes'?: (number | string | Long);
+  '_copyMs'?: "copyMs";
+  '_copiedBytes'?: "copiedBytes";
 }
 
 /**
@@ -74,4 +81,11 @@ export interface CheckpointStatus__Output {
    * The job from whose checkpoint this job started.
    */
   'resumesJobId': (number);
+  /**
+   * How long the newest large save took to be replicated, and the most that one node had saved. Absent before the first.
+   */
+  'copyMs'?: (number);
+  'copiedBytes'?: (number);
+  '_copyMs'?: "copyMs";
+  '_copiedBytes'?: "copiedBytes";
 }

@@ -6,6 +6,10 @@ export interface GrantTransferRequest {
    * Its name in the called node's block store.
    */
   'tree'?: (string);
+  /**
+   * Asks for this one of the transfer processes.
+   */
+  'lane'?: (number);
 }
 
 export interface GrantTransferRequest__Output {
@@ -13,4 +17,8 @@ export interface GrantTransferRequest__Output {
    * Its name in the called node's block store.
    */
   'tree': (string);
+  /**
+   * Asks for this one of the transfer processes.
+   */
+  'lane': (number);
 }

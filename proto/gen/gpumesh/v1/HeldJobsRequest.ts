@@ -12,6 +12,10 @@ export interface HeldJobsRequest {
    * The leader's term. A node does not obey a leader that was replaced.
    */
   'term'?: (number | string | Long);
+  /**
+   * The checkpoints of those jobs that the node holds.
+   */
+  'trees'?: (string)[];
 }
 
 /**
@@ -24,4 +28,8 @@ export interface HeldJobsRequest__Output {
    * The leader's term. A node does not obey a leader that was replaced.
    */
   'term': (number);
+  /**
+   * The checkpoints of those jobs that the node holds.
+   */
+  'trees': (string)[];
 }

@@ -10,6 +10,10 @@ export interface PlaceArtifactReply {
    * The catalogue has the caller's logs from now on.
    */
   'isNew'?: (boolean);
+  /**
+   * For an upload: the format of the mesh.
+   */
+  'format'?: (number);
 }
 
 export interface PlaceArtifactReply__Output {
@@ -21,4 +25,8 @@ export interface PlaceArtifactReply__Output {
    * The catalogue has the caller's logs from now on.
    */
   'isNew': (boolean);
+  /**
+   * For an upload: the format of the mesh.
+   */
+  'format': (number);
 }

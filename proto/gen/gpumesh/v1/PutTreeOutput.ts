@@ -9,6 +9,10 @@ export interface PutTreeOutput {
    * Follows when the stream has closed. Its id is the digest of the tree's root block.
    */
   'stored'?: (_gpumesh_v1_Content | null);
+  /**
+   * With the grant: all nodes understand blocks that are named by BLAKE3.
+   */
+  'blake3'?: (boolean);
   'output'?: "grant"|"stored";
 }
 
@@ -18,5 +22,9 @@ export interface PutTreeOutput__Output {
    * Follows when the stream has closed. Its id is the digest of the tree's root block.
    */
   'stored'?: (_gpumesh_v1_Content__Output | null);
+  /**
+   * With the grant: all nodes understand blocks that are named by BLAKE3.
+   */
+  'blake3': (boolean);
   'output'?: "grant"|"stored";
 }

@@ -10,6 +10,10 @@ export interface ReportCheckpointReply {
    * The nodes that could hold the second copy of the next one, the best first.
    */
   'candidates'?: (string)[];
+  /**
+   * For each of those nodes, the candidates for its part's second copy.
+   */
+  'partnersJson'?: (string);
 }
 
 export interface ReportCheckpointReply__Output {
@@ -21,4 +25,8 @@ export interface ReportCheckpointReply__Output {
    * The nodes that could hold the second copy of the next one, the best first.
    */
   'candidates': (string)[];
+  /**
+   * For each of those nodes, the candidates for its part's second copy.
+   */
+  'partnersJson': (string);
 }

@@ -21,6 +21,10 @@ export interface ReportCheckpointRequest {
    * The program has not read the checkpoint that was restored.
    */
   'isUnread'?: (boolean);
+  /**
+   * Asks for partners: how much each saving node has saved since the last snapshot.
+   */
+  'savedBytes'?: (number | string | Long)[];
 }
 
 export interface ReportCheckpointRequest__Output {
@@ -42,4 +46,8 @@ export interface ReportCheckpointRequest__Output {
    * The program has not read the checkpoint that was restored.
    */
   'isUnread': (boolean);
+  /**
+   * Asks for partners: how much each saving node has saved since the last snapshot.
+   */
+  'savedBytes': (number)[];
 }

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/checkpoints.proto
 
+import type { Long } from '@grpc/proto-loader';
 
 export interface TreeRequest {
   'id'?: (string);
@@ -11,6 +12,24 @@ export interface TreeRequest {
    * For KeepTree: the job and the record, if the tree is a checkpoint.
    */
   'labelJson'?: (string);
+  /**
+   * Roughly.
+   */
+  'bytes'?: (number | string | Long);
+  /**
+   * The tree's name on those nodes, if that is not its id.
+   */
+  'nameThere'?: (string);
+  /**
+   * A working tree on this node. With a journal it gets the blocks of a snapshot that is being taken; without one it is deleted
+   * afterwards.
+   */
+  'incoming'?: (string);
+  'journal'?: (string);
+  /**
+   * The job is leaving its nodes.
+   */
+  'isUrgent'?: (boolean);
 }
 
 export interface TreeRequest__Output {
@@ -23,4 +42,22 @@ export interface TreeRequest__Output {
    * For KeepTree: the job and the record, if the tree is a checkpoint.
    */
   'labelJson': (string);
+  /**
+   * Roughly.
+   */
+  'bytes': (number);
+  /**
+   * The tree's name on those nodes, if that is not its id.
+   */
+  'nameThere': (string);
+  /**
+   * A working tree on this node. With a journal it gets the blocks of a snapshot that is being taken; without one it is deleted
+   * afterwards.
+   */
+  'incoming': (string);
+  'journal': (string);
+  /**
+   * The job is leaving its nodes.
+   */
+  'isUrgent': (boolean);
 }

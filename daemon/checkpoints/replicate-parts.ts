@@ -1,0 +1,128 @@
+import { randomBytes } from "node:crypto";
+import { setMaxListeners } from "node:events";
+import type { TreeRequest } from "../../proto/gen/gpumesh/v1/TreeRequest.ts";
+import { errorMessage } from "../../runtime/errors.ts";
+import { LARGE_SAVE_BYTES } from "../../scheduler/model/job/checkpoint.ts";
+import type { Code } from "../../scheduler/model/job/job.ts";
+import { callPeer } from "../mesh/call-peer.ts";
+import type { MeshAccess } from "../mesh/leader-client.ts";
+import type { CheckpointPart } from "./split-parts.ts";
+
+/** A tree on a node. */
+export interface TreeCopy {
+  readonly id: string;
+  readonly node: string;
+}
+
+export interface ReplicationPlan extends MeshAccess {
+  /** Such as `12.1`. */
+  readonly attempt: string;
+  readonly generation: number;
+  /** The nodes that save, this one first. */
+  readonly nodes: readonly string[];
+  /** For each of them: the candidates for the second copy, and the bytes that it has saved. */
+  readonly partners: readonly (readonly string[])[];
+  readonly savedBytes: readonly number[];
+  readonly isUrgent: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Has each part of one snapshot stored on its node, and copied from there to a partner. No byte passes through the first node. */
+export class PartReplication implements Disposable {
+  /** All that it has begun. */
+  readonly copies: TreeCopy[] = [];
+  /** Of the parts that no partner has taken. */
+  readonly faults: string[] = [];
+  readonly #plan: ReplicationPlan;
+  readonly #over = new AbortController();
+  /** By the index of the followed node. */
+  readonly #followers = new Map<number, Promise<unknown>>();
+
+  constructor(plan: ReplicationPlan) {
+    this.#plan = { ...plan, signal: AbortSignal.any([plan.signal, this.#over.signal]) };
+    setMaxListeners(0, this.#plan.signal);
+  }
+
+  /** Lets the node's partner fetch the blocks of a large save while they are stored. Returns the journal's name; empty for none. */
+  follow(index: number): string {
+    const { attempt, generation, nodes, partners, savedBytes } = this.#plan;
+    const [partner, bytes] = [partners[index]?.[0], savedBytes[index] ?? 0];
+    if (partner === undefined || bytes < LARGE_SAVE_BYTES) return "";
+    const journal = randomBytes(8).toString("hex");
+    const request = {
+      journal,
+      bytes,
+      from: nodes.slice(index, index + 1),
+      nameThere: `${attempt}.${generation}`,
+      incoming: this.#incoming(index),
+    };
+    // It only gains time: `replicate` fetches what is missing, and reports any fault.
+    this.#followers.set(
+      index,
+      this.#ask(partner, request).catch(() => undefined),
+    );
+    return journal;
+  }
+
+  /**
+   * Returns the parts with their holders. The first part is stored last, and gets the label: so a label means a whole checkpoint.
+   *
+   * @param manifests the tree on this node that has those of all parts
+   */
+  async replicate(
+    [first, ...others]: readonly CheckpointPart[],
+    manifests: string,
+    label: (parts: readonly Code[]) => string,
+  ): Promise<readonly Code[]> {
+    if (first === undefined) return [];
+    const held = await Promise.all(others.map((part) => this.#replicate(part, manifests, "")));
+    const labelJson = label([
+      { id: first.id, bytes: first.bytes, nodes: [this.#plan.nodes[first.node] ?? ""] },
+      ...held,
+    ]);
+    return [await this.#replicate(first, manifests, labelJson), ...held];
+  }
+
+  [Symbol.dispose](): void {
+    this.#over.abort();
+  }
+
+  async #replicate(
+    { id, bytes, node: index }: CheckpointPart,
+    manifests: string,
+    labelJson: string,
+  ): Promise<Code> {
+    const { self, nodes, partners } = this.#plan;
+    const own = nodes[index] ?? self;
+    const keep = (node: string, request: TreeRequest): Promise<unknown> => {
+      this.copies.push({ id, node });
+      return this.#ask(node, { id, labelJson, ...request });
+    };
+    await keep(own, { from: [self], nameThere: manifests });
+    await this.#followers.get(index);
+    const faults: string[] = [];
+    for (const partner of partners[index] ?? [])
+      try {
+        await keep(partner, {
+          from: [own],
+          bytes,
+          incoming: this.#followers.has(index) ? this.#incoming(index) : "",
+        });
+        return { id, bytes, nodes: [own, partner] };
+      } catch (error) {
+        faults.push(errorMessage(error));
+      }
+    this.faults.push(...faults);
+    return { id, bytes, nodes: [own] };
+  }
+
+  /** Not named like the attempt's own trees, so that the collector finds it after a failed snapshot. */
+  #incoming(index: number): string {
+    return `incoming.${this.#plan.attempt}.${index}`;
+  }
+
+  #ask(node: string, request: TreeRequest): Promise<unknown> {
+    const { peers, signal, isUrgent } = this.#plan;
+    return callPeer(peers, node, signal, ({ peer }, done) => peer.keepTree({ ...request, isUrgent }, done));
+  }
+}
