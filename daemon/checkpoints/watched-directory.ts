@@ -54,7 +54,7 @@ export class WatchedDirectory {
     this.entry = entry;
     this.runningMs = runningMs;
     this.#lanes = lanes;
-    this.#worker.nice = NICE.first;
+    this.#worker.nice = NICE;
     const { spec, attempt } = entry;
     const isSplit = supports(attempt, "checkpointParts") && !spec.shared && !spec.sharedWorkingDirectory;
     const own = {

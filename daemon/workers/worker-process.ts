@@ -16,8 +16,8 @@ const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
 const IDLE_MS_MAX = 30_000;
 const MISSED_HEARTBEATS_MAX = 12;
 
-/** Of the lanes of transfers. Ranks have 0, and the daemon less. The first must not starve on a busy node. */
-export const NICE = { first: 1, further: 10 } as const;
+/** Of workers that move files. Ranks have 0, and the daemon less. A transfer waits for its slowest lane, so none may starve on a busy node. */
+export const NICE = 1;
 
 /** The transfers of a node share a few processes, and its SFTP sessions one. The others have one task each, and may block. */
 type Kind = "transfer" | "sftp" | "checkpoint" | "unpack";

@@ -12,9 +12,9 @@ export class Lanes {
 
   /** By default half of the cores are left to jobs. */
   constructor(count = Math.min(LANES_MAX, Math.ceil(availableParallelism() / 2))) {
-    this.#workers = Array.from({ length: Math.min(count, availableParallelism()) }, (_, lane) => {
+    this.#workers = Array.from({ length: Math.min(count, availableParallelism()) }, () => {
       const worker = new WorkerProcess<typeof calls>("transfer");
-      worker.nice = lane === 0 ? NICE.first : NICE.further;
+      worker.nice = NICE;
       return worker;
     });
   }
