@@ -46,3 +46,16 @@ it("a job that failed at its time limit can be resumed while its checkpoint is k
   expect(shownAfter(RETENTION_MS)?.resumableUntilMs).toBeUndefined();
   expect(shownAfter(RETENTION_MS)?.whyNone).toContain("expired");
 });
+
+it.each([
+  [10_000, false],
+  [25_000, true],
+])("a save of 10 s and a copy of %i ms exceed a notice of 30 s: %s", (ms, warns) => {
+  const { cluster, job } = runningJob();
+  saveCheckpoint(cluster, job);
+  for (const node of cluster.state.nodes.values())
+    if (node.facts !== null) cluster.state.putNode({ ...node, facts: { ...node.facts, noticeMs: 30_000 } });
+  const steps = (cluster.job(job).steps ?? []).map((step) => ({ ...step, copy: { ms, bytes: 1e9 } }));
+  const status = checkpointStatus(cluster.state, { ...cluster.job(job), steps, saveMs: 10_000 }, cluster.now);
+  expect(status?.problem.includes("a save on notice cannot arrive in time")).toBe(warns);
+});

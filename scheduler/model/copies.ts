@@ -1,7 +1,7 @@
 import { nodeId, type NodeId } from "./ids.ts";
 
 /**
- * The holders of an artifact. From format 5 on, the record of a digest has all of them, whoever has stored it. Otherwise it
+ * The holders of an artifact. From format 5 on, the record of a digest has all of them, from all its uploads. Otherwise it
  * has the changes to the first holders, which jobs and data sets name.
  */
 export interface Copies {

@@ -17,7 +17,7 @@ export interface Coverage {
   readonly root: string;
   /** Below `root`. */
   readonly directory: string;
-  /** Who deletes them; undefined for the daemon's user. */
+  /** The account that deletes them; undefined for the daemon's user. */
   readonly user?: string | undefined;
   readonly files: readonly CoveredFile[];
 }

@@ -23,6 +23,7 @@ it("jobs leave an evicted machine at once, and one that restarts as late as they
   });
   const restart = fault("reboot", inAnHour);
   expect(evictionDeadlineOf(node(restart), jobs, NOW)?.at).toBe(inAnHour - 306_000);
+  expect(evictionDeadlineOf(node(restart), jobs, NOW, 60_000)?.at).toBe(inAnHour - 366_000);
   expect(evictionDeadlineOf(node(restart), [], NOW)?.at).toBe(inAnHour - 6_000);
   expect(evictionDeadlineOf(node(restart, fault("eviction", null)), jobs, NOW)?.at).toBe(NOW);
 });
