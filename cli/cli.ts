@@ -77,7 +77,7 @@ export async function write(stream: Writable, data: string | Uint8Array): Promis
 }
 
 /** The width of the terminal in columns. Infinity if the output goes elsewhere, or if the terminal says 0. */
-function terminalWidth({ stdout }: Pick<Cli, "stdout">): number {
+export function terminalWidth({ stdout }: Pick<Cli, "stdout">): number {
   const { columns = 0 } = stdout;
   return columns > 0 ? columns : Infinity;
 }

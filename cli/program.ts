@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { errorMessage, hasErrorCode } from "../runtime/errors.ts";
 import { shellWord } from "../scheduler/model/text/shell-word.ts";
-import { NeedsOwnProcess, note, type Action, type Cli, type GlobalOptions } from "./cli.ts";
+import { NeedsOwnProcess, note, withMesh, type Action, type Cli, type GlobalOptions } from "./cli.ts";
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
 import { refusalAsTyped } from "./output/refusal.ts";
@@ -34,7 +34,11 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     if (error instanceof NeedsOwnProcess) throw error;
     // The client for laptops sets this variable.
     const update = cli.environment["GPUMESH_CLIENT_UPDATE"];
-    if (update && hasErrorCode(error, "UNIMPLEMENTED", "commander.unknownCommand", "commander.unknownOption"))
+    if (
+      update &&
+      hasErrorCode(error, "UNIMPLEMENTED", "commander.unknownCommand", "commander.unknownOption") &&
+      (await meshDiffers(cli))
+    )
       note(cli, `This client is ${version()}. To update it to the mesh's version: sh ${shellWord(update)}`);
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const message = errorMessage(error);
@@ -97,4 +101,14 @@ function seconds(text: string): number {
       `give seconds, from 0 to ${TIMEOUT_SECONDS_MAX}, or a duration such as 5m`,
     );
   return value;
+}
+
+/** Whether the leader is known to run another version. Most unknown options are typing errors, so this does not wait long. */
+async function meshDiffers(cli: Cli): Promise<boolean> {
+  let theirs = version();
+  await withMesh(cli, { ...DEFAULTS, timeout: 2 }, async (mesh) => {
+    theirs = (await mesh.nodes()).find(({ leader }) => leader)?.version ?? theirs;
+    return EXIT.ok;
+  }).catch(() => undefined);
+  return theirs !== version();
 }

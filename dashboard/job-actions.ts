@@ -14,6 +14,7 @@ function changes(job: Job): readonly (Action | false)[] {
   const change = (title: string, request: object, question?: string): Action =>
     jobAction(title, "ChangeJob", { jobId, ...request }, question);
   const waits = state === "queued" || (array?.membersByState["queued"] ?? 0) > 0;
+  const loss = job.unsavedWork ? ` It has ${job.unsavedWork}.` : "";
   const higher = { low: "normal", normal: "high" }[priority];
   return [
     waits &&
@@ -25,8 +26,8 @@ function changes(job: Job): readonly (Action | false)[] {
       ),
     heldBy ? change("Release", { action: "release" }) : waits && change("Hold", { action: "hold" }),
     state === "running" &&
-      change("Requeue", { action: "requeue" }, `Stop ${describe(job)} and queue it again?`),
-    jobAction("Cancel job", "CancelJob", { jobId }, `Cancel ${describe(job)}?`),
+      change("Requeue", { action: "requeue" }, `Stop ${describe(job)} and queue it again?${loss}`),
+    jobAction("Cancel job", "CancelJob", { jobId }, `Cancel ${describe(job)}?${loss}`),
   ];
 }
 
@@ -64,7 +65,7 @@ export function jobAction(title: string, call: string, request: object, question
 }
 
 function describe(job: Job): string {
-  return `job ${jobNumber(job)} (${job.name})`;
+  return `job ${jobNumber(job)} (${job.name}) of ${job.submittedBy}`;
 }
 
 function openNewJob({ jobId, faults }: Submitted): void {

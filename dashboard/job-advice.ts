@@ -5,7 +5,7 @@ import type { NodeWait__Output as NodeWait } from "../proto/gen/gpumesh/v1/NodeW
 import { actionButton, type Action } from "./actions.ts";
 import { empty } from "./controls.ts";
 import { jobAction } from "./job-actions.ts";
-import { linksTo, linkTo, withLinks } from "./links.ts";
+import { linkTo, withLinks } from "./links.ts";
 import { tableSection, type Column } from "./table.ts";
 import { time } from "./words.ts";
 
@@ -17,7 +17,7 @@ const WAIT_COLUMNS: readonly Column<NodeWait>[] = [
 /** The answer of `gpumesh job why`, with a button for each change that needs no new submit. */
 export function adviceView({ changes, wait, starts }: Explanation, changed: () => void): ComponentChild {
   const rows = changes.map((change) => {
-    const { command, kind, to, preempts } = change;
+    const { command, kind, to, losses } = change;
     const action = actionFor(change);
     const advice = command
       ? h("code", null, command)
@@ -25,7 +25,7 @@ export function adviceView({ changes, wait, starts }: Explanation, changed: () =
         ? ["Submit it without ", h("code", null, kind)]
         : ["Submit it with ", h("code", null, `${kind}: ${to}`)];
     const cost =
-      preempts.length > 0 && h("div", { class: "quiet" }, "preempts job ", linksTo("job", preempts));
+      losses && h("div", { class: "quiet" }, kind === "cancel" ? "cancels " : "preempts ", withLinks(losses));
     return h("li", { key: kind }, h("div", null, advice, cost), action && actionButton(action, changed));
   });
   if (rows.length === 0 && wait === null) return empty("No advice", "The job waits for the reason above.");
@@ -47,13 +47,13 @@ export function adviceView({ changes, wait, starts }: Explanation, changed: () =
   ];
 }
 
-function actionFor({ kind, to, preempts, request }: Change): Action | null {
+function actionFor({ kind, to, preempts, request, losses }: Change): Action | null {
   if (kind === "cancel")
     return jobAction(
       `Cancel job ${to}`,
       "CancelJob",
       { jobId: Number(to) },
-      `Cancel job ${to}, so that this one starts?`,
+      `Cancel ${losses ?? `job ${to}`}, so that this one starts?`,
     );
   if (kind === "resume")
     return { ...jobAction(`Resume ${to}`, "ResumeNodes", { nodes: [to] }), needs: "operator" };
@@ -63,6 +63,6 @@ function actionFor({ kind, to, preempts, request }: Change): Action | null {
     title,
     "ChangeJob",
     request,
-    preempts.length === 0 ? undefined : `Preempt job ${preempts.join(", ")}?`,
+    preempts.length === 0 ? undefined : `Preempt ${losses ?? `job ${preempts.join(", ")}`}?`,
   );
 }

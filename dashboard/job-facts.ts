@@ -2,7 +2,10 @@ import { h, type ComponentChild } from "preact";
 import type { CheckpointStatus__Output as Checkpoint } from "../proto/gen/gpumesh/v1/CheckpointStatus.ts";
 import type { Invocation__Output as Invocation } from "../proto/gen/gpumesh/v1/Invocation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import { OPTIONAL_DIRECTORY } from "../scheduler/model/job/describe-command.ts";
+import type { JobSpec } from "../scheduler/model/job/job.ts";
 import { describeGoodput } from "../scheduler/model/metrics/goodput.ts";
+import { describeProperties } from "../scheduler/model/pool/pool-rules.ts";
 import { ago } from "./amounts.ts";
 import { linksTo, linkTo, userLink } from "./links.ts";
 import { facts } from "./table.ts";
@@ -11,8 +14,6 @@ import { parametersOf, size, span } from "./words.ts";
 type Facts = Parameters<typeof facts>[0];
 
 const NODES_NAMED_MAX = 8;
-/** `gpumesh run` puts this before a command that names no file. */
-const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 
 export function commandView({ invocation }: Job): ComponentChild {
   const attributes = { class: "job-command", role: "region", "aria-label": "Command", tabIndex: 0 };
@@ -27,7 +28,8 @@ export function jobFacts(job: Job): ComponentChild {
     ["User", userLink(job.submittedBy)],
     ["Priority", job.priority],
     ["Pool", linkTo("pool", job.pool)],
-    ["GPUs", requestedGpus(job)],
+    ["GPUs", requestedGpus(job) || job.gpus || ""],
+    ["From pool", describeProperties((JSON.parse(job.specJson) as JobSpec).fromPool)],
     ["Nodes", nodeLinks(parts.map(({ node }) => node))],
     ["Submitted", ago(job.submittedAtMs)],
     ["Started", ago(job.startedAtMs) || null],

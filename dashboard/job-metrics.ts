@@ -1,6 +1,6 @@
 import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
-import { Chart } from "./chart.ts";
+import { Chart, type Series } from "./chart.ts";
 import { empty } from "./controls.ts";
 import { sourceMenus, type JobLog } from "./job-log.ts";
 import { findCurves, type Curve } from "./log-metrics.ts";
@@ -22,30 +22,35 @@ export class JobMetrics {
     );
   }
 
-  view(job: Job): ComponentChild {
+  get curves(): readonly Curve[] {
     // A progress bar on stderr often repeats a metric of stdout.
-    const charts = this.#outputs
+    return this.#outputs
       .flatMap(({ curves }) => curves)
       .filter(({ name }, nth, all) => all.findIndex((other) => other.name === name) === nth)
-      .toSorted((a, b) => a.name.localeCompare(b.name))
-      .map(curveView);
+      .toSorted((a, b) => a.name.localeCompare(b.name));
+  }
+
+  get isPartial(): boolean {
+    return this.#log.tails.some(({ isPartial }) => isPartial);
+  }
+
+  view(job: Job): ComponentChild {
+    const charts = this.curves.map((curve) => metricChart(`${curve.name} by ${curve.unit}`, [curve]));
     return [
       h("div", { class: "job-tools" }, sourceMenus(job)),
       charts.length === 0
         ? empty("No metrics", "Numbers that the job prints, such as loss=0.31, are plotted here.")
         : h("div", { class: "charts" }, charts),
-      this.#log.tails.some(({ isPartial }) => isPartial) &&
-        h("p", { class: "quiet" }, "The charts cover only the end of the log."),
+      this.isPartial && h("p", { class: "quiet" }, "The charts cover only the end of the log."),
     ];
   }
 }
 
-function curveView(curve: Curve): ComponentChild {
-  const { name, unit } = curve;
+export function metricChart(title: string, lines: readonly Series[]): ComponentChild {
   return h(Chart, {
-    key: name,
-    title: `${name} by ${unit}`,
-    lines: [curve],
+    key: title,
+    title,
+    lines,
     xText: (x) => String(Number(x.toFixed(2))),
     yText: short,
   });

@@ -1,6 +1,8 @@
 import { h, type ComponentChild } from "preact";
 import type { Explanation__Output as Explanation } from "../proto/gen/gpumesh/v1/Explanation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
+import type { JobSpec } from "../scheduler/model/job/job.ts";
+import { formatJobFile } from "../scheduler/model/job/to-job-file.ts";
 import { actionButton } from "./actions.ts";
 import { ArrayTasks } from "./array-tasks.ts";
 import { call } from "./calls.ts";
@@ -154,7 +156,7 @@ function describeRun({ state, array, attempts, startedAtMs, endedAtMs, pause }: 
 
 function specView({ specJson }: Job): ComponentChild {
   return [
-    h("p", { class: "quiet" }, "The job as the scheduler sees it, with all defaults."),
-    h("pre", { class: "job-spec" }, JSON.stringify(JSON.parse(specJson), null, 2)),
+    h("p", { class: "quiet" }, "The job as a job file, for gpumesh job submit."),
+    h("pre", { class: "job-spec" }, formatJobFile(JSON.parse(specJson) as JobSpec)),
   ];
 }

@@ -1,15 +1,17 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
+import { may } from "./actions.ts";
 import { call } from "./calls.ts";
+import { COMPARE_PLACE } from "./compare-page.ts";
 import type { Column } from "./table.ts";
 import { count, hasEnded, jobNumber } from "./words.ts";
 
 const ACTIONS = ["Hold", "Release", "Cancel"] as const;
 type Action = (typeof ACTIONS)[number];
 
-/** The ticked rows of a list. An action applies only to those that are shown and have not ended. */
+/** The ticked rows of a list. An action applies only to those that are shown and have not ended. A comparison takes jobs of earlier searches too. */
 export class JobSelection {
-  readonly #ids = new Set<number>();
+  readonly #ticked = new Map<number, JobSummary>();
   readonly #changed: () => void;
   #refusals: readonly string[] = [];
 
@@ -26,44 +28,63 @@ export class JobSelection {
   }
 
   view(shown: readonly JobSummary[]): ComponentChild {
-    const jobs = shown.filter((job) => this.#ids.has(job.id) && !hasEnded(job));
-    const buttons = ACTIONS.map((action) =>
-      h("button", { onClick: () => void this.#act(action, jobs) }, action),
-    );
-    const refusals = this.#refusals.map((text) => h("p", { role: "alert" }, text));
+    const jobs = shown.filter((job) => this.#ticked.has(job.id) && !hasEnded(job));
+    const compared = [...this.#ticked.values()].filter(({ kind }) => kind === "job").map(({ id }) => id);
+    const clear = (): void => {
+      this.#ticked.clear();
+      this.#changed();
+    };
     return (
-      jobs.length > 0 &&
-      h("div", { class: "list-tools selection" }, h("b", null, `${jobs.length} selected`), buttons, refusals)
+      this.#ticked.size > 0 &&
+      h(
+        "div",
+        { class: "list-tools selection" },
+        h("b", null, `${this.#ticked.size} selected`),
+        compared.length > 1 &&
+          h(
+            "button",
+            { onClick: () => location.assign(`${COMPARE_PLACE}?jobs=${compared.join()}`) },
+            "Compare",
+          ),
+        jobs.length > 0 &&
+          may("contributor") &&
+          ACTIONS.map((action) => h("button", { onClick: () => void this.#act(action, jobs) }, action)),
+        h("button", { onClick: clear }, "Clear"),
+        this.#refusals.map((text) => h("p", { role: "alert" }, text)),
+      )
     );
   }
 
   #checkbox(label: string, jobs: readonly JobSummary[]): ComponentChild {
-    const ids = jobs.filter((job) => !hasEnded(job)).map(({ id }) => id);
     const onChange = ({ target }: Event): void => {
-      for (const id of ids) this.#ids[(target as HTMLInputElement).checked ? "add" : "delete"](id);
+      for (const job of jobs)
+        if ((target as HTMLInputElement).checked) this.#ticked.set(job.id, job);
+        else this.#ticked.delete(job.id);
       this.#refusals = [];
       this.#changed();
     };
-    const disabled = ids.length === 0;
-    const checked = !disabled && ids.every((id) => this.#ids.has(id));
+    const checked = jobs.every(({ id }) => this.#ticked.has(id));
     return h(
       "label",
       null,
-      h("input", { type: "checkbox", checked, disabled, onChange }),
+      h("input", { type: "checkbox", checked, onChange }),
       h("span", { class: "unseen" }, label),
     );
   }
 
   /** A job that the mesh refuses stays selected, and does not stop the others. */
   async #act(action: Action, jobs: readonly JobSummary[]): Promise<void> {
-    const names = jobs.map((job) => `${job.kind} ${jobNumber(job)} (${job.name}) of ${job.user}`);
+    const names = jobs.map(
+      (job) =>
+        `${job.kind} ${jobNumber(job)} (${job.name}) of ${job.user}${job.unsavedWork ? `: ${job.unsavedWork}` : ""}`,
+    );
     if (action === "Cancel" && !confirm([`Cancel ${count(jobs.length, "job")}?`, ...names].join("\n")))
       return;
     const refusals: string[] = [];
     for (const job of jobs) {
       try {
         await send(action, job);
-        this.#ids.delete(job.id);
+        this.#ticked.delete(job.id);
       } catch (error) {
         refusals.push(`${job.name}: ${error instanceof Error ? error.message : String(error)}`);
       }

@@ -24,6 +24,11 @@ export const jobColumns: readonly Column<JobSummary>[] = [
     sortKey: "-time",
   },
   {
+    title: "Command",
+    of: ({ command }) => command && h("code", { class: "command", title: command }, command),
+    look: "reason",
+  },
+  {
     title: "Details",
     of: ({ array, sweep, reason }) => [
       array && arrayProgress(array),

@@ -1,7 +1,6 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
-import { may } from "./actions.ts";
-import { empty, filterBox } from "./controls.ts";
+import { empty, filterBox, loading } from "./controls.ts";
 import { JobSearch } from "./job-search.ts";
 import { JobSelection } from "./job-selection.ts";
 import { jobColumns } from "./job-table.ts";
@@ -40,7 +39,9 @@ export class JobsPage {
 
   readOn(): Promise<void> {
     const { kind } = LISTS[this.title];
-    return this.#search.read({ kind, text: param("q"), user: param("user"), sort: param("sort") });
+    const days = Number.parseInt(param("since"), 10);
+    const filter = days > 0 ? { sinceMs: Date.now() - days * 86_400_000 } : {};
+    return this.#search.read({ kind, filter, text: param("q"), user: param("user"), sort: param("sort") });
   }
 
   view(): ComponentChild {
@@ -51,11 +52,13 @@ export class JobsPage {
       h(
         "div",
         { class: "list-tools" },
-        filterBox("q", "Filter by name, ID, user or pool"),
+        filterBox("q", "Filter by name, command, ID, user or pool"),
+        sinceMenu(),
         user !== "" &&
           h("button", { title: "Show all users", onClick: () => setParams({ user: "" }) }, `User: ${user} ×`),
         jobs && this.#search.stateFilter(),
       ),
+      jobs === undefined && loading(),
       jobs && [
         jobs.length === 0 ? this.#empty() : this.#table(jobs),
         this.#search.pager(),
@@ -65,15 +68,25 @@ export class JobsPage {
   }
 
   #table(jobs: readonly JobSummary[]): ComponentChild {
-    const ticks = may("contributor") ? [this.#selection.column(jobs)] : [];
     const options = { sort: param("sort") || "-id", keyOf: ({ id }: JobSummary) => id };
-    return h("div", { class: "list" }, table([...ticks, ...LISTS[this.title].columns], jobs, options));
+    return h(
+      "div",
+      { class: "list" },
+      table([this.#selection.column(jobs), ...LISTS[this.title].columns], jobs, options),
+    );
   }
 
   #empty(): ComponentChild {
     const none = `No ${this.title.toLowerCase()}`;
-    return ["q", "user", "state"].some((name) => param(name) !== "")
+    return ["q", "user", "state", "since"].some((name) => param(name) !== "")
       ? empty(`${none} match`, "Try fewer filters.")
       : empty(`${none} yet`, `Submit one: ${LISTS[this.title].example}`);
   }
+}
+
+function sinceMenu(): ComponentChild {
+  const periods = { "": "Any time", "1d": "Last day", "7d": "Last 7 days", "30d": "Last 30 days" };
+  const onChange = ({ target }: Event): void => setParams({ since: (target as HTMLSelectElement).value });
+  const options = Object.entries(periods).map(([value, title]) => h("option", { value }, title));
+  return h("select", { "aria-label": "Since", value: param("since"), onChange }, options);
 }

@@ -1,6 +1,7 @@
 import { h, render, type ComponentChild } from "preact";
 import { learnRole } from "./actions.ts";
 import { call, Refusal } from "./calls.ts";
+import { COMPARE_PLACE, ComparePage } from "./compare-page.ts";
 import { EventsPage } from "./events-page.ts";
 import { focusSearch, header, SEARCH_PLACE } from "./header.ts";
 import { JobPage } from "./job-page.ts";
@@ -89,6 +90,7 @@ function readAgain(): void {
 
 function pageAt(hash: string): Page {
   if (hash === SEARCH_PLACE) return new SearchPage();
+  if (hash === COMPARE_PLACE) return new ComparePage();
   if (hash === "#/mesh") return new SettingsPage();
   for (const [name, open] of Object.entries(menu)) if (hash === `#/${name.toLowerCase()}`) return open();
   const [, kind = "", name = ""] = /^#\/([a-z]+)\/([\w.-]{1,253})$/.exec(hash) ?? [];

@@ -35,7 +35,7 @@ export class SettingsPage {
 
   view(): ComponentChild {
     if (this.#mesh === null || this.#voters === null) return loading();
-    const { id, leader, term, witnesses, role, workspace, userIsolation } = this.#mesh;
+    const { id, leader, term, witnesses, role, workspace, userIsolation, ownJobsOnly } = this.#mesh;
     const { members, doing, recoveryEpoch, recoveredAtMs, leftBehind } = this.#voters;
     const versions = [...Map.groupBy(this.#nodes, ({ version }) => version || "unknown")];
     return h(
@@ -46,6 +46,7 @@ export class SettingsPage {
       facts([
         ["Mesh", id],
         ["Your role", workspace === "" ? role : `${role} in ${workspace}`],
+        ["Own jobs only", ownJobsOnly === true ? "on" : "off"],
         ["User isolation", userIsolation === true ? "on" : "off"],
         ["Leader", linkTo("node", leader)],
         ["Term", term],
@@ -63,7 +64,16 @@ export class SettingsPage {
         " and ",
         h("code", null, "gpumesh quota"),
       ),
-      tableSection("Voters", voterColumns, members),
+      tableSection(
+        "Voters",
+        voterColumns,
+        members.filter((member) => member.role !== "learner"),
+      ),
+      tableSection(
+        "Learners",
+        voterColumns,
+        members.filter((member) => member.role === "learner"),
+      ),
       tableSection("Versions", versionColumns, versions),
     );
   }

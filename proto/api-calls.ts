@@ -30,6 +30,10 @@ interface Declaration {
    * the call's name in daemon/api.
    */
   readonly route?: "local" | "watch";
+  /** With the mesh's setting `ownJobsOnly`, contributors may name only their own jobs in the fields of `scope`. */
+  readonly changesJobs?: true;
+  /** Any user may make the call too, but no token without the role. The handler confines them to their own things. */
+  readonly selfService?: true;
   /** The audit trail records refusals, and by default every call that needs more than the role reader. */
   readonly audit?: false;
   /** By default an API token may make the call over HTTPS, unless its request is a stream. */
@@ -71,7 +75,7 @@ const API_CALLS = {
   ListDataSets: { role: "reader", scope: "handler" },
   ListFileServers: { role: "reader", scope: "handler" },
   FindEndedJobs: { role: "reader", scope: { jobIds: "job" } },
-  GetLeftovers: { role: "reader", scope: "shared" },
+  GetLeftovers: { role: "reader", scope: "shared", dashboard: true },
   SettledJobs: { role: "reader", scope: { jobIds: "job" } },
   ListQuotas: { role: "reader", scope: "handler", dashboard: true },
   ListShares: { role: "reader", scope: "handler" },
@@ -89,19 +93,24 @@ const API_CALLS = {
 
   SubmitJob: { role: "contributor", scope: "handler" },
   SubmitJobs: { role: "contributor", scope: "handler" },
-  CancelJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
-  ChangeJob: { role: "contributor", scope: { jobId: "job", pool: "pool" }, dashboard: true },
-  RemoveJobs: { role: "contributor", scope: { jobIds: "job" } },
-  NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false },
+  CancelJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true, changesJobs: true },
+  ChangeJob: {
+    role: "contributor",
+    scope: { jobId: "job", pool: "pool" },
+    dashboard: true,
+    changesJobs: true,
+  },
+  RemoveJobs: { role: "contributor", scope: { jobIds: "job" }, changesJobs: true },
+  NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false, changesJobs: true },
   // An upload is audited through the call that uses it.
   PutContent: { role: "contributor", scope: "shared", route: "local", audit: false },
   PutTree: { role: "contributor", scope: "shared", route: "local", audit: false, tokens: false },
   SetDataSet: { role: "contributor", scope: "handler" },
   CreateSweep: { role: "contributor", scope: "handler" },
-  StopSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true },
+  StopSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true, changesJobs: true },
   ResubmitJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
   ResumeJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
-  ResubmitSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true },
+  ResubmitSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true, changesJobs: true },
   // Into a job. A command on a node itself needs the role operator.
   Tunnel: { role: "contributor", scope: "handler", route: "local" },
 
@@ -121,7 +130,7 @@ const API_CALLS = {
   SetQuota: { role: "operator", scope: "mesh" },
   SetVote: { role: "operator", scope: "mesh" },
   ListAudit: { role: "operator", scope: "mesh", route: "local" },
-  ListSubscriptions: { role: "operator", scope: "mesh" },
+  ListSubscriptions: { role: "operator", scope: "mesh", selfService: true },
   GetBackupSchedule: { role: "operator", scope: "mesh", audit: false },
   TransferLeader: { role: "operator", scope: "mesh" },
 
@@ -136,7 +145,7 @@ const API_CALLS = {
   DeletePool: { role: "owner", scope: "mesh" },
   SetProvider: { role: "owner", scope: "mesh" },
   // It can run a command as the daemon.
-  SetSubscription: { role: "owner", scope: "mesh" },
+  SetSubscription: { role: "owner", scope: "mesh", selfService: true },
   RemoveNode: { role: "owner", scope: "mesh" },
   CreateJoinToken: { role: "owner", scope: "mesh" },
   ListJoinTokens: { role: "owner", scope: "mesh" },
@@ -144,9 +153,9 @@ const API_CALLS = {
   SetPerson: { role: "owner", scope: "mesh" },
   RemovePerson: { role: "owner", scope: "mesh" },
   // A token's rights derive from a user's, so only users make tokens.
-  CreateApiToken: { role: "owner", scope: "mesh", tokens: false },
-  ListApiTokens: { role: "owner", scope: "mesh" },
-  RevokeApiToken: { role: "owner", scope: "mesh" },
+  CreateApiToken: { role: "owner", scope: "mesh", tokens: false, selfService: true },
+  ListApiTokens: { role: "owner", scope: "mesh", selfService: true },
+  RevokeApiToken: { role: "owner", scope: "mesh", selfService: true },
 } as const satisfies {
   readonly [Name in CallName]: Omit<Declaration, "scope"> & { readonly scope: ScopeFor<RequestOf<Name>> };
 };

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Duplex } from "node:stream";
+import type { CancelJobReply__Output } from "../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { Content__Output } from "../../proto/gen/gpumesh/v1/Content.ts";
 import type { Event__Output } from "../../proto/gen/gpumesh/v1/Event.ts";
 import type { Explanation__Output } from "../../proto/gen/gpumesh/v1/Explanation.ts";
@@ -8,6 +9,7 @@ import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { Leftovers__Output } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { ListFindingsReply__Output } from "../../proto/gen/gpumesh/v1/ListFindingsReply.ts";
 import type { ListVotersReply__Output } from "../../proto/gen/gpumesh/v1/ListVotersReply.ts";
+import type { SearchJobsReply__Output } from "../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { TransferLeaderReply__Output } from "../../proto/gen/gpumesh/v1/TransferLeaderReply.ts";
 import type { Mesh__Output } from "../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node__Output } from "../../proto/gen/gpumesh/v1/Node.ts";
@@ -185,9 +187,21 @@ export interface Mesh
    * Ends a job, or all tasks of an array. A job has 30 s to save its work. `now` ends it at once, even within these
    * 30 s.
    */
-  cancel(id: number, options?: { readonly now?: boolean; readonly requestId?: string }): Promise<void>;
+  cancel(
+    id: number,
+    options?: {
+      readonly now?: boolean;
+      readonly requestId?: string;
+      /** Learns the user and the unsaved work of another user's job. */
+      readonly onRemark?: (remark: string) => void;
+    },
+  ): Promise<void>;
   /** Says that a running job has just saved its work. */
   checkpointed(id: number): Promise<void>;
+  /** One page of jobs in short, with a row for each array and sweep. */
+  searchJobs(
+    search: Pick<JobsOptions, "filter" | "limit"> & { readonly states?: string[]; readonly arrayId?: number },
+  ): Promise<SearchJobsReply__Output>;
   status(): Promise<MeshStatus>;
   /** The members of raft, and the change to them that is under way. */
   voters(): Promise<Voters>;
@@ -210,6 +224,8 @@ export interface Mesh
       readonly voterReplaceAfterMs?: number;
       readonly votersMax?: number;
       readonly userIsolation?: boolean;
+      /** Whether contributors may change only their own jobs and data sets. */
+      readonly ownJobsOnly?: boolean;
       readonly nodeTimeoutMs?: number;
     },
     options?: { readonly requestId?: string },
@@ -331,13 +347,18 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       }
       return { jobs, more };
     },
-    async cancel(id, { now = false, requestId = randomUUID() } = {}) {
+    async cancel(id, { now = false, requestId = randomUUID(), onRemark } = {}) {
       const request = { jobId: id, requestId, ...(now ? { now } : {}) };
-      await connection.unary((api, call, done) => api.cancelJob(request, call, done));
+      const { remark } = await connection.unary<CancelJobReply__Output>((api, call, done) =>
+        api.cancelJob(request, call, done),
+      );
+      if (remark) onRemark?.(remark);
     },
     async checkpointed(jobId) {
       await connection.unary((api, call, done) => api.noteCheckpoint({ jobId }, call, done));
     },
+    searchJobs: (search) =>
+      connection.unary<SearchJobsReply__Output>((api, call, done) => api.searchJobs(search, call, done)),
     status: () => connection.unary<MeshStatus>((api, call, done) => api.getMesh({}, call, done)),
     voters: () => connection.unary<Voters>((api, call, done) => api.listVoters({}, call, done)),
     findings: () =>

@@ -15,7 +15,12 @@ export interface JobsOptions {
   /** Only jobs with this number or a lower one. */
   readonly upTo?: number;
   /** As in `ListJobsRequest`. Older daemons ignore both. */
-  readonly filter?: { readonly users?: string[]; readonly names?: string[]; readonly sinceMs?: number };
+  readonly filter?: {
+    readonly users?: string[];
+    readonly names?: string[];
+    readonly sinceMs?: number;
+    readonly command?: string;
+  };
   readonly fold?: boolean;
 }
 

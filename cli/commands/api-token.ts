@@ -8,7 +8,7 @@ import { spanOf } from "./time-flags.ts";
 import { roleOf, ROLES, WORKSPACE } from "./user.ts";
 
 interface TokenFlags {
-  readonly role: string;
+  readonly role?: string;
   readonly workspace?: string;
   readonly expires: string;
   readonly link?: true;
@@ -20,9 +20,12 @@ export function addApiTokenCommands(program: Command, bind: Bind): void {
 
   const create = group
     .command("create")
-    .description("make a token; only this command ever shows it")
-    .argument("<name>", "the script's name, by which its jobs go: small letters, digits and -")
-    .requiredOption("--role <role>", ROLES)
+    .description("make a token that acts as you; only this command ever shows it")
+    .argument("<name>", "the token's name: small letters, digits and -")
+    .option(
+      "--role <role>",
+      `at most yours. From an owner, this makes a service token, whose jobs go by its own name. ${ROLES}`,
+    )
     .option("--workspace <name>", WORKSPACE)
     .option("--expires <duration>", "how long the token is valid, e.g. 12h; at most 366d", "90d")
     .option("--link", "print a link that logs one browser in to the dashboard, once and within a day");
@@ -32,7 +35,13 @@ export function addApiTokenCommands(program: Command, bind: Bind): void {
     const { workspace = "" } = options;
     return withMesh(cli, options, async (mesh, folder) => {
       const asLink = options.link === true;
-      const { url, token, kept } = await mesh.createApiToken(name, { role, workspace, validMs, asLink });
+      const { url, token, kept } = await mesh.createApiToken(name, {
+        role,
+        workspace,
+        validMs,
+        asLink,
+        ...(role === "" && { personal: true }),
+      });
       if (asLink) {
         const link = `${url}/#link=${token}`;
         await present(cli, options, { link }, () => `${link}\n`);
@@ -49,7 +58,23 @@ export function addApiTokenCommands(program: Command, bind: Bind): void {
     });
   });
 
-  bind(group.command("list").description("the tokens that are valid"), async (cli, options) =>
+  const print = group
+    .command("print")
+    .description("print a token for your login, valid for at least 30 days; Python's connect() uses it");
+  bind(print, (cli, options) =>
+    withMesh(cli, options, async (mesh, folder) => {
+      const { url, token } = await mesh.createApiToken("", { role: "", personal: true });
+      await present(
+        cli,
+        options,
+        { url, token, caFile: join(resolve(folder), "ca.pem") },
+        () => `${token}\n`,
+      );
+      return EXIT.ok;
+    }),
+  );
+
+  bind(group.command("list").description("your valid tokens; for owners, all"), async (cli, options) =>
     withMesh(cli, options, async (mesh) => {
       const tokens = await mesh.apiTokens();
       const rows = tokens.map(({ name, role, workspace, expiresAtMs, madeBy }) => [

@@ -134,6 +134,10 @@ function addSetCommand(group: Command, bind: Bind): void {
       "give each user an account on the nodes, and close workspaces to each other",
     )
     .option(
+      "--own-jobs-only <on|off>",
+      "let contributors cancel, change and remove only their own jobs and data sets",
+    )
+    .option(
       "--node-timeout <duration>",
       "keep jobs paused for a lost node for at most this time; `default` is 5m, and 30s on spot nodes",
     );
@@ -141,12 +145,13 @@ function addSetCommand(group: Command, bind: Bind): void {
     readonly voterReplaceAfter?: string;
     readonly votersMax?: string;
     readonly userIsolation?: string;
+    readonly ownJobsOnly?: string;
     readonly nodeTimeout?: string;
   }>(command, async (cli, options) => {
-    const { voterReplaceAfter, votersMax, userIsolation, nodeTimeout } = options;
-    if ((voterReplaceAfter ?? votersMax ?? userIsolation ?? nodeTimeout) === undefined)
+    const { voterReplaceAfter, votersMax, userIsolation, ownJobsOnly, nodeTimeout } = options;
+    if ((voterReplaceAfter ?? votersMax ?? userIsolation ?? ownJobsOnly ?? nodeTimeout) === undefined)
       throw new CliError(
-        "name a setting: --voter-replace-after, --voters-max, --user-isolation or --node-timeout",
+        "name a setting: --voter-replace-after, --voters-max, --user-isolation, --own-jobs-only or --node-timeout",
         EXIT.usage,
       );
     const settings = {
@@ -154,7 +159,10 @@ function addSetCommand(group: Command, bind: Bind): void {
         ? {}
         : { voterReplaceAfterMs: spanOf("--voter-replace-after", voterReplaceAfter) }),
       ...(votersMax === undefined ? {} : { votersMax: numberOfVoters(votersMax) }),
-      ...(userIsolation === undefined ? {} : { userIsolation: parseIsolation(userIsolation) }),
+      ...(userIsolation === undefined
+        ? {}
+        : { userIsolation: parseSwitch("--user-isolation", userIsolation) }),
+      ...(ownJobsOnly === undefined ? {} : { ownJobsOnly: parseSwitch("--own-jobs-only", ownJobsOnly) }),
       ...(nodeTimeout === undefined ? {} : { nodeTimeoutMs: parseNodeTimeout(nodeTimeout) }),
     };
     return withMesh(cli, options, async (mesh) => {
@@ -170,10 +178,10 @@ function parseNodeTimeout(text: string): number {
   return text === "0" || durationSeconds(text) === 0 ? 0 : spanOf("--node-timeout", text);
 }
 
-function parseIsolation(text: string): boolean {
+function parseSwitch(flag: string, text: string): boolean {
   const word = text.toLowerCase();
   if (word === "on" || word === "off") return word === "on";
-  throw new CliError(`--user-isolation ${JSON.stringify(text)}: give on or off`, EXIT.usage);
+  throw new CliError(`${flag} ${JSON.stringify(text)}: give on or off`, EXIT.usage);
 }
 
 function numberOfVoters(text: string): number {

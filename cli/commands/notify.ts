@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { SubscriptionWish } from "../client/calls/subscription-calls.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
+import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
@@ -16,6 +17,7 @@ interface AddFlags {
 
 const WAYS = ["webhook", "mail", "command"] as const;
 const FAILURE_EVENTS = ["job.failed", "node.lost", "node.unhealthy", "pool.trouble"];
+const OWN_JOB_EVENTS = ["job.succeeded", "job.failed", "job.cancelled", "job.idle", "job.hung"];
 
 /** `gpumesh notify add|list|remove` */
 export function addNotifyCommands(program: Command, bind: Bind): void {
@@ -28,7 +30,7 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     .argument("<name>", "a name for it")
     .option(
       "--on <events...>",
-      "such as job.succeeded node.lost, or all of a group: job, node, pool",
+      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle",
       FAILURE_EVENTS,
     )
     .option("--user <name>", "of jobs, only those of this user, or me")
@@ -46,7 +48,13 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     const place = given === "-" ? (await readText(cli.stdin, "stdin")).trim() : given;
     return withMesh(cli, options, async (mesh) => {
       const user = options.user === "me" ? mesh.user : options.user;
-      const wish: SubscriptionWish = { on: options.on, way, place, ...(user === undefined ? {} : { user }) };
+      const isPersonal = options.on === FAILURE_EVENTS && way === "mail" && !(await isOwner(mesh));
+      const wish: SubscriptionWish = {
+        on: isPersonal ? OWN_JOB_EVENTS : options.on,
+        way,
+        place,
+        ...(user === undefined ? {} : { user }),
+      };
       await mesh.subscribe(name, wish);
       await present(cli, options, { name }, () => "");
       return EXIT.ok;
@@ -77,4 +85,9 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
+}
+
+async function isOwner(mesh: Mesh): Promise<boolean> {
+  const { role, workspace } = await mesh.status();
+  return role === "owner" && workspace === "";
 }

@@ -30,7 +30,13 @@ export function addStorageCommand(group: Command, bind: Bind): void {
           risks.length === 0
             ? "Nothing lacks a copy.\n"
             : table(["STATE", "HOLDERS", "ARTIFACT"], risks, width);
-        return [uses("KIND", kinds), uses("WORKSPACE", workspaces), uses("NODE", nodes), last].join("\n");
+        return [
+          uses("KIND", kinds),
+          uses("WORKSPACE", workspaces),
+          uses("USER", storage.users),
+          uses("NODE", nodes),
+          last,
+        ].join("\n");
       });
       if (atRiskCount > atRisk.length) note(cli, `${atRiskCount - atRisk.length} more lack a copy`);
       return EXIT.ok;

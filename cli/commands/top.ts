@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import type { Job, MeshStatus, Node } from "../client/client.ts";
+import type { MeshStatus, Node } from "../client/client.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
 import { live } from "../output/live.ts";
 import { cutLines } from "../output/table.ts";
 import { UNENDED } from "./job/choice/chosen-jobs.ts";
-import { jobTable } from "./job/job-table.ts";
+import { showJobs } from "./job/list.ts";
 import { nodeTable } from "./node/node.ts";
 
 /** More do not fit on a screen. */
@@ -18,16 +18,16 @@ export function addTopCommand(program: Command, bind: Bind): void {
     .description("the nodes, and the jobs that have not ended, live until Ctrl-C");
   bind(command, (cli, options) =>
     withMesh(cli, options, async (mesh) => {
-      const read = async (): Promise<Seen> => {
-        const [status, nodes, { jobs }] = await Promise.all([
-          mesh.status(),
-          mesh.nodes(),
-          mesh.jobs({ states: UNENDED, limit: JOBS_MAX }),
-        ]);
-        return { status, nodes, jobs };
-      };
-      if (options.output === "json") await present(cli, options, await read(), () => "");
-      else await live(cli, async (columns, rows) => picture(await read(), columns, rows));
+      const asked = { states: UNENDED, limit: JOBS_MAX };
+      const read = <Jobs>(jobs: Promise<Jobs>) => Promise.all([mesh.status(), mesh.nodes(), jobs]);
+      if (options.output === "json") {
+        const [status, nodes, { jobs }] = await read(mesh.jobs(asked));
+        await present(cli, options, { status, nodes, jobs }, () => "");
+      } else
+        await live(cli, async (columns, rows) => {
+          const [status, nodes, { text }] = await read(showJobs(cli, mesh, asked, columns));
+          return picture({ status, nodes, jobs: text }, columns, rows);
+        });
       return EXIT.ok;
     }),
   );
@@ -36,7 +36,8 @@ export function addTopCommand(program: Command, bind: Bind): void {
 interface Seen {
   readonly status: MeshStatus;
   readonly nodes: readonly Node[];
-  readonly jobs: readonly Job[];
+  /** Their table. */
+  readonly jobs: string;
 }
 
 /** The nodes take at most half of the screen. */
@@ -47,6 +48,6 @@ function picture({ status, nodes, jobs }: Seen, columns: number, rows: number): 
   const hidden = nodes.length - shown.length;
   const use = `GPUs ${gpusUsed}/${gpus}   slots ${exactSlotsUsed ?? slotsUsed}/${slots}   jobs ${running} running, ${queued} queued`;
   const rest = hidden === 0 ? "" : `and ${hidden} more: gpumesh node list\n`;
-  const listed = jobs.length === 0 ? "no jobs\n" : jobTable(jobs, Date.now(), columns);
+  const listed = jobs.trim().includes("\n") ? jobs : "no jobs\n";
   return `${use}\n\n${cutLines(nodeTable(shown, columns), columns)}${rest}\n${listed}`;
 }

@@ -54,7 +54,16 @@ export function addUserCommands(program: Command, bind: Bind): void {
       if (options.output === "table")
         note(
           cli,
-          `${describe(made.person)}. The login command works once, until ${instant(made.expiresAtMs)}, on any machine that has gpumesh.${installLine ? ` On a laptop with Node 24, this command installs gpumesh and logs in:\n\n  ${installLine}\n` : ""}`,
+          `${describe(made.person)}. The login command works once, until ${instant(made.expiresAtMs)}, on any machine that has gpumesh.${installLine ? ` On a laptop with Linux or with Node 24, this command installs gpumesh and logs in:\n\n  ${installLine}\n` : ""}`,
+        );
+      if (
+        options.output === "table" &&
+        made.person?.role === "contributor" &&
+        !(await mesh.status()).ownJobsOnly
+      )
+        note(
+          cli,
+          `${name} may also cancel and remove other users' jobs. To prevent that: gpumesh mesh set --own-jobs-only on`,
         );
       return EXIT.ok;
     });

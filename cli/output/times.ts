@@ -1,29 +1,7 @@
 import { durationSeconds } from "../../scheduler/model/text/duration.ts";
 import { formatInstant } from "../../scheduler/model/text/instant.ts";
 
-const SECOND = 1_000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
-const UNITS = [
-  ["d", DAY],
-  ["h", HOUR],
-  ["m", MINUTE],
-  ["s", SECOND],
-] as const;
-
-/** A time span in its two largest units, e.g. `2h05m`, `3d4h`, `12s`; never negative. */
-export function span(ms: number): string {
-  const whole = Math.max(0, ms);
-  const index = UNITS.findIndex(([, size]) => whole >= size);
-  if (index === -1) return "0s";
-  const [unit, size] = UNITS[index] ?? UNITS[3];
-  const major = `${Math.floor(whole / size)}${unit}`;
-  const next = UNITS[index + 1];
-  if (next === undefined) return major;
-  const minor = Math.floor((whole % size) / next[1]);
-  return minor === 0 ? major : `${major}${minor}${next[0]}`;
-}
+export { span } from "../../scheduler/model/text/span.ts";
 
 /** An instant in UTC, e.g. `2026-05-01T12:00:00Z`; `-` for one that is not set (0). */
 export function instant(unixMs: number): string {
@@ -33,5 +11,5 @@ export function instant(unixMs: number): string {
 /** The milliseconds of a duration, in any form that a job file may have; null for any other text. */
 export function parseSpan(text: string): number | null {
   const seconds = durationSeconds(text);
-  return seconds === null ? null : seconds * SECOND;
+  return seconds === null ? null : seconds * 1_000;
 }

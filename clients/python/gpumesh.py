@@ -2,14 +2,14 @@
 
     import gpumesh
 
-    mesh = gpumesh.connect("https://10.0.0.4:7481", token="gmt_...", ca_file="ca.pem")
+    mesh = gpumesh.connect()
     job = mesh.run("python train.py", workdir=".", gpus=1, checkpoint="out")
     for line in mesh.logs(job):
         print(line)
     mesh.download(job, "model.pt")
 
-`gpumesh --output json api-token create NAME --role contributor` prints the three values. Without arguments, connect()
-takes them from $GPUMESH_URL, $GPUMESH_TOKEN and $GPUMESH_CA_FILE.
+connect() uses the login of the command gpumesh. Elsewhere it needs a URL, a token and a CA file, as arguments or in
+$GPUMESH_URL, $GPUMESH_TOKEN and $GPUMESH_CA_FILE. `gpumesh --output json api-token create NAME` prints the three.
 
 Inside a job, report(), saving() and checkpointed() need no connection.
 """
@@ -23,6 +23,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import ssl
 import subprocess
 import sys
@@ -75,9 +76,27 @@ def connect(url: str | None = None, token: str | None = None, ca_file: str | Non
     given = {"GPUMESH_URL": url, "GPUMESH_TOKEN": token, "GPUMESH_CA_FILE": ca_file}
     found = {name: value or os.environ.get(name, "") for name, value in given.items()}
     missing = [name for name, value in found.items() if not value]
+    how = "give url, token and ca_file, or set " + " and ".join(missing)
+    # The login's token must reach only servers that its own authority has certified.
+    if not found["GPUMESH_TOKEN"] and not found["GPUMESH_CA_FILE"]:
+        login = _read_login(how)
+        return Mesh(found["GPUMESH_URL"] or login["url"], login["token"], login["caFile"])
     if missing:
-        raise GpumeshError("unauthenticated", "give url, token and ca_file, or set " + " and ".join(missing))
+        raise GpumeshError("unauthenticated", how)
     return Mesh(found["GPUMESH_URL"], found["GPUMESH_TOKEN"], found["GPUMESH_CA_FILE"])
+
+
+def _read_login(otherwise):
+    """A notebook's PATH often lacks the folders in which the installers put the command."""
+    path = os.pathsep.join([*os.get_exec_path(), os.path.expanduser("~/.local/bin"), "/usr/local/bin"])
+    program = shutil.which("gpumesh", path=path)
+    if program is None:
+        raise GpumeshError("unauthenticated", f"put the command gpumesh on your PATH and log in, or {otherwise}")
+    words = [program, "api-token", "print", "--output", "json"]
+    done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise GpumeshError("unauthenticated", f"{done.stderr.strip()}\nWithout a login, {otherwise}")
+    return json.loads(done.stdout)
 
 
 def report(**metrics: float) -> None:

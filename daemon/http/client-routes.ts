@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { machine } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { buildWheel, PYTHON_CLIENT, wheelName } from "../../package/wheel.ts";
@@ -7,7 +8,7 @@ import type { Answer } from "./installer.ts";
 import type { InstallerEndpoint } from "./join-line.ts";
 
 /** With the server name client.gpumesh, the daemon's own port serves these too, so that one forwarded port is enough. */
-export const LAPTOP_PATHS = ["/client", "/client.tgz"];
+export const LAPTOP_PATHS = ["/client", "/client.tgz", "/client-node"];
 
 /** The clients for Python and for laptops. @param folder the unpacked archive; null if the daemon has none */
 export function clientRoutes(
@@ -27,13 +28,16 @@ export function clientRoutes(
     route(
       "/client",
       "text/x-shellscript; charset=utf-8",
-      async () => `GPUMESH_PIN='${pin}'\n${await readFile(script, "utf8")}`,
+      async () =>
+        `GPUMESH_PIN='${pin}' GPUMESH_SYSTEM='Linux ${machine()}'\n${await readFile(script, "utf8")}`,
     ),
-    [
-      "/client.tgz",
-      (response) => pipeline(createReadStream(join(folder, "client.tgz")), response).catch(() => undefined),
-    ],
+    ["/client.tgz", sendFile(join(folder, "client.tgz"))],
+    ["/client-node", sendFile(join(folder, "bin/node"))],
   ];
+}
+
+function sendFile(path: string): Answer {
+  return (response) => pipeline(createReadStream(path), response).catch(() => undefined);
 }
 
 function route(

@@ -31,10 +31,16 @@ export class GpuMeter {
     const now = this.#now();
     const since = this.#isFresh() ? this.#readAt : now;
     const times = new Map<string, GpuTime>();
+    const held: Record<string, GpuReading> = {};
     for (const { job, attempt, gpus } of view.allocationsOf(this.#node)) {
       const record = view.jobs.get(job);
       if (record === undefined || !("attempt" in record.state)) continue;
       const heldMs = Math.max(0, now - Math.max(since, record.state.attempt.placedAt));
+      // The time before a job had the GPU is not that job's idleness.
+      const ageMs = Math.max(1, now - record.state.attempt.placedAt);
+      for (const uuid of gpus)
+        if ((readings[uuid]?.idleMs ?? 0) > ageMs)
+          held[uuid] = { ...(readings[uuid] as GpuReading), idleMs: ageMs };
       const eachMs = Math.round((heldMs * thousandthsEach(record.spec.shape)) / WHOLE_GPU);
       const sampled = gpus.flatMap((uuid) => readings[uuid]?.idleMs ?? []);
       const { sampledMs = 0, idleMs = 0 } = this.timeOf(job, attempt) ?? {};
@@ -43,7 +49,7 @@ export class GpuMeter {
         idleMs: idleMs + eachMs * sampled.filter((ms) => ms > 0).length,
       });
     }
-    [this.#readings, this.#readAt, this.#times] = [readings, now, times];
+    [this.#readings, this.#readAt, this.#times] = [{ ...readings, ...held }, now, times];
   }
 
   readingOf(uuid: string): GpuReading | undefined {

@@ -188,7 +188,7 @@ class Rounds {
       kind: "giveUpMachine",
       at: now(),
       machine: name,
-      reason: "it was not made",
+      reason: "the provider could not create it",
       atOnce: true,
       problem,
     });

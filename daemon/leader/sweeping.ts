@@ -4,7 +4,9 @@ import { missingDataSets } from "../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
 import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
+import { updatedSpec } from "../../scheduler/model/job/job-change.ts";
 import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
+import { lookUpDefaults, priorityFaults, timeLimitFaults } from "../../scheduler/model/pool/pool-rules.ts";
 import { StoreError, type Store } from "../state-store/store.ts";
 import { SweepFiles } from "./sweep-files.ts";
 import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
@@ -32,13 +34,19 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
   const submitNext = async (sweep: Sweep): Promise<boolean> => {
     const index = sweep.again[0]?.first ?? sweep.next;
     const file = files.of(sweep);
+    const { mesh } = store.view();
     // A newer version may find faults in a file that an older one accepted.
-    const trial = file.kind === "faults" ? file : file.trial(index);
+    const trial = file.kind === "faults" ? file : file.trial(index, lookUpDefaults(mesh));
     const [fault] =
       trial.kind === "faults"
         ? trial.faults
         : [
             ...deadlineFaults(trial.spec, now()),
+            ...timeLimitFaults(mesh, updatedSpec(trial.spec, sweep.update)),
+            // An operator may have given the sweep's present priority.
+            ...(sweep.confined && sweep.update?.priority === undefined
+              ? priorityFaults(mesh, updatedSpec(trial.spec, sweep.update))
+              : []),
             ...missingDataSets(store.view(), trial.spec),
             ...missingFileServers(store.view(), trial.spec),
           ];

@@ -17,8 +17,9 @@ export function firstBootScript(
   return `#!/bin/sh
 install_gpumesh() {
   tries=${JOIN_MS_MAX / 1_000 / PAUSE_SECONDS}
+  [ "$(id -u)" = 0 ] && sudo= || sudo=sudo
   until installer=$(curl -fsSk --max-time 30 --pinnedpubkey '${pin}' '${url}/install') &&
-    printf '%s\\n' "$installer" | sudo sh -s -- "$@"; do
+    printf '%s\\n' "$installer" | $sudo sh -s -- "$@"; do
     tries=$((tries - 1))
     echo "gpumesh: could not join through ${url}; tries left: $tries" >&2
     [ "$tries" -gt 0 ] || return 1

@@ -8,7 +8,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
@@ -61,7 +61,9 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
     throw new SetupError(`a development mesh has 1 to ${DAEMONS_MAX} daemons, not ${options.daemons}`);
   const dir = resolve(options.dir);
   const fakeGpus = chooseFakeGpus(dir, options.fakeGpus);
-  mkdirSync(dir, { recursive: true });
+  const isNew = mkdirSync(dir, { recursive: true }) !== undefined;
+  // It holds credentials, and is often inside a checkout.
+  if (isNew || basename(dir) === ".gpumesh-dev") writeFileSync(join(dir, ".gitignore"), "*\n");
   // Daemons of root run jobs of other users. Those must pass this folder to reach their own.
   if (process.getuid?.() === 0) chmodSync(dir, statSync(dir).mode | 0o011);
   const contextDir = join(dir, "context");

@@ -124,8 +124,13 @@ interface JobChange__Output {
    * Set if ChangeJob makes the change: send this, with a request id.
    */
   'request'?: (ChangeJobRequest__Output | null);
+  /**
+   * The users of the jobs that it preempts or cancels, and their unsaved work, in words.
+   */
+  'losses'?: (string);
   '_command'?: "command";
   '_request'?: "request";
+  '_losses'?: "losses";
 }
 /**
  * When a job will start, Unix ms. Half of the jobs start within the first interval, and nine in ten within the second.
@@ -171,6 +176,11 @@ interface Explanation__Output {
    * For a job that waits for capacity, if the jobs that it waits for have time limits.
    */
   'starts': (StartTimes__Output | null);
+  /**
+   * The users of the jobs in `preempts`, and their unsaved work, in words.
+   */
+  'losses'?: (string);
+  '_losses'?: "losses";
 }
 interface AttemptPart__Output {
   'node': (string);
@@ -493,6 +503,11 @@ interface Goodput__Output {
    */
   'cost': (number);
   'usefulCost': (number);
+  /**
+   * The time for which a single job has been idle, up to now or to its end; absent for none.
+   */
+  'idleMs'?: (number);
+  '_idleMs'?: "idleMs";
 }
 interface Job__Output {
   'id': (number);
@@ -621,6 +636,18 @@ interface Job__Output {
    * How long the running attempt has been paused in all, which does not count against its time limit; absent for 0.
    */
   'pausedMs'?: (number);
+  /**
+   * The GPUs that it has, had or asks for, on all nodes. Absent while it waits for whole nodes.
+   */
+  'gpus'?: (number);
+  /**
+   * Absent unless the job is about to be cancelled for its idle GPUs.
+   */
+  'idleWarning'?: (string);
+  /**
+   * The work that would be lost if it ended now, in words. Only GetJob sets it, while the job or a task runs.
+   */
+  'unsavedWork'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -628,6 +655,9 @@ interface Job__Output {
   '_filesAtRisk'?: "filesAtRisk";
   '_goodput'?: "goodput";
   '_pausedMs'?: "pausedMs";
+  '_gpus'?: "gpus";
+  '_idleWarning'?: "idleWarning";
+  '_unsavedWork'?: "unsavedWork";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -747,6 +777,193 @@ interface ListVotersReply__Output {
    */
   'votersMax': (number);
 }
+interface SweepMetric__Output {
+  /**
+   * E.g. val_loss.
+   */
+  'name': (string);
+  /**
+   * minimize or maximize.
+   */
+  'goal': (string);
+}
+interface EarlyStopping__Output {
+  /**
+   * The step at which trials are first compared.
+   */
+  'firstRung': (number);
+  /**
+   * One in this many trials passes a rung. The next rung is at this many times the step.
+   */
+  'divisor': (number);
+}
+interface RankedTrial__Output {
+  /**
+   * The trial's newest job.
+   */
+  'jobId': (number);
+  /**
+   * As in Job.
+   */
+  'name': (string);
+  /**
+   * As in Job.
+   */
+  'state': (string);
+  /**
+   * Its parameters and its value.
+   */
+  'trial': (Trial__Output | null);
+}
+interface Sweep__Output {
+  'id': (number);
+  'name': (string);
+  'trials': (number);
+  /**
+   * The most trials that are queued or run at one time.
+   */
+  'atOnce': (number);
+  /**
+   * Counts the submitted trials by the state of their newest job, except those that will be submitted again.
+   */
+  'trialsByState': ({
+    [key: string]: number;
+  });
+  'submittedAtMs': (number);
+  'submittedBy': (string);
+  /**
+   * Why no more trials are submitted; empty while the sweep goes on.
+   */
+  'stopped': (string);
+  'sweepFile': (string);
+  /**
+   * As in Job.
+   */
+  'heldBy'?: (string);
+  /**
+   * All submitted trials have ended, and no more will follow.
+   */
+  'ended'?: (boolean);
+  /**
+   * As in the sweep's file.
+   */
+  'metric'?: (SweepMetric__Output | null);
+  /**
+   * As in the sweep's file.
+   */
+  'earlyStopping'?: (EarlyStopping__Output | null);
+  /**
+   * As in the sweep's file.
+   */
+  'maxFailures'?: (number);
+  /**
+   * How many of the cancelled trials were stopped early.
+   */
+  'stoppedEarly'?: (number);
+  /**
+   * The best of the trials that succeeded with a finite value; absent for none.
+   */
+  'bestJobId'?: (number);
+  /**
+   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   */
+  'warning'?: (string);
+  /**
+   * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
+   */
+  'ranking': (RankedTrial__Output)[];
+  /**
+   * Only from StopSweep, as in CancelJobReply.
+   */
+  'remark'?: (string);
+  '_heldBy'?: "heldBy";
+  '_ended'?: "ended";
+  '_metric'?: "metric";
+  '_earlyStopping'?: "earlyStopping";
+  '_maxFailures'?: "maxFailures";
+  '_stoppedEarly'?: "stoppedEarly";
+  '_bestJobId'?: "bestJobId";
+  '_warning'?: "warning";
+  '_remark'?: "remark";
+}
+interface JobSummary__Output {
+  /**
+   * Its number.
+   */
+  'id': (number);
+  /**
+   * job, array (also for a map) or sweep.
+   */
+  'kind': (string);
+  /**
+   * As in Job.
+   */
+  'name': (string);
+  /**
+   * The submitter.
+   */
+  'user': (string);
+  /**
+   * As in Job. A sweep's follows from its trials as an array's from its tasks, without those that were stopped early.
+   */
+  'state': (string);
+  /**
+   * Why it waits, failed or was cancelled.
+   */
+  'reason': (string);
+  /**
+   * The request of the job, or of each task or trial, e.g. `2 GPUs`.
+   */
+  'size': (string);
+  /**
+   * As in Job.
+   */
+  'submittedAtMs': (number);
+  /**
+   * How long its newest attempt has run. For an array or sweep, the time from the first start to the last end.
+   */
+  'elapsedMs': (number);
+  /**
+   * As in Job.
+   */
+  'array': (JobArray__Output | null);
+  /**
+   * As in Job.
+   */
+  'member': (ArrayMember__Output | null);
+  /**
+   * Set for a sweep, with the first trial of its ranking, and without its file.
+   */
+  'sweep': (Sweep__Output | null);
+  /**
+   * Its beginning, in one line.
+   */
+  'command'?: (string);
+  /**
+   * As in Job; for an array or a sweep, the GPUs of its running jobs.
+   */
+  'gpus'?: (number);
+  'unsavedWork'?: (string);
+  '_command'?: "command";
+  '_gpus'?: "gpus";
+  '_unsavedWork'?: "unsavedWork";
+}
+interface SearchJobsReply__Output {
+  /**
+   * In the requested order.
+   */
+  'jobs': (JobSummary__Output)[];
+  /**
+   * The number of matches on all pages.
+   */
+  'total': (number);
+  /**
+   * Counts the matches as if `states` were empty.
+   */
+  'jobsByState': ({
+    [key: string]: number;
+  });
+}
 /**
  * A running job that has done nothing for long: no output, checkpoint or computation on any of its nodes.
  */
@@ -825,10 +1042,15 @@ interface Mesh__Output {
    * Absent from an older leader.
    */
   'gpuActivity'?: (GpuActivity__Output | null);
+  /**
+   * Contributors may change only their own jobs and data sets; absent if they may change all.
+   */
+  'ownJobsOnly'?: (boolean);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
+  '_ownJobsOnly'?: "ownJobsOnly";
 }
 /**
  * The newest sample of a GPU. Values that the driver does not report are absent.
@@ -1113,110 +1335,6 @@ interface Share__Output {
   'exactSlots'?: (number);
   'holder'?: "workspace" | "user";
   '_exactSlots'?: "exactSlots";
-}
-interface SweepMetric__Output {
-  /**
-   * E.g. val_loss.
-   */
-  'name': (string);
-  /**
-   * minimize or maximize.
-   */
-  'goal': (string);
-}
-interface EarlyStopping__Output {
-  /**
-   * The step at which trials are first compared.
-   */
-  'firstRung': (number);
-  /**
-   * One in this many trials passes a rung. The next rung is at this many times the step.
-   */
-  'divisor': (number);
-}
-interface RankedTrial__Output {
-  /**
-   * The trial's newest job.
-   */
-  'jobId': (number);
-  /**
-   * As in Job.
-   */
-  'name': (string);
-  /**
-   * As in Job.
-   */
-  'state': (string);
-  /**
-   * Its parameters and its value.
-   */
-  'trial': (Trial__Output | null);
-}
-interface Sweep__Output {
-  'id': (number);
-  'name': (string);
-  'trials': (number);
-  /**
-   * The most trials that are queued or run at one time.
-   */
-  'atOnce': (number);
-  /**
-   * Counts the submitted trials by the state of their newest job, except those that will be submitted again.
-   */
-  'trialsByState': ({
-    [key: string]: number;
-  });
-  'submittedAtMs': (number);
-  'submittedBy': (string);
-  /**
-   * Why no more trials are submitted; empty while the sweep goes on.
-   */
-  'stopped': (string);
-  'sweepFile': (string);
-  /**
-   * As in Job.
-   */
-  'heldBy'?: (string);
-  /**
-   * All submitted trials have ended, and no more will follow.
-   */
-  'ended'?: (boolean);
-  /**
-   * As in the sweep's file.
-   */
-  'metric'?: (SweepMetric__Output | null);
-  /**
-   * As in the sweep's file.
-   */
-  'earlyStopping'?: (EarlyStopping__Output | null);
-  /**
-   * As in the sweep's file.
-   */
-  'maxFailures'?: (number);
-  /**
-   * How many of the cancelled trials were stopped early.
-   */
-  'stoppedEarly'?: (number);
-  /**
-   * The best of the trials that succeeded with a finite value; absent for none.
-   */
-  'bestJobId'?: (number);
-  /**
-   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
-   */
-  'warning'?: (string);
-  /**
-   * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
-   */
-  'ranking': (RankedTrial__Output)[];
-  '_heldBy'?: "heldBy";
-  '_ended'?: "ended";
-  '_metric'?: "metric";
-  '_earlyStopping'?: "earlyStopping";
-  '_maxFailures'?: "maxFailures";
-  '_stoppedEarly'?: "stoppedEarly";
-  '_bestJobId'?: "bestJobId";
-  '_warning'?: "warning";
 }
 /**
  * The usage of jobs, including removed ones. A job counts on the day on which it ended, and today until then.
@@ -1763,7 +1881,14 @@ interface Pool__Output {
    * How many of its GPUs are allocated, in whole or in part.
    */
   'gpusUsed'?: (number);
+  /**
+   * The defaults of the pool file as a JSON object, and its limits as text; absent without both.
+   */
+  'defaultsJson'?: (string);
+  'limits'?: (string);
   '_gpusUsed'?: "gpusUsed";
+  '_defaultsJson'?: "defaultsJson";
+  '_limits'?: "limits";
 }
 /**
  * See `gpumesh provider azure --help`. Empty fields have their defaults.
@@ -2026,6 +2151,10 @@ interface Storage__Output {
    * The running jobs that a restart may set back; 100 at most.
    */
   'checkpointProblems': (CheckpointProblem__Output)[];
+  /**
+   * By the user of the job or data set; the name is empty for the rest.
+   */
+  'users': (StorageUse__Output)[];
 }
 interface CommandEnd__Output {
   /**
@@ -2125,6 +2254,8 @@ interface ChangeCalls {
   requeueJob(id: number, options?: {
     readonly requestId?: string;
     readonly hold?: boolean;
+    /** As for `cancel`. */
+    readonly onRemark?: (remark: string) => void;
   }): Promise<void>;
 }
 /** A file, link or folder to upload. Its parents need not be listed. */
@@ -2440,6 +2571,8 @@ interface PersonOptions {
   readonly requestId?: string;
 }
 interface ApiTokenOptions {
+  /** The token acts as the caller, see `CreateApiTokenRequest`. */
+  readonly personal?: boolean;
   /** The token is only good for one link to the dashboard: `URL/#link=TOKEN`. */
   readonly asLink?: boolean;
   /** `reader`, `contributor`, `operator` or `owner`. */
@@ -2564,6 +2697,11 @@ interface RemovalCalls {
   leftovers(node: string): Promise<Leftovers__Output>;
   /** The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps. */
   endedJobs(options?: EndedJobsOptions): Promise<readonly number[]>;
+  /** The same, with the user of each. That is empty if the leader is too old to say. */
+  endedJobsByUser(options?: EndedJobsOptions): Promise<readonly {
+    readonly id: number;
+    readonly user: string;
+  }[]>;
   /** What the files of these jobs take on the disks of their nodes. */
   roomOfJobs(ids: readonly number[], options?: {
     readonly onProgress?: (jobs: number) => void;
@@ -2735,6 +2873,7 @@ interface JobsOptions {
     readonly users?: string[];
     readonly names?: string[];
     readonly sinceMs?: number;
+    readonly command?: string;
   };
   readonly fold?: boolean;
 }
@@ -2896,9 +3035,16 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
   cancel(id: number, options?: {
     readonly now?: boolean;
     readonly requestId?: string;
+    /** Learns the user and the unsaved work of another user's job. */
+    readonly onRemark?: (remark: string) => void;
   }): Promise<void>;
   /** Says that a running job has just saved its work. */
   checkpointed(id: number): Promise<void>;
+  /** One page of jobs in short, with a row for each array and sweep. */
+  searchJobs(search: Pick<JobsOptions, "filter" | "limit"> & {
+    readonly states?: string[];
+    readonly arrayId?: number;
+  }): Promise<SearchJobsReply__Output>;
   status(): Promise<MeshStatus>;
   /** The members of raft, and the change to them that is under way. */
   voters(): Promise<Voters>;
@@ -2922,6 +3068,8 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
     readonly voterReplaceAfterMs?: number;
     readonly votersMax?: number;
     readonly userIsolation?: boolean;
+    /** Whether contributors may change only their own jobs and data sets. */
+    readonly ownJobsOnly?: boolean;
     readonly nodeTimeoutMs?: number;
   }, options?: {
     readonly requestId?: string;

@@ -59,7 +59,7 @@ describe("feasibility", () => {
     const c = cluster();
     c.register("dev1", { gpus: 0 });
     const [fault] = feasibility(c.state, testSpec({ shape: { kind: "share", gpus: 1, slots: 1 } }));
-    expect(fault?.allowed).toMatch(/^at most 0: no node of pool default has any; .* gpumesh node probe /);
+    expect(fault?.allowed).toMatch(/^only 0: no node of pool default has any; .* gpumesh node probe /);
   });
 
   it("names the slots where no single node has both the GPUs and the slots", () => {

@@ -194,7 +194,11 @@ function shapeFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
     [MEMORY, memoryRequestedBy(wanted)],
   ];
   const fault = ({ path, write }: Quantity, found: number, most: number, why: string): Fault => {
-    return { path, found: write(found), allowed: `at most ${write(most)}: ${why}` };
+    return {
+      path,
+      found: write(found),
+      allowed: `${most === 0 ? "only" : "at most"} ${write(most)}: ${why}`,
+    };
   };
   const alone = asked.flatMap(([quantity, found]) => {
     const { of, name } = quantity;

@@ -5,9 +5,11 @@ import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogu
 import { isWorthKeeping } from "../state/artifacts/gate.ts";
 import { canHold, isPermanent, isServing } from "../state/artifacts/placement.ts";
 import { isAtRest } from "../state/artifacts/plan.ts";
+import { findSubmitter } from "../state/change-target.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
 import { describeProblem } from "./checkpoint-status.ts";
+import { count } from "./demand.ts";
 
 const AT_RISK_MAX = 100;
 const STATES = ["lost", "unavailable", "stuck", "degraded"] as const;
@@ -28,6 +30,7 @@ interface AtRisk {
 export interface StorageReport {
   readonly kinds: Use[];
   readonly workspaces: Use[];
+  readonly users: Use[];
   readonly nodes: Use[];
   readonly atRisk: AtRisk[];
   readonly atRiskCount: number;
@@ -43,6 +46,8 @@ export function reportStorage(
   artifacts: Iterable<Artifact> = catalogue(view, now).values(),
 ): StorageReport {
   const [kinds, workspaces, nodes] = [new Map<string, Use>(), new Map<string, Use>(), new Map<string, Use>()];
+  const users = new Map<string, Use>();
+  const putBy = new Map(view.mesh?.dataSets?.map((set) => [set.id, set.putBy]));
   const members = view.nodes
     .values()
     .filter(({ leaving, leftBehindAt }) => !leaving && leftBehindAt === null)
@@ -53,10 +58,13 @@ export function reportStorage(
     const { kind, title, workspace, bytes } = artifact;
     if (!(kind === "logs" ? visibility.showsAll : visibility.showsWorkspace(workspace))) continue;
     const holders = holdersOf(view, artifact).map((node) => visibility.maskNode(node));
+    const user =
+      (artifact.job === undefined ? putBy.get(artifact.id) : findSubmitter(view, artifact.job)) ?? "";
     for (const node of holders)
       for (const [uses, name] of [
         [kinds, kind],
         [workspaces, workspace ?? ""],
+        [users, visibility.showsUser(user) ? user : ""],
         [nodes, node],
       ] as const) {
         const use = uses.get(name) ?? { name, copies: 0, bytes: 0 };
@@ -75,6 +83,7 @@ export function reportStorage(
   return {
     kinds: sorted(kinds),
     workspaces: sorted(workspaces),
+    users: sorted(users),
     nodes: sorted(nodes),
     atRisk: STATES.flatMap((state) => atRisk.filter((one) => one.state === state)).slice(0, AT_RISK_MAX),
     atRiskCount: atRisk.length,
@@ -159,7 +168,7 @@ function artifactFindings(atRisk: StorageReport["atRisk"]): readonly Finding[] {
     const [first, ...others] = atRisk.filter((one) => one.state === state);
     if (first === undefined) return [];
     const { grade, is, why, cure } = FINDINGS[state];
-    const what = `${first.title}${others.length === 0 ? "" : " and more"} ${is}`;
+    const what = `${first.title}${others.length === 0 ? "" : ` and ${count(others.length, "other artifact")}`} ${is}`;
     return [{ grade, what, why, cure: `${cure}; for the list: gpumesh mesh storage` }];
   });
 }

@@ -13,7 +13,7 @@ import type {
 } from "../model/job/job.ts";
 import { describeNeed } from "../model/job/link.ts";
 import { RESTORE_HOLD, type JobHold } from "../model/job/job-change.ts";
-import { startsBefore } from "../model/job/time-limits.ts";
+import { runsUntil, startsBefore } from "../model/job/time-limits.ts";
 import {
   describeHolder,
   gpusRequestedBy,
@@ -39,6 +39,7 @@ import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
 import { Visibility } from "../state/visibility.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeSupply } from "./supply.ts";
+import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 import { pauseStatus } from "../state/pause-status.ts";
 
@@ -125,7 +126,7 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   if (isHeldBack(view, job)) return waitsForSiblings(view, job);
   const until = backoffUntil(job, now);
   if (until === null && state.room !== undefined)
-    return waitsForReservation(view, state.room, state.roomFreeAt);
+    return waitsForReservation(view, job, state.room, state.roomFreeAt);
   if (until === null) return waitsForPlace(view, job, state.because);
   const next = `next attempt at ${formatInstant(until)}`;
   const outage = outageOf(job.history.at(-1));
@@ -229,17 +230,26 @@ function waitsForSiblings(view: StateView, { spec: { member } }: JobRecord): Wai
 /** Names the jobs that still hold a part of the place. */
 function waitsForReservation(
   view: StateView,
+  { submittedBy }: JobRecord,
   reserved: readonly ReservedPart[],
   freeAt?: number,
 ): WaitReason {
   const nodes = reserved.map(({ node }) => node);
-  const leaving = new Set(
-    nodes.flatMap((node) => view.allocationsOf(node)).filter(({ job }) => isEnding(view.jobs.get(job))),
-  );
-  const names = [...new Set([...leaving].map(({ job }) => `job ${job}`))];
+  const ids = new Set(nodes.flatMap((node) => view.allocationsOf(node)).map(({ job }) => job));
+  const holders = [...ids].flatMap((id) => view.jobs.get(id) ?? []);
+  const leaving = holders.filter(isEnding).map(({ id }) => id);
   const who =
-    names.length === 0 ? "" : `, where ${listed(names)} ${names.length === 1 ? "is" : "are"} being stopped`;
-  const summary = `has a reservation on ${listed(nodes)}${who}; it starts once the reserved resources are free${freeAt === undefined ? "" : `, by about ${formatInstant(freeAt)}`}`;
+    leaving.length === 0
+      ? ""
+      : `, where ${describeLosses(view, leaving, submittedBy)} ${leaving.length === 1 ? "is" : "are"} being stopped`;
+  // The scheduler guesses the ends of jobs without a time limit. Only limits support a time for users.
+  const latest = Math.max(
+    0,
+    ...holders.filter((job) => !isEnding(job)).map((job) => runsUntil(job) ?? Infinity),
+  );
+  const when =
+    freeAt === undefined || latest === 0 || latest === Infinity ? "" : `, by about ${formatInstant(latest)}`;
+  const summary = `has a reservation on ${listed(nodes)}${who}; it starts once the reserved resources are free${when}`;
   return { kind: "room", summary, nodes: nodes.slice(0, NODES_LISTED_MAX) };
 }
 

@@ -1,6 +1,7 @@
 import type { Defined } from "../model/defined.ts";
 import type { InputDirectory, JobData, NamedValue, OutputDirectory, PRIORITIES } from "../model/job/job.ts";
 import type { ClusterFramework, FRAMEWORK_LAUNCHERS, PyTorchBackend } from "../model/job/toolkit.ts";
+import type { JobDefaults } from "../model/pool/pool-rules.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 import type { NormalisedContainer, NormalisedSecret } from "./secrets.ts";
 import type { NormalisedVolume } from "./volumes/volumes.ts";
@@ -55,6 +56,8 @@ interface Normalised {
   /** By the folders below the mount root on which they are mounted. */
   readonly volumes?: Readonly<Record<string, NormalisedVolume>>;
   readonly constraints?: { readonly maxWallClockTime: string };
+  /** Only the leader sets it, see `applyDefaults`. */
+  readonly fromPool?: JobDefaults;
 }
 
 /** Exactly one of them is set. */

@@ -1,14 +1,21 @@
 import { z } from "zod";
+import type { DefaultsLookup } from "../model/pool/pool-rules.ts";
 import { faultOfEnvironment } from "../model/text/environment-limits.ts";
 import type { Fault } from "../model/fault.ts";
+import { applyDefaults } from "./apply-defaults.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { documentsOfAlternatives, spelledOut } from "./alternatives.ts";
 import { batchAiDocument } from "./batch-ai/batch-ai-document.ts";
 import { faultOfKind } from "./text/file-kind.ts";
-import { batchAiJobFile, nativeJobFile, type NativeProperties } from "./schema/job-file-schema.ts";
+import {
+  batchAiJobFile,
+  nativeJobFile,
+  type BatchAiJobFile,
+  type NativeProperties,
+} from "./schema/job-file-schema.ts";
 import { faultsOfRules } from "./job-rules.ts";
 import { patchBetween } from "./merge-patch.ts";
-import { nativeFormOf, normalise } from "./normalise.ts";
+import { nativeFormOf } from "./normalise.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import type { NotSupported } from "./batch-ai/not-supported.ts";
@@ -38,13 +45,15 @@ export function parseJobFile(text: string): ParsedJob {
   return atOnce(parseJobFileInSteps(text));
 }
 
-export function* parseJobFileInSteps(text: string): Pausable<ParsedJob> {
+const NO_DEFAULTS: DefaultsLookup = () => ({});
+
+export function* parseJobFileInSteps(text: string, defaults = NO_DEFAULTS): Pausable<ParsedJob> {
   const read = yield* readDocumentInSteps(text);
   if (read.kind === "faults") return refused(read.faults);
   const other = faultOfKind(read.value, "job");
   if (other !== null) return refused([other]);
   yield;
-  return yield* parseTyped(asMeant(read.value, meantByJobFile));
+  return yield* parseTyped(asMeant(read.value, meantByJobFile), defaults);
 }
 
 /**
@@ -57,37 +66,40 @@ export const meantByJobFile = z.union([
 ]);
 
 /** Like `parseJobFile`, for a document that has already been read, e.g. the body of a request. */
-export function parseJobDocument(document: unknown): ParsedJob {
-  return atOnce(parseTyped(asMeant(document, meantByJobFile)));
+export function parseJobDocument(document: unknown, defaults = NO_DEFAULTS): ParsedJob {
+  return atOnce(parseTyped(asMeant(document, meantByJobFile), defaults));
 }
 
-function* parseTyped(document: unknown): Pausable<ParsedJob> {
+function* parseTyped(document: unknown, defaults: DefaultsLookup): Pausable<ParsedJob> {
   yield;
   const batchAi = batchAiDocument(document);
   if (batchAi !== null) {
     const faults = faultsOfRules(batchAi["properties"], "properties");
-    return check(batchAiJobFile, batchAi, faults, "properties.", nativeFormOf);
+    // This form has no way to ask for less, so no default may give it less.
+    const toNative = (file: BatchAiJobFile): NativeProperties => ({
+      ...nativeFormOf(file),
+      wholeNodes: true,
+    });
+    return check(batchAiJobFile, batchAi, faults, { prefix: "properties.", toNative, defaults });
   }
   const long = expandShorthands(document);
-  const parsed = checkNative(long);
+  const parsed = checkNative(long, defaults);
   const plain = parsed.kind === "job" ? spelledOut(long.document) : long.document;
-  if (plain !== long.document) return yield* parseTyped(plain);
+  if (plain !== long.document) return yield* parseTyped(plain, defaults);
   const others: ParsedJob[] = [];
   for (const other of documentsOfAlternatives(document)) {
     yield;
-    others.push(checkNative(expandShorthands(other)));
+    others.push(checkNative(expandShorthands(other), defaults));
   }
   return yield* joined(parsed, others);
 }
 
-function checkNative({ document, faults, asWritten }: LongForm): ParsedJob {
-  const parsed = check(
-    nativeJobFile,
-    document,
-    [...faults, ...faultsOfRules(document, "")],
-    "",
-    (file) => file,
-  );
+function checkNative({ document, faults, asWritten }: LongForm, defaults: DefaultsLookup): ParsedJob {
+  const parsed = check(nativeJobFile, document, [...faults, ...faultsOfRules(document, "")], {
+    prefix: "",
+    toNative: (file) => file,
+    defaults,
+  });
   return parsed.kind === "job" ? parsed : { ...parsed, faults: parsed.faults.map(asWritten) };
 }
 
@@ -110,18 +122,24 @@ function* joined(job: ParsedJob, others: readonly ParsedJob[]): Pausable<ParsedJ
   return { ...job, job: { ...job.job, alternatives } };
 }
 
+interface Reading<File> {
+  /** Of the paths in faults. */
+  readonly prefix: string;
+  readonly toNative: (file: File) => NativeProperties;
+  readonly defaults: DefaultsLookup;
+}
+
 function check<Schema extends z.ZodType>(
   schema: Schema,
   document: unknown,
   ruleFaults: readonly Fault[],
-  prefix: string,
-  toNative: (file: z.infer<Schema>) => NativeProperties,
+  { prefix, toNative, defaults }: Reading<z.infer<Schema>>,
 ): ParsedJob {
   const checked = schema.safeParse(document);
   const schemaFaults = checked.success ? [] : faultsOfIssues(checked.error.issues, document);
   if (!checked.success || ruleFaults.length > 0) return refused([...schemaFaults, ...ruleFaults]);
   const file = toNative(checked.data);
-  const job = normalise(file);
+  const job = applyDefaults(file, defaults);
   const tooMuch = faultOfEnvironment(job.environmentVariables);
   if (tooMuch !== null) return refused([{ ...tooMuch, path: `${prefix}${tooMuch.path}` }]);
   const ofVolumes = faultsOfVolumes(file).map((fault) => ({ ...fault, path: `${prefix}${fault.path}` }));

@@ -1,6 +1,10 @@
 import type { SetPool } from "../model/command.ts";
+import { priorityPoints } from "../model/job/job.ts";
+import type { PoolRules } from "../model/pool/pool-rules.ts";
 import { QUEUE_ORDERS } from "../model/queueing/need.ts";
 import type { Fault } from "../model/fault.ts";
+import { durationSeconds } from "../model/text/duration.ts";
+import { jobDefaults, poolLimits } from "./schema/pool-rules-schema.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { faultOfKind } from "./text/file-kind.ts";
 import { environmentOf } from "./normalise.ts";
@@ -48,6 +52,8 @@ export const poolFile = record({
       "The order of queued jobs that are otherwise equal: small jobs first (need), or as submitted (arrival). Default: the pool keeps its order. See docs/operating/scheduling.md.",
     )
     .optional(),
+  defaults: jobDefaults.optional(),
+  limits: poolLimits.optional(),
   setupTask: record({
     commandLine: filledText("a command line to run on each node at each boot").describe(
       "Runs in bash as the daemon's user. It must be safe to repeat.",
@@ -126,7 +132,7 @@ export const poolFile = record({
 export type ParsedPool =
   | ({ readonly kind: "pool" } & Pick<
       SetPool,
-      "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings"
+      "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings" | "rules"
     >)
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
@@ -151,12 +157,14 @@ export function parsePoolFile(text: string): ParsedPool {
   }));
   if (shown.length > 0) return refused(shown);
   const jobSettings = toJobSettings(checked.data);
-  const fault = checkJobSettings(jobSettings);
+  const rules = toRules(checked.data);
+  const fault = checkJobSettings(jobSettings) ?? (rules && checkRules(rules));
   if (fault !== null) return refused([fault]);
   const mounted = volumesOf(checked.data);
   return {
     kind: "pool",
     ...(Object.keys(jobSettings).length > 0 && { jobSettings }),
+    ...(rules && { rules }),
     ...(mounted && { volumes: toVolumes(mounted) }),
     ...(order === undefined ? {} : { order }),
     setupTask:
@@ -189,6 +197,31 @@ function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {
     gpuIds: file.gpuIds === "index" ? file.gpuIds : undefined,
     constrainGpus: file.constrainGpus === false ? (false as const) : undefined,
   });
+}
+
+function toRules({ defaults, limits }: z.infer<typeof poolFile>): PoolRules | null {
+  if ((defaults ?? limits) === undefined) return null;
+  const [timeSeconds, idleSeconds] = [limits?.time, limits?.idle].map(
+    (text) => given(text, durationSeconds) ?? undefined,
+  );
+  return {
+    defaults: { ...defaults },
+    limits: defined({ timeSeconds, priority: limits?.priority, idleSeconds }),
+  };
+}
+
+/** A job that sets nothing must be within the limits. */
+function checkRules({ defaults, limits }: PoolRules): Fault | null {
+  const { time = "", priority = "normal" } = defaults as z.infer<typeof jobDefaults>;
+  if ((durationSeconds(time) ?? 0) > (limits.timeSeconds ?? Infinity))
+    return { path: "defaults.time", found: time, allowed: "at most limits.time" };
+  return priorityPoints(priority) > priorityPoints(limits.priority ?? "high")
+    ? {
+        path: "defaults.priority",
+        found: String(priority),
+        allowed: `at most limits.priority, which is ${limits.priority}`,
+      }
+    : null;
 }
 
 function toBindMount(text: string): BindMount {

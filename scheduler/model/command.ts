@@ -1,4 +1,5 @@
 import type { NoteClockJump } from "./clock-jump.ts";
+import type { NoteIdle } from "./job/idle-limit.ts";
 import type { CaRotationCommand } from "./secrets/ca-rotation.ts";
 import type { ApiTokenCommand } from "./tokens/api-token.ts";
 import type { QueueOrder } from "./queueing/need.ts";
@@ -94,6 +95,7 @@ export type Command =
   | MoveGang
   | EndOverdue
   | NoteHang
+  | NoteIdle
   | NoteCheckpoint
   | ReportPart
   | NoteClockJump
@@ -147,6 +149,8 @@ export interface ConfigureMesh {
   readonly votersMax: VotersMax | null;
   /** Absent to leave it as it is. Only from format 3 on. */
   readonly userIsolation?: boolean;
+  /** Absent for no change. Format 5. */
+  readonly ownJobsOnly?: boolean;
   /** Absent to leave it as it is; null for the defaults. Only from format 4 on. */
   readonly nodeTimeoutMs?: number | null;
 }
@@ -281,7 +285,7 @@ export interface SetQuota {
   readonly quota: Pick<Quota, "workspace" | "pool"> & Partial<Quota>;
 }
 
-export interface SetPool extends Pick<PoolSettings, "healthChecks" | "volumes" | "jobSettings"> {
+export interface SetPool extends Pick<PoolSettings, "healthChecks" | "volumes" | "jobSettings" | "rules"> {
   readonly kind: "setPool";
   readonly at: number;
   readonly requestId: string;

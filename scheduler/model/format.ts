@@ -67,6 +67,9 @@ const FEATURES = {
   checkpointParts: 5,
   clockJumps: 5,
   deletionGate: 5,
+  ownJobsOnly: 5,
+  personalTokens: 5,
+  poolRules: 5,
   savedBytes: 5,
   sharedFolder: 5,
 } as const;

@@ -6,6 +6,7 @@ import { applyCaRotation } from "./apply/ca-rotation.ts";
 import { noteClockJump } from "./apply/clock-jump.ts";
 import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
+import { noteIdle } from "./apply/idle-limit.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
 import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
 import { changeJob } from "./apply/job-changes.ts";
@@ -181,6 +182,8 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return moveGang(state, command);
     case "endOverdue":
       return endOverdue(state, command);
+    case "noteIdle":
+      return noteIdle(state, command);
     case "noteHang":
       return noteHang(state, command);
     case "noteCheckpoint":

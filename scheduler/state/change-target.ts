@@ -51,3 +51,8 @@ export function hasWaitingTasks({ cancelled, together }: JobArray): boolean {
 export function isOpen(sweep: Sweep): boolean {
   return sweep.held !== undefined || hasTrialsLeft(sweep);
 }
+
+/** The user of a job, an array or a sweep; undefined if there is none of this number. */
+export function findSubmitter(view: StateView, id: JobId): string | undefined {
+  return (view.job(id) ?? view.array(id) ?? view.sweeps.get(id))?.submittedBy;
+}

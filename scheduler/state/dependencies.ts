@@ -167,5 +167,6 @@ function neverHolds(view: StateView, { rule, job }: Dependency, end: End): strin
   const sweep = view.sweeps.get(job);
   const cause = sweep && whySweepFailed(view, sweep);
   const ended = `${sweep ? "sweep" : "job"} ${job} ${WHAT_ENDED[end]}`;
-  return `${rule}:${job} can not hold: ${ended}${cause ? ` (${cause})` : ""}`;
+  const never = supports(view, "poolRules") ? "can never be satisfied" : "can not hold";
+  return `${rule}:${job} ${never}: ${ended}${cause ? ` (${cause})` : ""}`;
 }

@@ -79,6 +79,8 @@ export interface Mesh extends MeshKeys {
   readonly apiTokens?: readonly ApiToken[];
   /** Users have accounts of their own on the nodes, and workspaces are closed to each other. Only from format 3 on. */
   readonly userIsolation?: boolean;
+  /** Contributors change only their own jobs and data sets. Format 5. */
+  readonly ownJobsOnly?: boolean;
   /** The highest uid that the mesh has given out; absent before the first one. */
   readonly newestUid?: number;
 }

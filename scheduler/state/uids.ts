@@ -11,6 +11,8 @@ export function withUids(mesh: Mesh, at: number): Mesh {
     return { ...holder, uid: newestUid };
   };
   const users = mesh.people && { people: mesh.people.map(assign) };
-  const tokens = mesh.apiTokens && { apiTokens: mesh.apiTokens.map(assign) };
+  const tokens = mesh.apiTokens && {
+    apiTokens: mesh.apiTokens.map((token) => (token.personal ? token : assign(token))),
+  };
   return { ...mesh, ...users, ...tokens, ...(newestUid !== undefined && { newestUid }) };
 }

@@ -22,6 +22,7 @@ const pages = {
   storage: "Workspaces",
   events: "of the newest",
   settings: "Your role",
+  "compare?jobs=1,2": "Differences",
   "search?q=n": "train",
 };
 

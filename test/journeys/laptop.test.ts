@@ -63,8 +63,9 @@ it("README's first job runs from a laptop that reaches one forwarded port", asyn
   expect(await laptop("find . -name model.pt")).toContain("model.pt");
 });
 
-it("the client names the line that updates it", async () => {
-  const update = /sh \S+update\.sh/.exec(await laptop("! gpumesh run --of-the-future -- true"))?.[0];
+it("a typing error is not taken for an old client, and the client can update itself", async () => {
+  expect(await laptop("! gpumesh run --of-the-future -- true")).not.toContain("update");
+  const update = "sh ~/.local/share/gpumesh-client/update.sh";
   expect(await laptop(`${update} && gpumesh node list`)).toMatch(/Installed gpumesh.*host-2/s);
 });
 

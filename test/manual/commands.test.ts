@@ -54,7 +54,6 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
     /(?<=join-token revoke ).*/,
     async () => /gpumesh1\/\S+/.exec(await typed("gpumesh join-token"))?.[0] ?? "",
   ],
-  [/(?<=json api-token create )nightly(?= --role contributor)/, () => "weekly"],
   [/(?<=remove )gpu-7(?= --now)/, () => "dev2"],
   [/(?<!--name )\b(?:gpu-12|gpu-1|gpu-7|n4)\b/, () => "dev3"],
   [/\b(?:gpu-13|gpu-2)\b/, () => "dev2"],
@@ -115,6 +114,8 @@ const files: Readonly<Record<string, string>> = {
   "home/job.yaml": JSON.stringify(small),
   "home/sweep.json": JSON.stringify({ name: "search", parameters: { LR: { values: [1, 2] } }, job: small }),
   "home/pool.yaml": "{}",
+  // test/journeys/team.test.ts uses the real one.
+  "home/rules.yaml": "{}",
   "home/fit.yaml": "{name: fit, slotsPerNode: 1, command: python3 train.py}",
   "home/score.yaml": "{inputsFrom: [fit], slotsPerNode: 1, command: python3 eval.py}",
   "home/.gpumeshignore": ".*\nerrors\n",

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { ChangeJobReply__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import type { Connection } from "../connection.ts";
 
@@ -22,28 +23,37 @@ export interface ChangeCalls {
   /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
   updateJob(id: number, update: JobUpdate, options?: { readonly requestId?: string }): Promise<void>;
   /** Queues a running or ended job again under its number. This counts as no failure. */
-  requeueJob(id: number, options?: { readonly requestId?: string; readonly hold?: boolean }): Promise<void>;
+  requeueJob(
+    id: number,
+    options?: {
+      readonly requestId?: string;
+      readonly hold?: boolean;
+      /** As for `cancel`. */
+      readonly onRemark?: (remark: string) => void;
+    },
+  ): Promise<void>;
 }
 
 export function changeCalls(connection: Connection): ChangeCalls {
   const change = async (
     action: string,
     jobId: number,
-    requestId: string = randomUUID(),
+    { requestId = randomUUID(), onRemark }: Parameters<ChangeCalls["requeueJob"]>[1] = {},
     values: ChangeJobRequest = {},
   ): Promise<void> => {
-    await connection.unary((api, call, done) =>
+    const { remark } = await connection.unary<ChangeJobReply__Output>((api, call, done) =>
       api.changeJob({ ...values, jobId, requestId, action }, call, done),
     );
+    if (remark) onRemark?.(remark);
   };
   return {
-    holdJob: (id, options) => change("hold", id, options?.requestId),
-    releaseJob: (id, options) => change("release", id, options?.requestId),
+    holdJob: (id, options) => change("hold", id, options),
+    releaseJob: (id, options) => change("release", id, options),
     updateJob: (id, { priority, ...others }, options) =>
-      change("update", id, options?.requestId, {
+      change("update", id, options, {
         ...others,
         ...(priority !== undefined && { priority: String(priority) }),
       }),
-    requeueJob: (id, options) => change(options?.hold ? "requeueHold" : "requeue", id, options?.requestId),
+    requeueJob: (id, options) => change(options?.hold ? "requeueHold" : "requeue", id, options),
   };
 }

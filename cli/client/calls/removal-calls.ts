@@ -25,6 +25,10 @@ export interface RemovalCalls {
   leftovers(node: string): Promise<Leftovers__Output>;
   /** The ended jobs whose details and files are still there, with the members of arrays and the trials of sweeps. */
   endedJobs(options?: EndedJobsOptions): Promise<readonly number[]>;
+  /** The same, with the user of each. That is empty if the leader is too old to say. */
+  endedJobsByUser(
+    options?: EndedJobsOptions,
+  ): Promise<readonly { readonly id: number; readonly user: string }[]>;
   /** What the files of these jobs take on the disks of their nodes. */
   roomOfJobs(
     ids: readonly number[],
@@ -60,14 +64,20 @@ export function removalCalls(connection: Connection): RemovalCalls {
     }
     return { bytes, away: [...away].toSorted() };
   };
+  const endedJobsByUser: RemovalCalls["endedJobsByUser"] = async ({
+    ids = [],
+    endedBeforeMs = 0,
+    states = [],
+  } = {}) => {
+    const request = { jobIds: [...ids], endedBeforeMs, states: [...states] };
+    const reply = await connection.unary<FindEndedJobsReply__Output>((api, call, done) =>
+      api.findEndedJobs(request, call, done),
+    );
+    return reply.jobIds.map((id, nth) => ({ id, user: reply.users[nth] ?? "" }));
+  };
   return {
-    async endedJobs({ ids = [], endedBeforeMs = 0, states = [] } = {}) {
-      const request = { jobIds: [...ids], endedBeforeMs, states: [...states] };
-      const reply = await connection.unary<FindEndedJobsReply__Output>((api, call, done) =>
-        api.findEndedJobs(request, call, done),
-      );
-      return reply.jobIds;
-    },
+    endedJobsByUser,
+    endedJobs: async (options) => (await endedJobsByUser(options)).map(({ id }) => id),
     leftovers: (node) =>
       connection.unary<Leftovers__Output>((api, call, done) => api.getLeftovers({ node }, call, done)),
     roomOfJobs: (ids, { onProgress } = {}) => inParts(ids, true, onProgress),

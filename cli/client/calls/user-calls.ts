@@ -25,6 +25,8 @@ export interface PersonOptions {
 }
 
 export interface ApiTokenOptions {
+  /** The token acts as the caller, see `CreateApiTokenRequest`. */
+  readonly personal?: boolean;
   /** The token is only good for one link to the dashboard: `URL/#link=TOKEN`. */
   readonly asLink?: boolean;
   /** `reader`, `contributor`, `operator` or `owner`. */

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { defined } from "../../../scheduler/model/defined.ts";
-import type { Bind } from "../../cli.ts";
+import { note, type Bind } from "../../cli.ts";
 import type { JobUpdate } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
@@ -45,7 +45,7 @@ function addRequeueCommand(group: Command, bind: Bind): void {
       changes: true,
       alsoEnded: true,
       ask: async (mesh, id, typed) => {
-        await mesh.requeueJob(id, { hold: options.hold === true });
+        await mesh.requeueJob(id, { hold: options.hold === true, onRemark: (text) => note(cli, text) });
         const held = options.hold ? ` and held; to release it: gpumesh job release ${typed}` : "";
         return { document: { jobId: id }, text: () => `job ${typed} is requeued${held}\n` };
       },

@@ -1,11 +1,9 @@
+import { OPTIONAL_DIRECTORY } from "../../../scheduler/model/job/describe-command.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Job } from "../../client/client.ts";
 import { shownPath } from "../submit/file-path.ts";
 
 type Invocation = NonNullable<Job["invocation"]>;
-
-/** `run` puts this before a command that names no file, see `textStartingIn`. */
-const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 
 /** The rows of `job show` on the job's command. An older daemon reports none. */
 export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<string, string>> {

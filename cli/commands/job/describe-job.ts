@@ -9,6 +9,7 @@ import { describeGpus } from "../node/describe-node.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 import { describeItems } from "../map/describe-items.ts";
+import { requestFacts } from "./describe-request.ts";
 
 /** Describes a job for users. The first line has its state and the reason. */
 export function describeJob(job: Job, failedMembers: readonly Job[] = [], width = Infinity): string {
@@ -19,6 +20,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     ["priority", job.priority],
     ["pool", job.pool],
     ["nodes", String(job.nodeCount)],
+    ...factRows(requestFacts(job)),
     ...(job.toolkit === "" ? [] : [["toolkit", job.toolkit] as const]),
     ...(job.alternative === 0 ? [] : [["alternative", String(job.alternative)] as const]),
     ...(array === null ? [] : [["tasks", membersOf(array)] as const]),
@@ -51,7 +53,14 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     parts.push(table(["FAILED", "EXIT CODE", "REASON"], rows, width));
   }
   if (array !== null) parts.push(`All tasks: gpumesh job list --array ${job.id}\n`);
-  if (job.attempts.length > 0) parts.push(table(TITLES, job.attempts.flatMap(attemptRows), width));
+  if (job.attempts.length > 0)
+    parts.push(
+      table(
+        TITLES,
+        job.attempts.flatMap((attempt) => attemptRows(job, attempt)),
+        width,
+      ),
+    );
   return parts.join("\n");
 }
 
@@ -116,7 +125,7 @@ export function describeEnd(job: Job): string {
 }
 
 /** Its number, or `12_7` for task 7 of array 12. */
-export function jobName({ id, member }: Job): string {
+export function jobName({ id, member }: Pick<Job, "id" | "member">): string {
   return member === null ? String(id) : `${member.arrayId}_${member.index}`;
 }
 
@@ -134,13 +143,18 @@ function membersOf({ members, indexes, atOnce }: NonNullable<Job["array"]>): str
 const TITLES = ["ATTEMPT", "NODE", "GPUS", "SLOTS", "STATE", "STARTED", "RAN", "REASON"];
 
 /** One row for each node of the attempt. The first row also has what is true for the whole attempt. */
-function attemptRows(attempt: Attempt): readonly (readonly string[])[] {
+function attemptRows(
+  { gpus = 0, nodeCount, attempts }: Job,
+  attempt: Attempt,
+): readonly (readonly string[])[] {
+  // An ended attempt has no record of its GPUs, but the last one had the job's.
+  const had = attempt === attempts.at(-1) && gpus > 0 ? String(Number((gpus / nodeCount).toFixed(3))) : "";
   const ended = attempt.endedAtMs > 0 && attempt.startedAtMs > 0;
   const whole = [instant(attempt.startedAtMs), ended ? span(attempt.endedAtMs - attempt.startedAtMs) : ""];
   return attempt.parts.map((part, index) => [
     index === 0 ? String(attempt.number) : " ",
     part.node,
-    describeGpus(part.gpus.length, part.gpuPart),
+    (attempt.outcome && had) || describeGpus(part.gpus.length, part.gpuPart),
     part.slots === 0 ? "" : String(part.exactSlots ?? part.slots),
     attempt.outcome === "" ? part.progress : attempt.outcome,
     ...(index === 0 ? whole : whole.map(() => " ")),

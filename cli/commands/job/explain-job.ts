@@ -110,11 +110,11 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
       const until =
         preempts.length === 0
           ? "the jobs that are being stopped there have exited"
-          : describePreempted(preempts);
+          : describePreempted(explanation);
       return visible(`${who} would start on ${on} once ${until}`) + "\n";
     }
     case "waits": {
-      const parts = [visible(`${who} waits: ${summary}`) + "\n"];
+      const parts = [visible(`${who} waits: ${withoutNodes(summary, wait)}`) + "\n"];
       if (starts !== null) parts.push(describeStart(starts));
       if (wait !== null && wait.nodes.length > 0) parts.push(describeWait(wait, width));
       const lines = changes.map((change) => `  ${visible(describeChange(change))}\n`);
@@ -122,8 +122,23 @@ function describeExplanation(who: string, explanation: Explanation, width: numbe
       return parts.join("\n");
     }
     default:
-      return visible(`${who} is ${outcome}${summary === "" ? "" : `: ${summary}`}`) + "\n";
+      return (
+        visible(`${who} ${OUTCOMES.get(outcome) ?? `is ${outcome}`}${summary === "" ? "" : `: ${summary}`}`) +
+        "\n"
+      );
   }
+}
+
+const OUTCOMES = new Map([
+  ["failed", "failed"],
+  ["succeeded", "succeeded"],
+  ["cancelled", "was cancelled"],
+]);
+
+/** The table says why each node does not fit. */
+function withoutNodes(summary: string, wait: Explanation["wait"]): string {
+  const [short] = /^.*? fits? now(?=: \S+: )/.exec(wait?.summary ?? "") ?? [];
+  return wait?.nodes.length && short ? summary.replace(wait.summary, () => short) : summary;
 }
 
 /** A job that does not wait has its explanation elsewhere. */
@@ -141,16 +156,18 @@ function describeStart(starts: NonNullable<Explanation["starts"]>): string {
   return `Estimated start: 50% chance ${half},\n90% chance ${between(starts.nineInTenFromMs, starts.nineInTenToMs)}.\n`;
 }
 
-function describeChange({ kind, to, preempts, command }: Explanation["changes"][number]): string {
-  if (kind === "cancel") return `gpumesh job cancel ${to}`;
+function describeChange(advice: Explanation["changes"][number]): string {
+  const { kind, to, preempts, command, losses } = advice;
+  if (kind === "cancel") return `gpumesh job cancel ${to}${losses ? `   # ${losses}` : ""}`;
   if (kind === "resume") return `gpumesh node resume ${to}`;
   if (to === "") return `without ${kind}`;
   const change = command ?? `${kind}: ${to}`;
   // A comment, so that the whole line can be pasted.
-  return preempts.length === 0 ? change : `${change}   # once ${describePreempted(preempts)}`;
+  return preempts.length === 0 ? change : `${change}   # once ${describePreempted(advice)}`;
 }
 
 /** Preempted jobs are requeued. They keep all work that they save in time. */
-function describePreempted(jobs: readonly number[]): string {
-  return `job${jobs.length === 1 ? "" : "s"} ${jobs.join(", ")} ${jobs.length === 1 ? "is" : "are"} preempted`;
+function describePreempted({ preempts: jobs, losses }: Pick<Explanation, "preempts" | "losses">): string {
+  const named = losses ?? `job${jobs.length === 1 ? "" : "s"} ${jobs.join(", ")}`;
+  return `${named} ${jobs.length === 1 ? "is" : "are"} preempted`;
 }

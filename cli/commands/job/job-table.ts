@@ -1,3 +1,4 @@
+import type { JobSummary__Output } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
 import type { Job } from "../../client/client.ts";
 import { cutLines, fitted, table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
@@ -13,8 +14,6 @@ export function jobTable(jobs: readonly Job[], now: number, width: number): stri
 }
 
 function row(job: Job, now: number): readonly string[] {
-  // `job show` names the command and its node.
-  const reason = job.reason.replace(/^\S+ on node \S+ exited with (code \d+)/, "$1");
   return [
     jobName(job),
     job.name,
@@ -23,8 +22,39 @@ function row(job: Job, now: number): readonly string[] {
     String(job.nodeCount),
     job.toolkit,
     span(now - job.submittedAtMs),
-    reason.length > REASON_LENGTH_MAX ? `${reason.slice(0, REASON_LENGTH_MAX)}...` : reason,
+    shortenReason(job.reason),
   ];
+}
+
+const SUMMARY_TITLES = ["ID", "NAME", "USER", "STATE", "GPUS", "TIME", "COMMAND", "REASON"];
+
+/** For a terminal: one line for each job, array and sweep. */
+export function summaryTable(jobs: readonly JobSummary__Output[], width: number): string {
+  const commandWidth = Math.min(60, Math.max(16, Math.floor((width - 50) / 2)));
+  const rows = jobs.map((job) => [
+    jobName(job),
+    cutLines(job.name, commandWidth),
+    job.user,
+    job.state,
+    String(job.gpus ?? (job.kind === "job" && job.state === "queued" ? "all" : "")),
+    job.elapsedMs === 0 ? "" : span(job.elapsedMs),
+    cutLines(job.command ?? "", commandWidth),
+    [describeGroup(job), shortenReason(job.reason)].filter(Boolean).join("; "),
+  ]);
+  return cutLines(table(SUMMARY_TITLES, rows), width);
+}
+
+/** Empty for a single job. */
+function describeGroup({ kind, sweep, array }: JobSummary__Output): string {
+  const states = Object.entries(sweep?.trialsByState ?? array?.membersByState ?? {});
+  const counts = states.map(([state, number]) => `${number} ${state}`).join(", ");
+  return kind === "job" ? "" : `${kind} of ${sweep?.trials ?? array?.members}${counts && ": "}${counts}`;
+}
+
+function shortenReason(whole: string): string {
+  // `job show` names the command and its node.
+  const reason = whole.replace(/^\S+ on node \S+ exited with (code \d+)/, "$1");
+  return reason.length > REASON_LENGTH_MAX ? `${reason.slice(0, REASON_LENGTH_MAX)}...` : reason;
 }
 
 /** A longer reason would not fit on most terminals; `job show` prints all of it. */

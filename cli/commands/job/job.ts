@@ -1,13 +1,12 @@
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
-import type { Job, JobList, Mesh } from "../../client/client.ts";
-import { jobNumber, note, present, withMesh, type Bind } from "../../cli.ts";
+import type { Job, Mesh } from "../../client/client.ts";
+import { note, present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
-import { live } from "../../output/live.ts";
 import { span } from "../../output/times.ts";
 import { noteLeftOut } from "../submit/code/left-out.ts";
-import { addChoice, answerForJobs, STATES, type ChoiceFlags } from "./choice/chosen-jobs.ts";
-import { checkOneJob, jobNamed, jobsOfUser } from "./choice/job-words.ts";
+import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
+import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 import { describeEnd, describeJob } from "./describe-job.ts";
 import { describeNetwork } from "./describe-network.ts";
 import { addExecCommand } from "./exec.ts";
@@ -17,9 +16,8 @@ import { addForwardCommand } from "./forward.ts";
 import { addJobFileCommands } from "../submit/job-file.ts";
 import { addLayoutCommand } from "./job-layout.ts";
 import { addJobLogsCommand } from "./job-logs.ts";
-import { jobTable } from "./job-table.ts";
-import { jobsShown, LIMIT_OPTION, noteMore } from "./jobs-shown.ts";
 import { lastWords } from "./last-words.ts";
+import { addListCommand } from "./list.ts";
 import { addRerunCommand } from "./rerun.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
@@ -66,42 +64,6 @@ function addSchemaCommand(group: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
-}
-
-interface ListFlags extends ChoiceFlags {
-  readonly array?: string;
-  readonly limit?: string;
-  readonly watch?: true;
-}
-
-function addListCommand(group: Command, bind: Bind, name = "list"): void {
-  const command = group
-    .command(name)
-    .description("jobs, the newest first")
-    .addOption(new Option("--state <states...>", "only jobs in these states").choices(STATES))
-    .option("--user <name>", "only the jobs of this user, or me")
-    .option("--array <id>", "the tasks of this array")
-    .option("-w, --watch", "show them live until Ctrl-C")
-    .option(...LIMIT_OPTION);
-  bind<ListFlags>(command, async (cli, options) => {
-    const array = options.array === undefined ? 0 : jobNumber(options.array);
-    const limit = jobsShown(options);
-    return withMesh(cli, options, async (mesh) => {
-      const { state: states = [], user } = options;
-      const asked = { states, limit, array };
-      const read = (): Promise<JobList> =>
-        user === undefined ? mesh.jobs(asked) : jobsOfUser(mesh, user, asked);
-      if (options.watch === true && options.output === "table") {
-        await live(cli, async (width) => jobTable((await read()).jobs, Date.now(), width));
-        return EXIT.ok;
-      }
-      const list = await read();
-      await present(cli, options, list, (width) => jobTable(list.jobs, Date.now(), width));
-      if (user === undefined) noteMore(cli, list.more);
-      else if (list.more > 0) note(cli, "older jobs are not shown: add --limit all");
-      return EXIT.ok;
-    });
-  });
 }
 
 function addShowCommand(group: Command, bind: Bind): void {
@@ -177,7 +139,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
     answerForJobs(cli, options, words, {
       changes: true,
       ask: async (mesh, id) => {
-        await mesh.cancel(id, options);
+        await mesh.cancel(id, { ...options, onRemark: (text) => note(cli, text) });
         const text = `job ${id} is being cancelled; to wait for its end: gpumesh job wait ${id}\n`;
         return { document: { jobId: id }, text: () => text };
       },

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline/promises";
 import { Option, type Command } from "commander";
-import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
+import { note, present, requireOwnProcess, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { FreedRoom, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
@@ -10,8 +10,11 @@ import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 interface RemoveFlags {
   readonly endedBefore?: string;
   readonly state?: readonly string[];
+  readonly user?: string;
   readonly yes?: true;
 }
+
+type EndedJobs = Awaited<ReturnType<Mesh["endedJobsByUser"]>>;
 
 /** `gpumesh job remove` */
 export function addRemoveCommand(group: Command, bind: Bind): void {
@@ -29,12 +32,16 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
         "cancelled",
       ]),
     )
+    .option(
+      "--user <name>",
+      "only those of this user, me, or all (default: me when asked on a terminal, else all)",
+    )
     .option("--yes", "do not ask");
   bind<RemoveFlags>(command, async (cli, options, words) => {
     const named = words.filter((word) => word !== "");
     for (const word of named) checkOneJob(word);
     const { endedBefore, state: states = [] } = options;
-    if (named.length === 0 && endedBefore === undefined && states.length === 0)
+    if (named.length === 0 && endedBefore === undefined && states.length === 0 && options.user === undefined)
       throw new CliError(
         "which jobs? Give their numbers, or --ended-before 30d, or --state failed",
         EXIT.usage,
@@ -44,14 +51,28 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       const ids: number[] = [];
       for (const word of named) ids.push(await jobNamed(mesh, word));
       const endedBeforeMs = endedBefore === undefined ? 0 : Date.now() - ago;
-      const jobs = await mesh.endedJobs({ ids, endedBeforeMs, states });
-      if (jobs.length > 0 && options.yes !== true) await ask(cli, mesh, jobs);
+      const found = await mesh.endedJobsByUser({ ids, endedBeforeMs, states });
+      const user =
+        options.user ?? (ids.length === 0 && (await startsWithOwn(cli, options, mesh, found)) ? "me" : "all");
+      const chosen = user === "all" ? found : ofUser(found, user === "me" ? mesh.user : user);
+      if (options.user === undefined && chosen.length < found.length) {
+        const others = describeJobs(
+          mesh,
+          found.filter((job) => job.user !== mesh.user),
+        );
+        note(
+          cli,
+          `Only your own jobs are chosen. This leaves ${others}; to choose those: --user NAME, or --user all`,
+        );
+      }
+      const [jobs, whose] = [chosen.map(({ id }) => id), describeJobs(mesh, chosen)];
+      if (jobs.length > 0 && options.yes !== true) await ask(cli, mesh, jobs, whose);
       const freed = await mesh.removeJobs(jobs, { onProgress: progressOn(cli, "removed", jobs.length) });
       noteAway(cli, freed, "will be deleted after reconnection");
       await present(cli, options, { jobIds: jobs, ...freed }, () =>
         jobs.length === 0
           ? "there is nothing to remove\n"
-          : `${jobsText(jobs.length)} removed; that frees ${formatBytes(freed.bytes)}\n`,
+          : `${whose} removed; that frees ${formatBytes(freed.bytes)}\n`,
       );
       return EXIT.ok;
     });
@@ -59,14 +80,14 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
 }
 
 /** Throws unless the user agrees. Does not ask for jobs that have left no files. */
-async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[]): Promise<void> {
+async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[], whose: string): Promise<void> {
   const space = await mesh.roomOfJobs(jobs, { onProgress: progressOn(cli, "looked at", jobs.length) });
   noteAway(cli, space, "are not in this total, and will be deleted after reconnection");
   if (space.bytes === 0 && space.away.length === 0) return;
   const [first] = jobs;
   note(
     cli,
-    `This removes ${jobsText(jobs.length)} and frees ${formatBytes(space.bytes)}. The mesh has no other copy of the files ` +
+    `This removes ${whose} and frees ${formatBytes(space.bytes)}. The mesh has no other copy of the files ` +
       `in the job folders; to fetch them first: gpumesh job files get ${first}`,
   );
   note(cli, "Remove? (y/N)");
@@ -77,8 +98,32 @@ async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[]): Promise<void>
     throw new CliError("nothing was removed; to skip the confirmation, add --yes", EXIT.failed);
 }
 
-function jobsText(count: number): string {
-  return count === 1 ? "1 job" : `${count} jobs`;
+/** Scripts get all jobs, as they always did, unless the mesh would refuse that. */
+async function startsWithOwn(cli: Cli, { yes }: RemoveFlags, mesh: Mesh, found: EndedJobs): Promise<boolean> {
+  if (found.every(({ user }) => user === mesh.user || user === "")) return false;
+  requireOwnProcess(cli);
+  if (yes !== true && "isTTY" in cli.stdin && cli.stdin.isTTY === true) return true;
+  const { ownJobsOnly, role } = await mesh.status();
+  return ownJobsOnly === true && role === "contributor";
+}
+
+function ofUser(jobs: EndedJobs, name: string): EndedJobs {
+  if (jobs.some(({ user }) => user === ""))
+    throw new CliError(
+      "--user: the leader runs an older gpumesh. To upgrade: gpumesh mesh upgrade",
+      EXIT.failed,
+    );
+  return jobs.filter(({ user }) => user === name);
+}
+
+/** Such as `5 jobs (3 of ann, 2 of bob)`; without names if all are the caller's. */
+function describeJobs(mesh: Mesh, jobs: EndedJobs): string {
+  const all = jobs.length === 1 ? "1 job" : `${jobs.length} jobs`;
+  if (jobs.every(({ user }) => user === mesh.user || user === "")) return all;
+  const counts = [...Map.groupBy(jobs, ({ user }) => user)].map(
+    ([user, { length }]) => `${length} of ${user}`,
+  );
+  return counts.length === 1 ? `${all} of ${jobs[0]?.user}` : `${all} (${counts.join(", ")})`;
 }
 
 function noteAway(cli: Cli, { away }: FreedRoom, what: string): void {

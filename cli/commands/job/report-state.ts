@@ -1,6 +1,7 @@
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { describeRestart } from "./describe-checkpoint.ts";
+import { describeRequest } from "./describe-request.ts";
 
 /** A job that fits is placed sooner than this, so its short wait is not reported. */
 const WAIT_TOLD_AFTER_MS = 500;
@@ -19,6 +20,12 @@ export async function reportStateChanges(
   let told = "";
   const noted = new Set<string>();
   let timer: NodeJS.Timeout | undefined;
+  let hasToldRequest = false;
+  // The GPUs of whole nodes are known once the job is placed.
+  const tellRequest = (job: Job): void => {
+    if (!hasToldRequest && describeRequest(job) !== "") note(cli, describeRequest(job));
+    hasToldRequest = true;
+  };
   try {
     let newest: Job | undefined;
     for await (const job of mesh.watch(jobId, { signal })) {
@@ -32,9 +39,11 @@ export async function reportStateChanges(
         note(cli, `job ${jobId} resumes`);
       newest = job;
       clearTimeout(timer);
+      if (job.state !== "queued") tellRequest(job);
       if (isEnough(job)) break;
       for (const text of [
         describeRestart(job),
+        job.idleWarning ?? "",
         ...(job.checkpoint?.problem.split("\n") ?? []),
         job.attempts.at(-1)?.networkWarning ?? "",
       ]) {
@@ -43,6 +52,7 @@ export async function reportStateChanges(
       }
       if (job.state !== "queued" || job.reason === told) continue;
       timer = setTimeout(() => {
+        tellRequest(job);
         told = job.reason;
         note(cli, `job ${jobId} waits: ${job.reason}`);
       }, WAIT_TOLD_AFTER_MS);

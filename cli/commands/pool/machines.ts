@@ -3,6 +3,7 @@ import { count } from "../../../scheduler/explain/demand.ts";
 import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import { describeProperties, type JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -129,11 +130,9 @@ async function shown(cli: Cli, options: GlobalOptions, mesh: Mesh, name: string)
 function describePool(pool: Pool__Output): string {
   const { plan, machines } = pool;
   const own = `${pool.ready} of ${pool.nodes} ready, with ${count(pool.gpus, "GPU")}`;
-  if (plan === null)
-    return facts([
-      ["pool", pool.name],
-      ["nodes", own],
-    ]);
+  const defaults = describeProperties(JSON.parse(pool.defaultsJson ?? "{}") as JobDefaults);
+  const rules = Object.entries({ defaults, limits: pool.limits ?? "" }).filter(([, text]) => text !== "");
+  if (plan === null) return facts([["pool", pool.name], ["nodes", own], ...rules]);
   const price = plan.pricePerHour === undefined ? "" : `, ${plan.pricePerHour} per hour`;
   const { gpus = 0, gpuName = "" } = plan;
   const ofGpus = gpus === 0 ? "" : `${gpus} ${gpuName || (gpus === 1 ? "GPU" : "GPUs")}, `;
@@ -141,6 +140,7 @@ function describePool(pool: Pool__Output): string {
   const text = facts([
     ["pool", `${pool.name}${pool.leaving ? ", being deleted" : ""}`],
     ["nodes", own],
+    ...rules,
     ["one machine", `${size}${ofGpus}${plan.cpus} CPUs, ${(plan.memoryMib ?? 0) / 1_024} GiB${price}`],
     ["dedicated", `${plan.dedicatedLeast} to ${plan.dedicatedMost}`],
     ["spot", `${plan.spotLeast} to ${plan.spotMost}`],
@@ -161,7 +161,7 @@ function describePool(pool: Pool__Output): string {
   return `${text}\n${table(["MACHINE", "KIND", "STATE", "SINCE", "WHY"], rows)}`;
 }
 
-const WORDS: Readonly<Record<string, string>> = { asked: "ordered", made: "starting", unwanted: "going" };
+const WORDS: Readonly<Record<string, string>> = { asked: "ordered", made: "starting", unwanted: "deleting" };
 
 function shapeOf({ provider, size, gpuName, workspace, ...flags }: ShapeFlags): PoolPlan {
   const memory = flags.memory === undefined ? undefined : memoryMiB(flags.memory);

@@ -1,6 +1,7 @@
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, present, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
+import { describeRequest } from "../job/describe-request.ts";
 
 /** Prints the number of a job that was just submitted, the next commands to try, and why it waits, if it does. */
 export async function leaveRunning(
@@ -11,7 +12,8 @@ export async function leaveRunning(
 ): Promise<number> {
   await present(cli, options, { jobId, faults: [] }, () => `${jobId}\n`);
   const job = await soonAfter(mesh, jobId);
-  if (options.output === "table") note(cli, usefulCommands(jobId, job?.array ?? null));
+  const lines = [job && describeRequest(job), usefulCommands(jobId, job?.array ?? null)];
+  if (options.output === "table") note(cli, lines.filter(Boolean).join("\n"));
   if (job?.state === "queued" && job.reason !== "") note(cli, `\njob ${jobId} waits: ${job.reason}`);
   return EXIT.ok;
 }

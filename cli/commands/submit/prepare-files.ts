@@ -120,7 +120,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     upload,
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom,
-    shared: job.shared === true,
+    shared: job.shared ?? ((job.nodeCount ?? 1) > 1 && !job.sharedWorkingDirectory ? undefined : false),
     inContainer: job.containerSettings !== undefined,
   };
   if (workingDirectory !== undefined && upload !== true)

@@ -110,7 +110,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
       return withMesh(cli, options, async (mesh) => {
         if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));
         const line = commandLineOf(words.map((word) => withFirstValues(word, sweep)));
-        const request = preferCopy(cli, requestFromOptions(cli, options, line));
+        const request = preferCopy(cli, requestFromOptions(cli, options, line, Number(job["nodeCount"]) > 1));
         const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
         const placed = placeTrials(withPlaceholders(job, sweep), place);
         notePlace(cli, place);
@@ -130,7 +130,7 @@ async function runJob(
   job: Entries,
   line: string,
 ): Promise<number> {
-  const folder = requestFromOptions(cli, options, line);
+  const folder = requestFromOptions(cli, options, line, Number(job["nodeCount"]) > 1);
   const request = { ...folder, triesFolder: !folder.inContainer && !("setup" in job) };
   const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
   const placed = withPlace(job, place);

@@ -9,7 +9,7 @@ type Gang = Partial<Record<"nodeCount" | "checkpoint" | "shared" | "sharedWorkin
 export function noteSeparateDirectories(cli: Cli, job: Gang, place: WorkingDirectory): void {
   const { nodeCount = 1, checkpoint, shared = job.sharedWorkingDirectory } = job;
   const path = isObject(checkpoint) ? checkpoint["path"] : checkpoint;
-  if (nodeCount === 1 || typeof path !== "string" || shared !== undefined) return;
+  if (nodeCount === 1 || typeof path !== "string" || shared !== undefined || place.sharesByDefault) return;
   const where = locatePath(path);
   if (where === "ownFolder" || (where === "workingDirectory" && place.kind !== "there"))
     note(

@@ -20,6 +20,8 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["secrets", "--secret"],
   ["maxWallClockTime", "--time"],
   ["constraints", "--time"],
+  ["time", "--time"],
+  ["priority", "--priority"],
   ["processCount", "--processes"],
   ["schedulingPriority", "--priority"],
   ["workingDirectory", "--workdir"],

@@ -111,6 +111,7 @@ function addChangeCommand(group: Command, bind: Bind, { name, description, chang
   bind(command.argument(...SWEEP_ARGUMENT), (cli, options, [word]) =>
     withMesh(cli, options, async (mesh) => {
       const sweep = await change(mesh, await sweepNamed(mesh, word));
+      if (sweep.remark) note(cli, sweep.remark);
       await present(cli, options, sweep, () => describeSweep(sweep, []));
       return EXIT.ok;
     }),

@@ -21,6 +21,7 @@ import {
   type ApiContext,
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { authorizeOwned } from "../middleware/ownership.ts";
 import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
 import { located } from "../../../scheduler/state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
@@ -53,6 +54,8 @@ export async function setDataSet(
     );
   const workspace = chooseWorkspace(view, request, by);
   await authorizeUploads(context, by, [code]);
+  const replaced = findDataSet(view.mesh, name, workspace ?? "");
+  if (replaced?.workspace === workspace) authorizeOwned(view, by, `data set ${name}`, replaced?.putBy);
   if (workspace !== undefined) needSupport(context, "userIsolation", "restrict a data set to one workspace");
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && supports(view, "trees") && { fileBytes };

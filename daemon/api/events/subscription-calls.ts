@@ -10,6 +10,8 @@ import type { ListSubscriptionsReply } from "../../../proto/gen/gpumesh/v1/ListS
 import type { ListSubscriptionsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsRequest.ts";
 import type { SetSubscriptionReply } from "../../../proto/gen/gpumesh/v1/SetSubscriptionReply.ts";
 import type { SetSubscriptionRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSubscriptionRequest.ts";
+import { hasMeshRole } from "../../../scheduler/model/users/confinement.ts";
+import { personalName } from "../../../scheduler/model/users/user.ts";
 import { seal, SUBSCRIPTION_OWNER } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
 import {
@@ -24,27 +26,57 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 
 const PLACE_LENGTH_MAX = 4_096;
+const PERSONAL_MAX = 3;
 
 export async function setSubscription(
   context: ApiContext,
   request: SetSubscriptionRequest__Output,
   by: string,
 ): Promise<SetSubscriptionReply> {
-  const { requestId, name } = request;
+  const { requestId, way } = request;
   checkRequestId(requestId);
-  checkName(name);
+  if (way !== "") checkName(request.name);
   needSupport(context, "notifications", "send notices");
   const store = storeOf(context);
-  const wish = request.way === "" ? null : wishOf(request, authorityKeyOf(store));
+  const admitted = hasMeshRole(store.view().mesh, by, "owner") ? request : asPersonal(context, request, by);
+  const { name } = admitted;
+  const wish = way === "" ? null : wishOf(admitted, authorityKeyOf(store));
   await resultOf(store.propose({ kind: "setSubscription", at: context.now(), requestId, name, wish, by }));
   return {};
+}
+
+/** A command runs as the daemon, and a webhook is called from inside the mesh's network. So other users get only mail. */
+function asPersonal(
+  context: ApiContext,
+  request: SetSubscriptionRequest__Output,
+  user: string,
+): SetSubscriptionRequest__Output {
+  needSupport(context, "personalTokens", "send personal notifications");
+  const name = personalName(user, request.name);
+  if (request.way === "") return { ...request, name };
+  const isAboutOwnJobs = (request.user || user) === user && request.on.every((topic) => /^job\b/.test(topic));
+  if (request.way !== "mail" || !isAboutOwnJobs)
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `only owners set webhooks, commands, and notifications of more than their own jobs; for mail about your jobs: gpumesh notify add ${request.name} --mail ADDRESS`,
+    );
+  const others = storeOf(context)
+    .view()
+    .mesh?.subscriptions?.filter((one) => one.setBy === user && one.name !== name);
+  if ((others?.length ?? 0) >= PERSONAL_MAX)
+    throw unfit(`you have ${PERSONAL_MAX} notifications: remove one first; see gpumesh notify list`);
+  return { ...request, name, user };
 }
 
 export async function listSubscriptions(
   context: ApiContext,
   _request: ListSubscriptionsRequest__Output,
+  caller: string,
 ): Promise<ListSubscriptionsReply> {
-  const { subscriptions = [] } = (await freshStore(context)).view().mesh ?? {};
+  const { mesh } = (await freshStore(context)).view();
+  const seesAll = hasMeshRole(mesh, caller, "operator");
+  const subscriptions =
+    mesh?.subscriptions?.filter(({ name }) => seesAll || name === personalName(caller, name)) ?? [];
   return {
     subscriptions: subscriptions.map(({ name, on, user = "", way, shown, setBy, setAt, trouble }) => ({
       name,

@@ -8,6 +8,13 @@ import { jobId } from "../../../scheduler/model/ids.ts";
 import { requeueOf, updatedSpec, type JobChange } from "../../../scheduler/model/job/job-change.ts";
 import { isTerminal, type JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
+import {
+  lookUpDefaults,
+  priorityFaults,
+  timeLimitFaults,
+  type DefaultsLookup,
+} from "../../../scheduler/model/pool/pool-rules.ts";
+import { isConfined } from "../../../scheduler/model/users/confinement.ts";
 import { findTarget } from "../../../scheduler/state/change-target.ts";
 import {
   checkRequestId,
@@ -18,6 +25,7 @@ import {
   type ApiContext,
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { remarkOnLoss } from "../middleware/ownership.ts";
 import { parseUpdate } from "./parse-update.ts";
 import { checkFeasibility, checkRights } from "./submit-calls.ts";
 
@@ -28,15 +36,16 @@ export async function changeJob(context: ApiContext, request: Request, by: strin
   checkRequestId(requestId);
   needSupport(context, "jobChanges", "hold, release, update or requeue jobs");
   const store = await freshStore(context);
-  const change = await admitChange(context, request);
+  const change = await admitChange(context, request, by);
   const job = jobId(request.jobId);
+  const reply = change.kind === "requeue" ? remarkOnLoss(store.view(), by, job, context.now()) : {};
   await resultOf(store.propose({ kind: "changeJob", at: context.now(), requestId, job, change, by }));
-  return {};
+  return reply;
 }
 
-async function admitChange(context: ApiContext, request: Request): Promise<JobChange> {
+async function admitChange(context: ApiContext, request: Request, by: string): Promise<JobChange> {
   const { action, priority, time, name, pool, begin } = request;
-  if (action === "update") return admitUpdate(context, request);
+  if (action === "update") return admitUpdate(context, request, by);
   if ((priority ?? time ?? name ?? pool ?? begin) !== undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,
@@ -50,23 +59,33 @@ async function admitChange(context: ApiContext, request: Request): Promise<JobCh
   );
 }
 
-async function admitUpdate(context: ApiContext, request: Request): Promise<JobChange> {
+async function admitUpdate(context: ApiContext, request: Request, by: string): Promise<JobChange> {
   const target = findTarget(storeOf(context).view(), jobId(request.jobId));
   if (target === null) throw new CallError(status.NOT_FOUND, `there is no job ${request.jobId}`);
   const { jobs, array, sweep, submittedBy } = target;
+  const { mesh } = storeOf(context).view();
   const specs = [
     ...jobs.map(({ spec }) => spec),
     ...(array ? [array.spec] : []),
-    ...(sweep ? await sampleTrials(sweep) : []),
+    ...(sweep ? await sampleTrials(sweep, lookUpDefaults(mesh)) : []),
   ];
   const update = parseUpdate(request, specs, context.now());
-  if (update.pool !== undefined)
-    await checkPlaceable(
-      context,
-      request,
-      specs.map((spec) => updatedSpec(spec, update)),
-      submittedBy,
+  const updated = specs.map((spec) => updatedSpec(spec, update));
+  // Running tasks stay in their pool. A value that the update leaves alone may be older than the limit, or an operator's.
+  const { pool: _, ...inPlace } = update;
+  const started = jobs
+    .filter(({ state }) => state.kind !== "queued")
+    .map(({ spec }) => updatedSpec(spec, inPlace));
+  const [excess] = [...updated, ...started].flatMap((spec) => [
+    ...(update.maxRunSeconds === undefined ? [] : timeLimitFaults(mesh, spec)),
+    ...(update.priority === undefined || !isConfined(mesh, by) ? [] : priorityFaults(mesh, spec)),
+  ]);
+  if (excess !== undefined)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${request.jobId} was not updated: ${describeFault(excess)}`,
     );
+  if (update.pool !== undefined) await checkPlaceable(context, request, updated, submittedBy);
   return { kind: "update", update };
 }
 
@@ -82,12 +101,12 @@ async function admitRequeue(context: ApiContext, request: Request): Promise<JobC
 }
 
 /** The trials that were checked when the sweep was created. */
-async function sampleTrials({ file, update }: Sweep): Promise<readonly JobSpec[]> {
+async function sampleTrials({ file, update }: Sweep, defaults: DefaultsLookup): Promise<readonly JobSpec[]> {
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return [];
   const specs: JobSpec[] = [];
   for (const index of parsed.trialsToCheck()) {
-    const trial = parsed.trial(index);
+    const trial = parsed.trial(index, defaults);
     if (trial.kind !== "faults") specs.push(updatedSpec(trial.spec, update));
     await nextTurn();
   }

@@ -1,15 +1,20 @@
-import { changesThatStart } from "../../../scheduler/explain/changes.ts";
+import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
 import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
 import { describeTurn } from "../../../scheduler/explain/turn.ts";
+import { describeLosses } from "../../../scheduler/explain/unsaved-work.ts";
 import { explainQueued, explainWait } from "../../../scheduler/explain/wait.ts";
 import type { Explanation } from "../../../proto/gen/gpumesh/v1/Explanation.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import type { JobId } from "../../../scheduler/model/ids.ts";
+import { priorityFaults, timeLimitFaults } from "../../../scheduler/model/pool/pool-rules.ts";
+import { isConfined, mayChange } from "../../../scheduler/model/users/confinement.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import { isDeferred } from "../../../scheduler/model/job/job-change.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { isDeferred, updatedSpec } from "../../../scheduler/model/job/job-change.ts";
+import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
@@ -34,12 +39,7 @@ export function explainCalls(decide: Decide) {
     if (job?.state.kind !== "queued") return { outcome, summary };
     // The summary of a running array does not mention the members that wait.
     const next = outcome === "queued" ? "" : `; next task: ${explainWait(view, job.id, now)?.summary}`;
-    const changes = suggestChanges(
-      new Forecast(view, now, decide),
-      job,
-      Visibility.forUser(view, user),
-      found.id,
-    );
+    const changes = suggestChanges(new Forecast(view, now, decide), job, { view, user, now }, found.id);
     const { kind } = explainQueued(view, job, job.state, now);
     const starts = kind === "resources" || kind === "room" ? startsOf(view, job, now) : {};
     return {
@@ -69,8 +69,10 @@ export function explainCalls(decide: Decide) {
     const { summary } = reason;
     if (reason.kind !== "resources") return { outcome: "waits", summary };
     const decision = forecast.ofJob(job);
-    if (decision.kind !== "waits") return { outcome: decision.kind, ...placeOf(decision) };
-    const changes = suggestChanges(forecast, job, Visibility.forUser(view, user));
+    const victims = decision.kind === "getsRoom" ? decision.victims : [];
+    const losses = presentLosses({ view, user, now }, victims);
+    if (decision.kind !== "waits") return { outcome: decision.kind, ...placeOf(decision), ...losses };
+    const changes = suggestChanges(forecast, job, { view, user, now });
     return {
       outcome: "waits",
       summary: withTurn(summary, view, job, now),
@@ -82,15 +84,45 @@ export function explainCalls(decide: Decide) {
   return { explainJob, planJob };
 }
 
+interface Viewpoint {
+  readonly view: StateView;
+  readonly user: string;
+  readonly now: number;
+}
+
+/** Only the changes that this user may make. */
 function suggestChanges(
   forecast: Forecast,
   job: JobRecord,
-  visibility: Visibility,
+  viewpoint: Viewpoint,
   submitted?: number,
 ): JobChange[] {
   return changesThatStart(forecast, job)
-    .filter((change) => change.kind !== "pool" || visibility.showsPool(change.to))
-    .map((change) => presentAdvice(change, submitted));
+    .filter((change) => isAllowed(viewpoint, job.spec, change))
+    .map((change) => ({
+      ...presentAdvice(change, submitted),
+      ...(change.kind === "priority" && presentLosses(viewpoint, change.preempts)),
+      ...(change.kind === "end" && presentLosses(viewpoint, [change.job])),
+    }));
+}
+
+function isAllowed({ view, user }: Viewpoint, spec: JobSpec, change: Change): boolean {
+  const { mesh } = view;
+  const isModest = (next: JobSpec): boolean =>
+    !isConfined(mesh, user) || priorityFaults(mesh, next).length === 0;
+  if (change.kind === "end") return mayChange(mesh, user, view.job(change.job)?.submittedBy);
+  if (change.kind === "priority") return isModest({ ...spec, priority: change.to });
+  if (change.kind !== "pool") return true;
+  const moved = updatedSpec(spec, { pool: change.to });
+  return (
+    Visibility.forUser(view, user).showsPool(change.to) &&
+    isModest(moved) &&
+    timeLimitFaults(mesh, moved).length === 0
+  );
+}
+
+function presentLosses({ view, user, now }: Viewpoint, jobs: readonly JobId[]): Pick<Explanation, "losses"> {
+  return jobs.length === 0 ? {} : { losses: describeLosses(view, jobs, user, now) };
 }
 
 function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {

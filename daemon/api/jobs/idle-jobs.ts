@@ -1,5 +1,6 @@
 import { thousandthsEach, WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 
 /** A running job that has done nothing for long. */
@@ -31,4 +32,15 @@ export function gpusOf(job: JobRecord): number {
   const parts = activeAttempt(job)?.parts ?? [];
   const devices = parts.reduce((sum, { gpus }) => sum + gpus.length, 0);
   return (devices * thousandthsEach(job.spec.shape)) / WHOLE_GPU;
+}
+
+/** The GPUs that the job has, had or asks for; undefined for whole nodes that are not known. */
+export function countGpus({ nodes }: Pick<StateView, "nodes">, job: JobRecord): number | undefined {
+  const { shape, nodeCount } = job.spec;
+  if (shape.kind === "share") return (nodeCount * shape.gpus * thousandthsEach(shape)) / WHOLE_GPU;
+  if (activeAttempt(job) !== null) return gpusOf(job);
+  const counts = job.history.at(-1)?.nodes.map((node) => nodes.get(node)?.facts?.inventory.gpus.length);
+  return counts?.every((count) => count !== undefined)
+    ? counts.reduce((sum, count) => sum + count, 0)
+    : undefined;
 }

@@ -45,7 +45,7 @@ describe("get and cancel", () => {
     await submit("request-1");
     const cancel = { jobId: 1, requestId: "cancel-1" };
     await cancelJob(contextOf(store), cancel, "bob");
-    expect(await cancelJob(contextOf(store), cancel, "bob")).toEqual({});
+    expect(await cancelJob(contextOf(store), cancel, "bob")).toEqual({ remark: "job 1 belongs to alice" });
     expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({
       state: "cancelled",
       reason: "cancelled by bob",

@@ -1,11 +1,16 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
+import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
+import { defined, given } from "../../../scheduler/model/defined.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
+import { summarizeCommand } from "../../../scheduler/model/job/describe-command.ts";
+import { describeIdleWarning, findIdleWarning } from "../../../scheduler/model/job/idle-limit.ts";
+import { withIdleTime, type Goodput } from "../../../scheduler/model/metrics/goodput.ts";
 import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
+import type { JobRecord, JobSpec, JobState } from "../../../scheduler/model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { CancelJobRequest__Output } from "../../../proto/gen/gpumesh/v1/CancelJobRequest.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
@@ -18,7 +23,9 @@ import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { remarkOnLoss } from "../middleware/ownership.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
+import { idleJobs } from "./idle-jobs.ts";
 import { withActivity } from "./job-activity.ts";
 import { presentArray, presentFolded, stateOfArray } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";
@@ -51,8 +58,9 @@ export async function cancelJob(
       status.FAILED_PRECONDITION,
       `job ${job} cannot be cancelled immediately until all nodes are upgraded: leave out --now`,
     );
+  const reply = remarkOnLoss(store.view(), user, job, command.at);
   await resultOf(store.propose(request.now === true ? { ...command, now: true } : command));
-  return {};
+  return reply;
 }
 
 export async function noteCheckpoint(
@@ -70,12 +78,17 @@ export async function noteCheckpoint(
 export async function getJob(context: ApiContext, request: GetJobRequest__Output): Promise<Job> {
   const store = await freshStore(context);
   const found = findAny(store, request.jobId);
-  if ("together" in found) return presentAny(store.view(), found, context);
+  const unsaved = defined({
+    unsavedWork: describeUnsavedWork(listActive(store.view(), found.id), context.now()),
+  });
+  if ("together" in found) return { ...presentAny(store.view(), found, context), ...unsaved };
   const job = await store.wholeJob(found);
   const { evictions, ranMs } = pastOfPool(store.view(), job, context.now());
-  const isolated = job.state.kind === "running" && store.view().mesh?.userIsolation === true;
+  const { userIsolation, ownJobsOnly } = store.view().mesh ?? {};
+  const isolated = job.state.kind === "running" && (userIsolation === true || ownJobsOnly === true);
   return {
     ...presentAny(store.view(), job, context),
+    ...unsaved,
     poolEvictions: evictions,
     poolRanMs: ranMs,
     ...(isolated && { isolated }),
@@ -132,13 +145,22 @@ function jobMatcher(
   view: StateView,
   { states, filter }: ListJobsRequest__Output,
 ): (one: JobRecord | JobArray) => boolean {
-  const [isState, isUser, isName] = [anyOf(states), anyOf(filter?.users), anyOf(filter?.names)];
-  const since = filter?.sinceMs ?? 0;
+  const [isState, passes] = [anyOf(states), filterMatcher(filter)];
   return (one) =>
-    isUser(one.submittedBy) &&
-    isName(one.spec.name) &&
+    passes(one.submittedBy, one.spec.name, one.spec) &&
     isState(stateOf(view, one)) &&
-    lastsUntil(view, one, since);
+    lastsUntil(view, one, filter?.sinceMs ?? 0);
+}
+
+/** All of the filter but its time. */
+export function filterMatcher(
+  filter: ListJobsRequest__Output["filter"],
+): (user: string, name: string, spec: JobSpec | undefined) => boolean {
+  const [isUser, isName, text] = [anyOf(filter?.users), anyOf(filter?.names), filter?.command?.toLowerCase()];
+  return (user, name, spec) =>
+    isUser(user) &&
+    isName(name) &&
+    (!text || (spec !== undefined && summarizeCommand(spec.toolkit).toLowerCase().includes(text)));
 }
 
 /** An empty list allows every value. */
@@ -147,7 +169,7 @@ function anyOf(values: readonly string[] = []): (value: string) => boolean {
   return (value) => allowed.size === 0 || allowed.has(value);
 }
 
-function lastsUntil(view: StateView, one: JobRecord | JobArray, time: number): boolean {
+export function lastsUntil(view: StateView, one: JobRecord | JobArray, time: number): boolean {
   if (one.submittedAt >= time) return true;
   if (!("together" in one)) return !("endedAt" in one.state) || one.state.endedAt >= time;
   if (one.together.length > 0 && (one.cancelled?.at ?? Infinity) >= time) return true;
@@ -175,9 +197,22 @@ export function presentAny(
   if ("together" in found) return presentArray(view, found, now());
   const job = presentJob(view, withLiveReading(found, activityOf), now());
   const { id, state } = found;
-  return state.kind === "starting" || state.kind === "running" || state.kind === "terminating"
-    ? withActivity(job, state, (node) => activityOf(node, id, state.attempt.number))
-    : job;
+  const live =
+    "attempt" in state ? withActivity(job, state, (node) => activityOf(node, id, state.attempt.number)) : job;
+  return withIdleness(live, found, idleJobs([found], activityOf)[0]?.since, now());
+}
+
+/** @param stillSince since when the job has done nothing at all */
+function withIdleness(job: Job, record: JobRecord, stillSince: number | undefined, now: number): Job {
+  const { idle, attempts, state, spec, history } = record;
+  const since = Math.min(stillSince ?? Infinity, idle?.attempt === attempts ? idle.since : Infinity);
+  const until = "attempt" in state ? now : (history.at(-1)?.endedAt ?? 0);
+  const idleWarning = given(findIdleWarning(record), (warning) => describeIdleWarning(warning, spec.pool));
+  return {
+    ...job,
+    ...(job.goodput && { goodput: withIdleTime(job.goodput as Goodput, until - since) }),
+    ...(idleWarning !== undefined && !job.pause && { idleWarning, reason: idleWarning }),
+  };
 }
 
 export function stateOf(view: StateView, found: JobRecord | JobArray): JobState["kind"] {

@@ -26,6 +26,7 @@ import type { AttemptPart } from "../../../proto/gen/gpumesh/v1/AttemptPart.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
+import { countGpus } from "./idle-jobs.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
 import { totalPausedMs } from "../../../scheduler/model/job/time-limits.ts";
@@ -67,6 +68,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
     ...presentPause(view, record),
     ...(pausedMs > 0 && { pausedMs }),
+    ...defined({ gpus: countGpus(view, record) }),
     ...presentLosses(view, record),
     ...pastOf(record, now),
     ...goodputUntil(view, record, now),
@@ -143,6 +145,9 @@ function describeReplication(checkpoint: CheckpointStatus | null): string {
 
 function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): string {
   const { state } = record;
+  const cure = checkpoint?.resumableUntilMs
+    ? `; to continue from its checkpoint: gpumesh job rerun ${record.id} --resume`
+    : "";
   switch (state.kind) {
     case "queued":
       return state.because ?? "";
@@ -150,11 +155,10 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
       return "reason" in state.outcome ? state.outcome.reason : "";
     case "failed": {
       const isOutOfTime = state.exitCode === OVERDUE_EXIT_CODE && record.spec.deadline === undefined;
-      const cure = `; to continue from its checkpoint: gpumesh job rerun ${record.id} --resume`;
-      return state.reason + (isOutOfTime && checkpoint?.resumableUntilMs ? cure : "");
+      return state.reason + (isOutOfTime ? cure : "");
     }
     case "cancelled":
-      return state.reason;
+      return state.reason + (record.idle?.attempt === record.attempts ? cure : "");
     case "running": {
       const [until, up] = [runsUntil(record), movesUpFrom(record)];
       return [

@@ -15,6 +15,7 @@ import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/S
 import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
 import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
+import { findSubmitter } from "../../../scheduler/state/change-target.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -34,7 +35,10 @@ export async function findEndedJobs(
   const endedBefore = endedBeforeMs === 0 ? Infinity : endedBeforeMs;
   const found = removableJobs(view, { ids: jobIds.map(jobId), endedBefore, states });
   const isSeen = seenBy(view, user);
-  if ("jobs" in found) return { jobIds: found.jobs.filter((id) => isSeen(workspaceOfJob(view, id))) };
+  if ("jobs" in found) {
+    const seen = found.jobs.filter((id) => isSeen(workspaceOfJob(view, id)));
+    return { jobIds: seen, users: seen.map((id) => findSubmitter(view, id) ?? "") };
+  }
   const code = found.code === "not-found" ? status.NOT_FOUND : status.FAILED_PRECONDITION;
   throw new CallError(code, found.reason);
 }

@@ -8,6 +8,7 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
 import { memberId } from "../../../scheduler/model/job/job-array.ts";
 import type { ArrayShape, JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import { withLongestTime } from "../../../scheduler/model/pool/pool-rules.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { isConfined } from "../../../scheduler/model/users/confinement.ts";
 import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
@@ -81,7 +82,8 @@ async function rerun(
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   const expired = describeExpiredUpload(store.view(), earlier, context.now());
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
-  const spec = adapt(locatedSpec(store.view(), standalone(reseal(store, earlier, requestId))), earlier);
+  const same = locatedSpec(store.view(), standalone(reseal(store, earlier, requestId)));
+  const spec = adapt(withLongestTime(store.view().mesh, same), earlier);
   const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array }], user);
   if (verdict?.kind !== "job") return { jobId: 0, faults: [...(verdict?.faults ?? [])] };
   return { jobId: await queue(context, verdict, user), faults: [] };

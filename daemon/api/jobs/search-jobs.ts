@@ -4,13 +4,18 @@ import type { JobSummary } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
 import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
 import { describeSize } from "../../../scheduler/explain/turn.ts";
+import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
+import { summarizeCommand } from "../../../scheduler/model/job/describe-command.ts";
+import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
-import { findArray } from "./job-calls.ts";
+import { countGpus, gpusOf } from "./idle-jobs.ts";
+import { filterMatcher, findArray, lastsUntil, presentAny } from "./job-calls.ts";
 import { presentArray } from "./present-array.ts";
-import { presentJob, presentMember } from "./present-job.ts";
+import { presentMember } from "./present-job.ts";
 import { allEntries, elapsedMs, groupOf, taskEntries, type Entry } from "./search-entries.ts";
 import { presentSweep } from "./sweep-calls.ts";
 
@@ -102,24 +107,36 @@ function hasFailedItems(entry: Entry): boolean {
 function matcher(view: StateView, search: Search, user: string): (entry: Entry) => boolean {
   const isSeen = seenBy(view, user);
   const words: readonly string[] = search.text.toLowerCase().match(/\S+/g) ?? [];
-  return ({ kind, name, spec, record: { id, submittedBy } }) => {
+  const passes = filterMatcher(search.filter);
+  return (entry) => {
+    const { kind, name, spec } = entry;
+    const { id, submittedBy } = entry.record;
+    const text =
+      words.length === 0
+        ? ""
+        : `${name} ${submittedBy} ${spec ? `${spec.pool} ${summarizeCommand(spec.toolkit)}` : ""}`.toLowerCase();
     const isGrouped = search.arrayId === 0 && kind === "job" && spec && groupOf(spec) !== undefined;
     return (
       (!isGrouped || words.includes(String(id))) &&
       (search.kind === "" || search.kind === kind) &&
       (search.user === "" || search.user === submittedBy) &&
-      words.every(
-        (word) =>
-          word === String(id) || `${name} ${submittedBy} ${spec?.pool ?? ""}`.toLowerCase().includes(word),
-      ) &&
+      words.every((word) => word === String(id) || text.includes(word)) &&
+      passes(submittedBy, name, spec) &&
+      isRecent(view, entry, search.filter?.sinceMs ?? 0) &&
       isSeen(spec?.workspace ?? workspaceOfJob(view, id))
     );
   };
 }
 
+function isRecent(view: StateView, { kind, record, state, run }: Entry, since: number): boolean {
+  if (kind !== "sweep") return lastsUntil(view, record, since);
+  return !isTerminal({ kind: state }) || (run?.until ?? record.submittedAt) >= since;
+}
+
 function summarize(context: ApiContext, view: StateView, entry: Entry): JobSummary {
   const { kind, name, state, spec, record } = entry;
   const { reason = "", ...details } = detailsOf(context, view, entry);
+  const active = isTerminal({ kind: state }) ? [] : listActive(view, record.id);
   return {
     id: record.id,
     kind,
@@ -130,6 +147,14 @@ function summarize(context: ApiContext, view: StateView, entry: Entry): JobSumma
     size: spec === undefined ? "" : describeSize(spec),
     submittedAtMs: record.submittedAt,
     elapsedMs: elapsedMs(entry),
+    command: spec === undefined ? "" : summarizeCommand(spec.toolkit),
+    ...defined({
+      gpus:
+        kind === "job"
+          ? countGpus(view, record)
+          : active.reduce((sum, job) => sum + gpusOf(job), 0) || undefined,
+      unsavedWork: describeUnsavedWork(active, context.now()),
+    }),
     ...details,
   };
 }
@@ -148,8 +173,8 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
     case "job": {
       const member = presentMember(record);
       // An array says once why its tasks wait.
-      if (state === "queued" && member === null)
-        return { reason: presentJob(view, record, context.now()).reason ?? "" };
+      if (!isTerminal(record.state) && member === null)
+        return { reason: presentAny(view, record, context).reason ?? "" };
       return { member, reason: "reason" in record.state ? record.state.reason : "" };
     }
   }

@@ -23,7 +23,8 @@ import {
 } from "../../../scheduler/jobfile/pipeline.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
-import { whyNotAs, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { lookUpDefaults, priorityFaults, timeLimitFaults } from "../../../scheduler/model/pool/pool-rules.ts";
+import { isConfined, whyNotAs, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { PutOfResource } from "../../../scheduler/model/resource.ts";
@@ -40,6 +41,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
+import { authorizeChange } from "../middleware/ownership.ts";
 import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
@@ -99,23 +101,25 @@ export async function submitJobs(
   };
 }
 
+type Place = Partial<Pick<NormalisedJob, "workspace" | "experiment" | "pool">>;
+
 /** A job of Batch AI's API, which has a name there. */
 export interface NamedJob {
   readonly requestId: string;
   readonly jobFile: string;
   readonly resource: PutOfResource;
-  /** Puts the job where its name and cluster say. */
-  readonly placed: (job: NormalisedJob) => NormalisedJob;
+  /** The fields that follow from its name and cluster. */
+  readonly place: Place;
 }
 
 /** Queues the job, unless it has faults or its name is taken. */
 export async function submitNamed(
   context: ApiContext,
-  { resource, placed, ...asked }: NamedJob,
+  { resource, place, ...asked }: NamedJob,
   user: string,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [verdict] = await checkFeasibility(context, [await parse(context, request, user, placed)], user);
+  const [verdict] = await checkFeasibility(context, [await parse(context, request, user, place)], user);
   if (verdict?.kind !== "job") return verdict?.faults ?? [];
   await queue(context, verdict, user, resource);
   return [];
@@ -175,23 +179,22 @@ async function parseAll(
   return all;
 }
 
-/** Puts jobs of somebody with a role for one workspace there, unless they name another one. */
-function placedFor(context: ApiContext, user: string): NamedJob["placed"] {
-  const workspace = workspaceOf(storeOf(context).view().mesh, user);
-  return (job) => (workspace !== null && job.workspace === DEFAULT_WORKSPACE ? { ...job, workspace } : job);
-}
-
 async function parse(
   context: ApiContext,
   request: SubmitJobRequest__Output,
   user: string,
-  placed = placedFor(context, user),
+  place: Place = {},
 ): Promise<Verdict> {
   const { requestId, jobFile } = request;
   const asked = requestedArray(request);
-  const parsed = await inTurns(parseJobFileInSteps(jobFile));
+  const { mesh } = storeOf(context).view();
+  const parsed = await inTurns(
+    parseJobFileInSteps(jobFile, (pool) => lookUpDefaults(mesh)(place.pool ?? pool)),
+  );
   if (parsed.kind === "faults") return parsed;
-  const job = withoutReferences(parsed.job);
+  // Jobs of a user with a role for one workspace belong there, unless they name another one.
+  const workspace = parsed.job.workspace === DEFAULT_WORKSPACE ? workspaceOf(mesh, user) : null;
+  const job = { ...withoutReferences(parsed.job), ...(workspace !== null && { workspace }), ...place };
   const unsupported = notSupportedYet(job);
   if (unsupported.length === 0) {
     const text = asked === "" ? (parsed.job.array ?? null) : asked;
@@ -203,7 +206,7 @@ async function parse(
       };
     const { secretValues } = parsed;
     const ofUser = new Map(Object.entries(request.secrets));
-    const spec = withSecrets(context, toJobSpec(placed(job)), secretValues, ofUser, requestId);
+    const spec = withSecrets(context, toJobSpec(job), secretValues, ofUser, requestId);
     if ("length" in spec) return { kind: "faults", faults: spec };
     const code = codeOf(context, request);
     if (spec.setup !== undefined) needSupport(context, "uploads", "run a job's setup");
@@ -331,6 +334,8 @@ async function admitJobs(
           ...formatFaults(view, job.spec),
           ...(await inputFaults(store, listInputs(job.spec, job.links ?? []), user)),
           ...deadlineFaults(job.spec, now),
+          ...timeLimitFaults(view.mesh, job.spec),
+          ...(isConfined(view.mesh, user) ? priorityFaults(view.mesh, job.spec) : []),
           ...missingSecrets(view, job.spec),
           ...missingDataSets(view, job.spec),
           ...missingFileServers(view, job.spec),
@@ -350,6 +355,8 @@ export function checkRights(context: ApiContext, spec: JobSpec, user: string): v
   const why = whyNotAs(view.mesh, user, spec);
   if (why !== null) throw new CallError(status.PERMISSION_DENIED, why);
   authorizeJobNeeds(view, user, spec);
+  // The new job takes over the run, and its checkpoints supersede those of the old one.
+  if (spec.resumes !== undefined) authorizeChange(view, user, [spec.resumes.job]);
 }
 
 export async function queue(

@@ -9,6 +9,7 @@ import {
   type ParsedSweep,
 } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { isPattern } from "../../../scheduler/model/metrics/output-reader.ts";
+import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { withSealed } from "../../../scheduler/model/secrets/secret.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
@@ -27,6 +28,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
+import { remarkOnLoss } from "../middleware/ownership.ts";
 import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 import { checkUploadsKept, sweepAttachments, sweepSecrets } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
@@ -95,7 +97,7 @@ async function faultsOfJobs(
   sweep: ParsedSweep,
 ): Promise<readonly Fault[]> {
   for (const index of sweep.trialsToCheck()) {
-    const trial = sweep.trial(index);
+    const trial = sweep.trial(index, lookUpDefaults(storeOf(context).view().mesh));
     if (trial.kind === "faults") return trial.faults;
     const spec = { ...withSealed(trial.spec, secrets), ...attached };
     // Each later leader reads the sweep's file again.
@@ -144,12 +146,13 @@ export async function listSweeps(
   return { sweeps, more, cursor: more === 0 ? 0 : (shown.at(-1)?.id ?? 0) };
 }
 
-export function stopSweep(
+export async function stopSweep(
   context: ApiContext,
   request: ChangeSweepRequest__Output,
   by: string,
 ): Promise<Sweep> {
-  return change(context, request, "stopSweep", by);
+  const remark = remarkOnLoss(storeOf(context).view(), by, jobId(request.sweepId), context.now());
+  return { ...(await change(context, request, "stopSweep", by)), ...remark };
 }
 
 export async function resubmitSweep(

@@ -21,6 +21,8 @@ export function needOf(call: string): Need {
   return { role, wholeMesh: scope === "mesh" };
 }
 
+const ANY_USER: Need = { role: "reader", wholeMesh: false };
+
 export const COMMAND_ON_NODE: Need = { role: "operator", wholeMesh: true };
 
 /** Why the role is not enough, to follow the name of the user or token; null if it is. */
@@ -82,5 +84,7 @@ function callerOf(call: IncomingCall): Caller | null {
 
 /** The same service for callers who have the role that each call needs. */
 export function withRoles(directory: Directory, handlers: ApiHandlers): ApiHandlers {
-  return guard(handlers, (call, name) => needRole(directory, call, needOf(name)));
+  return guard(handlers, (call, name) =>
+    needRole(directory, call, isCallName(name) && declarationOf(name).selfService ? ANY_USER : needOf(name)),
+  );
 }

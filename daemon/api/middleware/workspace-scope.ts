@@ -9,6 +9,7 @@ import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { authorizeChange } from "./ownership.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -24,17 +25,24 @@ export function seenBy(
   return (workspace) => only === null || workspace === undefined || workspace === only;
 }
 
-/** Throws a CallError if the request of somebody with a role for one workspace names a thing of another one. */
+/** Throws a CallError if the request names a thing of another workspace than the user's, or changes a job that it may not. */
 export async function authorizeRequest(
   context: Pick<ApiContext, "store">,
   user: string,
   call: CallName,
   request: object,
 ): Promise<void> {
-  if (workspaceOf(storeOf(context).view().mesh, user) === null) return;
+  const { scope, changesJobs } = declarationOf(call);
+  const { mesh } = storeOf(context).view();
+  const checksOwner = changesJobs === true && mesh?.ownJobsOnly === true;
+  if (typeof scope !== "object" || (workspaceOf(mesh, user) === null && !checksOwner)) return;
   const view = (await freshStore(context)).view();
-  const { scope } = declarationOf(call);
-  if (typeof scope === "object") mustBeOwn(view, user, thingsNamedBy(view, scope, request));
+  const jobs = valuesIn(request, scope, "job").map(Number);
+  mustBeOwn(view, user, [
+    ...jobs.map((id): Thing => [`job ${id}`, workspaceOfJob(view, jobId(id))]),
+    ...valuesIn(request, scope, "pool").map((name) => thingOfPool(view, String(name))),
+  ]);
+  if (checksOwner) authorizeChange(view, user, jobs);
 }
 
 /** The same for what the job needs. */
@@ -53,16 +61,12 @@ export function mustBeOwn(view: StateView, user: string, things: Iterable<Thing>
   }
 }
 
-function* thingsNamedBy(view: StateView, fields: ScopeFields, request: object): Iterable<Thing> {
-  const values = request as Readonly<Record<string, string | number | number[] | undefined>>;
-  for (const [field, kind] of Object.entries(fields))
-    for (const value of [values[field]].flat()) {
-      // An unset field is 0 or empty.
-      if (!value) continue;
-      yield kind === "pool"
-        ? thingOfPool(view, String(value))
-        : [`job ${value}`, workspaceOfJob(view, jobId(Number(value)))];
-    }
+/** An unset field is 0 or empty. */
+function valuesIn(request: object, fields: ScopeFields, kind: "job" | "pool"): readonly unknown[] {
+  const values = request as Readonly<Record<string, unknown>>;
+  return Object.keys(fields)
+    .flatMap((field) => (fields[field] === kind ? values[field] : []))
+    .filter(Boolean);
 }
 
 function* thingsOf(view: StateView, spec: JobSpec): Iterable<Thing> {

@@ -21,6 +21,7 @@ export function presentRisks(
     });
   return {
     userIsolation: view.mesh?.userIsolation === true,
+    ...(view.mesh?.ownJobsOnly === true && { ownJobsOnly: true }),
     confinedUsers: countConfined(view.mesh),
     idleJobs: idle.filter(({ gpus }) => gpus > 0).slice(0, IDLE_JOBS_MAX),
     idleCpuJobs: idle.filter(({ gpus }) => gpus === 0).slice(0, IDLE_JOBS_MAX),

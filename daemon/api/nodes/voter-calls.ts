@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { ConfigureMesh } from "../../../scheduler/model/command.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { ConfigureMeshReply } from "../../../proto/gen/gpumesh/v1/ConfigureMeshReply.ts";
 import type { ConfigureMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/ConfigureMeshRequest.ts";
@@ -133,6 +134,8 @@ export async function configureMesh(
   const settings = settingsOf(request);
   const store = await freshStore(context);
   if (settings.userIsolation !== undefined) needSupport(context, "userIsolation", "isolate users");
+  if (settings.ownJobsOnly !== undefined)
+    needSupport(context, "ownJobsOnly", "confine contributors to their own jobs");
   if (settings.nodeTimeoutMs !== undefined) needSupport(context, "pause", "pause jobs");
   const { requestId } = request;
   await resultOf(store.propose({ kind: "configureMesh", at: context.now(), requestId, ...settings }));
@@ -142,14 +145,17 @@ export async function configureMesh(
 /** The new settings; null for those that stay. Throws a CallError if a value is not allowed or none is given. */
 function settingsOf(
   request: ConfigureMeshRequest__Output,
-): Pick<ConfigureMesh, "voterReplaceAfterMs" | "votersMax" | "userIsolation" | "nodeTimeoutMs"> {
+): Pick<
+  ConfigureMesh,
+  "voterReplaceAfterMs" | "votersMax" | "userIsolation" | "ownJobsOnly" | "nodeTimeoutMs"
+> {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
   const voterReplaceAfterMs = request.voterReplaceAfterMs === 0 ? null : request.voterReplaceAfterMs;
   const votersMax = request.votersMax === 0 ? null : request.votersMax;
-  const { userIsolation, nodeTimeoutMs } = request;
-  if ((voterReplaceAfterMs ?? votersMax ?? userIsolation ?? nodeTimeoutMs) === undefined)
+  const { userIsolation, ownJobsOnly, nodeTimeoutMs } = request;
+  if ((voterReplaceAfterMs ?? votersMax ?? userIsolation ?? ownJobsOnly ?? nodeTimeoutMs) === undefined)
     throw refused(
-      "the request has no setting; give voter_replace_after_ms, voters_max, user_isolation or node_timeout_ms",
+      "the request has no setting; give voter_replace_after_ms, voters_max, user_isolation, own_jobs_only or node_timeout_ms",
     );
   if (nodeTimeoutMs !== undefined && (nodeTimeoutMs < -1 || nodeTimeoutMs > NODE_TIMEOUT_SECONDS_MAX * 1_000))
     throw refused(`node_timeout_ms is ${nodeTimeoutMs} ms; it must be 0 to 1 h`);
@@ -164,7 +170,7 @@ function settingsOf(
   return {
     voterReplaceAfterMs,
     votersMax,
-    ...(userIsolation !== undefined && { userIsolation }),
+    ...defined({ userIsolation, ownJobsOnly }),
     ...(nodeTimeoutMs !== undefined && { nodeTimeoutMs: nodeTimeoutMs < 0 ? null : nodeTimeoutMs }),
   };
 }

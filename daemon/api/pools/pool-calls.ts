@@ -1,6 +1,7 @@
 import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
 import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
+import { describeLimits } from "../../../scheduler/model/pool/pool-rules.ts";
 import { orderOf } from "../../../scheduler/model/queueing/need.ts";
 import { isReady, type NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
@@ -27,6 +28,7 @@ export async function setPool(
   if (settings.jobSettings?.gpuIds !== undefined) needSupport(context, "gpuNumbers", "apply a pool's gpuIds");
   if (settings.jobSettings !== undefined)
     needSupport(context, "poolSettings", `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`);
+  if (settings.rules !== undefined) needSupport(context, "poolRules", "apply a pool's defaults and limits");
   const missing = missingFileServers(storeOf(context).view(), settings);
   if (missing.length > 0) return { faults: [...missing] };
   await resultOf(
@@ -76,6 +78,10 @@ export async function listPools(
           healthChecks: (settings?.healthChecks ?? []).map((check) => check.name),
           volumes: (settings?.volumes ?? []).map(({ path }) => path),
           order: orderOf(mesh, name),
+          ...(settings?.rules && {
+            defaultsJson: JSON.stringify(settings.rules.defaults),
+            limits: describeLimits(settings.rules.limits),
+          }),
           ...presentPlan(cloud.plans.get(name), cloud.machines.values(), context.now()),
         };
       }),

@@ -10,8 +10,8 @@ import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/Open
 import type { RevokeApiTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenReply.ts";
 import type { RevokeApiTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenRequest.ts";
 import type { ApiToken } from "../../../scheduler/model/tokens/api-token.ts";
-import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
-import { mayDo, USER_ROLES } from "../../../scheduler/model/users/user.ts";
+import { findRole, hasMeshRole, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { mayDo, personalName, USER_ROLES, type UserRole } from "../../../scheduler/model/users/user.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { accessOf, type Access } from "../../mesh/members/users.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
@@ -22,8 +22,8 @@ import {
   checkName,
   checkRequestId,
   freshStore,
+  needSupport,
   resultOf,
-  storeOf,
   type ApiContext,
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -32,6 +32,7 @@ import { requireUserSupport, roleNamed } from "./user-calls.ts";
 const DAY_MS = 86_400_000;
 const VALID_DEFAULT_MS = 90 * DAY_MS;
 const VALID_MAX_MS = 366 * DAY_MS;
+const LOGIN_RENEWAL_MS = 30 * DAY_MS;
 const FORM = /^gmt_([0-9a-f]{8})_([A-Za-z0-9_-]{22})$/;
 
 export async function createApiToken(
@@ -42,37 +43,87 @@ export async function createApiToken(
   const { requestId, name, validMs, workspace, asLink } = request;
   checkRequestId(requestId);
   if (workspace !== "") checkName(workspace);
+  const store = await freshStore(context);
+  const personal = request.personal === true || !hasMeshRole(store.view().mesh, by, "owner");
+  const isLogin = personal && name === "";
   const named = nodeNameSchema.safeParse(name);
-  if (!named.success)
+  if (!named.success && !isLogin)
     throw invalid(`${JSON.stringify(name.slice(0, 70))}: ${named.error.issues[0]?.message}`);
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (366 days)`);
-  const role = roleNamed(request.role);
+  const role = personal ? choosePersonalRole(store, request, by) : roleNamed(request.role);
   if (role === undefined) throw invalid(`give the token a role, one of: ${USER_ROLES.join(", ")}`);
-  const store = storeOf(context);
   requireUserSupport(store);
+  if (personal) needSupport(context, "personalTokens", "make personal tokens");
   const url = await context.httpUrl();
   if (url === null)
     throw new CallError(
       status.FAILED_PRECONDITION,
       "API tokens need an HTTPS port, but the leader has none: set up the leader node again with --http-port 7481",
     );
-  const purpose = `api token ${requestId}`;
-  const { id, secret } = tokenOfRequest(authorityKeyOf(store), { user: by, requestId: purpose });
+  const derive = (purpose: string) =>
+    tokenOfRequest(authorityKeyOf(store), { user: by, requestId: `api token ${purpose}` });
+  const reply = ({ id, secret }: ReturnType<typeof derive>): CreateApiTokenReply => {
+    const kept = store.view().mesh?.apiTokens?.find((one) => one.id === id);
+    return { kept: kept === undefined ? null : presentToken(kept), token: `gmt_${id}_${secret}`, url };
+  };
   const at = context.now();
+  // A login token follows from the time at which it was made, so the leader can give it out again.
+  const findLogin = () =>
+    (store.view().mesh?.apiTokens ?? [])
+      .filter((one) => one.by === by && one.role === role && one.expiresAt > at + LOGIN_RENEWAL_MS)
+      .flatMap((one) =>
+        [derive(`login ${one.at}`)].filter(({ secret }) => secretMatches(secret, one.secretHash)),
+      )[0];
+  const standing = isLogin ? findLogin() : undefined;
+  if (standing !== undefined) return reply(standing);
+  const made = derive(isLogin ? `login ${at}` : requestId);
   const token = {
-    id,
-    name,
-    secretHash: hashSecret(secret),
+    id: made.id,
+    name: personal ? personalName(by, name || nameLoginToken(store, by)) : name,
+    secretHash: hashSecret(made.secret),
     role,
-    ...(workspace !== "" && { workspace }),
+    ...(personal ? { personal } : workspace !== "" && { workspace }),
     expiresAt: at + (validMs || VALID_DEFAULT_MS),
     by,
     ...(asLink && { linkUntil: at + DAY_MS }),
   };
-  await resultOf(store.propose({ kind: "createApiToken", at, requestId, token }));
-  const kept = store.view().mesh?.apiTokens?.find((one) => one.id === id);
-  return { kept: kept === undefined ? null : presentToken(kept), token: `gmt_${id}_${secret}`, url };
+  const result = await store.propose({ kind: "createApiToken", at, requestId, token });
+  // Of several processes that connect at once, one makes the token.
+  const winner = isLogin ? findLogin() : undefined;
+  if (winner === undefined) await resultOf(Promise.resolve(result));
+  return reply(winner ?? made);
+}
+
+function nameLoginToken(store: Store, user: string): string {
+  const taken = new Set(store.view().mesh?.apiTokens?.map(({ name }) => name));
+  let number = 1;
+  while (taken.has(`${user}/login-${number}`)) number++;
+  return `login-${number}`;
+}
+
+function choosePersonalRole(store: Store, request: CreateApiTokenRequest__Output, user: string): UserRole {
+  const { mesh } = store.view();
+  const own = findRole(mesh, user);
+  const role = roleNamed(request.role) ?? own;
+  if (!mayDo(own, role))
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `${user} has the role ${own}, so a token cannot have the role ${role}: leave out --role`,
+    );
+  if (request.workspace !== "" && request.workspace !== workspaceOf(mesh, user))
+    throw new CallError(
+      status.PERMISSION_DENIED,
+      `a personal token has the workspaces of its user: leave out --workspace`,
+    );
+  return role;
+}
+
+/** Owners manage all tokens, and other users their personal ones. */
+function listManaged(store: Store, user: string): readonly ApiToken[] {
+  const { mesh } = store.view();
+  const isOwner = hasMeshRole(mesh, user, "owner");
+  return mesh?.apiTokens?.filter(({ personal, by }) => isOwner || (personal && by === user)) ?? [];
 }
 
 export async function openLink(
@@ -99,18 +150,21 @@ function tokenWith(store: Store, text: string): ApiToken | undefined {
 export async function listApiTokens(
   context: ApiContext,
   _request: ListApiTokensRequest__Output,
+  user: string,
 ): Promise<ListApiTokensReply> {
-  const tokens = (await freshStore(context)).view().mesh?.apiTokens ?? [];
+  const tokens = listManaged(await freshStore(context), user);
   return { tokens: tokens.filter(({ expiresAt }) => expiresAt > context.now()).map(presentToken) };
 }
 
 export async function revokeApiToken(
   context: ApiContext,
-  { requestId, name }: RevokeApiTokenRequest__Output,
+  { requestId, name: typed }: RevokeApiTokenRequest__Output,
+  user: string,
 ): Promise<RevokeApiTokenReply> {
   checkRequestId(requestId);
-  const store = storeOf(context);
+  const store = await freshStore(context);
   requireUserSupport(store);
+  const name = listManaged(store, user).some((one) => one.name === typed) ? typed : personalName(user, typed);
   await resultOf(store.propose({ kind: "revokeApiToken", at: context.now(), requestId, name }));
   return {};
 }
@@ -144,8 +198,9 @@ export function holderOf(store: Store, authorization: string | undefined, now: n
       `token ${name} is no longer valid, because its creator ${by} has lost access; ${renew} ${name}`,
     );
   const lesser = mayDo(maker.role, role) ? role : maker.role;
-  const workspace = workspaceOf(mesh, name);
-  return { name, role: lesser, ...(workspace !== null && { workspace }) };
+  const holder = token.personal ? by : name;
+  const workspace = workspaceOf(mesh, holder);
+  return { name: holder, role: lesser, ...(workspace !== null && { workspace }) };
 }
 
 function presentToken({ name, role, workspace = "", at, expiresAt, by }: ApiToken): PresentedToken {

@@ -2,6 +2,7 @@ import type { PoolId } from "../../../scheduler/model/ids.ts";
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
+import { authorizeChange } from "../../api/middleware/ownership.ts";
 import { secretsOf } from "./cluster-setup.ts";
 import { onceEnded } from "./operation-results.ts";
 import type { ResourceId } from "./resource-id.ts";
@@ -16,6 +17,11 @@ export async function endHeld(asked: AuthorizedRequest, { key }: Pick<ResourceId
   const own = resources.get(key);
   if (own === undefined) return { status: 204 };
   const held = [own, ...resources.below(`${key}/`)];
+  authorizeChange(
+    store.view(),
+    asked.holder.name,
+    held.flatMap(({ job }) => job ?? []),
+  );
   for (let at = 0; at < held.length; at += AT_ONCE_MAX)
     await Promise.all(held.slice(at, at + AT_ONCE_MAX).map((resource) => end(asked, resource)));
   await resultOf(store.propose({ kind: "deleteResource", at: context.now(), requestId, key }));
@@ -59,6 +65,7 @@ export async function endJob(
 ): Promise<void> {
   const record = job === undefined ? undefined : store.view().job(job);
   if (record === undefined || isTerminal(record.state)) return;
+  authorizeChange(store.view(), holder.name, [record.id]);
   const requestId = `${uid.slice(-32)}-cancel`;
   await store.propose({ kind: "cancelJob", at: context.now(), requestId, job: record.id, by: holder.name });
 }

@@ -1,5 +1,5 @@
-import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import { removeJobs } from "../../api/jobs/removal-calls.ts";
@@ -77,14 +77,13 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
     throw faultOf([...known, ...others.filter(({ target }) => !places.has(target))]);
   }
   const body = JSON.stringify({ properties: withoutSecrets(properties) });
-  const placed = (job: NormalisedJob): NormalisedJob => ({
-    ...job,
+  const place = defined({
     workspace: asked.params["workspace"] ?? "",
     experiment: asked.params["experiment"] ?? "",
-    pool: cluster.pool ?? job.pool,
+    pool: cluster.pool,
   });
   const resource = { id, key, uid: requestId, body };
-  const faults = await submitNamed(context, { requestId, jobFile, resource, placed }, holder.name);
+  const faults = await submitNamed(context, { requestId, jobFile, resource, place }, holder.name);
   if (faults.length > 0)
     throw faultOf(faults.map((fault) => describe(fault, nameOf(cluster.id), properties["nodeCount"])));
   return found(presentJob(asked, resourceOf(asked)));

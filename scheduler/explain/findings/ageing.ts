@@ -99,7 +99,9 @@ export function tokenFindings({ view, now }: Examined): readonly Finding[] {
     expiresAt - at > 2 * DAY_MS &&
     now < expiresAt &&
     expiresAt - now < Math.min(TOKEN_WARNING_MS, (expiresAt - at) / 4);
-  const api = (view.mesh?.apiTokens ?? []).filter(({ at, expiresAt }) => endsSoon(at, expiresAt));
+  const api = (view.mesh?.apiTokens ?? []).filter(
+    ({ at, expiresAt, personal }) => !personal && endsSoon(at, expiresAt),
+  );
   // One with which spot machines keep joining is in a launch template.
   const join = view.tokens
     .values()

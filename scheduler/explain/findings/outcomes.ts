@@ -55,6 +55,9 @@ interface Incident {
 
 function findRestarts({ id: job, history }: JobRecord): readonly Incident[] {
   return history.flatMap(({ outcome, nodes, startedAt, endedAt: at }) => {
+    // These commands are the user's, so their failure says nothing about the node.
+    if ("reason" in outcome && /(?:job's code|job's preparation) ended with exit code/.test(outcome.reason))
+      return [];
     if (outcome.kind === "fail" && startedAt === null)
       return { kind: "failed start", at, job, node: findNamed(nodes, outcome.reason), cause: outcome.reason };
     if (outcome.kind !== "retry" || !["interruption", "outage", "hang"].includes(outcome.cause.kind))

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { isPattern } from "../../model/metrics/output-reader.ts";
+import type { DefaultsLookup } from "../../model/pool/pool-rules.ts";
 import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec, NamedValue } from "../../model/job/job.ts";
@@ -174,6 +175,7 @@ export interface ParsedSweep {
   /** The trial as the job that it becomes, or its faults. */
   trial(
     index: number,
+    defaults?: DefaultsLookup,
   ): { readonly kind: "trial"; readonly parameters: TrialParameters; readonly spec: JobSpec } | Faults;
 }
 
@@ -277,12 +279,16 @@ export function parseSweepFile(
         trials,
         grids.map((grid) => grid.length),
       ),
-    trial: (index) => {
+    trial: (index, defaults) => {
       const parameters = parametersAt(space, grids, index);
       const name = readableNames
         ? trialName(found.name, index, parameters)
         : `${found.name}_${hashOf(parameters)}`;
-      return trialOf(job, name, parameters, isLiteral);
+      return trialOf(
+        parseJobDocument({ ...(fillIn(job, parameters) as object), name }, defaults),
+        parameters,
+        isLiteral,
+      );
     },
   };
 }
@@ -305,13 +311,10 @@ export function rulesOfTrial(
 }
 
 function trialOf(
-  job: SweepFile["job"],
-  name: string,
+  parsed: ParsedJob,
   parameters: TrialParameters,
   isLiteral: (key: string) => boolean,
 ): ReturnType<ParsedSweep["trial"]> {
-  const document = { ...(fillIn(job, parameters) as object), name };
-  const parsed = parseJobDocument(document);
   const wrong = parsed.kind === "faults" ? parsed.faults : faultsOfJob(parsed);
   if (parsed.kind === "faults" || wrong.length > 0)
     return { kind: "faults", faults: faultsOfTrial(parameters, wrong) };

@@ -38,6 +38,7 @@ export const EVENT_KINDS = [
   "job.paused",
   "job.resumed",
   "job.hung",
+  "job.idle",
   "job.requeued",
   "job.succeeded",
   "job.failed",

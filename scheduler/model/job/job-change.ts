@@ -1,4 +1,4 @@
-import { defined } from "../defined.ts";
+import { defined, given } from "../defined.ts";
 import type { JobId, PoolId } from "../ids.ts";
 import type { JobRecord, JobSpec, Priority } from "./job.ts";
 
@@ -32,7 +32,14 @@ export interface JobUpdate {
 export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
   const { maxRunSeconds, ...updated } = { ...spec, ...update };
   const alternatives = spec.alternatives?.map((one) => ({ ...one, pool: update.pool ?? one.pool }));
-  return { ...updated, ...defined({ maxRunSeconds: maxRunSeconds ?? undefined, alternatives }) };
+  const fromPool = given(spec.fromPool, (taken) =>
+    defined({
+      ...taken,
+      ...(update.maxRunSeconds !== undefined && { time: undefined }),
+      ...(update.priority !== undefined && { priority: undefined }),
+    }),
+  );
+  return { ...updated, ...defined({ maxRunSeconds: maxRunSeconds ?? undefined, alternatives, fromPool }) };
 }
 
 /** The fields of an ended job that voters keep only on disk (see `inShort`), and the end at which they were read. */

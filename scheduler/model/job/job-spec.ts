@@ -343,6 +343,8 @@ export const jobSpec = z.object({
   hangAfterSeconds: count.nullable().exactOptional(),
   /** Absent if a hang is only reported. Format 3. */
   onHang: z.enum(["restart", "fail"]).exactOptional(),
+  /** The defaults of its pool that the job has taken, as the pool file writes them. Format 5. */
+  fromPool: z.record(name, z.unknown()).exactOptional(),
   after: listOf(dependency).exactOptional(),
   /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. Format 3. */
   items: z

@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import type { GpuPart } from "./gpu-part.ts";
+import type { IdleWarning } from "./idle-limit.ts";
 import type { jobSpec } from "./job-spec.ts";
 import type { Used } from "./day-sums.ts";
 import type { Removal } from "./removal.ts";
@@ -437,6 +438,7 @@ export interface JobRecord extends Submission {
   readonly failedItems?: number;
   /** Absent if it never hung. */
   readonly hang?: Hang;
+  readonly idle?: IdleWarning;
   /** A trial's metric, as of its newest rung or the end of an attempt. Only from format 3 on. */
   readonly reading?: MetricReading;
   /** Early stopping cancels the trial, or has done so. */

@@ -1,4 +1,5 @@
 import { defined } from "../defined.ts";
+import { summarizeCommand } from "./describe-command.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 
 /** When a user removed an ended job's files and details, and who did. */
@@ -72,6 +73,8 @@ export function inShort(job: JobRecord): JobRecord {
     .map(({ number, nodes, startedAt, onlyLogs, generation }) =>
       defined({ number, nodes, startedAt, onlyLogs, generation }),
     );
-  const spec = { ...remainsOf(job.spec), ...gpu, ...limit, ...stored, ...outputs };
+  // Users search for it.
+  const toolkit = { kind: "customToolkit", commandLine: summarizeCommand(job.spec.toolkit) } as const;
+  const spec = { ...remainsOf(job.spec), toolkit, ...gpu, ...limit, ...stored, ...outputs };
   return { ...job, spec, history, ...(earlier.length > 0 && { earlier }), isShort: true };
 }

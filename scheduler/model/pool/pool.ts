@@ -2,6 +2,7 @@ import type { PoolId } from "../ids.ts";
 import type { NamedValue } from "../job/job.ts";
 import type { Volume } from "../job/volume.ts";
 import type { JobSettings, PoolCommand } from "./job-settings.ts";
+import type { PoolRules } from "./pool-rules.ts";
 
 /** How the nodes of a pool become ready for jobs, and how they are checked. */
 export interface PoolSettings {
@@ -12,6 +13,7 @@ export interface PoolSettings {
   /** What each node mounts for every job of the pool; absent for nothing. */
   readonly volumes?: readonly Volume[];
   readonly jobSettings?: JobSettings;
+  readonly rules?: PoolRules;
 }
 
 /** Each node runs it on each boot, before it takes jobs. It may run again at any time. */

@@ -1,12 +1,13 @@
 import type { ApiToken } from "../tokens/api-token.ts";
 import type { JobSpec } from "../job/job.ts";
-import { mayDo, type UserRecord } from "./user.ts";
+import { mayDo, type UserRecord, type UserRole } from "./user.ts";
 import type { Account } from "./account.ts";
 
 interface KnownUsers {
   readonly people?: readonly UserRecord[];
   readonly apiTokens?: readonly ApiToken[];
   readonly userIsolation?: boolean;
+  readonly ownJobsOnly?: boolean;
 }
 
 /**
@@ -24,7 +25,7 @@ export function isConfined(mesh: KnownUsers | null, name: string): boolean {
 /** The number of users and tokens that may submit jobs, and whose jobs are confined. */
 export function countConfined(mesh: KnownUsers | null): number {
   const users = mesh?.people?.filter(({ removed }) => removed === undefined) ?? [];
-  return [...users, ...(mesh?.apiTokens ?? [])].filter(
+  return [...users, ...(mesh?.apiTokens?.filter(({ personal }) => !personal) ?? [])].filter(
     (one) => mayDo(one.role, "contributor") && !isOperator(one),
   ).length;
 }
@@ -87,4 +88,24 @@ export function whyNotAs(
   if (runAs === own)
     return isTaken ? `runAs ${runAs}: another user is mapped to that account; leave out runAs` : null;
   return `runAs ${runAs}: ${name} may run jobs as the user ${own} or without runAs; other accounts require the operator role`;
+}
+
+/** The role of this user or token today, in its workspace. */
+export function findRole(mesh: KnownUsers | null, name: string): UserRole {
+  const user = mesh?.people?.find((one) => one.name === name);
+  if (user !== undefined) return user.removed === undefined ? user.role : "reader";
+  const token = mesh?.apiTokens?.find((one) => one.name === name);
+  if (token === undefined) return "owner";
+  const ofMaker = token.by === name ? "owner" : findRole(mesh, token.by);
+  return mayDo(ofMaker, token.role) ? token.role : ofMaker;
+}
+
+/** Whether this user or token has the role, or a higher one, for the whole mesh. */
+export function hasMeshRole(mesh: KnownUsers | null, name: string, role: UserRole): boolean {
+  return workspaceOf(mesh, name) === null && mayDo(findRole(mesh, name), role);
+}
+
+/** Whether `ownJobsOnly` lets this user or token change the work of `owner`. */
+export function mayChange(mesh: KnownUsers | null, name: string, owner = name): boolean {
+  return mesh?.ownJobsOnly !== true || owner === name || mayDo(findRole(mesh, name), "operator");
 }

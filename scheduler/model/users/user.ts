@@ -29,3 +29,8 @@ export interface UserRecord {
 export function mayDo(role: UserRole, needed: UserRole): boolean {
   return USER_ROLES.indexOf(role) >= USER_ROLES.indexOf(needed);
 }
+
+/** The name of a user's own token or notification, which no other user can take. */
+export function personalName(user: string, name: string): string {
+  return name.startsWith(`${user}/`) ? name : `${user}/${name}`;
+}

@@ -1,5 +1,6 @@
 import {
   API_TOKENS_MAX,
+  PERSONAL_TOKENS_MAX,
   type CreateApiToken,
   type OpenLink,
   type RevokeApiToken,
@@ -23,6 +24,16 @@ export function createApiToken(state: State, { requestId, token, at }: CreateApi
       );
     if (mesh.people?.some((user) => user.name === name) === true)
       return refused("already-exists", `${name} is a user of this mesh; choose another name for the token`);
+    if (token.personal && mesh.people?.some((user) => user.name === token.by && user.removed) === true)
+      return refused("not-permitted", `${token.by} has no access to this mesh any more`);
+    if (
+      token.personal &&
+      valid.filter((one) => one.personal && one.by === token.by).length >= PERSONAL_TOKENS_MAX
+    )
+      return refused(
+        "impossible",
+        `you have ${PERSONAL_TOKENS_MAX} tokens: revoke one first; see gpumesh api-token list`,
+      );
     if (valid.length >= API_TOKENS_MAX)
       return refused(
         "impossible",

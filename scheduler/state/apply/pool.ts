@@ -15,7 +15,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
   return once(state, command.requestId, () => {
     const { mesh } = state;
     if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
-    const { pool, healthChecks, volumes, order, jobSettings } = command;
+    const { pool, healthChecks, volumes, order, jobSettings, rules } = command;
     const kept = new Set(mesh.secrets?.map(({ name }) => name));
     const missing = secretsOfPool(command).find((name) => !kept.has(name));
     if (missing !== undefined)
@@ -32,6 +32,7 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
       healthChecks,
       ...placed,
       ...(jobSettings && { jobSettings }),
+      ...(rules && { rules }),
     };
     const pools = { ...mesh.pools, [pool]: settings };
     const isOrdered = order !== undefined && supports(state, "queueOrder");

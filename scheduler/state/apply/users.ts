@@ -1,7 +1,8 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { defined } from "../../model/defined.ts";
 import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
-import { USERS_MAX, type UserRecord } from "../../model/users/user.ts";
+import { personalName, USERS_MAX, type UserRecord } from "../../model/users/user.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -61,10 +62,12 @@ export function logIn(state: State, { requestId, tokenId, secretHash, at }: LogI
   });
 }
 
+/** Personal notifications end with them. */
 function endTokensOf(state: State, name: string): void {
   const { mesh } = state;
-  const left = mesh?.apiTokens?.filter((token) => token.by !== name);
-  if (mesh !== null && left !== undefined) state.setMesh({ ...mesh, apiTokens: left });
+  const apiTokens = mesh?.apiTokens?.filter((token) => token.by !== name);
+  const subscriptions = mesh?.subscriptions?.filter((one) => one.name !== personalName(name, one.name));
+  if (mesh !== null) state.setMesh({ ...mesh, ...defined({ apiTokens, subscriptions }) });
 }
 
 /** The user with a role for this workspace only. Null is for all, undefined for the present one. */

@@ -1,4 +1,5 @@
 import type { ApplyResult, ConfigureMesh, RecoverMesh, SetVote } from "../../model/command.ts";
+import { defined } from "../../model/defined.ts";
 import { supports } from "../../model/format.ts";
 import { jobFloorOfRecovery, machineFloorOfRecovery } from "../numbering.ts";
 import { once } from "../once.ts";
@@ -15,13 +16,13 @@ export function configureMesh(state: State, command: ConfigureMesh): ApplyResult
     if (state.mesh === null) return refused("not-found", "this mesh is not initialised yet");
     const { nodeTimeoutMs: present = null, ...others } = state.mesh;
     const { voterReplaceAfterMs, votersMax } = others;
-    const { userIsolation, at, nodeTimeoutMs = present } = command;
+    const { userIsolation, ownJobsOnly, at, nodeTimeoutMs = present } = command;
     const mesh = {
       ...others,
       ...(nodeTimeoutMs !== null && { nodeTimeoutMs }),
       voterReplaceAfterMs: command.voterReplaceAfterMs ?? voterReplaceAfterMs,
       votersMax: command.votersMax ?? votersMax,
-      ...(userIsolation !== undefined && { userIsolation }),
+      ...defined({ userIsolation, ownJobsOnly }),
     };
     state.setMesh(withUids(mesh, at));
     return APPLIED;

@@ -1,3 +1,4 @@
+import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { activeAttempt, type Attempt, type JobRecord, type JobState } from "../../model/job/job.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
@@ -84,6 +85,9 @@ function describeChange(before: JobRecord | undefined, job: JobRecord): readonly
   if (before === undefined) return meaningOf(state, job.reopened ? null : job.submittedBy);
   if (job.stoppedEarly && state.kind === "cancelled" && before.state.kind !== "cancelled")
     return ["job.cancelled", `was ${state.reason}`];
+  const idle = findIdleWarning(job);
+  if (idle !== undefined && findIdleWarning(before) === undefined)
+    return ["job.idle", `is idle: ${describeIdleWarning(idle, job.spec.pool)}`];
   if (hang !== undefined && hang.total !== before.hang?.total) {
     const next =
       state.kind === "running" ? `see gpumesh job stacks ${numberOf(job)}` : "its attempt is ended";

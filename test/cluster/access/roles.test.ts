@@ -46,11 +46,53 @@ it.each(accesses)("a user with %o may make its calls and no others", async (acce
     if (code !== status.PERMISSION_DENIED) permitted.push(name);
   }
   line.close();
-  expect(permitted).toEqual(callsOf(access));
+  const own = ["CreateApiToken", "ListApiTokens", "RevokeApiToken", "SetSubscription", "ListSubscriptions"];
+  expect(new Set(permitted)).toEqual(new Set([...callsOf(access), ...own]));
 });
 
 it.each(accesses)("so may a token with %o over HTTPS", async (access) => {
-  const ask = await askerOf(`t-${access.role}-${access.workspace ?? "all"}`, access);
+  await expectCalls(await askerOf(`t-${access.role}-${access.workspace ?? "all"}`, access), access);
+});
+
+it.each(accesses)("a personal token of %o follows its user's demotion and removal", async (access) => {
+  const name = `own-${access.role}-${access.workspace ?? "all"}`;
+  const user = await logIn(name, access);
+  const ask = askWith(JSON.parse(await user("api-token", "create", "mine", "--output", "json")));
+  await expectCalls(ask, access);
+  await mesh.client.setPerson(name, { role: "reader" });
+  await expectCalls(ask, { ...access, role: "reader" });
+  await mesh.client.removePerson(name);
+  await mesh.client.setPerson(name, access);
+  expect((await ask("GetMesh")).code).toBe(401);
+});
+
+it("self-service reaches no higher role, and nothing of another user", async () => {
+  const [ann, bob] = [
+    await logIn("ann", { role: "contributor" }),
+    await logIn("bob", { role: "contributor" }),
+  ];
+  await ann("api-token", "create", "mine");
+  await ann("notify", "add", "me", "--mail", "ann@localhost");
+  for (const [line, why] of [
+    ["api-token create up --role operator", "cannot have the role operator"],
+    ["api-token revoke ann/mine", "there is no token"],
+    ["notify remove ann/me", "there is no notification"],
+    ["notify add x --on job --command id", "only owners"],
+    ["notify add x --on job --webhook https://127.0.0.1:1", "only owners"],
+    ["notify add x --user ann --mail bob@localhost", "only owners"],
+    ["notify add x --on node --mail bob@localhost", "only owners"],
+  ] as const)
+    await expect(bob(...line.split(" "))).rejects.toThrow(why);
+  expect((await bob("api-token", "list")) + (await bob("notify", "list"))).not.toContain("ann");
+  const [login, same] = await Promise.all([bob("api-token", "print"), bob("api-token", "print")]);
+  expect(same).toBe(login);
+  await bob("api-token", "revoke", "login-1");
+  expect(await bob("api-token", "print")).not.toBe(login);
+  await mesh.client.removePerson("ann");
+  expect(await mesh.client.subscriptions()).toEqual([]);
+});
+
+async function expectCalls(ask: Asker, access: Access): Promise<void> {
   const permitted: string[] = [];
   for (const [name] of methods) {
     const { code } = await ask(name);
@@ -68,7 +110,7 @@ it.each(accesses)("so may a token with %o over HTTPS", async (access) => {
     "SetBackupSchedule",
   ]);
   expect(permitted).toEqual(callsOf(access).filter((name) => !notOverHttp.has(name)));
-});
+}
 
 it("a role for one workspace reaches no job, secret or pool of another, and the audit tells who tried", async () => {
   const { client } = mesh;
@@ -122,17 +164,28 @@ function callsOf(access: Access): readonly string[] {
 
 /** Logs somebody in who may do this. */
 async function lineOf(name: string, access: Access): Promise<ReturnType<typeof openDaemonChannel>> {
+  await logIn(name, access);
+  return openDaemonChannel(mesh.daemons[0]?.address ?? "", await readContext(join(mesh.dir, name)));
+}
+
+/** Returns that user's command line. */
+async function logIn(name: string, access: Access) {
   const { token } = await mesh.client.setPerson(name, { ...access, login: true });
   const folder = join(mesh.dir, name);
   await promisify(execFile)(process.execPath, [cliProgram, "login", token, "--context-dir", folder]);
-  return openDaemonChannel(mesh.daemons[0]?.address ?? "", await readContext(folder));
+  const env = { ...process.env, GPUMESH_AGENT: "off", GPUMESH_CONTEXT: folder };
+  return async (...words: readonly string[]) =>
+    (await promisify(execFile)(process.execPath, [cliProgram, ...words], { env })).stdout;
 }
 
 type Asker = (name: string, request?: object) => Promise<{ readonly code: number; readonly body: unknown }>;
 
 /** Calls the mesh over HTTPS with a token that allows this. */
 async function askerOf(tokenName: string, access: Access): Promise<Asker> {
-  const { url, token } = await mesh.client.createApiToken(tokenName, access);
+  return askWith(await mesh.client.createApiToken(tokenName, access));
+}
+
+function askWith({ url, token }: { readonly url: string; readonly token: string }): Asker {
   const ca = readFileSync(join(mesh.contextDir, "ca.pem"));
   const headers = { authorization: `Bearer ${token}` };
   return (name, body = {}) =>

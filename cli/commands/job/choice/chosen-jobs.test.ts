@@ -128,6 +128,6 @@ describe("jobs on the command line", () => {
     await serveJobs();
     const { stdout, stderr } = await gpumesh("list", "--user", "me", "--limit", "2");
     expect(stdout.match(/^\d+/gm)).toEqual(["24", "23"]);
-    expect(stderr).toBe("older jobs are not shown: add --limit all\n");
+    expect(stderr).toBe("3 older entries are not shown: add --limit all\n");
   });
 });

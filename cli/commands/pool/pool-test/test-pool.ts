@@ -226,6 +226,8 @@ async function submit(test: PoolTest, nodeCount: number, properties: object): Pr
   test.signal.throwIfAborted();
   const jobFile = JSON.stringify({
     ...ALLOCATION,
+    // Only one step tests sharing, whatever the pool's defaults say.
+    sharedWorkingDirectory: false,
     ...properties,
     pool,
     nodeCount,

@@ -189,12 +189,7 @@ class FolderWalk {
 
   /** The results of an earlier job are no code, unless the command names them. */
   #isFetched(folder: string): boolean {
-    if (this.#options.isDataSet || !existsSync(join(folder, FETCHED_MARK)) || this.#isNamed(folder))
-      return false;
-    this.#warnings.add(
-      `the folder ${this.#shown(folder)} is left out because it holds fetched job files; to include it, remove its ${FETCHED_MARK}`,
-    );
-    return true;
+    return !this.#options.isDataSet && existsSync(join(folder, FETCHED_MARK)) && !this.#isNamed(folder);
   }
 
   #isSecret(path: string): boolean {
@@ -226,6 +221,9 @@ class FolderWalk {
 
   #whyExcluded(path: string): string | null {
     if (contains(path, this.#root)) return null;
+    for (let folder = path; !contains(folder, this.#root); folder = dirname(folder))
+      if (this.#isFetched(join(folder, "/")))
+        return `was fetched from a job; to include it, remove ${this.#shown(join(folder, FETCHED_MARK))}`;
     const rules = this.#rulesIn(join(dirname(path), "/"));
     const isFolder = lstatSync(path).isDirectory();
     if (isFolder && mustSearch(rules, `${path}/`)) return null;

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
+import type { JobDefaults } from "../../../../scheduler/model/pool/pool-rules.ts";
 import type { Job, Mesh, StoredContent } from "../../../client/client.ts";
 import { callerPath, note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -23,8 +24,8 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   readonly upload: boolean | undefined;
   readonly inputsFrom: readonly string[];
   readonly inContainer: boolean;
-  /** All nodes must work in one folder. */
-  readonly shared: boolean;
+  /** All nodes must work in one folder. Undefined for a gang that leaves this to its pool. */
+  readonly shared: boolean | undefined;
   /** The job enters the folder by itself on a node that has it, so a guess need not tie it to the folder. */
   readonly triesFolder?: boolean;
   /** Where the job would need a copy of the folder, it gets an empty one. */
@@ -36,6 +37,7 @@ export function requestFromOptions(
   { cwd }: Cli,
   flags: JobFlags & ResumeFlags,
   command: string,
+  isGang = false,
 ): PlaceRequest {
   const {
     pool = "default",
@@ -60,7 +62,7 @@ export function requestFromOptions(
     // `--set` may give other forms.
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom: [inputsFrom].flat().map(String),
-    shared: shared === true,
+    shared: isGang && shared === undefined ? undefined : shared === true,
     inContainer: image !== undefined,
   };
 }
@@ -81,6 +83,8 @@ export type WorkingDirectory = Start & {
   readonly sharedCheckpoint?: string;
   /** The job has asked for a shared folder, and its nodes share this one already. */
   readonly isShared?: true;
+  /** The job's pool gives it a shared folder. */
+  readonly sharesByDefault?: true;
 };
 
 /**
@@ -92,6 +96,11 @@ export async function findWorkingDirectory(
   mesh: Mesh,
   request: PlaceRequest,
 ): Promise<WorkingDirectory> {
+  if (request.shared === undefined && (await sharesByDefault(mesh, request.nodes)))
+    return {
+      ...(await findWorkingDirectory(cli, mesh, { ...request, shared: true })),
+      sharesByDefault: true,
+    };
   if (!request.shared) return placeWithCheckpoint(cli, mesh, request);
   const { nodes, upload, workdir = filePath(".", cli.cwd) } = request;
   const isHere = isFolder(cli, workdir);
@@ -105,6 +114,11 @@ export async function findWorkingDirectory(
     upload: upload ?? (needsCopy || undefined),
   });
   return place.kind === "anywhere" ? { ...place, kind: "empty" } : place;
+}
+
+async function sharesByDefault(mesh: Mesh, { pools: [pool] }: JobNodes): Promise<boolean> {
+  const { defaultsJson = "{}" } = (await mesh.pools()).find(({ name }) => name === pool) ?? {};
+  return (JSON.parse(defaultsJson) as JobDefaults)["shared"] === true;
 }
 
 async function placeWithCheckpoint(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<WorkingDirectory> {
@@ -159,7 +173,9 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   const isOnKnownNodes = missing === null && names.length > 0;
   if (missing === null && unknown === null)
     return isOnKnownNodes && request.triesFolder !== true ? inPlace : withoutCopy;
-  note(cli, missing ?? `${unknown} may not have ${folder}`);
+  // Nobody expects nodes to have the folders of a laptop.
+  if (cli.environment["GPUMESH_CLIENT_UPDATE"] === undefined)
+    note(cli, `the job gets a copy, because ${missing ?? `${unknown} may not have ${folder}`}`);
   try {
     return await copy();
   } catch (error) {

@@ -23,8 +23,13 @@ export interface ConfigureMeshRequest {
    * How long jobs stay paused for a lost node at the most: 0 to 3600000 (one hour); -1 for the defaults; absent for no change.
    */
   'nodeTimeoutMs'?: (number | string | Long);
+  /**
+   * Whether contributors may change only their own jobs and data sets; absent for no change.
+   */
+  'ownJobsOnly'?: (boolean);
   '_userIsolation'?: "userIsolation";
   '_nodeTimeoutMs'?: "nodeTimeoutMs";
+  '_ownJobsOnly'?: "ownJobsOnly";
 }
 
 export interface ConfigureMeshRequest__Output {
@@ -48,6 +53,11 @@ export interface ConfigureMeshRequest__Output {
    * How long jobs stay paused for a lost node at the most: 0 to 3600000 (one hour); -1 for the defaults; absent for no change.
    */
   'nodeTimeoutMs'?: (number);
+  /**
+   * Whether contributors may change only their own jobs and data sets; absent for no change.
+   */
+  'ownJobsOnly'?: (boolean);
   '_userIsolation'?: "userIsolation";
   '_nodeTimeoutMs'?: "nodeTimeoutMs";
+  '_ownJobsOnly'?: "ownJobsOnly";
 }

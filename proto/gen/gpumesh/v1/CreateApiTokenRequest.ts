@@ -21,6 +21,12 @@ export interface CreateApiTokenRequest {
    * The reply's token is only good for OpenLink, within a day.
    */
   'asLink'?: (boolean);
+  /**
+   * The token acts as the caller, and is listed as CALLER/NAME. Tokens of callers who are no owners always do. An empty role
+   * means the caller's. With an empty name, the reply has the same token for as long as that is valid for 30 more days.
+   */
+  'personal'?: (boolean);
+  '_personal'?: "personal";
 }
 
 export interface CreateApiTokenRequest__Output {
@@ -42,4 +48,10 @@ export interface CreateApiTokenRequest__Output {
    * The reply's token is only good for OpenLink, within a day.
    */
   'asLink': (boolean);
+  /**
+   * The token acts as the caller, and is listed as CALLER/NAME. Tokens of callers who are no owners always do. An empty role
+   * means the caller's. With an empty name, the reply has the same token for as long as that is valid for 30 more days.
+   */
+  'personal'?: (boolean);
+  '_personal'?: "personal";
 }

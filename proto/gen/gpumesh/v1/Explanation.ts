@@ -41,6 +41,11 @@ export interface Explanation {
    * For a job that waits for capacity, if the jobs that it waits for have time limits.
    */
   'starts'?: (_gpumesh_v1_StartTimes | null);
+  /**
+   * The users of the jobs in `preempts`, and their unsaved work, in words.
+   */
+  'losses'?: (string);
+  '_losses'?: "losses";
 }
 
 export interface Explanation__Output {
@@ -78,4 +83,9 @@ export interface Explanation__Output {
    * For a job that waits for capacity, if the jobs that it waits for have time limits.
    */
   'starts': (_gpumesh_v1_StartTimes__Output | null);
+  /**
+   * The users of the jobs in `preempts`, and their unsaved work, in words.
+   */
+  'losses'?: (string);
+  '_losses'?: "losses";
 }

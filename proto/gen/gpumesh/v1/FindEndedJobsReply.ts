@@ -7,6 +7,10 @@ export interface FindEndedJobsReply {
    * Those that are not removed yet, with the members of arrays and the trials of sweeps.
    */
   'jobIds'?: (number | string | Long)[];
+  /**
+   * The user of each. Older daemons leave it empty.
+   */
+  'users'?: (string)[];
 }
 
 export interface FindEndedJobsReply__Output {
@@ -14,4 +18,8 @@ export interface FindEndedJobsReply__Output {
    * Those that are not removed yet, with the members of arrays and the trials of sweeps.
    */
   'jobIds': (number)[];
+  /**
+   * The user of each. Older daemons leave it empty.
+   */
+  'users': (string)[];
 }

@@ -26,6 +26,11 @@ export interface Goodput {
    */
   'cost'?: (number | string);
   'usefulCost'?: (number | string);
+  /**
+   * The time for which a single job has been idle, up to now or to its end; absent for none.
+   */
+  'idleMs'?: (number | string | Long);
+  '_idleMs'?: "idleMs";
 }
 
 /**
@@ -52,4 +57,9 @@ export interface Goodput__Output {
    */
   'cost': (number);
   'usefulCost': (number);
+  /**
+   * The time for which a single job has been idle, up to now or to its end; absent for none.
+   */
+  'idleMs'?: (number);
+  '_idleMs'?: "idleMs";
 }

@@ -138,6 +138,18 @@ export interface Job {
    * How long the running attempt has been paused in all, which does not count against its time limit; absent for 0.
    */
   'pausedMs'?: (number | string | Long);
+  /**
+   * The GPUs that it has, had or asks for, on all nodes. Absent while it waits for whole nodes.
+   */
+  'gpus'?: (number | string);
+  /**
+   * Absent unless the job is about to be cancelled for its idle GPUs.
+   */
+  'idleWarning'?: (string);
+  /**
+   * The work that would be lost if it ended now, in words. Only GetJob sets it, while the job or a task runs.
+   */
+  'unsavedWork'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -145,6 +157,9 @@ export interface Job {
   '_filesAtRisk'?: "filesAtRisk";
   '_goodput'?: "goodput";
   '_pausedMs'?: "pausedMs";
+  '_gpus'?: "gpus";
+  '_idleWarning'?: "idleWarning";
+  '_unsavedWork'?: "unsavedWork";
 }
 
 export interface Job__Output {
@@ -274,6 +289,18 @@ export interface Job__Output {
    * How long the running attempt has been paused in all, which does not count against its time limit; absent for 0.
    */
   'pausedMs'?: (number);
+  /**
+   * The GPUs that it has, had or asks for, on all nodes. Absent while it waits for whole nodes.
+   */
+  'gpus'?: (number);
+  /**
+   * Absent unless the job is about to be cancelled for its idle GPUs.
+   */
+  'idleWarning'?: (string);
+  /**
+   * The work that would be lost if it ended now, in words. Only GetJob sets it, while the job or a task runs.
+   */
+  'unsavedWork'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -281,4 +308,7 @@ export interface Job__Output {
   '_filesAtRisk'?: "filesAtRisk";
   '_goodput'?: "goodput";
   '_pausedMs'?: "pausedMs";
+  '_gpus'?: "gpus";
+  '_idleWarning'?: "idleWarning";
+  '_unsavedWork'?: "unsavedWork";
 }

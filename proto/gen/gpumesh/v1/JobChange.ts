@@ -28,8 +28,13 @@ export interface JobChange {
    * Set if ChangeJob makes the change: send this, with a request id.
    */
   'request'?: (_gpumesh_v1_ChangeJobRequest | null);
+  /**
+   * The users of the jobs that it preempts or cancels, and their unsaved work, in words.
+   */
+  'losses'?: (string);
   '_command'?: "command";
   '_request'?: "request";
+  '_losses'?: "losses";
 }
 
 /**
@@ -57,6 +62,11 @@ export interface JobChange__Output {
    * Set if ChangeJob makes the change: send this, with a request id.
    */
   'request'?: (_gpumesh_v1_ChangeJobRequest__Output | null);
+  /**
+   * The users of the jobs that it preempts or cancels, and their unsaved work, in words.
+   */
+  'losses'?: (string);
   '_command'?: "command";
   '_request'?: "request";
+  '_losses'?: "losses";
 }

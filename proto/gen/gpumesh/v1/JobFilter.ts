@@ -15,6 +15,11 @@ export interface JobFilter {
    * Leaves out jobs that ended before this time, and arrays whose tasks all did.
    */
   'sinceMs'?: (number | string | Long);
+  /**
+   * Only jobs with this text, in any case, in the first 500 characters of their command.
+   */
+  'command'?: (string);
+  '_command'?: "command";
 }
 
 export interface JobFilter__Output {
@@ -30,4 +35,9 @@ export interface JobFilter__Output {
    * Leaves out jobs that ended before this time, and arrays whose tasks all did.
    */
   'sinceMs': (number);
+  /**
+   * Only jobs with this text, in any case, in the first 500 characters of their command.
+   */
+  'command'?: (string);
+  '_command'?: "command";
 }

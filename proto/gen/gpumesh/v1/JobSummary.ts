@@ -54,6 +54,18 @@ export interface JobSummary {
    * Set for a sweep, with the first trial of its ranking, and without its file.
    */
   'sweep'?: (_gpumesh_v1_Sweep | null);
+  /**
+   * Its beginning, in one line.
+   */
+  'command'?: (string);
+  /**
+   * As in Job; for an array or a sweep, the GPUs of its running jobs.
+   */
+  'gpus'?: (number | string);
+  'unsavedWork'?: (string);
+  '_command'?: "command";
+  '_gpus'?: "gpus";
+  '_unsavedWork'?: "unsavedWork";
 }
 
 export interface JobSummary__Output {
@@ -105,4 +117,16 @@ export interface JobSummary__Output {
    * Set for a sweep, with the first trial of its ranking, and without its file.
    */
   'sweep': (_gpumesh_v1_Sweep__Output | null);
+  /**
+   * Its beginning, in one line.
+   */
+  'command'?: (string);
+  /**
+   * As in Job; for an array or a sweep, the GPUs of its running jobs.
+   */
+  'gpus'?: (number);
+  'unsavedWork'?: (string);
+  '_command'?: "command";
+  '_gpus'?: "gpus";
+  '_unsavedWork'?: "unsavedWork";
 }

@@ -56,10 +56,15 @@ export interface Mesh {
    * Absent from an older leader.
    */
   'gpuActivity'?: (_gpumesh_v1_GpuActivity | null);
+  /**
+   * Contributors may change only their own jobs and data sets; absent if they may change all.
+   */
+  'ownJobsOnly'?: (boolean);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
+  '_ownJobsOnly'?: "ownJobsOnly";
 }
 
 export interface Mesh__Output {
@@ -114,8 +119,13 @@ export interface Mesh__Output {
    * Absent from an older leader.
    */
   'gpuActivity'?: (_gpumesh_v1_GpuActivity__Output | null);
+  /**
+   * Contributors may change only their own jobs and data sets; absent if they may change all.
+   */
+  'ownJobsOnly'?: (boolean);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_userIsolation'?: "userIsolation";
   '_confinedUsers'?: "confinedUsers";
   '_gpuActivity'?: "gpuActivity";
+  '_ownJobsOnly'?: "ownJobsOnly";
 }

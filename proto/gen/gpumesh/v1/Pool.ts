@@ -44,7 +44,14 @@ export interface Pool {
    * How many of its GPUs are allocated, in whole or in part.
    */
   'gpusUsed'?: (number);
+  /**
+   * The defaults of the pool file as a JSON object, and its limits as text; absent without both.
+   */
+  'defaultsJson'?: (string);
+  'limits'?: (string);
   '_gpusUsed'?: "gpusUsed";
+  '_defaultsJson'?: "defaultsJson";
+  '_limits'?: "limits";
 }
 
 export interface Pool__Output {
@@ -88,5 +95,12 @@ export interface Pool__Output {
    * How many of its GPUs are allocated, in whole or in part.
    */
   'gpusUsed'?: (number);
+  /**
+   * The defaults of the pool file as a JSON object, and its limits as text; absent without both.
+   */
+  'defaultsJson'?: (string);
+  'limits'?: (string);
   '_gpusUsed'?: "gpusUsed";
+  '_defaultsJson'?: "defaultsJson";
+  '_limits'?: "limits";
 }

@@ -1,10 +1,11 @@
 // Original file: proto/gpumesh/v1/job-search.proto
 
+import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_v1_JobFilter__Output } from '../../gpumesh/v1/JobFilter.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SearchJobsRequest {
   /**
-   * Each word must be the number, or a part of the name, user or pool, in any case. At most 200 characters.
+   * Each word must be the number, or a part of the name, user, pool or command, in any case. At most 200 characters.
    */
   'text'?: (string);
   /**
@@ -35,11 +36,13 @@ export interface SearchJobsRequest {
    * The most jobs in the reply, up to 1000; 0 means 1000.
    */
   'limit'?: (number);
+  'filter'?: (_gpumesh_v1_JobFilter | null);
+  '_filter'?: "filter";
 }
 
 export interface SearchJobsRequest__Output {
   /**
-   * Each word must be the number, or a part of the name, user or pool, in any case. At most 200 characters.
+   * Each word must be the number, or a part of the name, user, pool or command, in any case. At most 200 characters.
    */
   'text': (string);
   /**
@@ -70,4 +73,6 @@ export interface SearchJobsRequest__Output {
    * The most jobs in the reply, up to 1000; 0 means 1000.
    */
   'limit': (number);
+  'filter'?: (_gpumesh_v1_JobFilter__Output | null);
+  '_filter'?: "filter";
 }

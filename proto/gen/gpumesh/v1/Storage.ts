@@ -26,6 +26,10 @@ export interface Storage {
    * The running jobs that a restart may set back; 100 at most.
    */
   'checkpointProblems'?: (_gpumesh_v1_CheckpointProblem)[];
+  /**
+   * By the user of the job or data set; the name is empty for the rest.
+   */
+  'users'?: (_gpumesh_v1_StorageUse)[];
 }
 
 export interface Storage__Output {
@@ -50,4 +54,8 @@ export interface Storage__Output {
    * The running jobs that a restart may set back; 100 at most.
    */
   'checkpointProblems': (_gpumesh_v1_CheckpointProblem__Output)[];
+  /**
+   * By the user of the job or data set; the name is empty for the rest.
+   */
+  'users': (_gpumesh_v1_StorageUse__Output)[];
 }

@@ -60,6 +60,10 @@ export interface Sweep {
    * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
    */
   'ranking'?: (_gpumesh_v1_RankedTrial)[];
+  /**
+   * Only from StopSweep, as in CancelJobReply.
+   */
+  'remark'?: (string);
   '_heldBy'?: "heldBy";
   '_ended'?: "ended";
   '_metric'?: "metric";
@@ -68,6 +72,7 @@ export interface Sweep {
   '_stoppedEarly'?: "stoppedEarly";
   '_bestJobId'?: "bestJobId";
   '_warning'?: "warning";
+  '_remark'?: "remark";
 }
 
 export interface Sweep__Output {
@@ -125,6 +130,10 @@ export interface Sweep__Output {
    * The trials that have a value, the best first: those that succeeded or still may, then the others, then NaN.
    */
   'ranking': (_gpumesh_v1_RankedTrial__Output)[];
+  /**
+   * Only from StopSweep, as in CancelJobReply.
+   */
+  'remark'?: (string);
   '_heldBy'?: "heldBy";
   '_ended'?: "ended";
   '_metric'?: "metric";
@@ -133,4 +142,5 @@ export interface Sweep__Output {
   '_stoppedEarly'?: "stoppedEarly";
   '_bestJobId'?: "bestJobId";
   '_warning'?: "warning";
+  '_remark'?: "remark";
 }

@@ -1,0 +1,84 @@
+import type { Logger } from "../../runtime/logger.ts";
+import { every } from "../../runtime/periodic.ts";
+import { findIdleWarning, type IdleWarning, type NoteIdle } from "../../scheduler/model/job/idle-limit.ts";
+import type { Attempt } from "../../scheduler/model/job/job.ts";
+import { poolRules } from "../../scheduler/model/pool/pool-rules.ts";
+import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { Store } from "../state-store/store.ts";
+import type { Sessions } from "./sessions.ts";
+
+const CHECK_INTERVAL_MS = 2_000;
+
+interface IdleLimitOptions {
+  readonly store: Store;
+  readonly sessions: Pick<Sessions, "gpuMeterOf">;
+  readonly now: () => number;
+  readonly log: Logger;
+}
+
+/** Enforces `limits.idle` while this daemon leads. Returns the stop function. */
+export function startIdleLimit({ store, sessions, now, log }: IdleLimitOptions): () => void {
+  const watch = new IdleWatch(sessions);
+  const check = async (): Promise<void> => {
+    if (!store.leadership().leads) return;
+    for (const command of watch.check(store.view(), now(), performance.now())) await store.propose(command);
+  };
+  return every(CHECK_INTERVAL_MS, check, {
+    onError: (error) => log(`cannot record an idle job: ${String(error)}`, "warn"),
+  });
+}
+
+/**
+ * Counts only idle time that this leader has seen without a break, on its monotonic clock. So a pause, a start, a GPU
+ * without readings and a new leader all begin the count anew, and a jump of the wall clock ends no job.
+ */
+export class IdleWatch {
+  readonly #sessions: IdleLimitOptions["sessions"];
+  /** Since when all GPUs of each attempt have had readings, by the monotonic clock. */
+  #measuredSince: ReadonlyMap<string, number> = new Map();
+
+  constructor(sessions: IdleLimitOptions["sessions"]) {
+    this.#sessions = sessions;
+  }
+
+  check(view: StateView, at: number, monotonicMs: number): readonly NoteIdle[] {
+    const measuredSince = new Map<string, number>();
+    const commands: NoteIdle[] = [];
+    for (const job of view.activeJobs()) {
+      if (job.state.kind !== "running") continue;
+      const { attempt } = job.state;
+      const limitMs = (poolRules(view.mesh, job.spec.pool).limits.idleSeconds ?? Infinity) * 1_000;
+      const reportedMs = limitMs === Infinity ? null : this.#reportedIdleMs(attempt);
+      const key = `${job.id} ${attempt.number} ${attempt.absences?.resumedAt} ${limitMs}`;
+      const from = this.#measuredSince.get(key) ?? monotonicMs;
+      if (reportedMs !== null) measuredSince.set(key, from);
+      const idleMs = Math.round(Math.min(reportedMs ?? 0, monotonicMs - from));
+      const warning = nextWarning(findIdleWarning(job), idleMs, limitMs, at);
+      if (warning !== undefined)
+        commands.push({ kind: "noteIdle", at, job: job.id, attempt: attempt.number, warning });
+    }
+    this.#measuredSince = measuredSince;
+    return commands;
+  }
+
+  /** Null if the attempt is paused, has no GPU, or has one that cannot be measured. */
+  #reportedIdleMs({ parts, absences }: Attempt): number | null {
+    const times = parts.flatMap(({ node, gpus }) =>
+      gpus.map((uuid) => this.#sessions.gpuMeterOf(node)?.readingOf(uuid)?.idleMs ?? Number.NaN),
+    );
+    const least = Math.min(...times);
+    return absences?.pausedAt === undefined && Number.isFinite(least) ? least : null;
+  }
+}
+
+/** Undefined if there is nothing to commit. */
+function nextWarning(
+  present: IdleWarning | undefined,
+  idleMs: number,
+  limitMs: number,
+  at: number,
+): NoteIdle["warning"] | undefined {
+  if (idleMs < limitMs / 2) return present && null;
+  if (present === undefined) return { since: at - idleMs, endsAt: at + limitMs / 2 };
+  return idleMs >= limitMs && at >= present.endsAt ? present : undefined;
+}

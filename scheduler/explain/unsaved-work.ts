@@ -1,0 +1,36 @@
+import type { JobId } from "../model/ids.ts";
+import type { JobRecord } from "../model/job/job.ts";
+import { span } from "../model/text/span.ts";
+import type { StateView } from "../state/state-view.ts";
+import { Visibility } from "../state/visibility.ts";
+
+const JOBS_NAMED_MAX = 10;
+
+/** The job itself, or the tasks or trials of this array or sweep that have nodes. */
+export function listActive(view: StateView, id: JobId): readonly JobRecord[] {
+  const job = view.job(id);
+  if (job !== undefined) return [job];
+  return [...view.activeJobs()].filter(({ spec }) => (spec.member?.array ?? spec.trial?.sweep) === id);
+}
+
+/** The work that is lost if these jobs end at `now` without another save; undefined if none runs. */
+export function describeUnsavedWork(jobs: readonly JobRecord[], now: number): string | undefined {
+  const running = jobs.flatMap(({ state }) => (state.kind === "running" ? state : []));
+  const [first, second] = running;
+  if (first === undefined) return undefined;
+  const work = `${span(running.reduce((sum, { startedAt, savedAt = startedAt }) => sum + now - savedAt, 0))} of unsaved work`;
+  if (second !== undefined) return `${work} in ${running.length} jobs`;
+  return (first.savedAt ?? first.attempt.from) === undefined ? `${work}, no checkpoint` : work;
+}
+
+/** Such as `job 3 of ann (12m of unsaved work), job 4 of bob`, as far as the viewer may know it. */
+export function describeLosses(view: StateView, ids: readonly JobId[], viewer: string, now?: number): string {
+  const visibility = Visibility.forUser(view, viewer);
+  const named = ids.slice(0, JOBS_NAMED_MAX).map((id) => {
+    const job = view.job(id);
+    if (job === undefined || !visibility.showsWorkspace(job.spec.workspace)) return `job ${id}`;
+    const unsaved = now === undefined ? undefined : describeUnsavedWork([job], now);
+    return `job ${id} of ${job.submittedBy}${unsaved === undefined ? "" : ` (${unsaved})`}`;
+  });
+  return named.join(", ") + (ids.length > named.length ? ` and ${ids.length - named.length} more` : "");
+}

@@ -1,0 +1,30 @@
+import type { JobId } from "../ids.ts";
+import { formatInstant } from "../text/instant.ts";
+import type { JobRecord } from "./job.ts";
+
+/** All GPUs of an attempt have been idle for half of its pool's limit. Instants are Unix ms. Format 5. */
+export interface IdleWarning {
+  readonly attempt: number;
+  readonly since: number;
+  /** The job is cancelled then, unless one of its GPUs computes before. */
+  readonly endsAt: number;
+}
+
+/** Warns an idle job, and cancels it once the warning has run out. */
+export interface NoteIdle {
+  readonly kind: "noteIdle";
+  readonly at: number;
+  readonly job: JobId;
+  readonly attempt: number;
+  /** Null takes the warning back. */
+  readonly warning: Omit<IdleWarning, "attempt"> | null;
+}
+
+/** The warning of the job's running attempt. */
+export function findIdleWarning({ idle, state }: JobRecord): IdleWarning | undefined {
+  return state.kind === "running" && idle?.attempt === state.attempt.number ? idle : undefined;
+}
+
+export function describeIdleWarning({ since, endsAt }: IdleWarning, pool: string): string {
+  return `its GPUs have been idle since ${formatInstant(since)}; unless it uses them, it is cancelled at ${formatInstant(endsAt)}, by limits.idle of pool ${pool}`;
+}

@@ -1,0 +1,106 @@
+import { defined, given } from "../defined.ts";
+import type { Fault } from "../fault.ts";
+import { poolId } from "../ids.ts";
+import { priorityPoints, type JobSpec, type Priority } from "../job/job.ts";
+import { durationSeconds } from "../text/duration.ts";
+import { span } from "../text/span.ts";
+import type { PoolsSettings } from "./pool.ts";
+
+/** Job properties as a job file writes them. */
+export type JobDefaults = Readonly<Record<string, unknown>>;
+
+export interface PoolLimits {
+  /** The longest time limit of a job. */
+  readonly timeSeconds?: number;
+  /** The highest priority that users without the role operator may give. */
+  readonly priority?: Priority;
+  /** A job is cancelled when all its GPUs have been idle for so long. */
+  readonly idleSeconds?: number;
+}
+
+/** The `defaults` and `limits` of a pool file. Format 5. */
+export interface PoolRules {
+  readonly defaults: JobDefaults;
+  readonly limits: PoolLimits;
+}
+
+type Pools = { readonly pools?: PoolsSettings } | null;
+
+export function poolRules(mesh: Pools, pool: string): PoolRules {
+  return mesh?.pools?.[poolId(pool)]?.rules ?? { defaults: {}, limits: {} };
+}
+
+/** Gives the defaults of the pool of this name. */
+export type DefaultsLookup = (pool: string) => JobDefaults;
+
+/** As with Slurm's MaxTime, the longest time is also the default. */
+export function lookUpDefaults(mesh: Pools): DefaultsLookup {
+  return (pool) => {
+    const { defaults, limits } = poolRules(mesh, pool);
+    return limits.timeSeconds === undefined ? defaults : { time: exactSpan(limits.timeSeconds), ...defaults };
+  };
+}
+
+/** The limits of all pools in which the job may run. */
+function listLimits(mesh: Pools, { pool, alternatives = [] }: JobSpec) {
+  return [...new Set([pool, ...alternatives.map((one) => one.pool)])].map((name) => ({
+    pool: name,
+    ...poolRules(mesh, name).limits,
+  }));
+}
+
+export function timeLimitFaults(mesh: Pools, spec: JobSpec): readonly Fault[] {
+  const { maxRunSeconds = Infinity } = spec;
+  return listLimits(mesh, spec).flatMap(({ pool, timeSeconds = Infinity }) =>
+    maxRunSeconds <= timeSeconds
+      ? []
+      : {
+          path: "time",
+          found: maxRunSeconds === Infinity ? "no time limit" : exactSpan(maxRunSeconds),
+          allowed: `at most ${exactSpan(timeSeconds)}, by limits.time of pool ${pool}`,
+        },
+  );
+}
+
+/** For a priority that a user without the role operator has given. */
+export function priorityFaults(mesh: Pools, spec: JobSpec): readonly Fault[] {
+  return listLimits(mesh, spec).flatMap(({ pool, priority = "high" }) =>
+    priorityPoints(spec.priority) <= priorityPoints(priority)
+      ? []
+      : {
+          path: "priority",
+          found: String(spec.priority),
+          allowed: `at most ${priority} for contributors, by limits.priority of pool ${pool}`,
+        },
+  );
+}
+
+/** For a rerun, which takes no options: a job without a time limit gets the longest that its pool allows. */
+export function withLongestTime(mesh: Pools, spec: JobSpec): JobSpec {
+  const { timeSeconds } = poolRules(mesh, spec.pool).limits;
+  if (timeSeconds === undefined || spec.maxRunSeconds !== undefined) return spec;
+  return {
+    ...spec,
+    maxRunSeconds: timeSeconds,
+    fromPool: { ...spec.fromPool, time: exactSpan(timeSeconds) },
+  };
+}
+
+/** Such as `time: 4h, gpus: 1`. */
+export function describeProperties(properties: JobDefaults = {}): string {
+  return Object.entries(properties)
+    .map(([name, value]) => `${name}: ${typeof value === "string" ? value : JSON.stringify(value)}`)
+    .join(", ");
+}
+
+/** As the pool file writes them. */
+export function describeLimits({ timeSeconds, priority, idleSeconds }: PoolLimits): string {
+  return describeProperties(
+    defined({ time: given(timeSeconds, exactSpan), priority, idle: given(idleSeconds, exactSpan) }),
+  );
+}
+
+function exactSpan(seconds: number): string {
+  const short = span(seconds * 1_000);
+  return durationSeconds(short) === seconds ? short : `${seconds}s`;
+}
