@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
 import { usefulShare } from "../../scheduler/model/metrics/goodput.ts";
-import { present, print, withMesh, type Bind } from "../cli.ts";
+import { note, present, print, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
 import { csv } from "../output/csv.ts";
 import { table } from "../output/table.ts";
@@ -21,6 +21,8 @@ const OPTIONAL_COLUMNS: Readonly<Record<string, (line: UsageLine__Output) => str
   GOODPUT: ({ goodput }) => (goodput ? percent(usefulShare(goodput)) : ""),
   COST: ({ goodput }) => (goodput?.cost ? goodput.cost.toFixed(2) : ""),
   WASTED: ({ goodput }) => (goodput?.cost ? (goodput.cost - goodput.usefulCost).toFixed(2) : ""),
+  "IDLE MACHINE-HOURS": ({ idleMachineHours }) => idleMachineHours?.toFixed(1) ?? "",
+  "IDLE COST": ({ idleMachineCost }) => (idleMachineCost ? idleMachineCost.toFixed(2) : ""),
 };
 
 /** `gpumesh usage` */
@@ -51,6 +53,21 @@ export function addUsageCommand(program: Command, bind: Bind): void {
             lines.map((line, index) => [...(rows[index] ?? []), ...known.map(([, cell]) => cell(line))]),
           );
         });
+      if (
+        options.output === "table" &&
+        !options.csv &&
+        lines.every((line) => line.idleMachineHours === undefined)
+      )
+        for (const {
+          by: [pool],
+          idleMachineHours: hours,
+          idleMachineCost: cost,
+        } of await mesh.usage(["pool"], { sinceMs }))
+          if (hours)
+            note(
+              cli,
+              `Machines of pool ${pool} were also idle for ${hours.toFixed(1)} hours${cost ? `, which cost ${cost.toFixed(2)}` : ""}.`,
+            );
       return EXIT.ok;
     });
   });

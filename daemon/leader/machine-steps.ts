@@ -1,3 +1,4 @@
+import { isShortage } from "../../scheduler/model/pool/choice.ts";
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
 import { decideDeletion } from "../../scheduler/state/artifacts/gate.ts";
@@ -90,13 +91,12 @@ function withMachine(
     return [];
   const { problem } = there;
   // A shortage passes by itself, so it must not count towards stopping the pool.
-  const isShortage = problem?.kind === "capacity" || problem?.kind === "quota";
   return propose({
     kind: "giveUpMachine",
     at,
     machine: name,
     reason: `its provider has stopped it${problem === undefined ? "" : `: ${problem.message}`}`,
-    ...(isShortage ? { problem } : failsByVanishing(machine) && { failed: true }),
+    ...(problem && isShortage(problem) ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
   });
 }

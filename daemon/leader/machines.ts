@@ -1,4 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
+import { findPlan, type ProviderOptions } from "../../scheduler/model/pool/choice.ts";
 import type { Machine } from "../../scheduler/model/pool/machine.ts";
 import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
@@ -100,6 +101,17 @@ class Rounds {
     );
   }
 
+  /** Undefined if no pool of this provider has choices. */
+  #listOptions(): readonly ProviderOptions[] | undefined {
+    const plans = [...this.#options.store.view().cloud.plans.values()].filter(
+      ({ provider }) => provider === this.#name,
+    );
+    const options = plans.flatMap(({ choices = [] }) => choices.map((choice) => choice.options));
+    const hasPlain =
+      plans.some(({ choices }) => !choices?.length) || this.#own().some(({ choice }) => choice === undefined);
+    return options.length === 0 ? undefined : [...options, ...(hasPlain ? [{}] : [])];
+  }
+
   #start(): void {
     clearTimeout(this.#timer);
     this.#running = true;
@@ -125,8 +137,8 @@ class Rounds {
     const provider = await maker.provider(this.#name, record, variables);
     if (provider === null)
       return this.#suffer({ kind: "invalid", message: `this mesh has no provider ${this.#name}` });
-    const listedAt = now();
-    const listing = await provider.list(mesh.id, this.#signal);
+    const [listedAt, choices] = [now(), this.#listOptions()];
+    const listing = await provider.list(mesh.id, this.#signal, choices);
     this.#signal.throwIfAborted();
     if (listing.kind === "failed") return this.#suffer(listing.problem);
     await this.#recover();
@@ -153,10 +165,11 @@ class Rounds {
       });
   }
 
-  async #create(provider: Provider, { name, pool, spot }: Machine): Promise<void> {
+  async #create(provider: Provider, machine: Machine): Promise<void> {
+    const { name, pool, spot } = machine;
     const { store, maker, now, log } = this.#options;
     const { mesh, cloud } = store.view();
-    const plan = cloud.plans.get(pool);
+    const plan = findPlan(cloud.plans, machine);
     if (mesh === null || plan === undefined) return;
     const token = tokenOfRequest(mesh.authority.privateKeyPem, {
       user: "gpumesh",
@@ -173,7 +186,18 @@ class Rounds {
     });
     log(`pool ${pool}: asking ${plan.provider} for machine ${name}`);
     const { size, gpus, cpus, memoryMiB } = plan.machine;
-    const order = { name, mesh: mesh.id, pool, size, spot, gpus, cpus, memoryMiB, ...plan.vm };
+    const order = {
+      name,
+      mesh: mesh.id,
+      pool,
+      size,
+      spot,
+      gpus,
+      cpus,
+      memoryMiB,
+      ...plan.vm,
+      ...(plan.choice && { options: plan.choice.options }),
+    };
     const done: Done = await provider.create(
       { ...order, ...maker.invite(name, token, plan.vm?.scratch) },
       this.#signal,
@@ -196,7 +220,7 @@ class Rounds {
 
   async #delete(provider: Provider, name: string, mesh: string): Promise<void> {
     this.#options.log(`asking ${this.#name} to delete machine ${name}`);
-    const done = await provider.delete(name, mesh, this.#signal);
+    const done = await provider.delete(name, mesh, this.#signal, this.#listOptions());
     if (done.kind === "failed")
       this.#options.log(
         `cannot delete machine ${name}: ${done.problem.kind}: ${done.problem.message}`,

@@ -2,6 +2,7 @@ import { FORMAT, supports } from "../../scheduler/model/format.ts";
 import type { NodeId, Session } from "../../scheduler/model/ids.ts";
 import type { NodeFacts } from "../../scheduler/model/node/node.ts";
 import { parseNodeFacts } from "../../scheduler/model/schemas.ts";
+import { withChoice } from "../../scheduler/state/cloud/expected-node.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import type { Store } from "../state-store/store.ts";
 import { LeftBehind, type Boots } from "./boots.ts";
@@ -50,7 +51,7 @@ export class Registrations {
       return null;
     // Each registration may raise an older format.
     if (this.#proposed.has(node.id) || formatOf(view) !== FORMAT || facts.format !== FORMAT) return null;
-    return JSON.stringify(node.facts) === JSON.stringify(facts) ? node.session : null;
+    return JSON.stringify(node.facts) === JSON.stringify(withChoice(view, facts)) ? node.session : null;
   }
 
   async #commit(facts: NodeFacts, member?: number, absentMs = 0): Promise<Session> {

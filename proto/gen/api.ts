@@ -177,6 +177,8 @@ import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output 
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from './gpumesh/v1/PlanPoolRequest.ts';
 import type { PlannedMachine as _gpumesh_v1_PlannedMachine, PlannedMachine__Output as _gpumesh_v1_PlannedMachine__Output } from './gpumesh/v1/PlannedMachine.ts';
 import type { Pool as _gpumesh_v1_Pool, Pool__Output as _gpumesh_v1_Pool__Output } from './gpumesh/v1/Pool.ts';
+import type { PoolChoice as _gpumesh_v1_PoolChoice, PoolChoice__Output as _gpumesh_v1_PoolChoice__Output } from './gpumesh/v1/PoolChoice.ts';
+import type { PoolChoices as _gpumesh_v1_PoolChoices, PoolChoices__Output as _gpumesh_v1_PoolChoices__Output } from './gpumesh/v1/PoolChoices.ts';
 import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gpumesh_v1_PoolHistory__Output } from './gpumesh/v1/PoolHistory.ts';
 import type { PoolMachine as _gpumesh_v1_PoolMachine, PoolMachine__Output as _gpumesh_v1_PoolMachine__Output } from './gpumesh/v1/PoolMachine.ts';
 import type { PoolPlan as _gpumesh_v1_PoolPlan, PoolPlan__Output as _gpumesh_v1_PoolPlan__Output } from './gpumesh/v1/PoolPlan.ts';
@@ -463,6 +465,8 @@ export interface ProtoGrpcType {
       PlanPoolRequest: MessageTypeDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolRequest__Output>
       PlannedMachine: MessageTypeDefinition<_gpumesh_v1_PlannedMachine, _gpumesh_v1_PlannedMachine__Output>
       Pool: MessageTypeDefinition<_gpumesh_v1_Pool, _gpumesh_v1_Pool__Output>
+      PoolChoice: MessageTypeDefinition<_gpumesh_v1_PoolChoice, _gpumesh_v1_PoolChoice__Output>
+      PoolChoices: MessageTypeDefinition<_gpumesh_v1_PoolChoices, _gpumesh_v1_PoolChoices__Output>
       PoolHistory: MessageTypeDefinition<_gpumesh_v1_PoolHistory, _gpumesh_v1_PoolHistory__Output>
       PoolMachine: MessageTypeDefinition<_gpumesh_v1_PoolMachine, _gpumesh_v1_PoolMachine__Output>
       PoolPlan: MessageTypeDefinition<_gpumesh_v1_PoolPlan, _gpumesh_v1_PoolPlan__Output>

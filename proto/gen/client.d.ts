@@ -1354,8 +1354,15 @@ interface UsageLine__Output {
    */
   'idleShare'?: (number);
   'goodput'?: (Goodput__Output | null);
+  /**
+   * The time for which machines of pools were paid and had no job. Only in lines by pool or time.
+   */
+  'idleMachineHours'?: (number);
+  'idleMachineCost'?: (number);
   '_idleShare'?: "idleShare";
   '_goodput'?: "goodput";
+  '_idleMachineHours'?: "idleMachineHours";
+  '_idleMachineCost'?: "idleMachineCost";
 }
 /** One fault of an input: its place, what was found there, and what is allowed. */
 interface Fault {
@@ -1421,6 +1428,84 @@ interface BackupSchedule__Output {
    */
   'failure': (string);
 }
+/**
+ * One way for a pool to get machines. An absent field is as in the pool's plan.
+ */
+interface PoolChoice {
+  'size'?: (string);
+  'gpus'?: (number);
+  'gpuName'?: (string);
+  'cpus'?: (number);
+  'memoryMib'?: (number);
+  'pricePerHour'?: (number | string);
+  'spotPricePerHour'?: (number | string);
+  /**
+   * For the provider, such as region, zone or reservation.
+   */
+  'options'?: ({
+    [key: string]: string;
+  });
+  /**
+   * Only in replies, as the next.
+   */
+  'name'?: (string);
+  /**
+   * The provider's last refusal; empty for none.
+   */
+  'trouble'?: (string);
+  '_size'?: "size";
+  '_gpus'?: "gpus";
+  '_gpuName'?: "gpuName";
+  '_cpus'?: "cpus";
+  '_memoryMib'?: "memoryMib";
+  '_pricePerHour'?: "pricePerHour";
+  '_spotPricePerHour'?: "spotPricePerHour";
+}
+/**
+ * One way for a pool to get machines. An absent field is as in the pool's plan.
+ */
+interface PoolChoice__Output {
+  'size'?: (string);
+  'gpus'?: (number);
+  'gpuName'?: (string);
+  'cpus'?: (number);
+  'memoryMib'?: (number);
+  'pricePerHour'?: (number);
+  'spotPricePerHour'?: (number);
+  /**
+   * For the provider, such as region, zone or reservation.
+   */
+  'options': ({
+    [key: string]: string;
+  });
+  /**
+   * Only in replies, as the next.
+   */
+  'name': (string);
+  /**
+   * The provider's last refusal; empty for none.
+   */
+  'trouble': (string);
+  '_size'?: "size";
+  '_gpus'?: "gpus";
+  '_gpuName'?: "gpuName";
+  '_cpus'?: "cpus";
+  '_memoryMib'?: "memoryMib";
+  '_pricePerHour'?: "pricePerHour";
+  '_spotPricePerHour'?: "spotPricePerHour";
+}
+interface PoolChoices {
+  /**
+   * By preference, at most 32.
+   */
+  'list'?: (PoolChoice)[];
+}
+interface PoolChoices__Output {
+  /**
+   * By preference, at most 32.
+   */
+  'list': (PoolChoice__Output)[];
+}
 interface PoolPlan {
   /**
    * The provider that makes the machines. By default the only provider that the mesh has.
@@ -1485,6 +1570,18 @@ interface PoolPlan {
    * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
    */
   'availabilitySet'?: (string);
+  /**
+   * From format 5 on, as the next two. By default the same as price_per_hour.
+   */
+  'spotPricePerHour'?: (number | string);
+  /**
+   * In a shortage, idle machines stay for so long while a gang waits for more. 0 gives a part of a new gang back at once.
+   */
+  'gangWaitSeconds'?: (number);
+  /**
+   * A change replaces all of them.
+   */
+  'choices'?: (PoolChoices | null);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1506,6 +1603,9 @@ interface PoolPlan {
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
   '_availabilitySet'?: "availabilitySet";
+  '_spotPricePerHour'?: "spotPricePerHour";
+  '_gangWaitSeconds'?: "gangWaitSeconds";
+  '_choices'?: "choices";
 }
 interface PoolPlan__Output {
   /**
@@ -1571,6 +1671,18 @@ interface PoolPlan__Output {
    * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
    */
   'availabilitySet'?: (string);
+  /**
+   * From format 5 on, as the next two. By default the same as price_per_hour.
+   */
+  'spotPricePerHour'?: (number);
+  /**
+   * In a shortage, idle machines stay for so long while a gang waits for more. 0 gives a part of a new gang back at once.
+   */
+  'gangWaitSeconds'?: (number);
+  /**
+   * A change replaces all of them.
+   */
+  'choices'?: (PoolChoices__Output | null);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1592,6 +1704,9 @@ interface PoolPlan__Output {
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
   '_availabilitySet'?: "availabilitySet";
+  '_spotPricePerHour'?: "spotPricePerHour";
+  '_gangWaitSeconds'?: "gangWaitSeconds";
+  '_choices'?: "choices";
 }
 /**
  * With this a script may call the HTTPS port.
@@ -1839,6 +1954,11 @@ interface PoolMachine__Output {
    * Since when no job needs it; 0 while one does.
    */
   'idleSinceMs': (number);
+  /**
+   * The name of its choice.
+   */
+  'choice'?: (string);
+  '_choice'?: "choice";
 }
 interface Pool__Output {
   'name': (string);

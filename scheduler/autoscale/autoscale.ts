@@ -1,13 +1,21 @@
+import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud-command.ts";
-import { EVACUATION_MS_MAX, JOIN_MS_MAX, PROBATION_MS, type Machine } from "../model/pool/machine.ts";
+import {
+  EVACUATION_MS_MAX,
+  JOIN_MS_MAX,
+  PROBATION_MS,
+  takesPlace,
+  type Machine,
+} from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { decideDeletion, silenceEndsAt } from "../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
+import { idleLimitSeconds, isInShortage, isPartOfRefusedGang } from "./shortage.ts";
 import { lastHolders } from "./spared.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
-import { demandOf, isOpen, type Demand } from "./demand.ts";
+import { demandOf, isOpen, rankChoices, type Demand } from "./demand.ts";
 import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
 import { isReady } from "../model/node/node.ts";
 import { GPU_START_MS } from "../state/cloud/probation.ts";
@@ -39,13 +47,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   const demand = known ?? demandOf(view, now);
   const holders = lastHolders(view);
   const lookup = new CatalogueLookup(view.committed, now);
-  const asks = demand.missing.map(({ pool, spot, job }): AskMachine => ({
-    kind: "askMachine",
-    at: now,
-    pool,
-    spot,
-    job,
-  }));
+  const asks = demand.missing.map((order): AskMachine => ({ kind: "askMachine", at: now, ...order }));
   const commands: AutoscaleCommand[] = [...asks];
   for (const plan of plans.values()) {
     if (plan.paused === true) continue;
@@ -54,9 +56,9 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
     );
     for (const spot of [false, true]) {
       const kind = own.filter((machine) => machine.spot === spot);
-      const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot).length;
+      const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot);
       commands.push(
-        ...fewest(view, plan, spot, kind.length + coming, now),
+        ...fewest(view, plan, spot, [...kind, ...coming], now),
         ...commandsForKind(view, plan, kind, { ...demand, holders, lookup }, now),
       );
     }
@@ -71,13 +73,15 @@ export function* autoscaleDue({
   mesh,
 }: Pick<PlanView, "cloud" | "nodes" | "mesh">): Generator<number> {
   for (const plan of cloud.plans.values()) {
-    if (plan.trouble !== undefined) yield plan.trouble.until;
+    for (const { trouble } of [plan, ...(plan.choices ?? [])])
+      if (trouble !== undefined) yield* new Set([trouble.until, trouble.gangsUntil ?? trouble.until]);
     if (Number.isFinite(backOffUntil(plan))) yield backOffUntil(plan);
   }
   for (const { name, pool, idleSince, evacuatingSince, probation, state } of cloud.machines.values()) {
     if (state.kind === "unwanted") continue;
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
+    if (plan?.gangWaitSeconds && idleSince !== null) yield idleSince + plan.gangWaitSeconds * 1_000;
     if (state.kind !== "joined") yield state.since + JOIN_MS_MAX;
     else if (probation !== undefined) yield* [state.since + GPU_START_MS, state.since + PROBATION_MS];
     if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
@@ -86,21 +90,35 @@ export function* autoscaleDue({
   }
 }
 
+/** The pool's minimum comes from one choice, so that a gang can use all of it. */
 function fewest(
   view: PlanView,
   plan: PoolPlan,
   spot: boolean,
-  has: number,
+  present: readonly Pick<Machine, "choice">[],
   now: number,
 ): readonly AskMachine[] {
   const { least, most } = spot ? plan.spot : plan.dedicated;
-  if (!isOpen(plan, spot, now) || has >= least) return [];
+  const [has, bound] = [present.length, present.find(({ choice }) => choice !== undefined)?.choice];
+  const chosen = rankChoices(plan, now).find(
+    (one) => isOpen(one, spot, now) && (bound ?? one.choice?.name) === one.choice?.name,
+  );
+  if (chosen === undefined || has >= least) return [];
   // Those that are given up still count until the provider no longer has them.
   const going = view.cloud.machines
     .values()
-    .filter((one) => one.pool === plan.pool && one.spot === spot && one.state.kind === "unwanted");
+    .filter(
+      (one) =>
+        one.pool === plan.pool && one.spot === spot && one.state.kind === "unwanted" && takesPlace(one),
+    );
   const count = Math.max(0, Math.min(least, most - going.toArray().length) - has);
-  return Array.from({ length: count }, () => ({ kind: "askMachine", at: now, pool: plan.pool, spot }));
+  return Array.from({ length: count }, () => ({
+    kind: "askMachine",
+    at: now,
+    pool: plan.pool,
+    spot,
+    ...defined({ choice: chosen.choice?.name }),
+  }));
 }
 
 /** The commands for these machines, which are all of one pool and kind. The one that is idle for longest goes first. */
@@ -108,9 +126,10 @@ function commandsForKind(
   view: PlanView,
   plan: PoolPlan,
   machines: readonly Machine[],
-  { needed, holders, lookup }: Demand & Stored,
+  demand: Demand & Stored,
   now: number,
 ): readonly AutoscaleCommand[] {
+  const { needed, holders, lookup } = demand;
   const commands: AutoscaleCommand[] = [];
   const { least, most } = machines[0]?.spot === true ? plan.spot : plan.dedicated;
   let left = machines.length;
@@ -132,7 +151,8 @@ function commandsForKind(
       left -= 1;
       if (evacuatingSince === undefined) note("evacuating");
     };
-    const expiry = idleExpiry(view, plan, machine, left > least, now);
+    const idleSeconds = idleLimitSeconds(view, plan, machine, demand, now);
+    const expiry = idleExpiry(view, { ...plan, idleSeconds }, machine, left > least, now);
     if (state.kind !== "joined" && (node?.facts ?? null) !== null) note("joined");
     else if (plan.leaving !== undefined && (!isBusy || plan.leaving.atOnce))
       retire("its pool is deleted", { atOnce: true });
@@ -146,7 +166,9 @@ function commandsForKind(
         machine.probation ? { failed: true } : { problem: { kind: "passing", message } },
       );
     } else if (isBusy || needed.has(name) || holders.has(name)) {
-      if (idleSince !== null || evacuatingSince !== undefined) note("needed");
+      // Each try of a gang in a shortage would otherwise begin the idle time anew.
+      const countsOn = !isBusy && !holders.has(name) && isInShortage(plan, machine, now);
+      if ((idleSince !== null && !countsOn) || evacuatingSince !== undefined) note("needed");
     } else if (left > most) retire("its pool has more machines than its maximum");
     else if (idleSince === null) note("idle");
     else if (expiry !== null) retire(expiry.reason, expiry);
@@ -158,16 +180,22 @@ function commandsForKind(
 /** Why an idle machine goes now; null if it stays. One that is of no use goes even if it is not spare. */
 function idleExpiry(
   view: PlanView,
-  { idleSeconds }: PoolPlan,
+  plan: PoolPlan,
   machine: Machine,
   isSpare: boolean,
   now: number,
-): Pick<GiveUpMachine, "reason" | "failed"> | null {
+): Pick<GiveUpMachine, "reason" | "failed" | "partial"> | null {
+  const { idleSeconds } = plan;
   if (machine.idleSince === null || now - machine.idleSince < idleSeconds * 1_000) return null;
   const defect = findDefect(view, machine, now);
   if (defect !== null) return { reason: defect };
   const node = view.nodes.get(machine.name);
   if (!isSpare && node?.state.kind !== "lost") return null;
+  // The provider may yet refuse this one too.
+  if (isPartOfRefusedGang(view, plan, machine))
+    return machine.state.kind === "asked"
+      ? null
+      : { reason: `the provider has too few machines for job ${machine.probation?.job}`, partial: true };
   const job = node !== undefined && isReady(node) ? unservedJob(view, machine) : null;
   return job === null
     ? { reason: `no job needed it for ${idleSeconds} s` }

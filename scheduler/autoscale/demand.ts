@@ -1,10 +1,13 @@
+import { defined, given } from "../model/defined.ts";
 import { alternativesOf } from "../model/job/alternatives.ts";
+import { findPlan, listChoices, recentTrouble, type Choice, type ChosenPlan } from "../model/pool/choice.ts";
+import type { Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
 import type { JobRecord, JobSpec, ReservedPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
-import { isOpenTo } from "../placement/filters.ts";
-import { findPlacement } from "../placement/gang.ts";
+import { firstObjection, isOpenTo } from "../placement/filters.ts";
+import { countNodes, findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
 import { Queue } from "../queue/order.ts";
@@ -21,33 +24,39 @@ export interface Demand {
   /** Nodes and machines that a waiting job needs, each with one such job. */
   readonly needed: ReadonlyMap<NodeId, JobId>;
   /** Machines to ask for, one entry each. */
-  readonly missing: readonly { readonly pool: PoolId; readonly spot: boolean; readonly job: JobId }[];
+  readonly missing: readonly (Order & { readonly job: JobId })[];
+  /** The pools in which a job of several nodes waits. */
+  readonly withGangs: ReadonlySet<PoolId>;
 }
+
+type Order = Pick<Machine, "pool" | "spot" | "choice">;
 
 /**
  * Places the queue, in its order, on the nodes and the machines that are on their way. Where a gang does not fit, it adds
- * as many machines as the whole gang lacks, or none if its pool may not have that many. Spot machines come first.
+ * as many machines as the whole gang lacks in one choice, or none if its pool may not have that many. Spot machines come first.
  *
  * It runs when the cycle can place nothing more, so each job that it places waits for a machine.
  */
 export function demandOf(view: PlanView, now: number): Demand {
   const draft = new Draft(view);
   for (const machine of view.cloud.machines.values()) {
-    const plan = view.cloud.plans.get(machine.pool);
+    const plan = findPlan(view.cloud.plans, machine);
     if (plan !== undefined && isOnItsWay(machine, view))
       draft.add(expectedNode(plan, machine.name, machine.spot));
   }
   const growth = new Growth(view, draft, now);
   const quotaHeadroom = new QuotaHeadroom(view);
   const needed = new Map<NodeId, JobId>();
+  const withGangs = new Set<PoolId>();
 
   const place = (job: JobRecord): boolean => {
     const { spec } = job;
     if (!quotaHeadroom.permits(job)) return false;
+    if (spec.nodeCount > 1) withGangs.add(spec.pool);
     const checkpoint = draft.checkpoint();
     const attempt = nextAttempt(view, job);
     const placement = findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job));
-    if (placement.kind === "waits") return growth.by(spec.nodeCount - placement.fits, spec, () => place(job));
+    if (placement.kind === "waits") return growth.complete(job, placement.fits, () => place(job));
     const gpus = gpusOf(placement.parts);
     if (!quotaHeadroom.permits(job, gpus)) {
       draft.rollback(checkpoint);
@@ -67,11 +76,11 @@ export function demandOf(view: PlanView, now: number): Demand {
       for (const { node } of reserved) needed.set(node, job.id);
     } else if (!alternativesOf(job).some(place)) queue.refuse();
   }
-  const missing = growth.asked.flatMap(({ name, pool, spot }) => {
+  const missing = growth.asked.flatMap(({ name, ...order }) => {
     const job = needed.get(name);
-    return job === undefined ? [] : [{ pool, spot, job }];
+    return job === undefined ? [] : [{ ...order, job }];
   });
-  return { needed, missing };
+  return { needed, missing, withGangs };
 }
 
 /** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */
@@ -87,18 +96,27 @@ function reservationBeingFreed(view: PlanView, draft: Draft, job: JobRecord): re
   return state.room.every(isThere) && state.room.some(isBeingLeft) ? state.room : null;
 }
 
-/** Whether the mesh may ask for such machines of the pool now. */
-export function isOpen(plan: PoolPlan, spot: boolean, now: number): boolean {
+/** Whether the mesh may ask for so many such machines of the pool now. */
+export function isOpen(plan: PoolPlan, spot: boolean, now: number, count = 1): boolean {
   if (plan.paused === true) return false;
   const { trouble, drained, leaving } = plan;
   const others = spot ? "dedicated" : "spot";
-  const isTroubled = trouble !== undefined && trouble.until > now && trouble.only !== others;
+  const { until = 0, gangsUntil = 0 } = trouble ?? {};
+  const isTroubled = Math.max(until, count > 1 ? gangsUntil : 0) > now && trouble?.only !== others;
   return leaving === undefined && drained === undefined && !isTroubled && backOffUntil(plan) <= now;
+}
+
+/** The choices in the order in which they are tried: by preference, and those that have failed in turn. */
+export function rankChoices(plan: PoolPlan, now: number): readonly ChosenPlan[] {
+  // A trouble of the pool itself means that its provider does not answer.
+  if (plan.choices?.length && (plan.trouble?.until ?? 0) > now) return [];
+  const failedAt = (chosen: ChosenPlan): number => recentTrouble(chosen, now)?.at ?? 0;
+  return listChoices(plan).toSorted((a, b) => failedAt(a) - failedAt(b));
 }
 
 /** The machines that the pools could still get. */
 class Growth {
-  readonly asked: { readonly name: NodeId; readonly pool: PoolId; readonly spot: boolean }[] = [];
+  readonly asked: (Order & { readonly name: NodeId })[] = [];
   readonly #view: PlanView;
   readonly #draft: Draft;
   readonly #now: number;
@@ -111,13 +129,29 @@ class Growth {
     this.#now = now;
   }
 
+  /** Adds the machines that the gang lacks, first in the choice that has most of it. @param fits nodes that it has */
+  complete(job: JobRecord, fits: number, helps: () => boolean): boolean {
+    const { spec } = job;
+    const plan = this.#view.cloud.plans.get(spec.pool);
+    if (this.#isGrowing || plan === undefined) return false;
+    const countIn = ({ name }: Choice): number =>
+      countNodes(
+        [...this.#draft.groups(spec)].filter(
+          ({ traits }) => traits.kind?.choice === name && firstObjection(traits, job) === null,
+        ),
+      );
+    return rankChoices(plan, this.#now)
+      .map((chosen) => ({ chosen, lacks: spec.nodeCount - (given(chosen.choice, countIn) ?? fits) }))
+      .toSorted((a, b) => a.lacks - b.lacks)
+      .some(({ chosen, lacks }) => lacks > 0 && this.#grow(chosen, lacks, spec, helps));
+  }
+
   /** Adds so many machines, and takes them back if that does not help. */
-  by(count: number, { pool, spot }: JobSpec, helps: () => boolean): boolean {
-    const plan = this.#view.cloud.plans.get(pool);
-    if (this.#isGrowing || plan === undefined || count < 1) return false;
+  #grow(plan: ChosenPlan, count: number, { pool, spot }: JobSpec, helps: () => boolean): boolean {
     const headroom = this.#headroom.get(pool) ?? machineHeadroom(plan, this.#view);
-    const spots = spot === "never" || !isOpen(plan, true, this.#now) ? 0 : Math.min(count, headroom.spot);
-    const dedicated = spot === "only" || !isOpen(plan, false, this.#now) ? 0 : headroom.dedicated;
+    const spots =
+      spot === "never" || !isOpen(plan, true, this.#now, count) ? 0 : Math.min(count, headroom.spot);
+    const dedicated = spot === "only" || !isOpen(plan, false, this.#now, count) ? 0 : headroom.dedicated;
     if (count - spots > dedicated) return false;
     const before = this.asked.length;
     for (let nth = 0; nth < count; nth += 1) this.#add(plan, nth < spots);
@@ -133,10 +167,10 @@ class Growth {
     return isEnough;
   }
 
-  #add(plan: PoolPlan, spot: boolean): void {
+  #add(plan: ChosenPlan, spot: boolean): void {
     // No node has such a name. It comes after all others, so that free nodes are taken first.
     const name = nodeId(`~${String(this.asked.length).padStart(6, "0")}`);
     this.#draft.add(expectedNode(plan, name, spot));
-    this.asked.push({ name, pool: plan.pool, spot });
+    this.asked.push(defined({ name, pool: plan.pool, spot, choice: plan.choice?.name }));
   }
 }

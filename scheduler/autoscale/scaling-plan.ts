@@ -3,6 +3,7 @@ import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../model/po
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import { idleLimitSeconds } from "./shortage.ts";
 import { lastHolders } from "./spared.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 import { autoscale } from "./autoscale.ts";
@@ -69,7 +70,7 @@ export function scalingPlanOf(
     const left = spares.get(spot) ?? 0;
     if (left <= 0) return { name, spot, action, at: null, reason: keepsAtLeast(plan, spot) };
     spares.set(spot, left - 1);
-    const at = (idleSince ?? now) + plan.idleSeconds * 1_000;
+    const at = (idleSince ?? now) + idleLimitSeconds(view, plan, machine, demand, now) * 1_000;
     return { name, spot, action: "delete", at, reason: "no job needs it" };
   });
   return { machines: [...orders, ...others], unserved: unservedIn(view, pool, demand) };

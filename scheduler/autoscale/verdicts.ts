@@ -1,3 +1,4 @@
+import { findPlan } from "../model/pool/choice.ts";
 import type { NoteMachine } from "../model/pool/cloud-command.ts";
 import { PROBATION_MS, type Machine } from "../model/pool/machine.ts";
 import type { JobId } from "../model/ids.ts";
@@ -25,7 +26,7 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
 
 /** Why the node of a machine on probation is of no use now; null if nothing speaks against it. */
 export function findDefect({ nodes, cloud }: PlanView, machine: Machine, now: number): string | null {
-  const [node, plan] = [nodes.get(machine.name), cloud.plans.get(machine.pool)];
+  const [node, plan] = [nodes.get(machine.name), findPlan(cloud.plans, machine)];
   if (machine.probation === undefined || plan === undefined || !node?.facts) return null;
   if (node.state.kind === "lost" && !machine.spot) return `its node was lost: ${node.state.reason}`;
   const { faults = [] } = node.facts;
@@ -46,7 +47,12 @@ export function unservedJob(
   { probation, pool, askedAt = 0 }: Machine,
 ): JobId | null {
   const job = probation?.job === undefined ? undefined : jobs.get(probation.job);
-  if (job?.state.kind !== "queued" || isDeferred(job) || cloud.plans.get(pool)?.trouble !== undefined)
+  const plan = cloud.plans.get(pool);
+  if (
+    job?.state.kind !== "queued" ||
+    isDeferred(job) ||
+    [plan, ...(plan?.choices ?? [])].some((one) => one?.trouble)
+  )
     return null;
   // An update may have moved the job to another pool.
   if (!(job.spec.alternatives ?? [job.spec]).some((way) => way.pool === pool)) return null;

@@ -1,7 +1,9 @@
+import { poolId } from "../model/ids.ts";
 import { dayOf, sumOf, type JobSum } from "../model/job/day-sums.ts";
 import { sumGoodput } from "../model/metrics/goodput.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
+import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
 import { spentInAttempt } from "../state/fair-share.ts";
 import { goodputUntil } from "../state/goodput.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -17,6 +19,9 @@ export interface UsageLine extends Pick<
 > {
   /** In the order in which they were asked for. Empty where the sums of removed jobs do not tell. */
   readonly by: readonly string[];
+  /** Of pools' machines. Only in lines by pool or time. */
+  readonly idleMachineHours?: number;
+  readonly idleMachineCost?: number;
 }
 
 /**
@@ -44,12 +49,13 @@ export function usageBy(
 ): readonly UsageLine[] {
   const lines = new Map<string, UsageLine>();
   const first = dayOf(since);
+  const lineFor = (by: readonly string[]): UsageLine =>
+    lines.get(JSON.stringify(by)) ?? { by, jobs: 0, succeeded: 0, gpuSeconds: 0, slotSeconds: 0 };
   const add = (day: number, sum: JobSum): void => {
     if (day < first || !counts(sum.workspace)) return;
     const by = words.map((word) => valueOf(word, day, sum));
-    const key = JSON.stringify(by);
-    const known: UsageLine = lines.get(key) ?? { by, jobs: 0, succeeded: 0, gpuSeconds: 0, slotSeconds: 0 };
-    lines.set(key, {
+    const known = lineFor(by);
+    lines.set(JSON.stringify(by), {
       by,
       jobs: known.jobs + sum.jobs,
       succeeded: known.succeeded + sum.succeeded,
@@ -70,13 +76,24 @@ export function usageBy(
         ...sumGpuTimes(job.gpuTime, ...sampled(job)),
       });
   }
+  const isByJob = words.some((word) => ["user", "workspace", "name"].includes(word));
+  for (const [day, { pool, hours, cost }] of isByJob ? [] : listAllIdleTime(view, now)) {
+    if (day < first || !counts(view.cloud.plans.get(poolId(pool))?.workspace ?? "")) continue;
+    const by = words.map((word) => valueOf(word, day, { pool }));
+    const { idleMachineHours = 0, idleMachineCost = 0, ...line } = lineFor(by);
+    lines.set(JSON.stringify(by), {
+      ...line,
+      idleMachineHours: idleMachineHours + hours,
+      idleMachineCost: idleMachineCost + cost,
+    });
+  }
   return [...lines].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, line]) => line);
 }
 
-function valueOf(word: UsageWord, day: number, sum: JobSum): string {
+function valueOf(word: UsageWord, day: number, sum: Partial<JobSum>): string {
   if (word === "week") return dateOf(day - ((day + DAYS_FROM_MONDAY) % 7));
   if (word === "month") return dateOf(day).slice(0, "2026-05".length);
-  return word === "day" ? dateOf(day) : sum[word];
+  return word === "day" ? dateOf(day) : (sum[word] ?? "");
 }
 
 /** Day 0, the first of 1970, was a Thursday. */

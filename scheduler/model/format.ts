@@ -69,6 +69,7 @@ const FEATURES = {
   deletionGate: 5,
   ownJobsOnly: 5,
   personalTokens: 5,
+  poolChoices: 5,
   poolRules: 5,
   savedBytes: 5,
   sharedFolder: 5,

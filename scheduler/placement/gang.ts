@@ -143,7 +143,7 @@ function compareDomains(
   return (spec.spread === true ? -toGive : toGive) || order(best(a, order), best(b, order));
 }
 
-function countNodes(groups: readonly NodeGroup[]): number {
+export function countNodes(groups: readonly NodeGroup[]): number {
   return groups.reduce((sum, { size }) => sum + size, 0);
 }
 

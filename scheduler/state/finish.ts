@@ -12,6 +12,7 @@ import type {
   PartProgress,
   PastAttempt,
 } from "../model/job/job.ts";
+import { beginIdleTime } from "./cloud/idle-cost.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
@@ -103,6 +104,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     state: afterwards(outcome, at),
     ...withPastAttempt(state, job, past),
   });
+  beginIdleTime(state, nodes, at);
 }
 
 function describeFiles(

@@ -2,6 +2,7 @@ import { supports } from "../model/format.ts";
 import { sumGoodput, type Goodput } from "../model/metrics/goodput.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import type { JobRecord, Part } from "../model/job/job.ts";
+import { machinePrice } from "../model/pool/choice.ts";
 import type { StateView } from "./state-view.ts";
 
 /**
@@ -28,8 +29,15 @@ export function goodputUntil(
     unsavedFrom <= startedAt ? Infinity : at - unsavedFrom - (resumedAt > unsavedFrom ? lastMs : 0);
   const repeatedMs = Math.max(0, Math.min(unsavedMs, ranMs - pausedMs));
   const usefulMs = ranMs - pausedMs - repeatedMs;
-  const machines = parts.reduce((sum, part) => sum + shareOfMachine(view, job, part), 0);
-  const perMs = (machines * (view.cloud.plans.get(job.spec.pool)?.machine.pricePerHour ?? 0)) / 3_600_000;
+  const plan = view.cloud.plans.get(job.spec.pool);
+  // Parts of one price are added up first: the sum is stored, so voters of all versions must round it alike.
+  const byPrice = Map.groupBy(
+    parts,
+    ({ node }) => machinePrice(plan, view.nodes.get(node)?.facts ?? { spot: false }) ?? 0,
+  );
+  let perMs = 0;
+  for (const [price, own] of byPrice)
+    perMs += (own.reduce((sum, part) => sum + shareOfMachine(view, job, part), 0) * price) / 3_600_000;
   return sumGoodput(used?.goodput, {
     queueMs: Math.max(0, placedAt - (job.history.at(-1)?.endedAt ?? job.submittedAt)),
     preparationMs: Math.max(0, startedAt - placedAt - restoreMs),

@@ -46,3 +46,14 @@ it("an outage is an error, and not an empty list", async () => {
   ]))
     expect(result.kind === "failed" && result.problem.message).toContain("The zone is unavailable");
 });
+
+it("a choice gives the zone, the subnet and the reservation", async () => {
+  const { provider, folder } = await start();
+  const options = { zone: "us-central1-f", subnet: "gpus", reservation: "h100" };
+  expect(await provider.create({ ...SPOT_ORDER, spot: false, options }, signal)).toEqual({ kind: "done" });
+  expect(JSON.parse(readFileSync(join(folder, "instance.json"), "utf8"))).toMatchObject({
+    machineType: expect.stringContaining("/zones/us-central1-f/"),
+    networkInterfaces: [{ subnetwork: expect.stringContaining("/regions/us-central1/subnetworks/gpus") }],
+    reservationAffinity: { consumeReservationType: "SPECIFIC_RESERVATION", values: ["h100"] },
+  });
+});

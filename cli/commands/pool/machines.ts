@@ -1,8 +1,10 @@
 import type { Command } from "commander";
+import type { PoolChoice } from "../../../proto/gen/gpumesh/v1/PoolChoice.ts";
 import { count } from "../../../scheduler/explain/demand.ts";
 import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import { defined, given } from "../../../scheduler/model/defined.ts";
 import { describeProperties, type JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
@@ -10,6 +12,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
+import { another } from "../submit/common-options.ts";
 import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { addVmFlags, describeVm, parseVmFlags, type VmFlags } from "./vm-flags.ts";
@@ -22,6 +25,9 @@ interface ShapeFlags {
   readonly cpus?: string;
   readonly memory?: string;
   readonly price?: string;
+  readonly spotPrice?: string;
+  readonly choice?: readonly string[] | false;
+  readonly gangWait?: string;
   readonly workspace?: string;
 }
 
@@ -45,25 +51,36 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     .option("--gpus <number>", "GPUs of one machine (default: 0)")
     .option("--gpu-name <name>", "as nvidia-smi prints it, for jobs that ask for a kind of GPU")
     .option("--size <name>", "the provider's name for such a machine")
-    .option("--price <number>", "price per hour of one machine")
     .option("--workspace <name>", "only for this workspace and for users with a role in all of them")
     .option("--provider <name>", "who makes the machines, if the mesh has several providers");
-  bind<ShapeFlags & SizeFlags & VmFlags>(addVmFlags(create), async (cli, options, [pool = ""]) =>
-    withMesh(cli, options, async (mesh) => {
-      await mesh.createPool(pool, {
-        ...shapeOf(options),
-        ...parsePoolSize(options),
-        ...parseVmFlags(options),
-      });
-      return shown(cli, options, mesh, pool);
-    }),
+  bind<ShapeFlags & SizeFlags & VmFlags>(
+    addVmFlags(addSupplyFlags(create)),
+    async (cli, options, [pool = ""]) =>
+      withMesh(cli, options, async (mesh) => {
+        await mesh.createPool(pool, {
+          ...shapeOf(options),
+          ...parsePoolSize(options),
+          ...parseVmFlags(options),
+        });
+        return shown(cli, options, mesh, pool);
+      }),
   );
 
   const update = addVmFlags(
-    named("update", "change the image, disk or network of a pool's future machines"),
-  ).option("--no-accelerated-networking", "turn that off again");
-  bind<VmFlags>(update, async (cli, options, [pool = ""]) =>
-    changePool(cli, options, pool, parseVmFlags(options), "give an option to change, such as --image"),
+    addSupplyFlags(
+      named("update", "change a pool's choices and prices, or the image, disk or network of future machines"),
+    ),
+  )
+    .option("--no-choice", "remove all choices")
+    .option("--no-accelerated-networking", "turn that off again");
+  bind<VmFlags & ShapeFlags>(update, async (cli, options, [pool = ""]) =>
+    changePool(
+      cli,
+      options,
+      pool,
+      { ...shapeOf(options), ...parseVmFlags(options) },
+      "give an option to change, such as --image",
+    ),
   );
 
   const resize = named("resize", "keep exactly this many machines")
@@ -105,6 +122,21 @@ export function addMachineCommands(group: Command, bind: Bind): void {
   );
 }
 
+function addSupplyFlags(command: Command): Command {
+  return command
+    .option("--price <number>", "price per hour of one machine")
+    .option("--spot-price <number>", "the same for a spot machine (default: --price)")
+    .option(
+      "--choice <key=value,...>",
+      "where to get machines, such as zone=a,size=p5.48xlarge,price=55; repeat it in the order of preference",
+      another,
+    )
+    .option(
+      "--gang-wait <time>",
+      "collect scarce machines: keep them idle for this long while a gang waits for more (default: 0s)",
+    );
+}
+
 async function changePool(
   cli: Cli,
   options: GlobalOptions,
@@ -133,7 +165,17 @@ function describePool(pool: Pool__Output): string {
   const defaults = describeProperties(JSON.parse(pool.defaultsJson ?? "{}") as JobDefaults);
   const rules = Object.entries({ defaults, limits: pool.limits ?? "" }).filter(([, text]) => text !== "");
   if (plan === null) return facts([["pool", pool.name], ["nodes", own], ...rules]);
-  const price = plan.pricePerHour === undefined ? "" : `, ${plan.pricePerHour} per hour`;
+  const price = describePrices(plan);
+  const choices = (plan.choices?.list ?? []).map((choice, nth) => {
+    const has = count(
+      machines.filter((one) => one.choice === choice.name && one.state !== "unwanted").length,
+      "machine",
+    );
+    return [
+      `choice ${nth + 1}`,
+      `${choice.name}${describePrices(choice)}: ${has}${choice.trouble && "; "}${choice.trouble}`,
+    ] as const;
+  });
   const { gpus = 0, gpuName = "" } = plan;
   const ofGpus = gpus === 0 ? "" : `${gpus} ${gpuName || (gpus === 1 ? "GPU" : "GPUs")}, `;
   const size = plan.size === "" ? "" : `${plan.size}: `;
@@ -145,7 +187,9 @@ function describePool(pool: Pool__Output): string {
     ["dedicated", `${plan.dedicatedLeast} to ${plan.dedicatedMost}`],
     ["spot", `${plan.spotLeast} to ${plan.spotMost}`],
     ["goes when idle for", span((plan.idleSeconds ?? 0) * 1_000)],
+    ...(plan.gangWaitSeconds ? [["gang wait", span(plan.gangWaitSeconds * 1_000)] as const] : []),
     ["provider", plan.provider ?? ""],
+    ...choices,
     ...describeVm(plan),
     ...(plan.workspace ? [["workspace", plan.workspace] as const] : []),
     ...(pool.trouble === "" ? [] : [["trouble", pool.trouble] as const]),
@@ -167,9 +211,6 @@ function shapeOf({ provider, size, gpuName, workspace, ...flags }: ShapeFlags): 
   const memory = flags.memory === undefined ? undefined : memoryMiB(flags.memory);
   if (memory === null)
     throw new CliError(`--memory ${JSON.stringify(flags.memory)}: give a size such as 64GiB`, EXIT.usage);
-  const price = flags.price === undefined ? undefined : Number(flags.price);
-  if (price !== undefined && !(price >= 0))
-    throw new CliError(`--price ${JSON.stringify(flags.price)}: give a number such as 3.67`, EXIT.usage);
   return withoutGaps({
     provider,
     size,
@@ -178,8 +219,46 @@ function shapeOf({ provider, size, gpuName, workspace, ...flags }: ShapeFlags): 
     gpus: wholeNumber("--gpus", flags.gpus),
     cpus: wholeNumber("--cpus", flags.cpus),
     memoryMib: memory,
-    pricePerHour: price,
+    pricePerHour: parsePrice("--price", flags.price),
+    spotPricePerHour: parsePrice("--spot-price", flags.spotPrice),
+    gangWaitSeconds: given(flags.gangWait, (text) => spanOf("--gang-wait", text) / 1_000),
+    choices: given(flags.choice, (texts) => ({ list: (texts || []).map(parseChoice) })),
   });
+}
+
+function parsePrice(flag: string, text: string | undefined): number | undefined {
+  if (text === undefined || Number(text) >= 0) return given(text, Number);
+  throw new CliError(`${flag} ${JSON.stringify(text)}: give a number such as 3.67`, EXIT.usage);
+}
+
+/** The keys that are options of `pool create` describe the machine. All others are for the provider. */
+function parseChoice(text: string): PoolChoice {
+  const pairs = text.split(",").map((pair) => {
+    const [, key, value = ""] = /^\s*([\w-]+)\s*=\s*(\S.*?)\s*$/.exec(pair) ?? [];
+    if (key !== undefined) return [key, value] as const;
+    throw new CliError(
+      `--choice ${JSON.stringify(text)}: give KEY=VALUE pairs with commas between them, such as zone=a,price=3.67`,
+      EXIT.usage,
+    );
+  });
+  const {
+    size,
+    gpus,
+    "gpu-name": gpuName,
+    cpus,
+    memory,
+    price,
+    "spot-price": spotPrice,
+    ...options
+  } = Object.fromEntries(pairs);
+  return { ...shapeOf(defined({ size, gpus, gpuName, cpus, memory, price, spotPrice })), options };
+}
+
+function describePrices({ pricePerHour, spotPricePerHour }: PoolChoice): string {
+  return (
+    (pricePerHour === undefined ? "" : `, ${pricePerHour} per hour`) +
+    (spotPricePerHour === undefined ? "" : `, ${spotPricePerHour} as spot`)
+  );
 }
 
 function parsePoolSize({ dedicated, spot, idle }: SizeFlags): PoolPlan {

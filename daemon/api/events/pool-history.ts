@@ -2,6 +2,7 @@ import type { MachineCount__Output as MachineCount } from "../../../proto/gen/gp
 import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpumesh/v1/PoolHistory.ts";
 import type { MeshEvent } from "../../../scheduler/model/events/mesh-event.ts";
 import type { PoolId } from "../../../scheduler/model/ids.ts";
+import { machinePrice } from "../../../scheduler/model/pool/choice.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 
 const HOUR_MS = 3_600_000;
@@ -23,34 +24,42 @@ export function poolHistory(
   const recent = changes.filter(({ at, name }) => at >= fromMs && !neverMade.has(name));
 
   const count = { dedicated: 0, spot: 0 };
-  for (const { name, pool: its, spot, state } of cloud.machines.values())
-    if (its === pool && state.kind !== "asked" && !neverMade.has(name))
-      count[spot ? "spot" : "dedicated"] += 1;
+  const plan = cloud.plans.get(pool);
+  let [perHour, cost] = [0, 0];
+  const add = (machine: Parameters<typeof machinePrice>[1], step: 1 | -1): void => {
+    const kind = machine.spot ? "spot" : "dedicated";
+    // A voter that was away has missed events.
+    if (count[kind] + step < 0) return;
+    count[kind] += step;
+    perHour += step * (machinePrice(plan, machine) ?? 0);
+  };
+  for (const machine of cloud.machines.values())
+    if (machine.pool === pool && machine.state.kind !== "asked" && !neverMade.has(machine.name))
+      add(machine, 1);
   const counts: MachineCount[] = [];
   let machineHours = 0;
   const goBackTo = (atMs: number): void => {
     const laterMs = counts.at(-1)?.atMs ?? Infinity;
     if (atMs >= laterMs) return;
-    machineHours +=
-      ((count.dedicated + count.spot) * Math.max(0, Math.min(laterMs, untilMs) - atMs)) / HOUR_MS;
+    const hours = Math.max(0, Math.min(laterMs, untilMs) - atMs) / HOUR_MS;
+    machineHours += (count.dedicated + count.spot) * hours;
+    cost += perHour * hours;
     counts.push({ atMs, ...count });
   };
-  for (const { at, was, is, spot } of recent.toReversed()) {
+  for (const { at, was, is, ...machine } of recent.toReversed()) {
     if (was !== "asked" && is !== "gone") continue;
     goBackTo(at);
-    // A voter that was away has missed events.
-    const kind = spot ? "spot" : "dedicated";
-    count[kind] = Math.max(0, count[kind] + (is === "gone" ? 1 : -1));
+    add(machine, is === "gone" ? 1 : -1);
   }
   goBackTo(fromMs);
 
-  const price = cloud.plans.get(pool)?.machine.pricePerHour ?? null;
+  const hasPrice = cost > 0 || machinePrice(plan, { spot: false }) !== null;
   return {
     fromMs,
     untilMs,
     counts: counts.toReversed(),
     evictions: recent.filter(({ evicted }) => evicted).map(({ at, name }) => ({ atMs: at, machine: name })),
     machineHours,
-    ...(price !== null && { cost: price * machineHours }),
+    ...(hasPrice && { cost }),
   };
 }

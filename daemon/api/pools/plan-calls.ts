@@ -4,10 +4,16 @@ import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
 import { supports } from "../../../scheduler/model/format.ts";
+import { CHOICES_MAX, recentTrouble } from "../../../scheduler/model/pool/choice.ts";
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
-import type { PlanChange, PoolPlan as Plan, Range } from "../../../scheduler/model/pool/pool-plan.ts";
-import { findImageFault } from "../../../scheduler/model/pool/azure-account.ts";
+import type {
+  MachineShape,
+  PlanChange,
+  PoolPlan as Plan,
+  Range,
+} from "../../../scheduler/model/pool/pool-plan.ts";
+import { findImageFault, findOptionFault } from "../../../scheduler/model/pool/azure-account.ts";
 import { vmOptions, withoutDefaults } from "../../../scheduler/model/pool/vm-options.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { ChangePoolReply } from "../../../proto/gen/gpumesh/v1/ChangePoolReply.ts";
@@ -22,7 +28,7 @@ import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { Store } from "../../state-store/store.ts";
-import type { ApiContext } from "../api-context.ts";
+import { storeOf, type ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
@@ -37,6 +43,11 @@ const words = z.object({
   cpus: z.int().min(1).max(10_000),
   memoryMib: z.int().min(1),
   pricePerHour: z.number().min(0),
+  spotPricePerHour: z.number().min(0),
+  gangWaitSeconds: z
+    .int()
+    .min(0)
+    .max(30 * 86_400, "give at most 30 days"),
   dedicatedLeast: count,
   dedicatedMost: count,
   spotLeast: count,
@@ -59,11 +70,12 @@ export async function createPool(
   const { cpus, memoryMib: memoryMiB } = said;
   if (cpus === undefined || memoryMiB === undefined)
     throw invalid("give the resources of one machine: --cpus and --memory, and --gpus if it has any");
-  const { size = "", gpus = 0, gpuName = "", pricePerHour = null, idleSeconds = 300, workspace } = said;
+  const { idleSeconds = 300, workspace } = said;
   const made: Plan = {
     pool: poolId(pool),
     provider,
-    machine: { size, gpus, gpuName, cpus, memoryMiB, pricePerHour },
+    machine: { size: "", gpus: 0, gpuName: "", cpus, memoryMiB, pricePerHour: null, ...toMachine(said) },
+    ...admitChoices(context, provider, plan),
     ...mergeVmOptions(context, store, { provider }, plan),
     dedicated: { least: said.dedicatedLeast ?? 0, most: said.dedicatedMost ?? 0 },
     spot: { least: said.spotLeast ?? 0, most: said.spotMost ?? 0 },
@@ -87,8 +99,7 @@ export async function changePool(
   const store = await storeWithPlans(context);
   const known = planNamed(store, pool);
   const said = wordsOf(change);
-  const { size, gpus, gpuName, cpus, memoryMib: memoryMiB, pricePerHour } = said;
-  const machine = given({ size, gpus, gpuName, cpus, memoryMiB, pricePerHour });
+  const machine = toMachine(said);
   const range = (before: Range, least: number | undefined, most: number | undefined): Range => ({
     least: least ?? before.least,
     most: most ?? before.most,
@@ -97,6 +108,7 @@ export async function changePool(
     ...(said.provider === undefined ? {} : { provider: providerOf(context, store, said.provider) }),
     ...(Object.keys(machine).length === 0 ? {} : { machine: { ...known.machine, ...machine } }),
     ...mergeVmOptions(context, store, { ...known, provider: said.provider ?? known.provider }, change),
+    ...admitChoices(context, said.provider ?? known.provider, change),
     dedicated: range(known.dedicated, said.dedicatedLeast, said.dedicatedMost),
     spot: range(known.spot, said.spotLeast, said.spotMost),
     idleSeconds: said.idleSeconds ?? known.idleSeconds,
@@ -151,16 +163,17 @@ export function presentPlan(
 ): Pick<Pool, "plan" | "machines" | "trouble" | "leaving"> {
   if (plan === undefined) return {};
   const { provider, machine, dedicated, spot, idleSeconds, workspace = "", leaving } = plan;
-  const { size, gpus, gpuName, cpus, memoryMiB: memoryMib, pricePerHour } = machine;
+  const list = plan.choices?.map((choice) => ({
+    ...presentMachine(choice.machine),
+    name: choice.name,
+    options: choice.options,
+    trouble: recentTrouble(choice, now)?.message ?? "",
+  }));
   return {
     plan: {
       provider,
-      size,
-      gpus,
-      gpuName,
-      cpus,
-      memoryMib,
-      ...(pricePerHour === null ? {} : { pricePerHour }),
+      ...presentMachine(machine),
+      ...given({ gangWaitSeconds: plan.gangWaitSeconds, choices: list && { list } }),
       dedicatedLeast: dedicated.least,
       dedicatedMost: dedicated.most,
       spotLeast: spot.least,
@@ -171,8 +184,9 @@ export function presentPlan(
     },
     machines: [...machines]
       .filter(({ pool }) => pool === plan.pool)
-      .map(({ name, spot: isSpot, state, idleSince }) => ({
+      .map(({ name, spot: isSpot, state, idleSince, choice }) => ({
         name,
+        ...given({ choice }),
         spot: isSpot,
         state: state.kind,
         sinceMs: state.since,
@@ -226,6 +240,53 @@ type Words = { readonly [K in keyof z.infer<typeof words>]?: z.infer<typeof word
 
 function wordsOf(plan: PoolPlan__Output | null): Words {
   return parse(words.partial(), given({ ...plan }));
+}
+
+function toMachine({
+  size,
+  gpus,
+  gpuName,
+  cpus,
+  memoryMib,
+  pricePerHour,
+  spotPricePerHour,
+}: Words): Partial<MachineShape> {
+  return given({ size, gpus, gpuName, cpus, memoryMiB: memoryMib, pricePerHour, spotPricePerHour });
+}
+
+function presentMachine({ memoryMiB, pricePerHour, ...same }: Partial<MachineShape>) {
+  return given({ ...same, memoryMib: memoryMiB, pricePerHour: pricePerHour ?? undefined });
+}
+
+/** Providers put them on command lines, so no value looks like an option. */
+const providerOptions = z
+  .record(z.string().regex(/^[a-z][\w-]{0,63}$/i), z.string().regex(/^[^\s-]\S{0,499}$/, "must be one word"))
+  .refine((options) => Object.keys(options).length <= 16, "a choice has at most 16 options");
+
+function admitChoices(
+  context: ApiContext,
+  provider: string,
+  plan: PoolPlan__Output | null,
+): Pick<Plan, "choices" | "gangWaitSeconds"> {
+  const { gangWaitSeconds, spotPricePerHour } = wordsOf(plan);
+  const list = plan?.choices?.list;
+  if ((list ?? gangWaitSeconds ?? spotPricePerHour) === undefined) return {};
+  needSupport(context, "poolChoices", "give a pool choices, a spot price or a gang wait");
+  if ((list?.length ?? 0) > CHOICES_MAX) throw invalid(`give at most ${CHOICES_MAX} choices`);
+  const record = storeOf(context).view().cloud.providers.get(provider);
+  const choices = list?.map((said) => {
+    const [machine, options] = [toMachine(wordsOf(said)), parse(providerOptions, said.options)];
+    const name = Object.entries(given({ size: machine.size, ...options }))
+      .map((pair) => pair.join("="))
+      .toSorted()
+      .join(",");
+    const fault = record !== undefined && "azure" in record ? findOptionFault(record.azure, options) : null;
+    if (fault !== null) throw invalid(`the choice ${name}: ${fault}`);
+    return { name, machine, options };
+  });
+  if (choices?.some(({ name }, nth) => name === "" || choices.findIndex((one) => one.name === name) < nth))
+    throw invalid("each choice needs a size or options of its own, such as zone=a");
+  return given({ choices, gangWaitSeconds });
 }
 
 /** The pool's options with this change; empty for a pool that never had any. */

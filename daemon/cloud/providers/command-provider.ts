@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
 import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/pool/provider.ts";
 import { proxyVariables } from "../../../runtime/proxy-variables.ts";
@@ -57,14 +58,19 @@ export class CommandProvider implements Provider {
     return made.kind === "failed" ? made : { kind: "done" };
   }
 
-  async delete(name: string, mesh: string, signal: AbortSignal): Promise<Done> {
-    const gone = await this.#run("delete", { name, mesh }, doneSchema, CHANGE_MS_MAX, signal);
+  async delete(
+    name: string,
+    mesh: string,
+    signal: AbortSignal,
+    choices?: readonly ProviderOptions[],
+  ): Promise<Done> {
+    const gone = await this.#run("delete", { name, mesh, choices }, doneSchema, CHANGE_MS_MAX, signal);
     return gone.kind === "failed" ? gone : { kind: "done" };
   }
 
-  async list(mesh: string, signal: AbortSignal): Promise<Listing> {
+  async list(mesh: string, signal: AbortSignal, choices?: readonly ProviderOptions[]): Promise<Listing> {
     const timeoutMs = this.#options.listMsMax ?? LIST_MS_MAX;
-    const found = await this.#run("list", { mesh }, listSchema, timeoutMs, signal);
+    const found = await this.#run("list", { mesh, choices }, listSchema, timeoutMs, signal);
     return found.kind === "failed" ? found : { kind: "machines", machines: found.value.vms };
   }
 

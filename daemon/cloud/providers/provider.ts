@@ -1,3 +1,4 @@
+import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
 import type { Problem } from "../../../scheduler/model/pool/pool-plan.ts";
 import type { VmOptions } from "../../../scheduler/model/pool/vm-options.ts";
 
@@ -12,9 +13,14 @@ export interface Provider {
   readonly settleMs: number;
   create(order: MachineOrder, signal: AbortSignal): Promise<Done>;
   /** `name` is one of `list`. */
-  delete(name: string, mesh: string, signal: AbortSignal): Promise<Done>;
-  /** All machines that this mesh has made and that cost something, also those that are stopped. */
-  list(mesh: string, signal: AbortSignal): Promise<Listing>;
+  delete(
+    name: string,
+    mesh: string,
+    signal: AbortSignal,
+    choices?: readonly ProviderOptions[],
+  ): Promise<Done>;
+  /** All machines that this mesh has made and that cost something, also those that are stopped. `choices` says where they may be. */
+  list(mesh: string, signal: AbortSignal, choices?: readonly ProviderOptions[]): Promise<Listing>;
 }
 
 export interface MachineOrder extends VmOptions {
@@ -24,6 +30,8 @@ export interface MachineOrder extends VmOptions {
   readonly mesh: string;
   readonly pool: string;
   readonly size: string;
+  /** Those of its choice. */
+  readonly options?: ProviderOptions;
   readonly spot: boolean;
   readonly gpus: number;
   readonly cpus: number;

@@ -1,6 +1,7 @@
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { jobId, type NodeId } from "../../model/ids.ts";
 import { isTerminal } from "../../model/job/job.ts";
+import { machinePrice } from "../../model/pool/choice.ts";
 import { holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
 import { decideDeletion, mayHaveUnknownFiles } from "../../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
@@ -17,12 +18,12 @@ const TOKEN_WARNING_MS = 14 * DAY_MS;
 /** The lost or unaudited machines that pools keep and pay for, because of their files. */
 export function keptMachineFindings({ view, now }: Examined): readonly Finding[] {
   const lookup = new CatalogueLookup(view, now);
-  return [...view.cloud.machines.values()].flatMap(({ name, pool, state }): Finding | [] => {
+  return [...view.cloud.machines.values()].flatMap(({ name, pool, state, ...machine }): Finding | [] => {
     const isLost = view.nodes.get(name)?.state.kind === "lost";
     if (state.kind === "unwanted" || !(isLost || mayHaveUnknownFiles(view, name))) return [];
     const verdict = decideDeletion(lookup, name, { kind: "eviction" });
     if (verdict.kind !== "keep") return [];
-    const price = view.cloud.plans.get(pool)?.machine.pricePerHour;
+    const price = machinePrice(view.cloud.plans.get(pool), machine);
     return {
       grade: "error",
       what: `pool ${pool} keeps the machine ${name}, which ${isLost ? "is lost and " : ""}${verdict.why}`,

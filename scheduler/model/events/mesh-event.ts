@@ -25,6 +25,7 @@ export interface MeshEvent {
     readonly is: MachineState["kind"] | "gone";
     readonly was?: MachineState["kind"];
     readonly spot: boolean;
+    readonly choice?: string;
     readonly evicted?: true;
   };
   /** One line for users. */

@@ -32,6 +32,21 @@ export interface DaySums {
   /** In whole days since 1970. */
   readonly day: number;
   readonly sums: readonly JobSum[];
+  /** Format 5. */
+  readonly idle?: readonly IdleSum[];
+}
+
+/** The time for which a pool's machines were paid and had no job, with their boot and deletion. */
+export interface IdleSum {
+  readonly pool: string;
+  readonly hours: number;
+  readonly cost: number;
+}
+
+export function withIdleSum({ idle = [], ...day }: DaySums, { pool, hours, cost }: IdleSum): DaySums {
+  const known = idle.find((one) => one.pool === pool);
+  const sum = { pool, hours: hours + (known?.hours ?? 0), cost: cost + (known?.cost ?? 0) };
+  return { ...day, idle: [...idle.filter((one) => one !== known), sum] };
 }
 
 /** A day has at most this many sums. Further jobs are counted together, in one more. */
@@ -46,17 +61,17 @@ export function dayOf(unixMs: number): number {
 }
 
 /** The sums with one more job. */
-export function withJob({ day, sums }: DaySums, job: JobRecord): DaySums {
+export function withJob({ sums, ...day }: DaySums, job: JobRecord): DaySums {
   const one = sumOf(job);
   const place = sums.findIndex((sum) => isAlike(sum, one));
-  if (place < 0 && sums.length < SUMS_OF_DAY_MAX) return { day, sums: [...sums, one] };
+  if (place < 0 && sums.length < SUMS_OF_DAY_MAX) return { ...day, sums: [...sums, one] };
   const blank = { user: "", workspace: "", pool: "", name: "", nodeCount: 0, shape: null };
   const others = { ...one, ...blank };
   const rest = place < 0 ? sums.findIndex((sum) => isAlike(sum, others)) : place;
   const known = sums[rest];
   return known === undefined
-    ? { day, sums: [...sums, others] }
-    : { day, sums: sums.with(rest, added(known, one)) };
+    ? { ...day, sums: [...sums, others] }
+    : { ...day, sums: sums.with(rest, added(known, one)) };
 }
 
 /** What one job adds to the sums. */

@@ -18,6 +18,8 @@ export interface NodeFacts {
    * set.
    */
   readonly failureDomain: string | null;
+  /** The choice of its pool from which the machine comes. `apply` sets it, and no daemon sends it. Format 5. */
+  readonly choice?: string;
   /** The labels by which jobs can choose the node: `key=value`, sorted, each key once; absent for none. */
   readonly labels?: readonly string[];
   /** Equal for nodes with short round trips between them. Absent for `FIRST_SITE`, and while it is unknown. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { ProviderOptions } from "./choice.ts";
 import { withoutDefaults } from "./vm-options.ts";
 
 const SUBNET_ID =
@@ -74,4 +75,15 @@ function findLoginFault({
     return tenant === "" ? null : "tenant: must not be set with a managed identity";
   if (metadataUrl !== undefined) return "metadataUrl: needs --managed-identity";
   return tenant === "" || client === "" ? "give --tenant and --client, or --managed-identity" : null;
+}
+
+/** Why Azure would refuse a choice with these options; null if no reason is known. */
+export function findOptionFault({ location }: AzureAccount, options: ProviderOptions): string | null {
+  const { region = location, subnet, zone = "1", reservation: _, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined)
+    return `unknown option ${unknown}; Azure takes region, zone, subnet and reservation`;
+  if (!/^\d$/.test(zone)) return "zone must be a number, such as 1";
+  const isFit = subnet === undefined ? region === location : SUBNET_ID.test(subnet);
+  return isFit ? null : `give subnet=ID, the full id of a subnet in ${region}`;
 }

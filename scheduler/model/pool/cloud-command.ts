@@ -57,6 +57,7 @@ export interface AskMachine {
   readonly at: number;
   readonly pool: PoolId;
   readonly spot: boolean;
+  readonly choice?: string;
   /** The job that needs it. */
   readonly job?: JobId;
 }
@@ -86,6 +87,8 @@ export interface GiveUpMachine {
   readonly atOnce?: true;
   /** Why the provider did not make it. */
   readonly problem?: Problem;
+  /** It is a part of a gang that the provider could not complete. Format 5. */
+  readonly partial?: true;
   /** The reason counts against a machine on probation. */
   readonly failed?: true;
 }

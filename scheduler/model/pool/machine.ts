@@ -9,6 +9,10 @@ export interface Machine {
   readonly name: NodeId;
   readonly pool: PoolId;
   readonly spot: boolean;
+  /** The name of its pool's choice. Format 5, as the next. */
+  readonly choice?: string;
+  /** Since when (Unix ms) it is paid for and has no job, even if one waits for it; absent while it has one. */
+  readonly unusedSince?: number;
   readonly state: MachineState;
   /** When the mesh wanted it first (Unix ms); absent on machines of an earlier version. */
   readonly askedAt?: number;
@@ -33,8 +37,13 @@ export type MachineState =
   /** The provider has made it, and its daemon has not registered yet. */
   | { readonly kind: "made"; readonly since: number }
   | { readonly kind: "joined"; readonly since: number }
-  /** It is given up, and deleted if it exists. */
-  | { readonly kind: "unwanted"; readonly since: number; readonly reason: string };
+  /** It is given up, and deleted if it exists. With `refused` (format 5), the provider had none, so it counts against no maximum. */
+  | { readonly kind: "unwanted"; readonly since: number; readonly reason: string; readonly refused?: true };
+
+/** Whether it counts against its pool's maximum. One that is given up does, until the provider no longer has it. */
+export function takesPlace({ state }: Machine): boolean {
+  return state.kind !== "unwanted" || state.refused !== true;
+}
 
 /** At most this many machines of one kind in one pool. */
 export const MACHINES_MAX = 1_000;

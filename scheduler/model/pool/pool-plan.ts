@@ -1,6 +1,7 @@
 import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
 import type { PoolId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
+import type { Choice } from "./choice.ts";
 import type { VmOptions } from "./vm-options.ts";
 
 /** What the mesh may make for a pool, and what became of it. Only pools that `gpumesh pool create` made have a plan. */
@@ -9,6 +10,10 @@ export interface PoolPlan {
   /** Who makes the machines: the name of a `Provider`, or `local`. */
   readonly provider: string;
   readonly machine: MachineShape;
+  /** By preference. Format 5, as the next. */
+  readonly choices?: readonly Choice[];
+  /** In a shortage, idle machines stay for so long while a gang waits for more; see `idleLimitSeconds`. */
+  readonly gangWaitSeconds?: number;
   /** From format 3 on. */
   readonly vm?: VmOptions;
   /** Users with a role for another workspace cannot use the pool; absent if everybody can. */
@@ -61,7 +66,10 @@ export function describeFailures(plan: PoolPlan, now: number): string {
 
 /** The fields of a plan that users may change. */
 export type PlanChange = Partial<
-  Pick<PoolPlan, "provider" | "machine" | "vm" | "dedicated" | "spot" | "idleSeconds">
+  Pick<
+    PoolPlan,
+    "provider" | "machine" | "vm" | "dedicated" | "spot" | "idleSeconds" | "choices" | "gangWaitSeconds"
+  >
 >;
 
 /** Of so many machines, the pool remembers how long they took to join. */
@@ -89,6 +97,8 @@ export interface MachineShape {
   readonly memoryMiB: number;
   /** In the currency of the user's bill; null if it is not known. */
   readonly pricePerHour: number | null;
+  /** Absent if it is the same. Format 5. */
+  readonly spotPricePerHour?: number;
 }
 
 /**
@@ -105,10 +115,14 @@ export interface Problem {
 
 export interface Trouble extends Problem {
   readonly since: number;
+  /** When it last refused a machine. Format 5. */
+  readonly at?: number;
   /** How many times in a row the provider has failed. */
   readonly times: number;
   /** Unix ms; before that, the mesh does not ask for another machine. */
   readonly until: number;
+  /** Before that, it asks for one machine at most: a larger order has cost money for a part of a gang. Format 5. */
+  readonly gangsUntil?: number;
   /** The provider still makes machines of the other kind. */
   readonly only?: "spot" | "dedicated";
 }
@@ -141,4 +155,12 @@ export function troubleAfter(
   const isOfKind = kind === "quota" || kind === "capacity";
   const only = isOfKind && (!isInBackoff || before.only === ordered) ? ordered : undefined;
   return { kind, message, since: before?.since ?? at, times, until, ...(only && { only }) };
+}
+
+/** The plan after it has given back a part of a gang. With more choices, each is tried less often. */
+export function withGangBackOff(plan: PoolPlan): PoolPlan {
+  const { trouble, choices = [] } = plan;
+  if (trouble?.at === undefined) return plan;
+  const ms = backoffMs({ firstMs: 300_000 * Math.max(1, choices.length), maxMs: 1_500_000 }, trouble.times);
+  return { ...plan, trouble: { ...trouble, gangsUntil: trouble.at + ms } };
 }

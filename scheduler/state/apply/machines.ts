@@ -1,15 +1,23 @@
+import { defined } from "../../model/defined.ts";
 import { supports } from "../../model/format.ts";
+import { isShortage, listChoices, recentTrouble, updateChoice } from "../../model/pool/choice.ts";
 import type {
   AskMachine,
   ForgetMachine,
   GiveUpMachine,
   NoteMachine,
 } from "../../model/pool/cloud-command.ts";
-import { machineName, type Machine } from "../../model/pool/machine.ts";
-import { JOINS_REMEMBERED_MAX } from "../../model/pool/pool-plan.ts";
+import { machineName, takesPlace, type Machine } from "../../model/pool/machine.ts";
+import {
+  JOINS_REMEMBERED_MAX,
+  troubleAfter,
+  withGangBackOff,
+  type PoolPlan,
+} from "../../model/pool/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import { poolId, type NodeId } from "../../model/ids.ts";
 import { shapeSeen } from "../cloud/expected-node.ts";
+import { endIdleTime } from "../cloud/idle-cost.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { lose } from "./nodes.ts";
@@ -17,13 +25,17 @@ import { endPlan, relieved, troubled } from "./plans.ts";
 import { beginLeaving } from "./node-removal.ts";
 import { expectedGpus, failMachine, failsByVanishing, passProbation } from "../cloud/probation.ts";
 
-export function askMachine(state: State, { pool, spot, job, at }: AskMachine): ApplyResult {
+export function askMachine(state: State, { pool, spot, choice, job, at }: AskMachine): ApplyResult {
   const { mesh, cloud, nodes } = state;
   const plan = cloud.plans.get(pool);
   if (mesh === null || plan === undefined || plan.leaving !== undefined)
     return stale(`pool ${pool} is not autoscaled`);
+  if (!listChoices(plan).some((one) => one.choice?.name === choice))
+    return stale(`the choices of pool ${pool} have changed`);
   const { most } = spot ? plan.spot : plan.dedicated;
-  const has = cloud.machines.values().filter((one) => one.pool === pool && one.spot === spot);
+  const has = cloud.machines
+    .values()
+    .filter((one) => one.pool === pool && one.spot === spot && takesPlace(one));
   if (has.toArray().length >= most) return stale(`pool ${pool} is at its limit of machines`);
   // Google Cloud refuses a name that begins with a digit.
   const stem = supports(state, "machineNames") && /^[^a-z]*\d/i.test(pool) ? poolId(`pool-${pool}`) : pool;
@@ -38,8 +50,10 @@ export function askMachine(state: State, { pool, spot, job, at }: AskMachine): A
       name,
       pool,
       spot,
+      ...defined({ choice }),
       state: { kind: "asked", since: at },
       askedAt: at,
+      ...(supports(state, "poolChoices") && { unusedSince: at }),
       idleSince: null,
       ...(supports(state, "probation") && { probation: job === undefined ? {} : { job } }),
     },
@@ -85,12 +99,13 @@ export function noteMachine(
       if (plan !== undefined) {
         const { joinedAfterMs = [] } = plan;
         const took = machine.askedAt === undefined ? [] : [Math.max(0, at - machine.askedAt)];
-        const lacksGpus = supports(state, "probation") && facts.inventory.gpus.length < expectedGpus(plan);
-        const learnt = {
-          ...(!lacksGpus && { seen: shapeSeen(plan, facts) }),
-          joinedAfterMs: [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX),
-        };
-        state.cloud.put({ kind: "plan", plan: { ...relieved(plan, machine.spot), ...learnt } });
+        const learnt = updateChoice(plan, machine.choice, (chosen) => {
+          const lacksGpus =
+            supports(state, "probation") && facts.inventory.gpus.length < expectedGpus(chosen);
+          return { ...relieved(chosen, machine), ...(!lacksGpus && { seen: shapeSeen(chosen, facts) }) };
+        });
+        const joins = [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX);
+        state.cloud.put({ kind: "plan", plan: { ...learnt, joinedAfterMs: joins } });
       }
       return put({ state: { kind: "joined", since: at } });
     }
@@ -106,15 +121,34 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
   const [held] = state.allocationsOf(name);
   if (held !== undefined && atOnce !== true) return stale(`job ${held.job} runs on ${name}`);
   if (command.failed === true) failMachine(state, machine, reason, at);
+  const hasChoices = supports(state, "poolChoices");
+  const refused = hasChoices && machine.state.kind === "asked" && isShortage(problem);
+  const { unusedSince: _, ...unpaid } = machine;
   state.cloud.put({
     kind: "machine",
-    machine: { ...machine, state: { kind: "unwanted", since: at, reason } },
+    machine: {
+      ...(problem && machine.state.kind === "asked" ? unpaid : machine),
+      state: { kind: "unwanted", since: at, reason, ...(refused && { refused }) },
+    },
   });
   revokeTokens(state, name);
   if (node !== undefined && node.leaving === undefined) beginLeaving(state, node, { at, by: "gpumesh" });
   const plan = state.cloud.plans.get(machine.pool);
-  if (problem !== undefined && plan !== undefined)
-    state.cloud.put({ kind: "plan", plan: troubled(plan, problem, at, machine.spot) });
+  if (command.partial && plan)
+    state.cloud.put({ kind: "plan", plan: updateChoice(plan, machine.choice, withGangBackOff) });
+  if (problem === undefined || plan === undefined) return APPLIED;
+  const withTrouble = (chosen: PoolPlan): PoolPlan =>
+    hasChoices
+      ? {
+          ...chosen,
+          trouble: {
+            ...troubleAfter(recentTrouble(chosen, at), problem, at, machine.spot),
+            at,
+            ...defined({ gangsUntil: chosen.trouble?.gangsUntil }),
+          },
+        }
+      : troubled(chosen, problem, at, machine.spot);
+  state.cloud.put({ kind: "plan", plan: updateChoice(plan, machine.choice, withTrouble) });
   return APPLIED;
 }
 
@@ -130,6 +164,7 @@ export function forgetMachine(state: State, { machine: name, at }: ForgetMachine
   const left = state.nodes.get(name);
   if (left !== undefined && left.leaving === undefined) beginLeaving(state, left, { at, by: "gpumesh" });
   revokeTokens(state, name);
+  endIdleTime(state, [name], at);
   state.cloud.removeMachine(name);
   endPlan(state, machine.pool);
   return APPLIED;

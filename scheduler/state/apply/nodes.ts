@@ -11,6 +11,7 @@ import { session, type NodeId, type Session } from "../../model/ids.ts";
 import { whyLeftBehind } from "../../model/node/left-behind.ts";
 import { isOffered } from "../../model/node/inventory.ts";
 import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../../model/node/node.ts";
+import { withChoice } from "../cloud/expected-node.ts";
 import { withPoolReadiness } from "./pool.ts";
 import { formatOf, raiseFormat } from "../format.ts";
 import { withGpuHistory } from "../nodes/gpu-history.ts";
@@ -33,7 +34,8 @@ import { readmitNode } from "./mesh.ts";
  * that everything of the old session is dead. Its parts are then lost at once, without waiting for the lease.
  */
 export function registerNode(state: State, command: RegisterNode, index: number): ApplyResult {
-  const { facts, at, readmitAs, absentMs = 0 } = command;
+  const { at, readmitAs, absentMs = 0 } = command;
+  const facts = withChoice(state, command.facts);
   const isOutdated = (facts.format ?? 0) < formatOf(state);
   if (readmitAs !== undefined && !isOutdated) readmitNode(state, facts, readmitAs, at);
   const node = state.nodes.get(facts.id);

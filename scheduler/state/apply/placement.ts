@@ -9,6 +9,7 @@ import { describeHolder, permits, quotaKey, quotasOf } from "../../model/queuein
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { demandOn, memoryRequestedBy } from "../capacity.ts";
+import { endIdleTime } from "../cloud/idle-cost.ts";
 import { formatOf } from "../format.ts";
 import { areTogether } from "../nodes/domains.ts";
 import { nodeToLeave } from "../nodes/drain.ts";
@@ -96,6 +97,11 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
       },
     },
   });
+  endIdleTime(
+    state,
+    parts.map(({ node }) => node),
+    command.at,
+  );
   return APPLIED;
 }
 

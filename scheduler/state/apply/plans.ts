@@ -1,3 +1,5 @@
+import { given } from "../../model/defined.ts";
+import { updateChoice } from "../../model/pool/choice.ts";
 import type {
   ChangePool,
   CreatePool,
@@ -5,6 +7,7 @@ import type {
   NoteTrouble,
   SetProvider,
 } from "../../model/pool/cloud-command.ts";
+import type { Machine } from "../../model/pool/machine.ts";
 import { troubleAfter, type PoolPlan, type Problem } from "../../model/pool/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import type { PoolId } from "../../model/ids.ts";
@@ -35,7 +38,17 @@ export function changePool(state: State, { requestId, pool, change }: ChangePool
     const known = state.cloud.plans.get(pool);
     if (known === undefined) return noPlan(pool);
     if (known.leaving !== undefined) return refused("impossible", `pool ${pool} is being deleted`);
-    const { trouble: _, failures: __, seen, ...rest } = known;
+    // The provider could not find those machines again without their options.
+    const isDropped = (name: string): boolean => change.choices?.every((one) => one.name !== name) === true;
+    const kept = state.cloud.machines
+      .values()
+      .find((one) => one.pool === pool && given(one.choice, isDropped));
+    if (kept !== undefined)
+      return refused(
+        "impossible",
+        `the choice ${kept.choice} still has the machine ${kept.name}: keep that choice, or first run gpumesh pool drain ${pool}`,
+      );
+    const { failures: _, seen, ...rest } = withoutAnyTrouble(known);
     const isSame = change.machine === undefined && seen !== undefined;
     state.cloud.put({ kind: "plan", plan: { ...rest, ...(isSame && { seen }), ...change } });
     return APPLIED;
@@ -84,14 +97,23 @@ export function troubled(plan: PoolPlan, problem: Problem, at: number, spot?: bo
   return { ...plan, trouble: troubleAfter(plan.trouble, problem, at, spot) };
 }
 
-/** A machine of this kind has come. That says nothing of a trouble with the other kind. */
-export function relieved(plan: PoolPlan, spot: boolean): PoolPlan {
-  return plan.trouble?.only === (spot ? "dedicated" : "spot") ? plan : withoutTrouble(plan);
+/** A machine has come. That says nothing of a trouble with the other kind, or of a refusal after it was ordered. */
+export function relieved(plan: PoolPlan, { spot, askedAt = 0 }: Machine): PoolPlan {
+  const { only, at = -1 } = plan.trouble ?? {};
+  return only === (spot ? "dedicated" : "spot") || at >= askedAt ? plan : withoutTrouble(plan);
 }
 
 export function withoutTrouble(plan: PoolPlan): PoolPlan {
   const { trouble: _, ...rest } = plan;
   return rest;
+}
+
+/** After an operator's change, all choices are tried again at once. */
+export function withoutAnyTrouble(plan: PoolPlan): PoolPlan {
+  return (plan.choices ?? []).reduce(
+    (next, { name }) => updateChoice(next, name, withoutTrouble),
+    withoutTrouble(plan),
+  );
 }
 
 /** A provider on which pools rely can be replaced, but not removed. */

@@ -1,4 +1,5 @@
-import type { Machine } from "../../model/pool/machine.ts";
+import { findPlan, listChoices, type ChosenPlan } from "../../model/pool/choice.ts";
+import { takesPlace, type Machine } from "../../model/pool/machine.ts";
 import type { MachineShape, PoolPlan } from "../../model/pool/pool-plan.ts";
 import { nodeId, session, type NodeId } from "../../model/ids.ts";
 import type { Gpu } from "../../model/node/inventory.ts";
@@ -13,7 +14,7 @@ export function shapeSeen({ machine }: PoolPlan, { inventory }: NodeFacts): Mach
 }
 
 /** The node that a machine of the pool will be once it has joined and is ready. */
-export function expectedNode(plan: PoolPlan, id: NodeId, spot: boolean): NodeRecord {
+export function expectedNode(plan: ChosenPlan, id: NodeId, spot: boolean): NodeRecord {
   const { gpus, gpuName: name, cpus, memoryMiB } = plan.seen ?? plan.machine;
   const gpu = (index: number): Gpu => ({
     uuid: `${id}-${index}`,
@@ -33,6 +34,7 @@ export function expectedNode(plan: PoolPlan, id: NodeId, spot: boolean): NodeRec
     pool: plan.pool,
     spot,
     failureDomain: null,
+    ...(plan.choice && { choice: plan.choice.name }),
     bootId: "",
     version: "",
     inventory: {
@@ -59,17 +61,17 @@ export function expectedNode(plan: PoolPlan, id: NodeId, spot: boolean): NodeRec
 }
 
 /** The node is not there yet, or not ready for its first job. */
-export function isOnItsWay(
-  { name, pool, state, probation }: Machine,
-  view: Pick<PlanView, "nodes" | "cloud">,
-): boolean {
+export function isOnItsWay(machine: Machine, view: Pick<PlanView, "nodes" | "cloud">): boolean {
+  const { name, state, probation } = machine;
   if (state.kind === "unwanted") return false;
   const node = view.nodes.get(name);
   if (node === undefined) return state.kind !== "joined";
   if (node.leaving !== undefined || node.drain !== null) return false;
   const { awaitsSetup, lacksVolumes: _, ...rest } = node;
   const plan =
-    probation === undefined || probation.failure !== undefined ? undefined : view.cloud.plans.get(pool);
+    probation === undefined || probation.failure !== undefined
+      ? undefined
+      : findPlan(view.cloud.plans, machine);
   const awaitsGpus =
     plan !== undefined && node.facts !== null && workingGpus(node.facts) < expectedGpus(plan);
   return node.state.kind === "joining" || ((awaitsSetup === true || awaitsGpus) && isReady(rest));
@@ -81,7 +83,7 @@ export function machineHeadroom(
   view: Pick<PlanView, "cloud">,
 ): { dedicated: number; spot: number } {
   if (plan.leaving !== undefined) return { dedicated: 0, spot: 0 };
-  const own = [...view.cloud.machines.values()].filter(({ pool }) => pool === plan.pool);
+  const own = [...view.cloud.machines.values()].filter((one) => one.pool === plan.pool && takesPlace(one));
   const spot = own.filter((machine) => machine.spot).length;
   return {
     dedicated: Math.max(0, plan.dedicated.most - (own.length - spot)),
@@ -94,13 +96,20 @@ export function possibleNodes(
   plan: PoolPlan,
   view: Pick<PlanView, "cloud" | "nodes">,
 ): readonly NodeRecord[] {
-  const coming = [...view.cloud.machines.values()].filter(
-    (machine) => machine.pool === plan.pool && (view.nodes.get(machine.name)?.facts ?? null) === null,
-  );
+  const own = [...view.cloud.machines.values()].filter((one) => one.pool === plan.pool && takesPlace(one));
   const { dedicated, spot } = machineHeadroom(plan, view);
   const name = nodeId(`a machine of pool ${plan.pool}`);
-  return [
-    ...coming.map((machine) => expectedNode(plan, name, machine.spot)),
-    ...Array.from({ length: dedicated + spot }, (_, nth) => expectedNode(plan, name, nth < spot)),
-  ];
+  return listChoices(plan).flatMap((chosen) => [
+    // The machines of other choices may be replaced.
+    ...own
+      .filter((one) => one.choice !== chosen.choice?.name || !view.nodes.get(one.name)?.facts)
+      .map((one) => expectedNode(chosen, name, one.spot)),
+    ...Array.from({ length: dedicated + spot }, (_, nth) => expectedNode(chosen, name, nth < spot)),
+  ]);
+}
+
+/** The facts with the choice from which the mesh has ordered the node's machine. */
+export function withChoice({ cloud }: Pick<PlanView, "cloud">, facts: NodeFacts): NodeFacts {
+  const choice = cloud.machines.get(facts.id)?.choice;
+  return choice === undefined ? facts : { ...facts, choice };
 }

@@ -1,3 +1,5 @@
+import { defined } from "../../model/defined.ts";
+import { planFor } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import { describeFailures, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
@@ -112,7 +114,7 @@ const MACHINE_WORDS = {
 /** @param state null if the machine is gone */
 function eventOfMachine(
   view: StateView,
-  { name, pool, spot }: Machine,
+  { name, pool, spot, choice }: Machine,
   before: Machine | undefined,
   state: Machine["state"] | null,
 ): Happening | null {
@@ -121,7 +123,7 @@ function eventOfMachine(
   const what =
     state?.kind === "unwanted" ? `is given up: ${state.reason}` : MACHINE_WORDS[state?.kind ?? "gone"];
   const evicted = spot && was === "joined" && (is === "gone" || isTakenAway(view.nodes.get(name)));
-  const machine = { is, ...(was && { was }), spot, ...(evicted && { evicted }) };
+  const machine = { is, ...(was && { was }), spot, ...defined({ choice }), ...(evicted && { evicted }) };
   return {
     kind: "pool.machine",
     nodes: [name],
@@ -139,9 +141,17 @@ function isTakenAway(node: NodeRecord | undefined): boolean {
 }
 
 function eventOfPlan(before: PoolPlan | undefined, plan: PoolPlan): Happening | null {
-  const { pool, trouble, failures } = plan;
+  const { pool, failures, choices = [] } = plan;
   if (failures !== undefined && failures.cause !== before?.failures?.cause)
     return { kind: "pool.trouble", pool, text: describeFailures(plan, failures.at) };
-  if (trouble === undefined || before?.trouble?.message === trouble.message) return null;
-  return { kind: "pool.trouble", pool, text: `pool ${pool} gets no machines: ${trouble.message}` };
+  for (const name of [undefined, ...choices.map((choice) => choice.name)]) {
+    const message = planFor(plan, name).trouble?.message;
+    if (message !== undefined && message !== (before && planFor(before, name).trouble?.message))
+      return {
+        kind: "pool.trouble",
+        pool,
+        text: `pool ${pool} gets no machines${name ? ` with ${name}` : ""}: ${message}`,
+      };
+  }
+  return null;
 }

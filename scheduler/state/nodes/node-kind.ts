@@ -1,3 +1,4 @@
+import { defined } from "../../model/defined.ts";
 import { areOfKind, describeGpuKind, gpuTraitsOf, type GpuTraits } from "../../model/job/gpu-kind.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Volume } from "../../model/job/volume.ts";
@@ -11,6 +12,7 @@ export interface NodeKind {
   /** Its cloud may take it away. */
   readonly spot: boolean;
   readonly site: number;
+  readonly choice?: string;
   /** `key=value`, sorted. */
   readonly labels: readonly string[];
   /** The node's value for each key of a label: see `domainsOf`. */
@@ -28,7 +30,7 @@ export function kindOf(facts: NodeFacts): NodeKind {
   const before = known.get(facts);
   if (before !== undefined) return before;
   const gpus = gpuTraitsOf(facts.inventory.gpus);
-  const { labels = [], site = FIRST_SITE } = facts;
+  const { labels = [], site = FIRST_SITE, choice } = facts;
   const missing = new Map<string, string>();
   for (const volumes of facts.volumes ?? [])
     if (volumes.missing !== undefined) missing.set(volumes.kind, volumes.missing);
@@ -40,8 +42,18 @@ export function kindOf(facts: NodeFacts): NodeKind {
     site,
     labels,
     [...missing.keys()],
+    ...(choice === undefined ? [] : [choice]),
   ]);
-  const kind = { gpus, spot: facts.spot, site, labels, domains: domainsOf(labels), missing, key };
+  const kind = {
+    gpus,
+    spot: facts.spot,
+    site,
+    labels,
+    domains: domainsOf(labels),
+    missing,
+    key,
+    ...defined({ choice }),
+  };
   known.set(facts, kind);
   return kind;
 }

@@ -11,6 +11,7 @@ import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
 import { nameOf, type EndedBy, type Rank } from "./ground-truth.ts";
 import type { MeshNode } from "./mesh-node.ts";
+import { Shortage, ZONES, type ShortageRates } from "./shortage.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
 import { backOffUntil } from "../../../scheduler/model/pool/pool-plan.ts";
@@ -21,6 +22,7 @@ export const DEFECTS = ["fails its set-up task", "lacks GPUs", "never joins"] as
 export interface CloudRates {
   /** Every machine has it, until the pool has stopped and an operator has repaired the image. */
   readonly defect?: (typeof DEFECTS)[number];
+  readonly shortage?: ShortageRates;
   /** The probability that a call goes wrong, in one of its ways. */
   readonly failures: number;
   /** The mean time of a call. */
@@ -65,6 +67,7 @@ export class Cloud {
   readonly #vms = new Map<string, Vm>();
   /** Deleted machines, and until when lists still have them. */
   readonly #deleted = new Map<string, number>();
+  readonly #shortage: Shortage | undefined;
   #failures: number;
   #defect: CloudRates["defect"];
   #calls = 0;
@@ -78,6 +81,7 @@ export class Cloud {
     this.#failures = mesh.scenario.cloud?.failures ?? 0;
     if (mesh.scenario.cloud === undefined) return;
     this.#defect = mesh.scenario.cloud.defect;
+    this.#shortage = mesh.scenario.cloud.shortage && new Shortage(mesh, mesh.scenario.cloud.shortage);
     this.#createPool(1);
     if (this.#defect !== undefined) this.#operate(null);
     for (const atMs of mesh.scenario.cloud.evictions) mesh.clock.after(atMs, () => this.#evict());
@@ -86,7 +90,7 @@ export class Cloud {
   /** How much longer than otherwise the mesh may take to finish its work, because it waits after failures. */
   get extraRecoveryMs(): number {
     const { cloud } = this.#mesh.scenario;
-    return cloud === undefined ? 0 : (cloud.defect === undefined ? 2 : 6) * JOIN_MS_MAX;
+    return cloud === undefined ? 0 : ((cloud.defect ?? cloud.shortage) === undefined ? 2 : 6) * JOIN_MS_MAX;
   }
 
   /** From now on every call works. */
@@ -150,9 +154,14 @@ export class Cloud {
   #createPool(turn: number): void {
     const { clock, scenario, consensus } = this.#mesh;
     // Machines that are ordered before format 3 have no probation, so the bound does not hold for them.
-    if (this.#defect && formatOf(consensus.view) < 3)
+    if ((this.#defect ?? this.#shortage) && formatOf(consensus.view) < 3)
       return void clock.after(500, () => this.#createPool(turn));
-    const plan = { ...cloudPlan, machine: { ...cloudPlan.machine, gpus: scenario.gpus } };
+    const choices = ZONES.map((zone) => ({ name: zone, machine: {}, options: { zone } }));
+    const plan = {
+      ...cloudPlan,
+      ...(this.#shortage && { choices, idleSeconds: 300 }),
+      machine: { ...cloudPlan.machine, gpus: scenario.gpus },
+    };
     this.#users.ask(
       (at) => ({ kind: "createPool", at, requestId: `pool-${turn}`, plan }),
       ({ kind }) => kind === "refused" && clock.after(500, () => this.#createPool(turn + 1)),
@@ -185,6 +194,8 @@ export class Cloud {
     const { clock, verdict } = this.#mesh;
     const { name } = order;
     this.#calls -= 1;
+    if (this.#shortage?.rent(name, order.options?.["zone"] ?? "") === false)
+      return failed("capacity", "sold out");
     const fails = this.#random.chance(this.#failures);
     if (fails && this.#random.chance(0.5)) {
       verdict.mark("machine refused");
@@ -229,6 +240,7 @@ export class Cloud {
   }
 
   #end(name: string): void {
+    this.#shortage?.giveBack(name);
     this.#vms.get(name)?.node?.loseSupply(Infinity);
     if (this.#vms.delete(name)) this.#deleted.set(name, this.#mesh.clock.now + this.#random.around(3_000));
   }

@@ -1,6 +1,7 @@
 import { Random } from "../random.ts";
 import { simulatorOf } from "../simulator.ts";
 import { faultsOf, scenarioOf, type Scenario } from "./scenario.ts";
+import { ZONES } from "./shortage.ts";
 import { simulate } from "./simulation.ts";
 import { DEFECTS } from "./cloud.ts";
 
@@ -8,7 +9,13 @@ import { DEFECTS } from "./cloud.ts";
 export const simulator = simulatorOf({
   script: "sim:machines",
   scenarioOf: (seed) =>
-    seed % 10 === 0 ? evictionOf(seed) : seed % 50 === 1 ? defectOf(seed) : troubleOf(seed),
+    seed % 10 === 0
+      ? evictionOf(seed)
+      : seed % 50 === 1
+        ? defectOf(seed)
+        : seed % 50 === 2
+          ? shortageOf(seed)
+          : troubleOf(seed),
   simulate,
   marks: [
     "deletion forgotten",
@@ -19,6 +26,7 @@ export const simulator = simulatorOf({
     "machine made, and failure reported",
     "machine made after its leader had gone",
     "machine refused",
+    "part of a gang given back",
     "results moved",
     ...DEFECTS.map((defect) => `pool stopped: a machine ${defect}`),
   ],
@@ -84,5 +92,19 @@ function defectOf(seed: number): Scenario {
     ...troubleOf(seed),
     jobs,
     cloud: { failures: 0, callMs: 100, evictions: [], isCalm: false, defect },
+  };
+}
+
+/** For 30 to 60 minutes, no zone has enough machines for a gang. */
+function shortageOf(seed: number): Scenario {
+  const random = new Random(`shortage ${seed}`);
+  const calm = evictionOf(seed);
+  const nodes = 2 + random.below(3);
+  const stock = Array.from({ length: 3 + random.below(4) }, () => ZONES.map(() => random.below(nodes)));
+  const shortage = { stock, relief: random.below(ZONES.length) };
+  return {
+    ...calm,
+    jobs: calm.jobs.map((gang) => ({ ...gang, nodes, ranks: nodes, runsMs: 1_000 })),
+    cloud: { failures: 0, callMs: 3_000, evictions: [], isCalm: false, shortage },
   };
 }

@@ -11,13 +11,31 @@ const ADMIN = "azureuser";
  * Azure/azure-rest-api-specs. Its disk and network card go with it; by default they would stay, and cost on.
  */
 export function virtualMachine(account: AzureAccount, order: MachineOrder): VirtualMachine {
-  const { subscription, resourceGroup, location, subnet, sshKey } = account;
+  const { subscription, resourceGroup, sshKey } = account;
+  const {
+    region: location = account.location,
+    subnet = account.subnet,
+    zone,
+    reservation,
+  } = order.options ?? {};
   const { name, mesh, pool, size, spot, userData, imagePlan, scaleSet, acceleratedNetworking } = order;
   const { image = account.image, diskGib = account.diskGib, securityType = "Standard" } = order;
   const compute = `/subscriptions/${subscription}/resourceGroups/${resourceGroup}/providers/Microsoft.Compute`;
   const card = { name, primary: true, ipConfigurations: [{ name, primary: true, subnet: { id: subnet } }] };
   return {
     location,
+    ...(zone !== undefined && { zones: [zone] }),
+    // The type VirtualMachine is generated from the API's description. Spot VMs cannot use a reservation.
+    ...(reservation !== undefined &&
+      !spot && {
+        capacityReservation: {
+          capacityReservationGroup: {
+            id: reservation.startsWith("/")
+              ? reservation
+              : `${compute}/capacityReservationGroups/${reservation}`,
+          },
+        },
+      }),
     tags: { [MESH_TAG]: mesh, pool },
     hardwareProfile: { vmSize: size },
     // Azure may default to Secure Boot, which loads no unsigned GPU driver. "Standard" needs API 2025-11-01 or newer

@@ -21,6 +21,11 @@ export interface PoolMachine {
    * Since when no job needs it; 0 while one does.
    */
   'idleSinceMs'?: (number | string | Long);
+  /**
+   * The name of its choice.
+   */
+  'choice'?: (string);
+  '_choice'?: "choice";
 }
 
 export interface PoolMachine__Output {
@@ -42,4 +47,9 @@ export interface PoolMachine__Output {
    * Since when no job needs it; 0 while one does.
    */
   'idleSinceMs': (number);
+  /**
+   * The name of its choice.
+   */
+  'choice'?: (string);
+  '_choice'?: "choice";
 }

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/pools.proto
 
+import type { PoolChoices as _gpumesh_v1_PoolChoices, PoolChoices__Output as _gpumesh_v1_PoolChoices__Output } from '../../gpumesh/v1/PoolChoices.ts';
 
 export interface PoolPlan {
   /**
@@ -65,6 +66,18 @@ export interface PoolPlan {
    * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
    */
   'availabilitySet'?: (string);
+  /**
+   * From format 5 on, as the next two. By default the same as price_per_hour.
+   */
+  'spotPricePerHour'?: (number | string);
+  /**
+   * In a shortage, idle machines stay for so long while a gang waits for more. 0 gives a part of a new gang back at once.
+   */
+  'gangWaitSeconds'?: (number);
+  /**
+   * A change replaces all of them.
+   */
+  'choices'?: (_gpumesh_v1_PoolChoices | null);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -86,6 +99,9 @@ export interface PoolPlan {
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
   '_availabilitySet'?: "availabilitySet";
+  '_spotPricePerHour'?: "spotPricePerHour";
+  '_gangWaitSeconds'?: "gangWaitSeconds";
+  '_choices'?: "choices";
 }
 
 export interface PoolPlan__Output {
@@ -152,6 +168,18 @@ export interface PoolPlan__Output {
    * Azure: the name of an availability set in the VMs' resource group. Not for spot VMs. From format 4 on.
    */
   'availabilitySet'?: (string);
+  /**
+   * From format 5 on, as the next two. By default the same as price_per_hour.
+   */
+  'spotPricePerHour'?: (number);
+  /**
+   * In a shortage, idle machines stay for so long while a gang waits for more. 0 gives a part of a new gang back at once.
+   */
+  'gangWaitSeconds'?: (number);
+  /**
+   * A change replaces all of them.
+   */
+  'choices'?: (_gpumesh_v1_PoolChoices__Output | null);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -173,4 +201,7 @@ export interface PoolPlan__Output {
   '_acceleratedNetworking'?: "acceleratedNetworking";
   '_scratch'?: "scratch";
   '_availabilitySet'?: "availabilitySet";
+  '_spotPricePerHour'?: "spotPricePerHour";
+  '_gangWaitSeconds'?: "gangWaitSeconds";
+  '_choices'?: "choices";
 }

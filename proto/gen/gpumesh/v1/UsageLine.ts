@@ -20,8 +20,15 @@ export interface UsageLine {
    */
   'idleShare'?: (number | string);
   'goodput'?: (_gpumesh_v1_Goodput | null);
+  /**
+   * The time for which machines of pools were paid and had no job. Only in lines by pool or time.
+   */
+  'idleMachineHours'?: (number | string);
+  'idleMachineCost'?: (number | string);
   '_idleShare'?: "idleShare";
   '_goodput'?: "goodput";
+  '_idleMachineHours'?: "idleMachineHours";
+  '_idleMachineCost'?: "idleMachineCost";
 }
 
 /**
@@ -42,6 +49,13 @@ export interface UsageLine__Output {
    */
   'idleShare'?: (number);
   'goodput'?: (_gpumesh_v1_Goodput__Output | null);
+  /**
+   * The time for which machines of pools were paid and had no job. Only in lines by pool or time.
+   */
+  'idleMachineHours'?: (number);
+  'idleMachineCost'?: (number);
   '_idleShare'?: "idleShare";
   '_goodput'?: "goodput";
+  '_idleMachineHours'?: "idleMachineHours";
+  '_idleMachineCost'?: "idleMachineCost";
 }

@@ -1,0 +1,38 @@
+import { given } from "../model/defined.ts";
+import { isShortage, planFor, recentTrouble } from "../model/pool/choice.ts";
+import type { Machine } from "../model/pool/machine.ts";
+import type { PoolPlan } from "../model/pool/pool-plan.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+import type { Demand } from "./demand.ts";
+
+/** Whether the provider lacks further machines like this one. Only from format 5 on. */
+export function isInShortage(plan: PoolPlan, { choice }: Machine, now: number): boolean {
+  const trouble = recentTrouble(planFor(plan, choice), now);
+  return trouble?.at !== undefined && isShortage(trouble);
+}
+
+/** Whether the machine was ordered for a gang whose other machines the provider has refused, and has not served it since. */
+export function isPartOfRefusedGang({ jobs }: PlanView, plan: PoolPlan, machine: Machine): boolean {
+  const { name, choice, probation, askedAt = 0 } = machine;
+  const { trouble } = planFor(plan, choice);
+  const job = given(probation?.job, (id) => jobs.get(id));
+  return (
+    isShortage(trouble) &&
+    (trouble?.at ?? -1) >= askedAt &&
+    job?.history.at(-1)?.nodes.includes(name) !== true &&
+    job !== undefined
+  );
+}
+
+/** How long the machine stays without a job. By default, a part of a refused gang goes at once, even before it has booted. */
+export function idleLimitSeconds(
+  view: PlanView,
+  plan: PoolPlan,
+  machine: Machine,
+  { withGangs }: Demand,
+  now: number,
+): number {
+  const { gangWaitSeconds = 0, idleSeconds, pool } = plan;
+  if (gangWaitSeconds > 0 && withGangs.has(pool) && isInShortage(plan, machine, now)) return gangWaitSeconds;
+  return isPartOfRefusedGang(view, plan, machine) ? 0 : idleSeconds;
+}
