@@ -53,7 +53,10 @@ export class TestBench {
   /** Starts the daemon and writes the context for it. Returns its address. */
   async serve(handlers: Partial<ApiHandlers>): Promise<string> {
     if (this.#mesh === null) throw new Error("begin first");
-    this.#server = await serve(this.#mesh, handlers);
+    this.#server = await serve(this.#mesh, {
+      ListPools: (_, reply) => reply(null, { pools: [] }),
+      ...handlers,
+    });
     writeContext(this.folder, this.#mesh, [this.#server.address]);
     this.#address = this.#server.address;
     return this.#address;

@@ -5,7 +5,7 @@ import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { OPTIONAL_DIRECTORY } from "../scheduler/model/job/describe-command.ts";
 import type { JobSpec } from "../scheduler/model/job/job.ts";
 import { describeGoodput } from "../scheduler/model/metrics/goodput.ts";
-import { describeProperties } from "../scheduler/model/pool/pool-rules.ts";
+import { describeProperties } from "../scheduler/model/text/properties.ts";
 import { ago } from "./amounts.ts";
 import { linksTo, linkTo, userLink } from "./links.ts";
 import { facts } from "./table.ts";
@@ -43,6 +43,7 @@ export function jobFacts(job: Job): ComponentChild {
     ...(checkpoint === null ? [] : checkpointFacts(checkpoint)),
     ...(invocation === null ? [] : codeFacts(invocation)),
     ["Workspace", `${job.workspace}/${job.experiment}`],
+    ["Export", [job.export?.url, job.export?.problem].filter(Boolean).join(": ")],
     ["Lost", job.lostFiles ?? ""],
     ["At risk", job.filesAtRisk ?? ""],
     ["Removed", job.removedAtMs === 0 ? "" : [ago(job.removedAtMs), ` by ${job.removedBy}`]],

@@ -4,8 +4,8 @@ import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const folder = join(import.meta.dirname, "../dashboard");
-/** The page shares these modules with the daemon. A checkout serves them beside its own. */
-const METRICS = "../scheduler/model/metrics/";
+/** The page shares modules of these folders with the daemon. A checkout serves them beside its own, so their names must differ. */
+const SHARED = ["metrics", "job", "text", "."].map((name) => `../scheduler/model/${name}`);
 
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
@@ -56,7 +56,7 @@ function read(name: string): PageFile | null {
   const library = LIBRARIES[name];
   if (library !== undefined)
     return { type, content: readFileSync(fileURLToPath(import.meta.resolve(library)), "utf8") };
-  const source = [".", METRICS]
+  const source = [".", ...SHARED]
     .map((from) => join(folder, from, name.replace(/\.js$/, ".ts")))
     .find((path) => existsSync(path));
   return source === undefined ? null : { type, content: forBrowsers(readFileSync(source, "utf8")) };
@@ -69,7 +69,7 @@ function forBrowsers(source: string): string {
   try {
     return stripTypeScriptTypes(source)
       .replaceAll(/from "(preact|uplot)"/g, 'from "./$1.js"')
-      .replaceAll(METRICS, "./");
+      .replaceAll(/from "\.\.[^"]*\//g, 'from "./');
   } finally {
     process.emitWarning = emitWarning;
   }

@@ -251,7 +251,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
     exclude: [CI_JOURNEY_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "frameworks", "open mpi 5", "gcc"],
+    needs: ["root", "network namespaces", "debootstrap", "frameworks", "open mpi 5", "gcc", "tools"],
     workers: 1,
     testTimeoutMs: 900_000,
     limitMinutes: 22,

@@ -194,12 +194,12 @@ class Mesh:
         return self.call("GetJob", jobId=self._number(job))
 
     def wait(self, job: int | str, timeout: float | None = None) -> dict[str, Any]:
-        """The job once it has ended. Raises TimeoutError if that takes longer than `timeout` seconds."""
+        """The job once it has ended and is exported. Raises TimeoutError if that takes longer than `timeout` seconds."""
         job = self._number(job)
         until = None if timeout is None else time.monotonic() + timeout
         while True:
             found = self.job(job)
-            if found["state"] in ENDED:
+            if found["state"] in ENDED and not (found.get("export") or {}).get("pending"):
                 return found
             if until is not None and time.monotonic() >= until:
                 raise TimeoutError("job {} is {}: {}".format(job, found["state"], found["reason"]))

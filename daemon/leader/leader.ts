@@ -10,6 +10,7 @@ import { startBackups } from "../backup/schedule.ts";
 import { startClockJumps } from "./clock-jumps.ts";
 import { startEvictions } from "./evictions.ts";
 import { startBootstrap } from "./bootstrap.ts";
+import { startExports } from "./exports.ts";
 import { startIdleLimit } from "./idle-limit.ts";
 import type { Answers } from "./inquiry.ts";
 import { Leases } from "./leases.ts";
@@ -127,7 +128,9 @@ export class Leader {
       startSweeping({ store, now, log }),
       startVoters({ store, now, log }),
       startRemovals({ store, now, log }),
-      ...(peers === undefined ? [] : [startCaRotation({ store, peers, now, log })]),
+      ...(peers === undefined
+        ? []
+        : [startCaRotation({ store, peers, now, log }), startExports({ store, peers, now, log })]),
       startBackups({ store, now, log }),
       startEvictions({ store, now, log }),
       startHangs({ store, sessions, now, log }),

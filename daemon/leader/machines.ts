@@ -8,7 +8,7 @@ import type { Done, Provider } from "../cloud/providers/provider.ts";
 import { hashSecret, tokenOfRequest } from "../security/join-token.ts";
 import type { Store } from "../state-store/store.ts";
 import { machineSteps } from "./machine-steps.ts";
-import { secretsOfProvider } from "./open-secrets.ts";
+import { secretsOfProvider } from "../orders/open-secrets.ts";
 
 /** What this daemon can do about machines. */
 export interface MachineMaker {

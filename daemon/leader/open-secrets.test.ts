@@ -3,7 +3,7 @@ import { nodeId } from "../../scheduler/model/ids.ts";
 import { REGISTRY_PASSWORD } from "../../scheduler/model/secrets/secret.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { KEPT_OWNER, seal } from "../security/sealing.ts";
-import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
+import { secretsOfJob, settingsForNodes } from "../orders/open-secrets.ts";
 import { ordersFor } from "./orders.ts";
 
 const [owner, name] = ["request-1", "KEY"];

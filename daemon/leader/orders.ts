@@ -10,7 +10,7 @@ import { withoutSealed } from "../../scheduler/model/secrets/secret.ts";
 import { isGone } from "../../scheduler/state/finish.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
-import { secretsOfJob, settingsForNodes } from "./open-secrets.ts";
+import { secretsOfJob, settingsForNodes } from "../orders/open-secrets.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 import { withPoolEnvironment } from "../../scheduler/model/pool/job-settings.ts";
 import { locatedSpec } from "../../scheduler/state/artifacts/holders.ts";

@@ -35,6 +35,7 @@ import { createListener } from "../mesh/tls/listener.ts";
 import { Peers } from "../mesh/peers.ts";
 import { whyRevoked } from "../mesh/tls/revocation.ts";
 import { Witness } from "../mesh/witness/witness.ts";
+import { Exporter } from "../node/exporter.ts";
 import { LinkWatch } from "../node/link-watch.ts";
 import { openClock } from "../node/open-clock.ts";
 import type { Credentials } from "../security/credentials-store.ts";
@@ -418,6 +419,7 @@ export class Daemon {
       gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
       jobFiles: new JobFilesService(agent, jobs),
+      exporter: new Exporter(folder, () => this.#config, log),
       trail: this.#trail,
       runAs: this.#config.runAs,
       replica: () => this.#raft.replica,

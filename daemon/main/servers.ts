@@ -35,6 +35,7 @@ import { answerPings } from "../mesh/witness/witness.ts";
 import type { Witness } from "../mesh/witness/witness.ts";
 import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { nodeCertificateService } from "../node/certificate-service.ts";
+import type { Exporter } from "../node/exporter.ts";
 import { heldLog } from "../node/held-logs.ts";
 import type { LinkWatch } from "../node/link-watch.ts";
 import type { OwnCertificate } from "../node/own-certificate.ts";
@@ -53,7 +54,7 @@ import { checkpointPeerCalls } from "../node/artifact-services/checkpoint-calls.
 
 /** These read or write the scratch disk. While it is not mounted, a missing file must not count as lost. */
 const NEEDS_SCRATCH =
-  /^(?:Put|Keep|Grant|Copy|Fetch|Append|HasContent|ReadContent|(?:Read|List)(?:Kept|Held(?!Audit)))/;
+  /^(?:Put|Keep|Grant|Copy|Fetch|Append|WorkOnBucket|HasContent|ReadContent|(?:Read|List)(?:Kept|Held(?!Audit)))/;
 
 export interface ServersOptions extends NodeStorage {
   readonly scratchProblem: string | null;
@@ -66,6 +67,7 @@ export interface ServersOptions extends NodeStorage {
   readonly folders: FolderServer;
   readonly jobFiles: JobFilesService;
   readonly retention: Retention;
+  readonly exporter: Exporter;
   readonly collector: Collector;
   readonly trail: AuditTrail;
   /** The user for jobs that name none; undefined for the daemon's own. */
@@ -208,6 +210,11 @@ function peerService(options: ServersOptions): PeerHandlers {
         (error: unknown) => callback(callErrorOf(error)),
       );
     },
+    WorkOnBucket: unary((call) => {
+      const left = new AbortController();
+      call.once("cancelled", () => left.abort());
+      return options.exporter.serve(call.request.orderJson, left.signal);
+    }),
     ResetOwnGpus: (call, callback) => callback(null, options.gpuResets.answer(call.request)),
     Dial: unary(({ request }) => options.links.answer(request)),
     Probe: (call) => serveProbe(context.peers, call),

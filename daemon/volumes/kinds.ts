@@ -1,24 +1,25 @@
 import { constants, existsSync, readFileSync, statSync } from "node:fs";
 import { release } from "node:os";
 import { join } from "node:path";
+import { EXPORT_KIND } from "../../scheduler/model/job/export.ts";
 import { SHARED_KIND, VOLUME_KINDS, type Volume, type VolumeKind } from "../../scheduler/model/job/volume.ts";
 import type { VolumeSupport } from "../../scheduler/model/node/node.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
-import { azureBlobByRclone } from "./azure-blob.ts";
+import { bucketByRclone } from "./bucket.ts";
 import { ownCommand } from "./command.ts";
 import { folderOfNode } from "./folder.ts";
 import { folderOfOtherNode } from "./other-node.ts";
 import { nfsByKernel } from "./nfs.ts";
 import { rcloneRemote } from "./rclone.ts";
-import { s3ByRclone } from "./s3.ts";
 import { smbByKernel, smbByRclone } from "./smb.ts";
 import type { Tool } from "./tool.ts";
 
 /** What mounts each kind, the best tool first. */
 const TOOLS: Readonly<Record<VolumeKind, readonly Tool[]>> = {
-  s3: [s3ByRclone],
-  azureBlob: [azureBlobByRclone],
+  s3: [bucketByRclone],
+  gcs: [bucketByRclone],
+  azureBlob: [bucketByRclone],
   smb: [smbByKernel, smbByRclone],
   nfs: [nfsByKernel],
   folder: [folderOfNode],
@@ -39,7 +40,11 @@ export function mountableKinds(): readonly VolumeSupport[] {
     const tools = TOOLS[kind];
     return tools.some(isHere) ? { kind } : { kind, missing: lackOf(tools) };
   });
-  return [...volumes, sharingSupport()];
+  return [
+    ...volumes,
+    sharingSupport(),
+    { kind: EXPORT_KIND, ...(!isOnPath("rclone") && { missing: "apt-get install rclone" }) },
+  ];
 }
 
 /** Any node of a gang may become the first, so each must be able to serve the folder and to mount it. */

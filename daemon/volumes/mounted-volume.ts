@@ -10,7 +10,7 @@ import { attempt } from "./attempt.ts";
 import { toolFor } from "./kinds.ts";
 import { abortConnection, isEmpty, isMounted, lookInto, setReadAhead, unmount } from "./mount-point.ts";
 import type { Mounting, VolumePaths } from "./tool.ts";
-import { lastErrorIn } from "./rclone-log.ts";
+import { lastErrorIn } from "../buckets/rclone-log.ts";
 import { SaveProgress } from "./save-progress.ts";
 import { whyOutOfReach } from "./server-reach.ts";
 import { setAsideDoubtfulFiles, unsavedFiles, type UnsavedFile } from "./unsaved.ts";

@@ -1,4 +1,4 @@
-import { failedTriesIn, lastErrorIn } from "./rclone-log.ts";
+import { failedTriesIn, lastErrorIn } from "../buckets/rclone-log.ts";
 import type { UnsavedFile } from "./unsaved.ts";
 
 /** Until then, an upload that begins anew counts as progress. */

@@ -509,6 +509,29 @@ interface Goodput__Output {
   'idleMs'?: (number);
   '_idleMs'?: "idleMs";
 }
+interface ExportStatus__Output {
+  /**
+   * Of the job's own folder in the bucket.
+   */
+  'url': (string);
+  /**
+   * The interval for checkpoints.
+   */
+  'everyMs': (number);
+  /**
+   * The folders in it with the newest complete copies; empty for none.
+   */
+  'checkpoint': (string);
+  'results': (string);
+  /**
+   * The job has ended, and its files are not all in the bucket yet.
+   */
+  'pending': (boolean);
+  /**
+   * Why the last try has failed; empty if it has not.
+   */
+  'problem': (string);
+}
 interface Job__Output {
   'id': (number);
   'name': (string);
@@ -648,6 +671,10 @@ interface Job__Output {
    * The work that would be lost if it ended now, in words. Only GetJob sets it, while the job or a task runs.
    */
   'unsavedWork'?: (string);
+  /**
+   * Absent for a job without an export.
+   */
+  'export'?: (ExportStatus__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -658,6 +685,7 @@ interface Job__Output {
   '_gpus'?: "gpus";
   '_idleWarning'?: "idleWarning";
   '_unsavedWork'?: "unsavedWork";
+  '_export'?: "export";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -2489,6 +2517,7 @@ interface FileCalls {
   jobFiles(id: number, options?: {
     readonly attempt?: number;
     readonly checkpoint?: boolean;
+    readonly checkpointName?: string;
   }): Promise<JobFileList>;
   /** The content of one of these files, from `offset` to its present end, however often the connection breaks. */
   readJobFile(id: number, file: Pick<JobFile, "node" | "path" | "checkpoint">, options?: {

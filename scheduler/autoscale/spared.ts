@@ -1,6 +1,8 @@
 import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
+import { isTerminal } from "../model/job/job.ts";
 import { durability, DURABILITY } from "../state/artifacts/placement.ts";
 import { located } from "../state/artifacts/holders.ts";
+import { listExporters } from "../state/files/exports.ts";
 import { neededInputs, resultParts } from "../state/files/results.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 
@@ -24,5 +26,9 @@ export function lastHolders({ committed: view }: PlanView): ReadonlyMap<NodeId, 
     for (const part of steps?.at(-1)?.parts ?? []) spare(located(view, part).nodes.map(nodeId), id);
   for (const [source, reader] of neededInputs(view))
     for (const { holders } of resultParts(view, source)) spare(holders, reader);
+  // Without a permanent node that can export, one machine stays for it, but not through an outage of the bucket.
+  for (const { id, state, spec } of view.files.exporting.values())
+    if (isTerminal(state) && spec.export && view.files.exports.get(id)?.problem === undefined)
+      spare(listExporters(view, spec.export.bucket), id);
   return spared;
 }

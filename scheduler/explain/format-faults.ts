@@ -8,6 +8,13 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
   const fields: readonly (readonly [Feature, path: string, value: unknown, what: string])[] = [
     ["trees", "checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
     ["environments", "containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
+    ["buckets", "export", spec.export, "an export"],
+    [
+      "buckets",
+      "volumes",
+      spec.volumes?.find(({ kind, identity }) => kind === "gcs" || identity),
+      "gs:// or a cloud identity",
+    ],
     ["resume", "resumeArgs", spec.resumeArgs, "arguments for resuming"],
     ["pipelines", "after", spec.after?.find(({ rule }) => rule === "afterstart"), "afterstart"],
     ["batchScripts", "resources.bestEffort", spec.limits?.bestEffort, "best-effort resource limits"],

@@ -123,6 +123,12 @@ export const poolFile = record({
     .enum(["uuid", "index"], "uuid or index")
     .describe("How CUDA_VISIBLE_DEVICES names the GPUs of jobs that do not say. Default: uuid.")
     .optional(),
+  cloudIdentity: z
+    .boolean("true or false")
+    .describe(
+      "Volumes and buckets with `identity: true` may use the cloud identity of the pool's machines. Only an owner can turn it on. Default: false.",
+    )
+    .optional(),
   constrainGpus: z
     .boolean("true or false")
     .describe("Keep jobs outside containers from opening GPUs that they were not given. Default: true.")
@@ -192,6 +198,7 @@ function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {
     env: given(file.env, environmentOf),
     mounts: file.mounts?.map(toBindMount),
     devices: file.devices,
+    cloudIdentity: file.cloudIdentity || undefined,
     prolog: given(file.prolog, toPoolCommand),
     epilog: given(file.epilog, toPoolCommand),
     gpuIds: file.gpuIds === "index" ? file.gpuIds : undefined,

@@ -20,7 +20,7 @@ export function resumeRules(job: DocumentView, report: Report): void {
  * created. The command line resolves this if it can prove that the nodes share the folder.
  */
 export function reportForeignFolders(
-  { checkpoint, inputsFrom, workingDirectory, shared, sharedWorkingDirectory }: NormalisedJob,
+  { checkpoint, inputsFrom, workingDirectory, shared, sharedWorkingDirectory, ...job }: NormalisedJob,
   report: Report,
 ): void {
   const start = workingDirectory === undefined ? "ownFolder" : locatePath(workingDirectory);
@@ -32,6 +32,8 @@ export function reportForeignFolders(
       inPlace,
       `${onCopy}, because inputs overwrite files; to wait for a job without its files, use --after`,
     );
+  if (job.export && start !== "ownFolder" && job.outputDirectories.length === 0)
+    report("export", inPlace, `${onCopy}, because the mesh knows only the files in a job's own folders`);
   if (sharedWorkingDirectory && workingDirectory !== undefined)
     report(
       shared ? "shared" : "sharedWorkingDirectory",

@@ -15,7 +15,7 @@ import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import { keptSecrets } from "./secrets.ts";
 import { toolkitOf } from "./to-toolkit.ts";
-import { toVolumes } from "./volumes/volumes.ts";
+import { toBucket, toVolumes } from "./volumes/volumes.ts";
 
 /**
  * The job as the scheduler knows it. Its secrets refer to those of the mesh until the caller gives them other values.
@@ -53,7 +53,8 @@ function specOf(job: NormalisedJob): JobSpec {
     container: given(job.containerSettings, containerOf),
     preparation: job.jobPreparation?.commandLine,
     checkpoint: given(job.checkpoint, checkpointOf),
-    resumes: given(job.resumeFrom, parseResumeFrom),
+    ...given(job.resumeFrom, parseResumeFrom),
+    export: exportOf(job),
     onTimeLimit: job.onTimeLimit === "requeue" ? job.onTimeLimit : undefined,
     inputsFrom: job.inputsFrom?.map((source) => dependencyOf(source).job),
     toolkit: toolkitOf(job),
@@ -106,9 +107,21 @@ function hangAfterSecondsOf({ hangAfter, onHang = "report" }: NormalisedJob): Jo
 }
 
 /** The leader corrects `first` if that job continues another one. */
-function parseResumeFrom(written: string | number): JobSpec["resumes"] {
+function parseResumeFrom(
+  written: NonNullable<NormalisedJob["resumeFrom"]>,
+): Pick<JobSpec, "resumes" | "resumeBucket"> {
+  if (typeof written === "object" || (typeof written === "string" && written.includes("://")))
+    return { resumeBucket: toBucket("resumeFrom", written) };
   const [number = 0, attempt] = String(written).split("@").map(Number);
-  return { job: jobId(number), first: jobId(number), hasNewCode: true, ...(attempt && { attempt }) };
+  return {
+    resumes: { job: jobId(number), first: jobId(number), hasNewCode: true, ...(attempt && { attempt }) },
+  };
+}
+
+function exportOf({ export: written, shared }: NormalisedJob): JobSpec["export"] {
+  if (written === undefined || typeof written === "boolean") return undefined;
+  const { every = "1h" } = typeof written === "string" ? {} : written;
+  return { bucket: toBucket("export", written), everySeconds: secondsOf(every), merge: shared === true };
 }
 
 function dependenciesOf({ after, inputsFrom }: NormalisedJob): JobSpec["after"] {

@@ -28,7 +28,7 @@ export function planResumption(
   const words = spec.resumeArgs?.trim() ?? "";
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
   if (attempt.startsOver) return { toolkit, prelude: "", check: null };
-  if (supports(attempt, "attemptFormat") && attempt.from !== undefined)
+  if (supports(attempt, "attemptFormat") && (attempt.from ?? spec.resumeBucket) !== undefined)
     return { toolkit: told(words), prelude: `export ${RESUMED}=1; `, check: null };
   if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))
     return { toolkit, prelude: "", check: null };

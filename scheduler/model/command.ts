@@ -1,4 +1,5 @@
 import type { NoteClockJump } from "./clock-jump.ts";
+import type { NoteExport } from "./job/export.ts";
 import type { NoteIdle } from "./job/idle-limit.ts";
 import type { CaRotationCommand } from "./secrets/ca-rotation.ts";
 import type { ApiTokenCommand } from "./tokens/api-token.ts";
@@ -94,6 +95,7 @@ export type Command =
   | StartGang
   | MoveGang
   | EndOverdue
+  | NoteExport
   | NoteHang
   | NoteIdle
   | NoteCheckpoint

@@ -64,6 +64,7 @@ const FEATURES = {
   sweepData: 4,
   sweepSecrets: 4,
   blake3: 5,
+  buckets: 5,
   checkpointParts: 5,
   clockJumps: 5,
   deletionGate: 5,

@@ -1,3 +1,4 @@
+import type { JobExport } from "../model/job/export.ts";
 import { holderKey, type Account } from "../model/queueing/account.ts";
 import { jobId, type NodeId } from "../model/ids.ts";
 import type { JoinToken } from "../model/tokens/join-token.ts";
@@ -30,6 +31,7 @@ export type StateRecord =
   | { readonly kind: "account"; readonly account: Account }
   | { readonly kind: "day"; readonly sums: DaySums }
   | { readonly kind: "results"; readonly results: JobResults }
+  | { readonly kind: "export"; readonly done: JobExport }
   | { readonly kind: "copies"; readonly copies: Copies }
   | { readonly kind: "answer"; readonly answer: Answer };
 
@@ -46,6 +48,7 @@ export function* recordsOf(view: StateView): Generator<StateRecord> {
   for (const [, account] of sorted(view.accounts)) yield { kind: "account", account };
   for (const [, sums] of sorted(view.days)) yield { kind: "day", sums };
   for (const [, results] of sorted(view.files.copied)) yield { kind: "results", results };
+  for (const [, done] of sorted(view.files.exports)) yield { kind: "export", done };
   for (const [, copies] of sorted(view.files.copies)) yield { kind: "copies", copies };
   for (const [, answer] of sorted(view.answers)) yield { kind: "answer", answer };
   yield* cloudRecordsOf(view.cloud);
@@ -77,6 +80,8 @@ export function recordKey(record: StateRecord): RecordKey {
       return `day/${record.sums.day}`;
     case "results":
       return `results/${record.results.job}`;
+    case "export":
+      return `export/${record.done.job}`;
     case "copies":
       return `copies/${record.copies.id}`;
     case "answer":
@@ -139,6 +144,10 @@ export function recordAt(view: StateView, key: RecordKey): StateRecord | null {
       const results = view.files.copied.get(jobId(Number(name)));
       return results === undefined ? null : { kind, results };
     }
+    case "export": {
+      const done = view.files.exports.get(jobId(Number(name)));
+      return done === undefined ? null : { kind, done };
+    }
     case "copies": {
       const copies = view.files.copies.get(name);
       return copies === undefined ? null : { kind, copies };
@@ -185,6 +194,8 @@ export function restoreRecord(state: State, record: StateRecord): void {
       return state.putDay(record.sums.day, record.sums);
     case "results":
       return state.files.put(record.results);
+    case "export":
+      return state.files.putExport(record.done);
     case "copies":
       return state.files.putCopies(record.copies);
     case "answer":

@@ -227,9 +227,9 @@ export interface StateView {
   answerTo(requestId: string): ApplyResult | null;
 }
 
-/** `mesh`, `token/ID`, `admission/NODE`, `node/ID`, `job/NUMBER`, `array/NUMBER`, `sweep/NUMBER`, `quota/KEY`, `account/KEY`, `day/NUMBER`, `results/NUMBER`, `copies/ID` or `answer/PLACE`: see `recordKey`. */
+/** `mesh`, `token/ID`, `admission/NODE`, `node/ID`, `job/NUMBER`, `array/NUMBER`, `sweep/NUMBER`, `quota/KEY`, `account/KEY`, `day/NUMBER`, `results/NUMBER`, `copies/ID`, `export/NUMBER` or `answer/PLACE`: see `recordKey`. */
 export type RecordKey =
   | "mesh"
   | CloudKey
   | ResourceKey
-  | `${"token" | "admission" | "node" | "job" | "array" | "sweep" | "quota" | "account" | "day" | "results" | "copies" | "answer"}/${string}`;
+  | `${"token" | "admission" | "node" | "job" | "array" | "sweep" | "quota" | "account" | "day" | "results" | "copies" | "export" | "answer"}/${string}`;

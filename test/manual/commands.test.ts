@@ -64,6 +64,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=tar c )(?:results|\/var\/log)/, () => `-C ${env.HOME} mnist`],
   [/10\.0\.7\.4 .*/, () => addresses().join(" ")],
   [/\/var\/lib\/gpumesh/, () => typed("gpumesh up --stop").then(() => join(data, "dev1"))],
+  [/s3:\/\/models\/llama\S*/, () => `s3://models/llama,endpoint=${nowhere}`],
   [/https:\/\/hooks.*/, () => nowhere],
   [/\/usr\/local\/bin\/page-me/, () => "/bin/true"],
   [/\/mnt\/backups/, () => join(dir, "backups")],
@@ -78,6 +79,7 @@ const goOn: readonly (readonly [RegExp, RegExp])[] = [
   [/job logs -f|files tail -f/, /accuracy=0\.9/],
   [/dashboard|job forward/, /http:\/\/(?:localhost|127\.0\.0\.1):\d+/],
   [/events -f/, /job/],
+  [/--export/, /the export fails|has rclone/],
 ];
 
 /** Commands for a situation that this mesh is not in, and how it says so. */
@@ -87,6 +89,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/shell --gpu /, /pool research has no node yet/],
   [/simulate queue/, /has no job that ran on GPUs/],
   [/job rerun .*--resume/, /submitted without --checkpoint/],
+  [/--resume-from s3/, /cannot resume from s3/],
   [/resubmit-failed/, /no trial of sweep \d+ has failed/],
   [/confirm-dead/, /Make sure that the machine is off/],
   [/mesh upgrade/, /Upgrade one machine first/],

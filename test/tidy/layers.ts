@@ -66,6 +66,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/state",
   ]),
   layer("daemon/leader", [
+    "daemon/orders",
     "daemon/backup",
     "daemon/notify",
     "daemon/cloud",
@@ -79,6 +80,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/executor", ["daemon/guarded-fs", "scheduler/model"]),
   layer("daemon/hardware", ["daemon/guarded-fs", "scheduler/model", "daemon/hardware/nvidia-smi-parser"]),
   layer("daemon/agent", [
+    "daemon/buckets",
     "daemon/artifacts",
     "transfer",
     "daemon/mesh",
@@ -90,6 +92,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/launch",
   ]),
   layer("daemon/api", [
+    "daemon/orders",
     "daemon/backup",
     "daemon/http",
     "daemon/state-store",
@@ -112,7 +115,9 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/artifacts", BELOW_ARTIFACTS),
   layer("daemon/checkpoints", ["daemon/agent", "daemon/artifacts", "scheduler/launch", ...BELOW_ARTIFACTS]),
   layer("daemon/checkpoints/lane-main", ["daemon/checkpoints", "package"]),
-  layer("daemon/volumes", ["daemon/agent", "scheduler/launch", ...BELOW_ARTIFACTS]),
+  layer("daemon/volumes", ["daemon/buckets", "daemon/agent", "scheduler/launch", ...BELOW_ARTIFACTS]),
+  layer("daemon/buckets", ["daemon/executor", "scheduler/model"]),
+  layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "scheduler/model", "scheduler/state"]),
   layer("daemon/security", ["scheduler/model"]),
   layer("daemon/http", ["daemon/security", "package"]),
   layer("daemon/http/batch-ai", [
@@ -161,6 +166,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/model",
   ]),
   layer("daemon/node", [
+    "daemon/buckets",
     "daemon/agent",
     "daemon/api",
     "daemon/cloud",

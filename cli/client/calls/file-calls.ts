@@ -50,7 +50,7 @@ export interface FileCalls {
    */
   jobFiles(
     id: number,
-    options?: { readonly attempt?: number; readonly checkpoint?: boolean },
+    options?: { readonly attempt?: number; readonly checkpoint?: boolean; readonly checkpointName?: string },
   ): Promise<JobFileList>;
   /** The content of one of these files, from `offset` to its present end, however often the connection breaks. */
   readJobFile(
@@ -89,12 +89,12 @@ export function fileCalls(connection: Connection): FileCalls {
   };
   const signal = connection.signalWith(undefined);
   return {
-    async jobFiles(jobId, { attempt = 0, checkpoint = false } = {}) {
+    async jobFiles(jobId, { attempt = 0, checkpoint = false, ...named } = {}) {
       let messages: JobFiles__Output[] = [];
       const begun = steadily(() => {
         messages = [];
         return connection.stream<JobFiles__Output>(
-          (api) => api.listJobFiles({ jobId, attempt, checkpoint }),
+          (api) => api.listJobFiles({ jobId, attempt, checkpoint, ...named }),
           signal,
         );
       });

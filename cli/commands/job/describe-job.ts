@@ -10,6 +10,7 @@ import { instant, span } from "../../output/times.ts";
 import { visible } from "../../output/visible.ts";
 import { describeItems } from "../map/describe-items.ts";
 import { requestFacts } from "./describe-request.ts";
+import { exportFacts } from "./export-status.ts";
 
 /** Describes a job for users. The first line has its state and the reason. */
 export function describeJob(job: Job, failedMembers: readonly Job[] = [], width = Infinity): string {
@@ -31,6 +32,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
       ? []
       : [["removed", `${instant(job.removedAtMs)} by ${job.removedBy}, with its files`] as const]),
     ...factRows(checkpointFacts(job, Date.now())),
+    ...factRows(exportFacts(job)),
     ...factRows({ lost: job.lostFiles ?? "", "at risk": job.filesAtRisk ?? "" }),
     ...factRows({ goodput: job.goodput ? describeGoodput(job.goodput, span) : "" }),
     ...describeEvictions(job),

@@ -1,6 +1,6 @@
 import { count } from "../../../scheduler/explain/demand.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { describeProperties } from "../../../scheduler/model/pool/pool-rules.ts";
+import { describeProperties } from "../../../scheduler/model/text/properties.ts";
 import { span } from "../../../scheduler/model/text/span.ts";
 import type { Job } from "../../client/client.ts";
 

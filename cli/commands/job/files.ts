@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
+import { defined } from "../../../scheduler/model/defined.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { FETCHED_MARK } from "../submit/code/file-names.ts";
@@ -19,6 +20,8 @@ interface FilesFlags {
   readonly attempt?: string;
   readonly node?: string;
   readonly checkpoint?: true;
+  /** Only exports use it. */
+  readonly checkpointName?: string;
 }
 
 interface GetFlags extends FilesFlags {
@@ -172,6 +175,7 @@ function withChoice(command: Command): Command {
   return command
     .option("--attempt <number>", "of this attempt (default: the newest)")
     .option("--node <name>", "only of this node")
+    .addOption(new Option("--checkpoint-name <name>").hideHelp())
     .option("--checkpoint", "of the newest replicated checkpoint, also while the job runs");
 }
 
@@ -190,7 +194,11 @@ async function listed(cli: Cli, mesh: Mesh, word: string | undefined, options: F
     );
   const id = await jobNamed(mesh, word);
   const found = await mesh
-    .jobFiles(id, { attempt: attemptOf(options), checkpoint })
+    .jobFiles(id, {
+      attempt: attemptOf(options),
+      checkpoint,
+      ...defined({ checkpointName: options.checkpointName }),
+    })
     .catch(async (error: unknown) => {
       // The mesh refuses to list an array, so other jobs need no further call.
       const isPlain = !checkpoint && (node ?? options.attempt) === undefined;

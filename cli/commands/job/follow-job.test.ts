@@ -159,7 +159,6 @@ describe("gpumesh job wait, run and cancel", () => {
     const ended = job({ state: "failed", exitCode: 5, attempts: [attempt({ outcome: "failed" })] });
     await bench.serve({
       ...endedJob(ended, { "task-0/STDOUT": "out", "task-0/STDERR": "err\n" }),
-      ListPools: (_, reply) => reply(null, { pools: [] }),
       SubmitJob: ({ request }, reply) => {
         jobFiles.push(JSON.parse(request.jobFile));
         reply(null, { jobId: 7, faults: [] });

@@ -11,6 +11,7 @@ import { describeEnd, describeJob } from "./describe-job.ts";
 import { describeNetwork } from "./describe-network.ts";
 import { addExecCommand } from "./exec.ts";
 import { addExplainCommands, addWhyCommand } from "./explain-job.ts";
+import { awaitExport } from "./export-status.ts";
 import { addFilesCommand } from "./files.ts";
 import { addForwardCommand } from "./forward.ts";
 import { addJobFileCommands } from "../submit/job-file.ts";
@@ -103,7 +104,7 @@ function addWaitCommand(group: Command, bind: Bind): void {
   bind<ChoiceFlags>(addChoice(command), (cli, options, words) =>
     answerForJobs(cli, options, words, {
       ask: async (mesh, id) => {
-        const job = await mesh.wait(id);
+        const job = await awaitExport(cli, mesh, await mesh.wait(id));
         await noteLeftOut(cli, job);
         return { document: job, text: () => `${describeEnd(job)}\n`, exitCode: exitCodeOfJob(job) };
       },

@@ -2,6 +2,7 @@ import type { Job, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { describeRestart } from "./describe-checkpoint.ts";
 import { describeRequest } from "./describe-request.ts";
+import { describeExportProblem } from "./export-status.ts";
 
 /** A job that fits is placed sooner than this, so its short wait is not reported. */
 const WAIT_TOLD_AFTER_MS = 500;
@@ -44,6 +45,7 @@ export async function reportStateChanges(
       for (const text of [
         describeRestart(job),
         job.idleWarning ?? "",
+        describeExportProblem(job),
         ...(job.checkpoint?.problem.split("\n") ?? []),
         job.attempts.at(-1)?.networkWarning ?? "",
       ]) {

@@ -26,7 +26,6 @@ export function addMapCommand(program: Command, bind: Bind): void {
       "--keep <number>",
       "nodes that have a task's outputs before it succeeds (default: 2, or 1 on one node)",
     )
-    .option("--volume <name=url>", "mount a volume, such as in=s3://bucket/images; may be repeated", another)
     .option(
       "--inputs-from <job>",
       "wait for this job, and start with its output files; may be repeated",

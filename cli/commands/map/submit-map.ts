@@ -14,6 +14,7 @@ import { printFaults } from "../submit/print-faults.ts";
 import { jobProperties, type JobFlags } from "../submit/job-options.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { withSettings } from "../submit/settings.ts";
+import { parseVolumes } from "../submit/storage-options.ts";
 import { prepareSubmission, submitPrepared } from "../submit/submission.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -34,7 +35,6 @@ export interface MapFlags extends JobFlags, GlobalOptions {
   readonly maxFailures?: string;
   readonly atOnce?: string;
   readonly keep?: string;
-  readonly volume?: readonly string[];
   readonly inputsFrom?: readonly string[];
   readonly detach?: true;
 }
@@ -93,7 +93,7 @@ function planMap(cli: Cli, flags: MapFlags, words: readonly string[]): MapPlan {
     throw usage("name the items with either --over 'images/*.jpg' or --lines FILE");
   if (over !== undefined && words.includes("--") && existsSync(resolve(cli.cwd, over)))
     throw usage(`--over ${over} ${words[0]}: your shell has expanded the pattern; put it in quotes`);
-  const volumes = flags.volume && Object.fromEntries(flags.volume.map(parseVolume));
+  const volumes = parseVolumes(flags.volume);
   const source: MapPlan["source"] =
     lines === undefined
       ? parseOver(over ?? "", folder, Object.keys(volumes ?? {}))
@@ -118,16 +118,6 @@ function planMap(cli: Cli, flags: MapFlags, words: readonly string[]): MapPlan {
     maxFailures: wholeNumber("--max-failures", flags.maxFailures) ?? FAILURES_DEFAULT,
     keep: positive("--keep", flags.keep),
   };
-}
-
-/** Takes `NAME=URL`, and further fields of a job file's volume: `,user=ann`. */
-function parseVolume(word: string): readonly [name: string, volume: unknown] {
-  const [[name = "", url] = [], ...fields] = word
-    .split(/,(?=(?:user|secret|endpoint|options)=)/)
-    .map((pair) => pair.split(/=(.*)/s));
-  if (url === undefined)
-    throw usage(`--volume ${JSON.stringify(word)}: give NAME=URL, such as in=s3://bucket/images`);
-  return [name, Object.fromEntries([["url", url], ...fields])];
 }
 
 function positive(flag: string, text: string | undefined): number | undefined {

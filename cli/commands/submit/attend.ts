@@ -4,6 +4,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
+import { awaitExport } from "../job/export-status.ts";
 import { reportStateChanges } from "../job/report-state.ts";
 import { copyLogs } from "../job/copy-logs.ts";
 import { describeEnd } from "../job/describe-job.ts";
@@ -55,6 +56,9 @@ export async function attend(
     note(cli, describeEnd(job));
     await noteLeftOut(cli, job, workdir);
     if (lost > 0) note(cli, "Some of the job's output is lost; see the messages above.");
+    // Nothing is left to cancel, so the next Ctrl-C stops watching.
+    interrupts++;
+    await awaitExport(cli, mesh, job, signal);
     return exitCodeOfJob(job);
   } catch (error) {
     if (!signal.aborted) throw error;

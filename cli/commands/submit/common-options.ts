@@ -1,11 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { Option, type Command } from "commander";
 import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
+import { defined, given } from "../../../scheduler/model/defined.ts";
 import { PRIORITIES, type NamedValue, type Priority } from "../../../scheduler/model/job/job.ts";
+import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
 import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import { parseStorage, withAwsVariables } from "./storage-options.ts";
 
 /** The options that a job has with and without a job file. */
 export interface CommonFlags {
@@ -29,6 +32,8 @@ export interface ResumeFlags {
   readonly resumeArgs?: string;
   readonly checkpointExclude?: readonly string[];
   readonly resumeFrom?: string;
+  /** False for `--no-export`. */
+  readonly export?: string | false;
   /** Implied by `resumeFrom`: a job that runs in place gets no restore. */
   readonly needsCopy?: true;
   readonly onTimeLimit?: "fail" | "requeue";
@@ -49,7 +54,15 @@ export function addResumeOptions(command: Command): Command {
       "leave such files out of checkpoints, as in .gitignore; may be repeated",
       another,
     )
-    .option("--resume-from <job>", "start from the checkpoint of this ended job, with its paths")
+    .option(
+      "--resume-from <job>",
+      "start from the checkpoint of this ended job, with its paths, or from the URL of an export",
+    )
+    .option(
+      "--export <url>",
+      "copy the results, and a checkpoint each hour, to a bucket: s3://bucket/runs,user=KEY_ID,secret=NAME,every=30m",
+    )
+    .option("--no-export", "export nothing, whatever the pool's default")
     .option(
       "--resume-args <arguments>",
       "append these to the command when a checkpoint was restored: '--ckpt last'",
@@ -129,7 +142,8 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     onTimeLimit,
     shared: flags.shared,
     checkpointExclude: flags.checkpointExclude,
-    resumeFrom: flags.resumeFrom,
+    resumeFrom: given(flags.resumeFrom, (word) => (isUrl(word) ? parseStorage(word) : word)),
+    export: flags.export && parseStorage(flags.export),
     begin: flags.begin,
     onHang: flags.onHang,
     hangAfter: flags.hangAfter,
@@ -137,8 +151,9 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
   };
 }
 
-/** The options with the caller's value for each `--env NAME`. */
-export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli, flags: Flags): Flags {
+/** The options with the caller's value for each `--env NAME`, and credentials for buckets. */
+export function withCallerValues<Flags extends CommonFlags & ResumeFlags>(cli: Cli, flags: Flags): Flags {
+  const { environment } = cli;
   const env = flags.env?.map((word) => {
     if (typeof word !== "string" || word.includes("=")) return word;
     const value = environment[word];
@@ -149,7 +164,14 @@ export function withCallerValues<Flags extends CommonFlags>({ environment }: Cli
       EXIT.usage,
     );
   });
-  return env === undefined ? flags : { ...flags, env };
+  return {
+    ...flags,
+    ...defined({
+      env,
+      export: withAwsVariables(cli, flags.export),
+      resumeFrom: withAwsVariables(cli, flags.resumeFrom),
+    }),
+  };
 }
 
 export function variablesOfOptions({ env = [], setupRefresh }: CommonFlags): readonly NamedValue[] {

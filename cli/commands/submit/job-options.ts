@@ -11,6 +11,7 @@ import {
 } from "./common-options.ts";
 import { UPLOAD_ENV_HELP } from "./environment/upload-environment.ts";
 import { variablesOf } from "./file-path.ts";
+import { parseVolumes } from "./storage-options.ts";
 
 /** The options of a job without a job file. */
 export interface JobFlags extends CommonFlags {
@@ -20,6 +21,7 @@ export interface JobFlags extends CommonFlags {
   readonly slots?: string;
   readonly memory?: string;
   readonly data?: readonly string[];
+  readonly volume?: readonly string[];
   readonly pool?: string;
   readonly image?: string;
   /** As typed; `jobProperties` needs a path from `filePath`. */
@@ -45,6 +47,11 @@ export function addJobOptions(command: Command): Command {
     .option(
       "--data <name[:path]>",
       "read this data set, at the path or in $GPUMESH_DATA_name; may be repeated",
+      another,
+    )
+    .option(
+      "--volume <name=url>",
+      "mount a volume at $GPUMESH_JOB_MOUNT_ROOT/name, such as in=s3://bucket/images; may be repeated",
       another,
     )
     .option("--pool <name>", "run on nodes of this pool")
@@ -79,6 +86,7 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     slotsPerNode: numberOf("--slots", flags.slots),
     resources: flags.memory === undefined ? undefined : { memory: flags.memory },
     data: flags.data?.map((word) => word.split(/:(.*)/s)).map(([name, path]) => ({ name, path })),
+    volumes: parseVolumes(flags.volume),
     pool: flags.pool,
     containerSettings:
       flags.image === undefined ? undefined : { imageSourceRegistry: { image: flags.image } },

@@ -87,7 +87,7 @@ function withVariables(given: unknown, own: readonly NamedValue[]): unknown {
 /** The place of a fault in a job file: the option, if the value came from there. */
 export function placeOfFault(path: string, typed: object): string {
   const [, property = ""] =
-    /^(?:properties\.)?(name|workspace|after|begin|array|shared|checkpoint|checkpointExclude|resumeFrom|resumeArgs|onTimeLimit|onHang|hangAfter|inputsFrom)\b/.exec(
+    /^(?:properties\.)?(name|workspace|after|begin|array|shared|checkpoint|checkpointExclude|export|resumeFrom|resumeArgs|onTimeLimit|onHang|hangAfter|inputsFrom)\b/.exec(
       path,
     ) ?? [];
   return Object.hasOwn(typed, property)

@@ -7,7 +7,7 @@ export async function ownSecrets(
   jobFile: string,
 ): Promise<Readonly<Record<string, string>>> {
   // Most files have no secrets, so they need not be parsed here.
-  if (!/secrets|credentials|volumes/i.test(jobFile)) return {};
+  if (!/secrets|credentials|volumes|:\/\//i.test(jobFile)) return {};
   const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
   const { toJobSpec } = await import("../../../scheduler/jobfile/to-job-spec.ts");
   const parsed = parseJobFile(jobFile);

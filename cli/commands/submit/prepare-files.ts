@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
+import { given } from "../../../scheduler/model/defined.ts";
 import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -121,6 +122,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom,
     shared: job.shared ?? ((job.nodeCount ?? 1) > 1 && !job.sharedWorkingDirectory ? undefined : false),
+    exports: given(job.export, Boolean),
     inContainer: job.containerSettings !== undefined,
   };
   if (workingDirectory !== undefined && upload !== true)

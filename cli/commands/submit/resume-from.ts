@@ -1,5 +1,6 @@
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jobNamed } from "../job/choice/job-words.ts";
@@ -10,6 +11,7 @@ export async function resolveResumeFlags(
   mesh: Mesh,
   { resumeFrom = "", checkpoint, resumeArgs, shared: typed }: ResumeFlags,
 ): Promise<ResumeFlags> {
+  if (isUrl(resumeFrom)) return { needsCopy: true };
   const [word = "", ...attempt] = resumeFrom.split("@");
   const job = await mesh.job(await jobNamed(mesh, word));
   const { directory = "", shared = false } = job.checkpoint ?? {};

@@ -16,6 +16,7 @@ const OPTIONS: readonly (readonly [property: string, option: string])[] = [
   ["inputDirectories", "--workdir"],
   ["volumes", "--volume"],
   ["outputs", "--keep"],
+  ["export", "--export"],
   ["environmentVariables", "--env"],
   ["secrets", "--secret"],
   ["maxWallClockTime", "--time"],

@@ -1,9 +1,11 @@
 import { dirname } from "node:path";
+import { listStorage } from "../../../scheduler/model/job/volume.ts";
 import { restoreShortPath } from "../../executor/short-path.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { linkCompileCache } from "./hooks/compile-cache.ts";
 import { linkFolders } from "./hooks/links.ts";
+import { resumeFromBucket } from "./hooks/resume-bucket.ts";
 import { trackTree } from "./hooks/tree-changes.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
@@ -62,6 +64,7 @@ export class Preparation {
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan), linkFolders(context, plan)],
       [trackTree(plan)],
+      [resumeFromBucket(context, plan, secrets)],
       [checkpointOf(context, plan), linkCompileCache(plan)],
       [commands.setup],
       [linkCode(plan, this.#volumes, "after setup")],
@@ -97,6 +100,11 @@ export class Preparation {
     const { jobsDir, paths } = this.#context;
     if (this.#plan.launch.kind === "refused") return this.#plan.launch;
     if (this.#secrets.fault !== null) return readyUnless(this.#secrets.fault);
+    if (
+      entry.attempt.pool?.cloudIdentity !== true &&
+      listStorage(entry.spec).some(({ identity }) => identity)
+    )
+      return readyUnless("the job uses the machine's cloud identity, which its pool no longer allows");
     if (paths.short !== undefined) restoreShortPath(dirname(paths.short.jobsDir), dirname(jobsDir));
     return beginAll(this.#groups, entry, signal);
   }

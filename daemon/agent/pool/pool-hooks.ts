@@ -132,6 +132,7 @@ function hookVariables(
     GPUMESH_POOL: spec.pool,
     GPUMESH_JOB_ID: String(job),
     GPUMESH_ATTEMPT: String(attempt.number),
+    GPUMESH_JOB_UID: String(findAccount(user)?.uid ?? ""),
     GPUMESH_JOB_USER: findAccount(user)?.name ?? "",
     GPUMESH_JOB_GPUS: gpus.join(","),
     GPUMESH_NODE: node,

@@ -19,10 +19,10 @@ export async function listCheckpoint(
   neighbours: Neighbours,
   call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>,
 ): Promise<void> {
-  const { jobId } = call.request;
+  const { jobId, checkpointName } = call.request;
   const located = await locateFiles(neighbours, jobId);
   if (located === null) throw refusal("the leader is too old to list checkpoints: upgrade the mesh");
-  const newest = located.checkpoints.at(-1);
+  const newest = located.checkpoints.findLast(({ name }) => name === (checkpointName ?? name));
   const { parts = [], snapshot } = newest ?? {};
   if (parts.length === 0)
     throw refusal(`job ${jobId} has no replicated checkpoint; to see why: gpumesh job show ${jobId}`);

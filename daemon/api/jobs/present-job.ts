@@ -12,6 +12,7 @@ import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
+import { describeExport } from "../../../scheduler/state/files/exports.ts";
 import { goodputUntil } from "../../../scheduler/state/goodput.ts";
 import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
 import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
@@ -68,7 +69,7 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
     ...(record.held && !isTerminal(state) && { heldBy: record.held.by }),
     ...presentPause(view, record),
     ...(pausedMs > 0 && { pausedMs }),
-    ...defined({ gpus: countGpus(view, record) }),
+    ...defined({ gpus: countGpus(view, record), export: describeExport(view, record) }),
     ...presentLosses(view, record),
     ...pastOf(record, now),
     ...goodputUntil(view, record, now),

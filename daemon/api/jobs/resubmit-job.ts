@@ -145,7 +145,7 @@ function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: string
 
 /** The job by its preferred alternative, with no tie to other jobs except those that it takes inputs from. */
 function standalone(spec: JobSpec): JobSpec {
-  const { after = [], resumes: _, ...same } = specBy(spec);
+  const { after = [], resumes: _, resumeBucket: __, ...same } = specBy(spec);
   const inputs = after.filter(({ job }) => spec.inputsFrom?.includes(job));
   return inputs.length === 0 ? same : { ...same, after: inputs };
 }

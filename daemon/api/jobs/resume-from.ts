@@ -1,8 +1,11 @@
 import { status } from "@grpc/grpc-js";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { bucketUrl } from "../../../scheduler/model/job/export.ts";
+import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import { listExporters } from "../../../scheduler/state/files/exports.ts";
+import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { freshStore, type ApiContext } from "../api-context.ts";
-import { mustBeOwn } from "../middleware/workspace-scope.ts";
+import { freshStore, needSupport, type ApiContext } from "../api-context.ts";
+import { authorizeJobNeeds, mustBeOwn } from "../middleware/workspace-scope.ts";
 
 /** Gives a job with `resumeFrom` the paths of the run that it continues. Throws a CallError if it cannot continue that. */
 export async function resolveResumeFrom(
@@ -28,3 +31,27 @@ export async function resolveResumeFrom(
   const { spec } = await store.wholeJob(found);
   return { resumes: { ...resumes, first: spec.resumes?.first ?? found.id } };
 }
+
+/** Finds the newest complete checkpoint at the job's URL now, so that all nodes and attempts start from the same. */
+export async function pinExportedCheckpoint(
+  context: ApiContext,
+  job: Pick<JobRecord, "requestId" | "spec">,
+  user: string,
+): Promise<Pick<JobSpec, "resumeBucket">> {
+  const { resumeBucket: bucket } = job.spec;
+  if (bucket === undefined) return {};
+  needSupport(context, "buckets", "resume from a bucket");
+  const view = (await freshStore(context)).view();
+  // The search uses the job's secrets.
+  authorizeJobNeeds(view, user, job.spec);
+  const { found, failure } = await orderBucketTask(
+    { view, peers: context.peers, signal: AbortSignal.timeout(FIND_MS_MAX) },
+    { ...job, id: 0 },
+    { bucket, task: { kind: "find" }, node: listExporters(view, bucket)[0] },
+  );
+  if (failure)
+    throw new CallError(status.FAILED_PRECONDITION, `cannot resume from ${bucketUrl(bucket)}: ${failure}`);
+  return { resumeBucket: { ...bucket, source: found } };
+}
+
+const FIND_MS_MAX = 20_000;

@@ -36,6 +36,7 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { SubmitJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsRequest.ts";
+import { bucketFaults } from "../../../scheduler/state/files/exports.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
@@ -45,7 +46,7 @@ import { authorizeChange } from "../middleware/ownership.ts";
 import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
 import { inputFaults } from "./input-faults.ts";
 import { missingSecrets, withSecrets } from "./job-secrets.ts";
-import { resolveResumeFrom } from "./resume-from.ts";
+import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
 import { requestedArray, requestedItems } from "./map-items.ts";
@@ -220,7 +221,15 @@ async function parse(
     const map = requestedItems(context, request, spec);
     await authorizeUploads(context, user, [code.code, map.items?.content]);
     const resumes = await resolveResumeFrom(context, spec, user, array !== null);
-    const whole = { ...spec, ...resumes, ...map, ...code, ...submitterFacts(context, request, spec, user) };
+    const pinned = await pinExportedCheckpoint(context, { requestId, spec }, user);
+    const whole = {
+      ...spec,
+      ...resumes,
+      ...pinned,
+      ...map,
+      ...code,
+      ...submitterFacts(context, request, spec, user),
+    };
     return {
       kind: "job",
       requestId,
@@ -336,6 +345,7 @@ async function admitJobs(
           ...deadlineFaults(job.spec, now),
           ...timeLimitFaults(view.mesh, job.spec),
           ...(isConfined(view.mesh, user) ? priorityFaults(view.mesh, job.spec) : []),
+          ...bucketFaults(view, job.spec),
           ...missingSecrets(view, job.spec),
           ...missingDataSets(view, job.spec),
           ...missingFileServers(view, job.spec),

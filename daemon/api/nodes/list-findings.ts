@@ -7,6 +7,7 @@ import {
   keptMachineFindings,
   tokenFindings,
 } from "../../../scheduler/explain/findings/ageing.ts";
+import { exportFindings } from "../../../scheduler/explain/findings/exports.ts";
 import { idleMachineFindings } from "../../../scheduler/explain/findings/idle-machines.ts";
 import { outcomeFindings } from "../../../scheduler/explain/findings/outcomes.ts";
 import { riskFindings } from "../../../scheduler/explain/findings/risks.ts";
@@ -87,6 +88,7 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
           ...ofPeers,
           ...(await Promise.all(ofDisks)),
           ...idleMachineFindings(mesh),
+          ...exportFindings(mesh),
           ...(visibility.showsAll ? [...keptMachineFindings(mesh), ...tokenFindings(mesh)] : []),
           ...storageFindings(reportStorage(view, visibility, mesh.now, artifacts)),
           ...outcomeFindings(mesh, trail.all()),

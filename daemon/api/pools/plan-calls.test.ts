@@ -141,7 +141,7 @@ it("drains a pool that has no nodes yet, and says so until users resume it", asy
 
 it("sets the order of a pool's queue once all nodes know what that is", async () => {
   const set = (poolFile: string, requestId: string): Promise<unknown> =>
-    setPool(context, { requestId, pool: "default", poolFile });
+    setPool(context, { requestId, pool: "default", poolFile }, "root");
   const order = async (): Promise<unknown> => (await listPools(context, {}, "ann")).pools?.[0]?.order;
   await expect(set("order: need", "too-early")).rejects.toThrow("cannot choose the order of a queue");
   expect(await order()).toBe("arrival");

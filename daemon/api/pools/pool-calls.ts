@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
 import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
@@ -8,6 +9,9 @@ import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsRepl
 import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
 import type { SetPoolReply } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
 import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPoolRequest.ts";
+import { hasMeshRole } from "../../../scheduler/model/users/confinement.ts";
+import { allowsIdentity, identityFault } from "../../../scheduler/state/files/exports.ts";
+import { CallError } from "../../mesh/call-error.ts";
 import type { ApiContext } from "../api-context.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";
 import { presentPlan } from "./plan-calls.ts";
@@ -17,6 +21,7 @@ import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
 export async function setPool(
   context: ApiContext,
   { requestId, pool, poolFile }: SetPoolRequest__Output,
+  user: string,
 ): Promise<SetPoolReply> {
   checkRequestId(requestId);
   checkName(pool);
@@ -29,6 +34,14 @@ export async function setPool(
   if (settings.jobSettings !== undefined)
     needSupport(context, "poolSettings", `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`);
   if (settings.rules !== undefined) needSupport(context, "poolRules", "apply a pool's defaults and limits");
+  const { mesh } = storeOf(context).view();
+  const hasIdentity = settings.jobSettings?.cloudIdentity === true;
+  if (hasIdentity || settings.volumes?.some(({ kind }) => kind === "gcs"))
+    needSupport(context, "buckets", "use gs:// or a cloud identity");
+  if (hasIdentity && !allowsIdentity(mesh, pool) && !hasMeshRole(mesh, user, "owner"))
+    throw new CallError(status.PERMISSION_DENIED, "only an owner can turn on cloudIdentity");
+  if (!hasIdentity && settings.volumes?.some(({ identity }) => identity))
+    return { faults: [identityFault(pool)] };
   const missing = missingFileServers(storeOf(context).view(), settings);
   if (missing.length > 0) return { faults: [...missing] };
   await resultOf(

@@ -39,7 +39,7 @@ export async function setUp(
     const request = { requestId: `${name}-${requestId.slice(-30)}`, name, value, workspace };
     await setSecret(context, request, holder.name);
   }
-  await setPool(context, { requestId: `${requestId}-setup`, pool, poolFile });
+  await setPool(context, { requestId: `${requestId}-setup`, pool, poolFile }, holder.name);
 }
 
 /** @param keep takes the value of a secret, and returns the name under which the mesh has it */

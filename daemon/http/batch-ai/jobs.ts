@@ -1,6 +1,7 @@
 import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
+import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import { removeJobs } from "../../api/jobs/removal-calls.ts";
 import { submitNamed } from "../../api/jobs/submit-calls.ts";
@@ -62,11 +63,18 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
       "Conflict",
       `The job '${id}' exists already: delete it, or choose another name`,
     );
-  const properties = propertiesOf(asked.body);
+  const written = propertiesOf(asked.body);
+  const cluster = clusterOf(asked, written);
+  // Batch AI's own defaults yield to the pool's.
+  const ofPool = lookUpDefaults(store.view().mesh)(cluster?.pool ?? "");
+  const properties: typeof written = {
+    ...(!("priority" in ofPool) && { schedulingPriority: "normal" }),
+    ...(!("time" in ofPool) && { constraints: { maxWallClockTime: "P7D" } }),
+    ...written,
+  };
   const mounted = mountVolumes.safeParse(properties["mountVolumes"]).data;
   const volumes = mounted && { mountVolumes: onNodes(store.view(), mounted) };
   const jobFile = JSON.stringify({ name, properties: { ...properties, ...volumes } });
-  const cluster = clusterOf(asked, properties);
   const missing = REQUIRED.filter((one) => properties[one] === undefined).map((one) => missingAt(one));
   if (cluster === null || missing.length > 0) {
     const parsed = await inTurns(parseJobFileInSteps(jobFile));
@@ -99,7 +107,7 @@ function propertiesOf(body: unknown): Readonly<Record<string, unknown>> {
     throw faultOf([
       { code: "MissingRequiredProperty", message: "properties: is missing", target: "properties" },
     ]);
-  return { schedulingPriority: "normal", constraints: { maxWallClockTime: "P7D" }, ...properties };
+  return { ...properties };
 }
 
 /** Null if there is none. The cluster may be of another workspace or resource group. */

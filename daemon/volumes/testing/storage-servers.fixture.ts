@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { connect, createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { accountSignature } from "../azure-blob.ts";
+import { accountSignature } from "../../buckets/azure-blob.ts";
 import type { Volume } from "../../../scheduler/model/job/volume.ts";
 
 const packages = join(import.meta.dirname, "../../../node_modules/.servers/node_modules");

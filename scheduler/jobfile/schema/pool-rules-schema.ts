@@ -13,7 +13,7 @@ const period = duration.refine((text) => {
   return seconds > 0 && seconds <= TIME_LIMIT_SECONDS_MAX;
 }, "more than 0 s, and at most 3650 days");
 
-/** The properties on which the upload of a job's code and environment does not depend, and `shared`. */
+/** The properties on which the upload of a job's code and environment does not depend, with `shared` and `export`. */
 export const jobDefaults = record({
   time: period.describe("The time limit. Default: limits.time.").optional(),
   priority: priority.describe("The priority.").optional(),
@@ -26,6 +26,7 @@ export const jobDefaults = record({
     spread: true,
     shared: true,
     outputs: true,
+    export: true,
     maxRetries: true,
     stopGrace: true,
     onTimeLimit: true,

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
 import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
-import { anyPath, filledText, list, record } from "./schema-parts.ts";
+import { bucketAddress, bucketShape } from "../volumes/volume-schema.ts";
+import { anyPath, duration, filledText, list, record } from "./schema-parts.ts";
 
-const RESUME_ALLOWED = "a job's number, or JOB@ATTEMPT as printed by gpumesh job show";
+const RESUME_ALLOWED = "a job's number, JOB@ATTEMPT as printed by gpumesh job show, or the URL of an export";
 
 const checkpointSettings = record({
   path: anyPath("the checkpoint directory"),
@@ -38,10 +39,30 @@ export const resumeShape = {
       [
         z.int().min(1, RESUME_ALLOWED),
         z.string().regex(/^[1-9]\d{0,14}(?:@[1-9]\d{0,14})?$/, RESUME_ALLOWED),
+        bucketAddress,
+        record(bucketShape),
       ],
       RESUME_ALLOWED,
     )
-    .describe("The number of an ended job from whose checkpoint this one starts. See docs/jobs/rerun.md.")
+    .describe(
+      "The number of an ended job from whose checkpoint this one starts, or the URL of an export. See docs/jobs/rerun.md and docs/jobs/buckets.md.",
+    )
+    .optional(),
+  export: z
+    .union(
+      [
+        bucketAddress,
+        record({
+          ...bucketShape,
+          every: duration.describe("The interval for checkpoints. Default: 1h.").optional(),
+        }),
+        z.boolean().refine((wanted) => !wanted, "a URL, or false"),
+      ],
+      "the URL of a bucket, {url, endpoint, user, secret, identity, every}, or false",
+    )
+    .describe(
+      "A bucket for the job's results and checkpoints; false for none, whatever the pool's default. See docs/jobs/buckets.md.",
+    )
     .optional(),
   resumeArgs: filledText("arguments such as --resume last")
     .describe(

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { BUCKET_KINDS } from "../../model/job/volume.ts";
 import { SECRET_NAME_PATTERN } from "../../model/secrets/secret.ts";
 import { LIST_ENTRIES_MAX } from "../limits.ts";
 import { filledText, readable, record, relativePath, text } from "../schema/schema-parts.ts";
@@ -27,7 +28,7 @@ export const volume = record({
   endpoint: z
     .string("the URL of the server")
     .regex(/^https?:\/\/[^\s?#]+$/, "the URL of the server, such as https://minio.example:9000")
-    .describe("For S3 and Azure Blob: the server, if it is not the cloud's own.")
+    .describe("For a bucket: the server, if it is not the cloud's own.")
     .optional(),
   user: z
     .string(ONE_LINE)
@@ -42,6 +43,12 @@ export const volume = record({
     .regex(SECRET_NAME_PATTERN, SECRET_NAME)
     .describe(
       "The secret that has the password, from the job file, your environment or the mesh. Default: VOLUME_PASSWORD.",
+    )
+    .optional(),
+  identity: z
+    .boolean("true or false")
+    .describe(
+      "For a bucket: use the machine's own cloud identity, if the pool has `cloudIdentity`. Default: false.",
     )
     .optional(),
   readOnly: z
@@ -74,3 +81,19 @@ export function areMountOptions(options: string): boolean {
   }
   return true;
 }
+
+const BUCKET = "s3://BUCKET/FOLDER, gs://BUCKET/FOLDER or azblob://ACCOUNT/CONTAINER/FOLDER";
+
+export const bucketAddress = readable(
+  (written) =>
+    BUCKET_KINDS.some((kind) => kind === parseVolumeUrl(written)?.kind) && !/\/\.\.?(?:\/|$)/.test(written)
+      ? written
+      : null,
+  () => BUCKET,
+);
+
+/** A bucket that is not mounted, with its credentials as for a volume. */
+export const bucketShape = {
+  url: bucketAddress.describe(`${BUCKET}.`),
+  ...volume.pick({ endpoint: true, user: true, secret: true, identity: true }).shape,
+};

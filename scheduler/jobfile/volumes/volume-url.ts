@@ -4,7 +4,7 @@ import type { Volume } from "../../model/job/volume.ts";
 export type UrlVolume = Pick<Volume, "kind" | "source" | "endpoint" | "user">;
 
 export const VOLUME_URL_ALLOWED =
-  "s3://BUCKET/FOLDER, azblob://ACCOUNT/CONTAINER, smb://SERVER/SHARE, nfs://SERVER/EXPORT, node://NODE/FOLDER, fileserver://NAME/FOLDER, the https:// URL of an Azure " +
+  "s3://BUCKET/FOLDER, gs://BUCKET/FOLDER, azblob://ACCOUNT/CONTAINER, smb://SERVER/SHARE, nfs://SERVER/EXPORT, node://NODE/FOLDER, fileserver://NAME/FOLDER, the https:// URL of an Azure " +
   "container or file share, or an absolute path on the node";
 
 const PATTERNS: readonly (readonly [
@@ -13,8 +13,11 @@ const PATTERNS: readonly (readonly [
 ])[] = [
   [/^(?<path>\/(?!\/).*)$/, ({ path = "" }) => ({ kind: "folder", source: path })],
   [
-    /^s3:\/\/(?<bucket>[\w.-]+)(?<folder>\/.*)?$/,
-    ({ bucket, folder }) => ({ kind: "s3", source: joined(bucket, folder) }),
+    /^(?<scheme>s3|gs):\/\/(?<bucket>[\w.-]+)(?<folder>\/.*)?$/,
+    ({ scheme, bucket, folder }) => ({
+      kind: scheme === "gs" ? "gcs" : "s3",
+      source: joined(bucket, folder),
+    }),
   ],
   [
     /^azblob:\/\/(?<account>[^/:@]+)\/(?<container>[^/]+)(?<folder>\/.*)?$/,

@@ -6,7 +6,13 @@ import { FIRST_PART_FOLDER, POOL_FOLDER, type Volume } from "../../model/job/vol
 import { FILE_SERVER_FOLDER } from "../../model/data/file-server.ts";
 import { volumeSecretName } from "../../model/secrets/secret.ts";
 import type { mountVolumes } from "../schema/resource-schema.ts";
-import { areMountOptions, MOUNT_OPTIONS_ALLOWED, type volume, type volumes } from "./volume-schema.ts";
+import {
+  areMountOptions,
+  bucketAddress,
+  MOUNT_OPTIONS_ALLOWED,
+  type volume,
+  type volumes,
+} from "./volume-schema.ts";
 import { parseVolumeUrl } from "./volume-url.ts";
 
 /** A volume without its password. It has exactly one of `url`, `rclone` and `command`. */
@@ -17,6 +23,7 @@ export interface NormalisedVolume {
   readonly endpoint?: string;
   readonly user?: string;
   readonly secret?: string;
+  readonly identity?: true;
   readonly readOnly?: true;
   readonly options?: string;
 }
@@ -46,7 +53,20 @@ export function volumesOf(file: GivenVolumes): Readonly<Record<string, Normalise
       const known = secret ?? (needsPassword ? SECRET_DEFAULT : undefined);
       const readOnly = others.readOnly === true ? (true as const) : undefined;
       const { options } = others;
-      return [path, defined({ url, rclone, command, endpoint, user, secret: known, readOnly, options })];
+      return [
+        path,
+        defined({
+          url,
+          rclone,
+          command,
+          endpoint,
+          user,
+          secret: known,
+          identity: others.identity || undefined,
+          readOnly,
+          options,
+        }),
+      ];
     }),
   );
 }
@@ -61,7 +81,7 @@ export function volumePasswordsOf(file: GivenVolumes): readonly (readonly [strin
 /** The volumes for the nodes. Their passwords refer to secrets of the mesh until the caller gives them other values. */
 export function toVolumes(volumes: Readonly<Record<string, NormalisedVolume>>): readonly Volume[] {
   return Object.entries(volumes).map(([path, volume]) => {
-    const { url, rclone = "", command, secret, user, endpoint, readOnly, options } = volume;
+    const { url, rclone = "", command, secret, user, endpoint, identity, readOnly, options } = volume;
     const what =
       url !== undefined
         ? parseVolumeUrl(url)
@@ -69,9 +89,16 @@ export function toVolumes(volumes: Readonly<Record<string, NormalisedVolume>>): 
           ? ({ kind: "rclone", source: rclone } as const)
           : ({ kind: "command", source: command } as const);
     if (what === null) throw new Error(`a normalised job is checked, and has no volume ${url}`);
-    const given = defined({ user, endpoint, readOnly, options });
+    const given = defined({ user, endpoint, identity, readOnly, options });
     return { ...what, ...given, path, ...(secret !== undefined && { password: { kept: secret } }) };
   });
+}
+
+/** @param property of the job file. No volume has an absolute path, so this names its secret. */
+export function toBucket(property: string, written: string | z.infer<typeof volume>): Volume {
+  const [bucket] = toVolumes(volumesOf({ volumes: { [property]: written } }) ?? {});
+  if (bucket === undefined) throw new Error(`a normalised job has a bucket in ${property}`);
+  return { ...bucket, path: `/${property}` };
 }
 
 /** What is wrong with the volumes together, or with one whose properties do not fit each other. */
@@ -87,6 +114,8 @@ export function faultsOfVolumes(file: GivenVolumes): readonly Fault[] {
     if (isWithin(path, FIRST_PART_FOLDER)) return fault(path, "another folder: gpumesh uses this name");
     if (isWithin(path, POOL_FOLDER))
       return fault(path, "another folder: this one is reserved for the pool's volumes");
+    if (volume.identity && (!bucketAddress.safeParse(url).success || (password ?? secret) !== undefined))
+      return fault("identity", "it only for a bucket without a password or secret");
     if (password !== undefined && secret !== undefined) return fault("password and secret", "one of the two");
     if (password !== undefined && rclone === undefined && /[\r\n]/.test(password))
       return fault("a password of several lines", "one line");

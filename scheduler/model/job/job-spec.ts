@@ -327,6 +327,17 @@ export const jobSpec = z.object({
       attempt: count.exactOptional(),
     })
     .exactOptional(),
+  /** The exported checkpoint from which the job starts while it has none of its own. Format 5, as the next. */
+  resumeBucket: volume.exactOptional(),
+  /** The job's results go to this bucket, and its checkpoints at this interval. */
+  export: z
+    .object({
+      bucket: volume,
+      everySeconds: count,
+      /** All nodes have one folder, so their files make one tree. */
+      merge: z.boolean(),
+    })
+    .exactOptional(),
   /** Patterns as in .gitignore, for entries of the checkpoint directory that no snapshot has. Format 4. */
   checkpointExclude: listOf(text).exactOptional(),
   /** At its time limit the job is requeued if the attempt has made a checkpoint; absent if it fails. Format 3. */

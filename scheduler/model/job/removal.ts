@@ -61,6 +61,7 @@ export function inShort(job: JobRecord): JobRecord {
   // Nodes ask which code, data, items and environments they must still keep.
   const { code, data, items, uploadedEnvironment } = job.spec;
   const stored = {
+    ...(job.spec.export && { export: job.spec.export }),
     ...(code && { code }),
     ...(data && { data }),
     ...(items && { items }),

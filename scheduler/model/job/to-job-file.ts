@@ -42,6 +42,8 @@ const LEFT_OUT = [
   "alternatives",
   "after",
   "resumes",
+  "resumeBucket",
+  "export",
 ] as const;
 
 /** The job as a job file in YAML, without default values. A comment names the properties that it lacks. */

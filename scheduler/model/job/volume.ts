@@ -4,7 +4,17 @@ import type { Attempt, JobSpec } from "./job.ts";
 import type { SecretValue } from "../secrets/secret.ts";
 
 /** What nodes can mount; each kind has a file in `daemon/volumes/`. */
-export const VOLUME_KINDS = ["s3", "azureBlob", "smb", "nfs", "folder", "node", "rclone", "command"] as const;
+export const VOLUME_KINDS = [
+  "s3",
+  "gcs",
+  "azureBlob",
+  "smb",
+  "nfs",
+  "folder",
+  "node",
+  "rclone",
+  "command",
+] as const;
 export type VolumeKind = (typeof VOLUME_KINDS)[number];
 
 /** Storage that each node of a job mounts before any rank starts. */
@@ -23,9 +33,18 @@ export interface Volume {
   readonly user?: string;
   /** What belongs to the user. For rclone it is the text of a configuration file. Absent without credentials. */
   readonly password?: SecretValue;
+  /** For a bucket: the machine's own cloud identity stands for user and password. Format 5, as the kind `gcs`. */
+  readonly identity?: true;
   readonly readOnly?: true;
   /** Options of the file system, separated by commas, for kinds that the kernel mounts. */
   readonly options?: string;
+}
+
+export const BUCKET_KINDS: readonly VolumeKind[] = ["s3", "gcs", "azureBlob"];
+
+/** The job's volumes, and the buckets to which it exports and from which it resumes. */
+export function listStorage(spec: Pick<JobSpec, "volumes" | "export" | "resumeBucket">): readonly Volume[] {
+  return [...(spec.volumes ?? []), spec.export?.bucket, spec.resumeBucket].filter((one) => one !== undefined);
 }
 
 /** Where a job's mount root has the volumes of its pool. A job has no volumes of its own there. */
@@ -72,6 +91,7 @@ export const volume: z.ZodType<Volume> = z.object({
   endpoint: text.exactOptional(),
   user: text.exactOptional(),
   password: secretValue.exactOptional(),
+  identity: z.literal(true).exactOptional(),
   readOnly: z.literal(true).exactOptional(),
   options: text.exactOptional(),
 });

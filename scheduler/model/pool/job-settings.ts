@@ -22,6 +22,8 @@ export const jobSettings = z.object({
   epilog: poolCommand.exactOptional(),
   /** The default of jobs; absent for UUIDs. Format 4. */
   gpuIds: z.literal("index").exactOptional(),
+  /** Volumes and buckets of jobs may use the cloud identity of the pool's machines. Format 5. */
+  cloudIdentity: z.literal(true).exactOptional(),
   /** Absent if a job can open only its own GPUs. */
   constrainGpus: z.literal(false).exactOptional(),
 });

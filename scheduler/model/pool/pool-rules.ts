@@ -3,6 +3,7 @@ import type { Fault } from "../fault.ts";
 import { poolId } from "../ids.ts";
 import { priorityPoints, type JobSpec, type Priority } from "../job/job.ts";
 import { durationSeconds } from "../text/duration.ts";
+import { describeProperties } from "../text/properties.ts";
 import { span } from "../text/span.ts";
 import type { PoolsSettings } from "./pool.ts";
 
@@ -84,13 +85,6 @@ export function withLongestTime(mesh: Pools, spec: JobSpec): JobSpec {
     maxRunSeconds: timeSeconds,
     fromPool: { ...spec.fromPool, time: exactSpan(timeSeconds) },
   };
-}
-
-/** Such as `time: 4h, gpus: 1`. */
-export function describeProperties(properties: JobDefaults = {}): string {
-  return Object.entries(properties)
-    .map(([name, value]) => `${name}: ${typeof value === "string" ? value : JSON.stringify(value)}`)
-    .join(", ");
 }
 
 /** As the pool file writes them. */

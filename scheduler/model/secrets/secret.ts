@@ -1,5 +1,5 @@
 import type { JobSpec } from "../job/job.ts";
-import type { Volume } from "../job/volume.ts";
+import { listStorage, type Volume } from "../job/volume.ts";
 
 /** A variable of commands whose value only the leader can read. The leader sends it to the nodes that run the commands. */
 export type Secret = { readonly name: string } & SecretValue;
@@ -31,17 +31,17 @@ export const REGISTRY_PASSWORD = "containerSettings.imageSourceRegistry.credenti
 
 /** Where the secret stands in the job. */
 export function placeOfSecret(name: string): string {
+  if (name.startsWith(`${SECRET_PREFIX}/`)) return name.slice(SECRET_PREFIX.length + 1);
   return name === REGISTRY_PASSWORD || isVolumeSecret(name) ? name : `secrets.${name}`;
 }
 
 /** All secrets of the job. */
-export function secretsIn({
-  secrets = [],
-  container,
-  volumes = [],
-}: Pick<JobSpec, "secrets" | "container" | "volumes">): readonly Secret[] {
+export function secretsIn(
+  spec: Pick<JobSpec, "secrets" | "container" | "volumes" | "export" | "resumeBucket">,
+): readonly Secret[] {
+  const { secrets = [], container } = spec;
   const login = container?.login;
-  const ofVolumes = volumes.flatMap((volume) =>
+  const ofVolumes = listStorage(spec).flatMap((volume) =>
     volume.password === undefined ? [] : [{ name: volumeSecretName(volume), ...volume.password }],
   );
   const ofImage = login === undefined ? [] : [{ name: REGISTRY_PASSWORD, ...login.password }];
@@ -50,20 +50,21 @@ export function secretsIn({
 
 /** The spec with other values for its secrets. */
 export function withValues(spec: JobSpec, valueOf: (secret: Secret) => SecretValue): JobSpec {
-  const { secrets, container, volumes } = spec;
+  const { secrets, container, volumes, resumeBucket } = spec;
   const login = container?.login;
-  if (login === undefined && secrets === undefined && volumes === undefined) return spec;
+  if (login === undefined && secrets === undefined && listStorage(spec).length === 0) return spec;
+  const withPassword = (volume: Volume): Volume =>
+    volume.password === undefined
+      ? volume
+      : { ...volume, password: valueOf({ name: volumeSecretName(volume), ...volume.password }) };
   const password = login && valueOf({ name: REGISTRY_PASSWORD, ...login.password });
   return {
     ...spec,
     ...(secrets && { secrets: secrets.map((secret) => ({ name: secret.name, ...valueOf(secret) })) }),
     ...(login && password && { container: { ...container, login: { ...login, password } } }),
-    ...(volumes && {
-      volumes: volumes.map((volume) => {
-        if (volume.password === undefined) return volume;
-        return { ...volume, password: valueOf({ name: volumeSecretName(volume), ...volume.password }) };
-      }),
-    }),
+    ...(volumes && { volumes: volumes.map(withPassword) }),
+    ...(resumeBucket && { resumeBucket: withPassword(resumeBucket) }),
+    ...(spec.export && { export: { ...spec.export, bucket: withPassword(spec.export.bucket) } }),
   };
 }
 

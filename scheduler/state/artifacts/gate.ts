@@ -93,6 +93,7 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
   if (job === undefined)
     return isPurged(view, jobId(number)) ? DELETE : keep("the state does not know the job");
   if (job.removed !== undefined) return DELETE;
+  if (kind === "job" && view.files.exporting.has(job.id)) return keep("they are not exported yet");
   if (kind === "job")
     return "endedAt" in job.state && !lookup.isInput(job.id)
       ? { kind: "retention", ageMs: Math.max(0, now - instantAfter(view, job.state.endedAt, 0)) }

@@ -1,4 +1,5 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
+import { isExportOpen, type JobExport } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { resultsKey, type JobResults } from "../../model/job/results.ts";
 import type { Copies } from "../../model/copies.ts";
@@ -9,6 +10,9 @@ export interface FileView {
   readonly copied: ReadonlyMap<JobId, JobResults>;
   /** By the id of the artifact. */
   readonly copies: ReadonlyMap<string, Copies>;
+  readonly exports: ReadonlyMap<JobId, JobExport>;
+  /** The jobs for which `isExportOpen` holds. */
+  readonly exporting: ReadonlyMap<JobId, JobRecord>;
   /** Rises when a node has reported a lost or found copy. It is no part of the replicated state. */
   readonly audits: number;
   /** The jobs with results at risk, by the machine that made them. No set is empty. */
@@ -28,12 +32,14 @@ export class FileRecords implements FileView {
   readonly atRisk = new Map<NodeId, Set<JobId>>();
   readonly readers = new Map<JobId, JobRecord>();
   readonly owners = new Map<string, JobId[]>();
+  readonly exports = new Map<JobId, JobExport>();
+  readonly exporting = new Map<JobId, JobRecord>();
   audits = 0;
   readonly #copiesOn = new Map<NodeId, Set<string>>();
   readonly #resultsOn = new Map<NodeId, Set<string>>();
-  readonly #onChange: (key: `${"results" | "copies"}/${string}`) => void;
+  readonly #onChange: (key: `${"results" | "copies" | "export"}/${string}`) => void;
 
-  constructor(onChange: (key: `${"results" | "copies"}/${string}`) => void) {
+  constructor(onChange: (key: `${"results" | "copies" | "export"}/${string}`) => void) {
     this.#onChange = onChange;
   }
 
@@ -51,6 +57,14 @@ export class FileRecords implements FileView {
   remove(job: JobId): void {
     this.#indexResults(job, false);
     if (this.copied.delete(job)) this.#onChange(`results/${job}`);
+    if (this.exports.delete(job)) this.#onChange(`export/${job}`);
+  }
+
+  putExport(done: JobExport): void {
+    this.exports.set(done.job, done);
+    const job = this.exporting.get(done.job);
+    if (job !== undefined && !isExportOpen(job, done)) this.exporting.delete(job.id);
+    this.#onChange(`export/${done.job}`);
   }
 
   putCopies(copies: Copies): void {
@@ -69,6 +83,8 @@ export class FileRecords implements FileView {
     const reads = !isTerminal(job.state) && (job.spec.inputsFrom ?? job.steps) !== undefined;
     if (reads) this.readers.set(job.id, job);
     else this.readers.delete(job.id);
+    if (isExportOpen(job, this.exports.get(job.id))) this.exporting.set(job.id, job);
+    else this.exporting.delete(job.id);
     if (before?.spec === job.spec && before.steps === job.steps) return;
     const [old, present] = [namedDigests(before), namedDigests(job)];
     for (const id of old.difference(present)) {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
+import { given } from "../../../../scheduler/model/defined.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { JobDefaults } from "../../../../scheduler/model/pool/pool-rules.ts";
@@ -26,6 +27,8 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   readonly inContainer: boolean;
   /** All nodes must work in one folder. Undefined for a gang that leaves this to its pool. */
   readonly shared: boolean | undefined;
+  /** The job's results go to a bucket, so it needs a folder of its own. Undefined if it leaves this to its pool. */
+  readonly exports?: boolean | undefined;
   /** The job enters the folder by itself on a node that has it, so a guess need not tie it to the folder. */
   readonly triesFolder?: boolean;
   /** Where the job would need a copy of the folder, it gets an empty one. */
@@ -49,6 +52,7 @@ export function requestFromOptions(
     setup,
     workdir,
     shared,
+    export: exported,
   } = withSettings(flags, flags);
   return {
     ...findFolderNeed(cwd, {
@@ -63,6 +67,7 @@ export function requestFromOptions(
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom: [inputsFrom].flat().map(String),
     shared: isGang && shared === undefined ? undefined : shared === true,
+    exports: given(exported, Boolean),
     inContainer: image !== undefined,
   };
 }
@@ -96,15 +101,26 @@ export async function findWorkingDirectory(
   mesh: Mesh,
   request: PlaceRequest,
 ): Promise<WorkingDirectory> {
-  if (request.shared === undefined && (await sharesByDefault(mesh, request.nodes)))
-    return {
-      ...(await findWorkingDirectory(cli, mesh, { ...request, shared: true })),
-      sharesByDefault: true,
-    };
-  if (!request.shared) return placeWithCheckpoint(cli, mesh, request);
+  const defaults = await readDefaults(mesh, request.nodes);
+  const shared = request.shared ?? defaults["shared"] === true;
+  const exports = request.exports ?? Boolean(defaults["export"]);
+  const place = await (shared || exports ? placeInOwnFolder : placeWithCheckpoint)(cli, mesh, {
+    ...request,
+    exports,
+  });
+  return shared && request.shared === undefined ? { ...place, sharesByDefault: true } : place;
+}
+
+/** For a job that shares or exports its folder. For sharing alone, a folder that the nodes share already will do. */
+async function placeInOwnFolder(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<WorkingDirectory> {
   const { nodes, upload, workdir = filePath(".", cli.cwd) } = request;
   const isHere = isFolder(cli, workdir);
-  if (upload !== true && isHere && (await isShared(mesh, nodes, callerPath(cli, shownPath(workdir))))) {
+  if (
+    !request.exports &&
+    upload !== true &&
+    isHere &&
+    (await isShared(mesh, nodes, callerPath(cli, shownPath(workdir))))
+  ) {
     const place = await placeWithCheckpoint(cli, mesh, { ...request, workdir, isGuess: false });
     return place.kind === "there" ? { ...place, isShared: true } : place;
   }
@@ -116,9 +132,9 @@ export async function findWorkingDirectory(
   return place.kind === "anywhere" ? { ...place, kind: "empty" } : place;
 }
 
-async function sharesByDefault(mesh: Mesh, { pools: [pool] }: JobNodes): Promise<boolean> {
+async function readDefaults(mesh: Mesh, { pools: [pool] }: JobNodes): Promise<JobDefaults> {
   const { defaultsJson = "{}" } = (await mesh.pools()).find(({ name }) => name === pool) ?? {};
-  return (JSON.parse(defaultsJson) as JobDefaults)["shared"] === true;
+  return JSON.parse(defaultsJson) as JobDefaults;
 }
 
 async function placeWithCheckpoint(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<WorkingDirectory> {

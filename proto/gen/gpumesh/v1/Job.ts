@@ -9,6 +9,7 @@ import type { Invocation as _gpumesh_v1_Invocation, Invocation__Output as _gpume
 import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from '../../gpumesh/v1/CheckpointStatus.ts';
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from '../../gpumesh/v1/JobPause.ts';
 import type { Goodput as _gpumesh_v1_Goodput, Goodput__Output as _gpumesh_v1_Goodput__Output } from '../../gpumesh/v1/Goodput.ts';
+import type { ExportStatus as _gpumesh_v1_ExportStatus, ExportStatus__Output as _gpumesh_v1_ExportStatus__Output } from '../../gpumesh/v1/ExportStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -150,6 +151,10 @@ export interface Job {
    * The work that would be lost if it ended now, in words. Only GetJob sets it, while the job or a task runs.
    */
   'unsavedWork'?: (string);
+  /**
+   * Absent for a job without an export.
+   */
+  'export'?: (_gpumesh_v1_ExportStatus | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -160,6 +165,7 @@ export interface Job {
   '_gpus'?: "gpus";
   '_idleWarning'?: "idleWarning";
   '_unsavedWork'?: "unsavedWork";
+  '_export'?: "export";
 }
 
 export interface Job__Output {
@@ -301,6 +307,10 @@ export interface Job__Output {
    * The work that would be lost if it ended now, in words. Only GetJob sets it, while the job or a task runs.
    */
   'unsavedWork'?: (string);
+  /**
+   * Absent for a job without an export.
+   */
+  'export'?: (_gpumesh_v1_ExportStatus__Output | null);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -311,4 +321,5 @@ export interface Job__Output {
   '_gpus'?: "gpus";
   '_idleWarning'?: "idleWarning";
   '_unsavedWork'?: "unsavedWork";
+  '_export'?: "export";
 }

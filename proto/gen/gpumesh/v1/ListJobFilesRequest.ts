@@ -12,6 +12,11 @@ export interface ListJobFilesRequest {
    * List the newest replicated checkpoint instead, as one tree.
    */
   'checkpoint'?: (boolean);
+  /**
+   * With `checkpoint`: the one of this name instead, for an export.
+   */
+  'checkpointName'?: (string);
+  '_checkpointName'?: "checkpointName";
 }
 
 export interface ListJobFilesRequest__Output {
@@ -24,4 +29,9 @@ export interface ListJobFilesRequest__Output {
    * List the newest replicated checkpoint instead, as one tree.
    */
   'checkpoint': (boolean);
+  /**
+   * With `checkpoint`: the one of this name instead, for an export.
+   */
+  'checkpointName'?: (string);
+  '_checkpointName'?: "checkpointName";
 }

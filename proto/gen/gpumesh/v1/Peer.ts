@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { AppendLogsReply as _gpumesh_v1_AppendLogsReply, AppendLogsReply__Output as _gpumesh_v1_AppendLogsReply__Output } from '../../gpumesh/v1/AppendLogsReply.ts';
 import type { AppendLogsRequest as _gpumesh_v1_AppendLogsRequest, AppendLogsRequest__Output as _gpumesh_v1_AppendLogsRequest__Output } from '../../gpumesh/v1/AppendLogsRequest.ts';
+import type { BucketReply as _gpumesh_v1_BucketReply, BucketReply__Output as _gpumesh_v1_BucketReply__Output } from '../../gpumesh/v1/BucketReply.ts';
+import type { BucketRequest as _gpumesh_v1_BucketRequest, BucketRequest__Output as _gpumesh_v1_BucketRequest__Output } from '../../gpumesh/v1/BucketRequest.ts';
 import type { CaptureDirectoryReply as _gpumesh_v1_CaptureDirectoryReply, CaptureDirectoryReply__Output as _gpumesh_v1_CaptureDirectoryReply__Output } from '../../gpumesh/v1/CaptureDirectoryReply.ts';
 import type { CaptureDirectoryRequest as _gpumesh_v1_CaptureDirectoryRequest, CaptureDirectoryRequest__Output as _gpumesh_v1_CaptureDirectoryRequest__Output } from '../../gpumesh/v1/CaptureDirectoryRequest.ts';
 import type { CertifyPortReply as _gpumesh_v1_CertifyPortReply, CertifyPortReply__Output as _gpumesh_v1_CertifyPortReply__Output } from '../../gpumesh/v1/CertifyPortReply.ts';
@@ -682,6 +684,21 @@ export interface PeerClient extends grpc.Client {
   tunnel(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput__Output>;
   tunnel(options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput__Output>;
   
+  /**
+   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does. Format 5.
+   */
+  WorkOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  WorkOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  WorkOnBucket(argument: _gpumesh_v1_BucketRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  WorkOnBucket(argument: _gpumesh_v1_BucketRequest, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does. Format 5.
+   */
+  workOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  workOnBucket(argument: _gpumesh_v1_BucketRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  workOnBucket(argument: _gpumesh_v1_BucketRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  workOnBucket(argument: _gpumesh_v1_BucketRequest, callback: grpc.requestCallback<_gpumesh_v1_BucketReply__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface PeerHandlers extends grpc.UntypedServiceImplementation {
@@ -896,6 +913,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   Tunnel: grpc.handleBidiStreamingCall<_gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput>;
   
+  /**
+   * Copies files of a job to a bucket, or finds a checkpoint there. It takes as long as that does. Format 5.
+   */
+  WorkOnBucket: grpc.handleUnaryCall<_gpumesh_v1_BucketRequest__Output, _gpumesh_v1_BucketReply>;
+  
 }
 
 export interface PeerDefinition extends grpc.ServiceDefinition {
@@ -948,4 +970,5 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   Shell: MethodDefinition<_gpumesh_v1_ShellInput, _gpumesh_v1_ShellOutput, _gpumesh_v1_ShellInput__Output, _gpumesh_v1_ShellOutput__Output>
   Testify: MethodDefinition<_gpumesh_v1_TestifyRequest, _gpumesh_v1_Testimony, _gpumesh_v1_TestifyRequest__Output, _gpumesh_v1_Testimony__Output>
   Tunnel: MethodDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput__Output>
+  WorkOnBucket: MethodDefinition<_gpumesh_v1_BucketRequest, _gpumesh_v1_BucketReply, _gpumesh_v1_BucketRequest__Output, _gpumesh_v1_BucketReply__Output>
 }

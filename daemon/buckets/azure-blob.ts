@@ -1,21 +1,4 @@
 import { createHmac } from "node:crypto";
-import { remoteMountCommand, RCLONE_NEEDS } from "./rclone.ts";
-import type { Tool } from "./tool.ts";
-
-/** A mount cannot get a new signature, so this outlasts the longest time limit. It ends with the account key. */
-const SIGNED_MS = 11 * 365 * 24 * 3_600_000;
-
-export const azureBlobByRclone: Tool = {
-  ...RCLONE_NEEDS,
-  mounting: async ({ source, endpoint, user = "", readOnly }, password, place) => {
-    // rclone took this option for a part of a host name until version 1.60, and takes it for a URL since then.
-    const account =
-      endpoint === undefined
-        ? { account: user, key: password }
-        : { sas_url: `${endpoint}?${accountSignature(user, password, Date.now() + SIGNED_MS)}` };
-    return remoteMountCommand({ type: "azureblob", ...account }, source, readOnly, place);
-  },
-};
 
 /**
  * Signs access to all blobs of the account, as learn.microsoft.com/rest/api/storageservices/create-account-sas has it.

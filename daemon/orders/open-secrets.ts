@@ -1,4 +1,5 @@
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import { listStorage } from "../../scheduler/model/job/volume.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
 import type { PoolSettings } from "../../scheduler/model/pool/pool.ts";
 import {
@@ -13,7 +14,10 @@ import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
 import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
 
 /** The present values of the job's secrets, for its nodes only; null for a job without secrets. */
-export function secretsOfJob(view: StateView, { requestId, spec }: JobRecord): Secrets | null {
+export function secretsOfJob(
+  view: StateView,
+  { requestId, spec }: Pick<JobRecord, "requestId" | "spec">,
+): Secrets | null {
   const secrets = secretsIn(spec);
   if (secrets.length === 0) return null;
   const owner = ownerOfJob(requestId);
@@ -24,10 +28,7 @@ export function secretsOfJob(view: StateView, { requestId, spec }: JobRecord): S
     values[secret.name] = value;
   }
   const { [REGISTRY_PASSWORD]: password = "", ...others } = values;
-  const ofVolumes = (spec.volumes ?? []).map((volume) => [
-    volume.path,
-    others[volumeSecretName(volume)] ?? "",
-  ]);
+  const ofVolumes = listStorage(spec).map((volume) => [volume.path, others[volumeSecretName(volume)] ?? ""]);
   const variables = Object.entries(others).filter(([name]) => !isVolumeSecret(name));
   return {
     values: Object.fromEntries(variables),

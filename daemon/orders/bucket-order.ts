@@ -1,0 +1,40 @@
+import type { BucketReply__Output } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
+import { describeFault } from "../../scheduler/model/fault.ts";
+import type { NodeId } from "../../scheduler/model/ids.ts";
+import type { BucketOrder } from "../../scheduler/model/job/export.ts";
+import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { Volume } from "../../scheduler/model/job/volume.ts";
+import { allowsIdentity, identityFault, whyNoExporter } from "../../scheduler/state/files/exports.ts";
+import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { Peers } from "../mesh/peers.ts";
+import { secretsOfJob } from "./open-secrets.ts";
+
+/** Has a node work on a bucket with the job's credentials. Every failure is in the reply. */
+export async function orderBucketTask(
+  {
+    view,
+    peers,
+    signal,
+  }: { readonly view: StateView; readonly peers: Pick<Peers, "connection">; readonly signal: AbortSignal },
+  job: Pick<JobRecord, "requestId" | "spec"> & { readonly id: number },
+  {
+    bucket,
+    task,
+    node,
+  }: { readonly bucket: Volume; readonly task: BucketOrder["task"]; readonly node: NodeId | undefined },
+): Promise<BucketReply__Output> {
+  const failed = (failure: string): BucketReply__Output => ({ failure, isDenied: false, found: "" });
+  const { fault, volumes } = secretsOfJob(view, job) ?? {};
+  if (fault) return failed(fault);
+  if (bucket.identity && !allowsIdentity(view.mesh, job.spec.pool))
+    return failed(describeFault(identityFault(job.spec.pool)));
+  const peer = node && peers.connection(node)?.peer;
+  if (!peer) return failed(whyNoExporter(bucket));
+  const order: BucketOrder = { bucket, password: volumes?.[bucket.path] ?? "", job: job.id, task };
+  return new Promise((resolve) => {
+    const call = peer.workOnBucket({ orderJson: JSON.stringify(order) }, (error, reply) =>
+      resolve(reply ?? failed(`node ${node} did not finish: ${error?.details}`)),
+    );
+    signal.addEventListener("abort", () => call.cancel(), { once: true });
+  });
+}

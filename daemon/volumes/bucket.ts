@@ -1,0 +1,21 @@
+import { identityVariables, remoteOptions } from "../buckets/remote-options.ts";
+import { RCLONE_NEEDS, remoteMountCommand } from "./rclone.ts";
+import type { Tool } from "./tool.ts";
+
+/** S3 and everything that speaks its protocol, Google Cloud Storage, and Azure Blob. */
+export const bucketByRclone: Tool = {
+  ...RCLONE_NEEDS,
+  mounting: async (volume, password, place) => {
+    const mounting = remoteMountCommand(
+      remoteOptions(volume, password),
+      volume.source,
+      volume.readOnly,
+      place,
+    );
+    const variables = Object.entries(identityVariables(volume)).map((pair) => pair.join("="));
+    const withVariables = (argv: readonly string[] = []) => ["env", ...variables, ...argv];
+    return variables.length === 0
+      ? mounting
+      : { ...mounting, argv: withVariables(mounting.argv), existence: withVariables(mounting.existence) };
+  },
+};

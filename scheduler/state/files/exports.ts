@@ -1,0 +1,105 @@
+import type { Fault } from "../../model/fault.ts";
+import { nodeId, poolId, type NodeId } from "../../model/ids.ts";
+import { bucketUrl, EXPORT_KIND, findFinalAttempt, type ExportTask } from "../../model/job/export.ts";
+import { isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { listStorage, type Volume } from "../../model/job/volume.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { located } from "../artifacts/holders.ts";
+import { isPermanent } from "../artifacts/placement.ts";
+import { retainedUntil } from "../artifacts/retention.ts";
+import { isWhole } from "../checkpoints.ts";
+import type { StateView } from "../state-view.ts";
+
+const pad = (number: number): string => String(number).padStart(5, "0");
+
+/** No other job of any mesh has this folder. */
+export function exportFolder({ files, mesh }: StateView, { id, spec }: JobRecord): string {
+  return files.exports.get(id)?.folder ?? `${spec.name}-${id}-${mesh?.id.replaceAll("-", "").slice(-6)}`;
+}
+
+/** The step of an open export that is due at `now` (Unix ms); null for none. Names of later copies sort later. */
+export function nextExportTask(view: StateView, job: JobRecord, now: number): ExportTask | null {
+  const { isChecked, checkpoint: last, problem } = view.files.exports.get(job.id) ?? {};
+  if (!isChecked) return { kind: "check" };
+  const attempt = findFinalAttempt(job);
+  const newest = job.steps?.findLast(
+    (step) => isWhole(step) && step.verdict !== "skipped" && step.gang?.split === undefined,
+  );
+  // A lost checkpoint must not keep the results from the bucket.
+  const isReadable =
+    newest !== undefined &&
+    newest.parts.length > 0 &&
+    now < retainedUntil(view, job) &&
+    newest.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
+  const isDue =
+    attempt !== undefined ||
+    problem !== undefined ||
+    Math.abs(now - (last?.at ?? 0)) >= (job.spec.export?.everySeconds ?? 0) * 1_000;
+  if (isReadable && isDue && newest.name !== last?.name) {
+    const number = (last?.number ?? 0) + 1;
+    const copy = `checkpoint-${pad(number)}-${formatInstant(newest.at).replaceAll(/[-:]/g, "")}`;
+    return { kind: "checkpoint", name: newest.name, number, copy };
+  }
+  if (attempt === undefined) return null;
+  const merge = job.spec.export?.merge === true;
+  return { kind: "results", attempt, merge, copy: job.reopened ? `results-${pad(attempt)}` : "results" };
+}
+
+/** The nodes that can reach the bucket for a job. A pool's machines serve only if no other node can, because they cost money. */
+export function listExporters(view: StateView, { identity }: Volume): readonly NodeId[] {
+  const able = [...view.nodes.values()]
+    .filter(({ state, leaving }) => state.kind === "ready" && state.silence === null && leaving === undefined)
+    .filter(({ facts }) =>
+      facts?.volumes?.some(({ kind, missing }) => kind === EXPORT_KIND && missing === undefined),
+    )
+    .filter(({ facts }) => !identity || allowsIdentity(view.mesh, facts?.pool ?? ""))
+    .map(({ id }) => id)
+    .toSorted();
+  const permanent = able.filter((name) => isPermanent(view, name));
+  return permanent.length > 0 ? permanent : able.slice(0, 1);
+}
+
+export function whyNoExporter({ identity }: Volume): string {
+  return `no node${identity ? " in a pool with cloudIdentity" : ""} has rclone; on a node that stays, run: apt-get install rclone`;
+}
+
+export function allowsIdentity(mesh: StateView["mesh"], pool: string): boolean {
+  return mesh?.pools?.[poolId(pool)]?.jobSettings?.cloudIdentity === true;
+}
+
+export function identityFault(pool: string): Fault {
+  return {
+    path: "identity",
+    found: "true",
+    allowed: `only once an owner has set cloudIdentity: true in the pool file of ${pool}`,
+  };
+}
+
+export function bucketFaults(view: StateView, spec: JobSpec): readonly Fault[] {
+  const usesIdentity = listStorage(spec).some(({ identity }) => identity);
+  const closed = (spec.alternatives ?? [spec]).find(
+    ({ pool }) => usesIdentity && !allowsIdentity(view.mesh, pool),
+  );
+  if (closed !== undefined) return [identityFault(closed.pool)];
+  const { bucket } = spec.export ?? {};
+  // The machines of an autoscaled pool may bring rclone.
+  if (bucket === undefined || view.cloud.plans.has(spec.pool) || listExporters(view, bucket).length > 0)
+    return [];
+  return [
+    { path: "export", found: bucketUrl(bucket), allowed: `none yet, because ${whyNoExporter(bucket)}` },
+  ];
+}
+
+/** As `ExportStatus` in jobs.proto describes it; undefined for a job without an export. */
+export function describeExport(view: StateView, job: JobRecord) {
+  if (job.spec.export === undefined) return undefined;
+  const { checkpoint, results, problem = "" } = view.files.exports.get(job.id) ?? {};
+  return {
+    url: `${bucketUrl(job.spec.export.bucket)}/${exportFolder(view, job)}`,
+    everyMs: job.spec.export.everySeconds * 1_000,
+    checkpoint: checkpoint?.copy ?? "",
+    results: results?.copy ?? "",
+    pending: isTerminal(job.state) && view.files.exporting.has(job.id),
+    problem,
+  };
+}
