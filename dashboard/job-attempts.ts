@@ -40,7 +40,7 @@ export function attemptsView({ id, state, attempts }: Job): ComponentChild {
 
 function detailsView({ reason, resumedFromMs }: Attempt): ComponentChild {
   return [
-    resumedFromMs > 0 && h("div", null, "restored the checkpoint of ", ago(resumedFromMs)),
+    resumedFromMs > 0 && h("div", null, "resumed after the save of ", ago(resumedFromMs)),
     withLinks(reason),
   ];
 }

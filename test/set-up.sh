@@ -79,6 +79,8 @@ if wants_all; then
   want fuse3 command -v fusermount3
   want samba command -v smbd
   want sshfs command -v sshfs
+  want openssh-server test -x /usr/sbin/sshd
+  want rsync command -v rsync
   want tmux command -v tmux
   want environment-modules test -d /usr/share/modules
   want chromium command -v chromium

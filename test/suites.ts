@@ -44,7 +44,7 @@ const PROJECT_FILES = "test/{tidy,docs}.test.ts";
 /** A gang loses a node, and resumes from its checkpoint. */
 const NODE_LOSS_FILES = "test/cluster/storage/checkpoints.test.ts";
 /** They only run jobs, so one mesh serves them all. */
-const SHARED_MESH_FILES = "test/cluster/jobs/{bad-commands,jobs,on-hang.ci,rerun.ci,stacks}.test.ts";
+const SHARED_MESH_FILES = "test/cluster/jobs/{bad-commands,jobs,on-hang.ci,rerun.ci,ssh,stacks}.test.ts";
 const FULL_DISK_FILES = "test/cluster/storage/full-disk.storage.test.ts";
 
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [

@@ -18,6 +18,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import datetime
 import hashlib
 import http.client
 import json
@@ -34,7 +35,7 @@ import unicodedata
 import urllib.parse
 import uuid
 import warnings
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from pathlib import Path
 from typing import Any
 
@@ -58,6 +59,9 @@ class GpumeshError(Exception):
         super().__init__(message)
         self.code = code
 
+    def __reduce__(self):
+        return type(self), (self.code, str(self))
+
 
 class JobRefused(GpumeshError):
     """A job file with faults. Each fault has `path`, `found` and `allowed`."""
@@ -69,6 +73,9 @@ class JobRefused(GpumeshError):
         ]
         super().__init__("invalid_argument", "\n".join(lines))
         self.faults = faults
+
+    def __reduce__(self):
+        return type(self), (self.faults,)
 
 
 def connect(url: str | None = None, token: str | None = None, ca_file: str | None = None) -> Mesh:
@@ -102,7 +109,7 @@ def _read_login(otherwise):
 def report(**metrics: float) -> None:
     """Says how well this trial does, e.g. report(accuracy=0.93), where its sweep finds it."""
     for name, value in metrics.items():
-        print(f"{name}={value}", flush=True)
+        print(f"{name}={value}\n", end="", flush=True)  # one write, so that the lines of threads do not mix
 
 
 def checkpointed() -> None:
@@ -137,6 +144,10 @@ class Mesh:
         self._token = token
         self._submitted: set[int] = set()
         self._tls = ssl.create_default_context(cafile=ca_file)
+        self._arguments = (url, token, ca_file and os.path.abspath(ca_file))
+
+    def __reduce__(self):
+        return type(self), self._arguments, {"_submitted": set(self._submitted)}
 
     def run(
         self,
@@ -151,6 +162,7 @@ class Mesh:
         `properties` are those of a job file, also in snake case: name, nodes, gpus, checkpoint, inputs_from and so on.
         With workdir=None, no code is uploaded.
         """
+        properties = json.loads(_to_json({name: value for name, value in properties.items() if value is not None}))
         job = {re.sub("_(.)", lambda found: found[1].upper(), name): value for name, value in properties.items()}
         for name in job.keys() & {"inputsFrom", "after"}:
             words = [job[name]] if isinstance(job[name], (int, str)) else job[name]
@@ -185,8 +197,8 @@ class Mesh:
                 return values
         return []
 
-    def submit(self, job: str | Mapping[str, Any], secrets: Mapping[str, str] | None = None) -> int:
-        """Queues a job and returns its number. `job` is a job file: a dictionary, or text in YAML or JSON."""
+    def submit(self, job: str | Path | Mapping[str, Any], secrets: Mapping[str, str] | None = None) -> int:
+        """Queues a job and returns its number. `job` is a job file: a dictionary, a Path, or YAML or JSON."""
         return self._submit("SubmitJob", "jobFile", job, secrets=secrets or {})
 
     def job(self, job: int | str) -> dict[str, Any]:
@@ -234,43 +246,32 @@ class Mesh:
 
     def files(self, job: int | str) -> list[dict[str, Any]]:
         """What the job has written: dictionaries with node, path, size and changedAtMs."""
-        listed = []
-        for message in self._stream("ListJobFiles", jobId=self._number(job)):
-            if message["fault"]:
-                raise GpumeshError("unavailable", "{}: {}".format(message["node"], message["fault"]))
-            listed += [dict(file, node=message["node"]) for file in message["files"]]
+        listed, faults = self._list_files(self._number(job))
+        if faults:
+            raise GpumeshError("unavailable", faults)
         return listed
 
-    def download(self, job: int | str, path: str, to: str | None = None, node: str | None = None) -> str:
-        """Writes one file of the job, such as model.pt, to `to`, by default its name in the working directory."""
+    def download(self, job: int | str, path: str | Path, to: str | Path | None = None, node: str | None = None) -> str:
+        """Writes one version of a file of the job, such as model.pt, to `to`, by default into the working directory."""
         job = self._number(job)
-        if node is None:
-            files = self.files(job)
-            found = [file for name in (path, "code/" + path) for file in files if file["path"] == name]
-            found = found or [file for file in files if file["path"].endswith("/" + path)]
-            if not found:
-                raise GpumeshError("not_found", f"job {job} has no file {path}; files() lists them")
-            if len({file["path"] for file in found}) > 1 and found[0]["path"] != path:
-                raise GpumeshError("invalid_argument", f"job {job} has several files {path}: give a path of files()")
-            node, path = found[0]["node"], found[0]["path"]
-        to = to or os.path.basename(path)
-        part = to + ".part"
-        with open(part, "wb") as file:
-            since = time.monotonic()
-            while True:
-                try:
-                    for message in self._stream("ReadJobFile", jobId=job, node=node, path=path, offset=file.tell()):
-                        file.write(base64.b64decode(message["data"]))
-                        since = time.monotonic()
-                    break
-                except ConnectionError:
-                    if time.monotonic() - since > _RETRY_SECONDS:
-                        raise
-        os.replace(part, to)
+        found = self._find_file(job, os.fspath(path), node)
+        name = os.path.basename(found["path"])
+        to = os.path.join(to, name) if to and os.path.isdir(to) else os.fspath(to or name)
+        part = Path(to).with_name(f".{uuid.uuid4().hex}.part")
+        try:
+            with part.open("w+b") as file:
+                file.writelines(self._read_file(job, found))
+                # A file that has only grown, such as a log, still begins with the same bytes.
+                is_same = file.tell() == found["size"] and found in self._list_files(job)[0]
+                if not is_same and not _begins_with(self._read_file(job, found), file):
+                    raise GpumeshError("aborted", f"job {job} changed {path} during the download: try again")
+            os.replace(part, to)
+        finally:
+            part.unlink(missing_ok=True)
         return to
 
-    def create_sweep(self, sweep: str | Mapping[str, Any]) -> int:
-        """Submits a sweep and returns its number. `sweep` is a sweep file: a dictionary, or text in YAML or JSON."""
+    def create_sweep(self, sweep: str | Path | Mapping[str, Any]) -> int:
+        """Submits a sweep and returns its number. `sweep` is a sweep file: a dictionary, a Path, or YAML or JSON."""
         return self._submit("CreateSweep", "sweepFile", sweep)
 
     def sweep(self, sweep: int, ranked: int = 10) -> dict[str, Any]:
@@ -308,6 +309,43 @@ class Mesh:
             raise GpumeshError("not_found", f"there is no job {job}")
         return found[0]["id"]
 
+    def _list_files(self, job):
+        """The files, and a text on the nodes that could not list theirs."""
+        messages = list(self._stream("ListJobFiles", jobId=job))
+        faults = "; ".join("{node}: {fault}".format(**message) for message in messages if message["fault"])
+        return [dict(file, node=message["node"]) for message in messages for file in message["files"]], faults
+
+    def _find_file(self, job, path, node):
+        files, faults = self._list_files(job)
+        if node is not None:
+            unlisted = {"node": node, "path": path, "size": None}
+            return next((file for file in files if (file["node"], file["path"]) == (node, path)), unlisted)
+        found = [file for name in (path, "code/" + path) for file in files if file["path"] == name]
+        found = found or [file for file in files if file["path"].endswith("/" + path)]
+        if not found and faults:
+            raise GpumeshError("unavailable", faults)
+        if not found:
+            raise GpumeshError("not_found", f"job {job} has no file {path}; files() lists them")
+        if len({file["path"] for file in found}) > 1 and found[0]["path"] != path:
+            raise GpumeshError("invalid_argument", f"job {job} has several files {path}: give a path of files()")
+        if faults:
+            warnings.warn(f"{path} comes from {found[0]['node']}, and may differ on {faults}", stacklevel=3)
+        return found[0]
+
+    def _read_file(self, job, file):
+        """Its bytes, which go on where a connection broke."""
+        offset, since = 0, time.monotonic()
+        while True:
+            try:
+                for piece in self._stream("ReadJobFile", jobId=job, node=file["node"], path=file["path"], offset=offset):
+                    data = base64.b64decode(piece["data"])
+                    offset, since = offset + len(data), time.monotonic()
+                    yield data
+                return
+            except ConnectionError:
+                if time.monotonic() - since > _RETRY_SECONDS:
+                    raise
+
     def _find_environment(self, pool):
         """The venv or conda environment of this program, if the pool's nodes have it."""
         kind = "conda" if Path(sys.prefix, "conda-meta").is_dir() else "venv" if sys.prefix != sys.base_prefix else None
@@ -338,7 +376,9 @@ class Mesh:
             return put(*offers, {"complete": True})[-1]["stored"]
 
     def _submit(self, method, field, file, **request):
-        request[field] = file if isinstance(file, str) else json.dumps(file)
+        if isinstance(file, os.PathLike):
+            file = _read_text(Path(file))
+        request[field] = file if isinstance(file, str) else _to_json(file)
         reply = self.call(method, requestId=str(uuid.uuid4()), **request)
         if reply["faults"]:
             raise JobRefused(reply["faults"])
@@ -401,7 +441,7 @@ class Mesh:
         """Repeats the call while the mesh has no leader or does not answer. `requestId` makes that safe."""
         until = time.monotonic() + _RETRY_SECONDS
         headers = {"Authorization": "Bearer " + self._token, "Content-Type": content_type}
-        body = request if isinstance(request, str) else json.dumps(request)
+        body = request if isinstance(request, str) else _to_json(request)
         while True:
             line = http.client.HTTPSConnection(self._host, self._port, context=self._tls, timeout=_SILENT_SECONDS)
             try:
@@ -418,6 +458,33 @@ class Mesh:
             if not is_passing or time.monotonic() > until:
                 raise error
             time.sleep(_PAUSE_SECONDS)
+
+
+def _to_json(value):
+    def convert(other):
+        if isinstance(other, os.PathLike):
+            return os.fspath(other)
+        if isinstance(other, datetime.timedelta):
+            return f"{other.total_seconds():.0f}s"
+        if isinstance(other, datetime.datetime):
+            return other.astimezone().isoformat(timespec="seconds")
+        if isinstance(other, (Mapping, Set, range)):
+            return dict(other) if isinstance(other, Mapping) else list(other)
+        if hasattr(other, "tolist"):  # the numbers and arrays of NumPy and PyTorch
+            return other.tolist()
+        raise TypeError(f"gpumesh cannot send a {type(other).__name__}: convert it to text, a number, a list or a dict")
+
+    return json.dumps(value, default=convert)
+
+
+def _begins_with(pieces, file):
+    file.seek(0)
+    return all(piece.startswith(file.read(len(piece))) for piece in pieces) and not file.read(1)
+
+
+def _read_text(file):
+    data = file.read_bytes()
+    return data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
 
 
 def _refusal(answer):
@@ -487,7 +554,12 @@ def _pack(folder, file):
 
 
 def _ignored_by_git(folder):
-    listed = _git(folder, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+    words = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]
+    if _git(folder, "check-ignore", "-q", "../" + folder.name) is not None:
+        # Git lists nothing inside a folder that it ignores as a whole. The rules above still hold for its files.
+        files = [above / ".gitignore" for above in reversed(folder.parents)]
+        words = [f"--work-tree={folder}", *words, *(f"--exclude-from={file}" for file in files if file.is_file())]
+    listed = _git(folder, *words)
     if listed is None and any((above / ".git").exists() for above in (folder, *folder.parents)):
         raise ValueError(f"git cannot list the ignored files of {folder}: try git status there")
     return {folder / name for name in (listed or "").split("\0") if name}
@@ -527,8 +599,7 @@ def _is_secret(path):
 def _read_rules(folder):
     """For each line of its .gpumeshignore, as in gitignore(5): a pattern, whether it includes, and its own path."""
     file, base, rules = folder / ".gpumeshignore", folder.as_posix().rstrip("/") + "/", []
-    data = file.read_bytes() if file.is_file() else b""
-    for line in data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig").splitlines():
+    for line in _read_text(file).splitlines() if file.is_file() else []:
         includes = line.startswith("!")
         glob = re.sub(r"(?<!\\) +$", "", line[includes:])
         if not glob or line.startswith("#"):

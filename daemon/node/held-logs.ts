@@ -37,10 +37,11 @@ export async function* heldLog(
   const log = current();
   if (log === null) {
     const where = `attempt ${attempt} of job ${job}`;
-    if (request.isOver === true) throw outputIsGone(where);
+    if (request.isOver === true) throw outputIsGone(where, "the node has no record of it");
     throw new CallError(status.NOT_FOUND, `this node has no log of ${command} of ${where}`);
   }
-  if (part && retention.isGone(part.name, log.stdoutPath)) throw outputIsGone(`attempt ${part.name}`);
+  if (part && retention.isGone(part.name, log.stdoutPath))
+    throw outputIsGone(`attempt ${part.name}`, DELETED);
   let offset = Number(request.offset ?? 0);
   const stream = request.stream === "stderr" ? "stderr" : "stdout";
   const sinceMs = Number(request.sinceMs ?? 0);
@@ -63,8 +64,9 @@ export async function* heldLog(
   yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true, mayBeTruncated };
 }
 
-function outputIsGone(where: string): CallError {
-  const why =
-    "the node deleted it to free disk space (see --keep-output and --output-share in gpumeshd init --help)";
+const DELETED =
+  "the node deleted it to free disk space (see --keep-output and --output-share in gpumeshd init --help)";
+
+function outputIsGone(where: string, why: string): CallError {
   return new LogIsGone(status.FAILED_PRECONDITION, `the output of ${where} is gone: ${why}`);
 }

@@ -36,7 +36,10 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     resumesJobId: spec.resumes?.job ?? 0,
   };
   const newest = job.steps?.at(-1);
-  if (newest === undefined) return { ...common, whyNone: whyNone(job) };
+  const savedAt = job.state.kind === "running" ? job.state.savedAt : undefined;
+  const reported =
+    savedAt === undefined ? "" : `; it reported a save of its own at ${formatInstant(savedAt)}`;
+  if (newest === undefined) return { ...common, whyNone: whyNone(job) + reported };
   const split = newest.gang?.split;
   if (split !== undefined)
     return {

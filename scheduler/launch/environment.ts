@@ -57,7 +57,10 @@ function sourcesOf(input: LaunchInput): Sources {
   const settings: Record<string, string> = {
     ...(input.spec.container === undefined ? { HOME: input.paths.home, PATH: input.paths.path } : {}),
     TMPDIR: layout.tmp,
-    ...compileCaches(input.spec, layout),
+    // Their servers would be shared with the account's other jobs, whose GPUs and end they have.
+    TMUX_TMPDIR: layout.tmp,
+    SCREENDIR: `${layout.tmp}/screen`,
+    ...compileCaches(input),
     ...ncclEnvironment(input),
     ...threadSettings(input, ranksOfPart(input.spec, input.partIndex).count),
     ...mpiEnvironment(input),
@@ -227,13 +230,18 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
   };
 }
 
-/** The node links this name in TMPDIR to a folder that outlasts the attempt. */
+/** A link of this name in TMPDIR shows that the attempt uses its account's cache. */
 export const COMPILE_CACHE_NAME = "compile-cache";
 
-/** The variables are those of torch/_inductor/runtime/cache_dir_utils.py. */
-function compileCaches({ checkpoint }: JobSpec, { tmp }: Layout): Readonly<Record<string, string>> {
-  const cache = `${tmp}/${COMPILE_CACHE_NAME}`;
-  return checkpoint
+/**
+ * The variables are those of torch/_inductor/runtime/cache_dir_utils.py. All jobs of an account get one path, because
+ * Triton's entries hold absolute ones (`get_group` in triton/runtime/cache.py).
+ */
+function compileCaches({
+  spec,
+  paths: { compileCache: cache },
+}: LaunchInput): Readonly<Record<string, string>> {
+  return spec.checkpoint && cache
     ? { TORCHINDUCTOR_CACHE_DIR: `${cache}/inductor`, TRITON_CACHE_DIR: `${cache}/triton` }
     : {};
 }

@@ -37,6 +37,8 @@ export interface NodePaths {
   /** The PATH of commands. Commands in a container use the image's PATH and HOME instead. */
   readonly path: string;
   readonly home: string;
+  /** A folder of the account that outlasts its jobs. */
+  readonly compileCache?: string;
   /** The folder with gpumesh.py. */
   readonly pythonModules?: string;
   /** The folder with the data sets of the node, for all jobs. */

@@ -43,7 +43,8 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const own = [layout.jobTemp, layout.tmp, layout.mounts, layout.remote];
   const shared = node.shared === null ? [] : [node.shared];
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];
-  const checks = [environmentCheck(input.spec), line.check, check].flatMap((text) => text ?? []);
+  const omission = input.attempt.omitsDirectory && 'rmdir "$GPUMESH_CHECKPOINT_DIR" 2>/dev/null || :';
+  const checks = [omission, environmentCheck(input.spec), line.check, check].flatMap((text) => text ?? []);
   return {
     kind: "launch",
     tasks:

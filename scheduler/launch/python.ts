@@ -10,7 +10,18 @@ type Variables = Readonly<Record<string, string>>;
 /** Settings for Python, which the user's own variables override. */
 export function pythonSettings({ spec, attempt, paths }: LaunchInput): Variables {
   if (!supports(attempt, "attemptFormat")) return {};
-  return { ...(!usesMpirun(spec) && { PYTHONUNBUFFERED: "1" }), ...activeVariables(spec, paths.path) };
+  return {
+    ...(!usesMpirun(spec) && { PYTHONUNBUFFERED: "1" }),
+    ...activeVariables(spec, paths.path),
+    ...uvVariables(spec),
+  };
+}
+
+/** In a project, `uv run` ignores VIRTUAL_ENV, and would build another environment in the job's copy (uv 0.12). */
+function uvVariables({ pythonEnvironment, uploadedEnvironment }: JobSpec): Variables {
+  return pythonEnvironment && uploadedEnvironment
+    ? { UV_PROJECT_ENVIRONMENT: pythonEnvironment.prefix, UV_NO_SYNC: "1" }
+    : {};
 }
 
 /**

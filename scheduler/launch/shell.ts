@@ -14,3 +14,8 @@ export function userLine(line: string): string {
 export function withArguments(line: string, words: string): string {
   return words === "" ? line : `${line} ${words}`;
 }
+
+/** A line for a terminal. Ctrl-C ends its shell only if it ends the running program, as in bash; dash would end at once. */
+export function interruptibleLine(line: string): string {
+  return `trap '[ $? != 130 ] || exit 130' INT\n${line}`;
+}

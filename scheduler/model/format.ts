@@ -68,6 +68,7 @@ const FEATURES = {
   checkpointParts: 5,
   clockJumps: 5,
   deletionGate: 5,
+  omitsDirectory: 5,
   ownJobsOnly: 5,
   personalTokens: 5,
   poolChoices: 5,

@@ -214,6 +214,7 @@ const attempt = z.object({
   pool: jobSettings.extend({ version: count }).exactOptional(),
   from: checkpointRecord.exactOptional(),
   notShared: text.exactOptional(),
+  omitsDirectory: z.literal(true).exactOptional(),
   startsOver: z.literal(true).exactOptional(),
   inputs: z.array(jobResults).exactOptional(),
   survey,

@@ -130,6 +130,29 @@ export function afterFailedResume(
   };
 }
 
+/**
+ * Some programs need their checkpoint directory to exist, and others refuse one that does. A job that fails at its start
+ * with that complaint is tried once without the empty directory. Null for any other failure.
+ */
+export function afterRefusedDirectory(
+  job: JobRecord,
+  attempt: Attempt,
+  ranMs: number,
+  outcome: Outcome,
+): Outcome | null {
+  const name = job.spec.checkpoint?.path.split("/").findLast(Boolean) ?? ".";
+  const isFirst = !attempt.omitsDirectory && !job.steps?.some(isProgress) && ranMs <= LOAD_MS_MAX;
+  if (!supports(attempt, "omitsDirectory") || !isFirst || name === "." || !("reason" in outcome)) return null;
+  const words = outcome.reason.split(/\/?(?:[\s'"`‘’():,]|$)/);
+  const namesIt = words.some((word) => `/${word}`.endsWith(`/${name}`));
+  if (!namesIt || !/(?<!not )\bexists\b/i.test(outcome.reason)) return null;
+  return {
+    kind: "retry",
+    cause: { kind: "move" },
+    reason: `${outcome.reason}; gpumesh had created ${name}, so the job is tried once without it`,
+  };
+}
+
 /** @param earlier the checkpoints from before the attempt */
 function mayHoldNoSave(
   job: JobRecord,

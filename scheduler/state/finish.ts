@@ -17,7 +17,7 @@ import { charge, spentInAttempt } from "./fair-share.ts";
 import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
-import { afterFailedResume, isProgress } from "./checkpoints.ts";
+import { afterFailedResume, afterRefusedDirectory, isProgress } from "./checkpoints.ts";
 import type { State } from "./state.ts";
 import { learnFrom, noteFailure } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
@@ -69,7 +69,9 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const failed = afterLaunch === null ? partToBlame(job, next.attempt, next.outcome) : undefined;
   const ranMs = at - (next.startedAt ?? at);
   const fallback = failed ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
-  const outcome = afterLaunch ?? fallback?.outcome ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
+  const refusal = failed ? afterRefusedDirectory(job, next.attempt, ranMs, next.outcome) : null;
+  const outcome =
+    afterLaunch ?? refusal ?? fallback?.outcome ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
   const { format, from } = next.attempt;
@@ -84,6 +86,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(!supports({ format }, "attemptFormat") || from === undefined ? {} : { resumedFromAt: from.at }),
     ...(noRankBegan ? { noRankBegan } : {}),
     ...(afterLaunch === null ? {} : { launchFailed: true }),
+    ...(refusal && { refusedDirectory: true }),
     ...(supports(state, "deletionGate") && describeFiles(job, next.attempt)),
     outcome,
   };

@@ -14,18 +14,24 @@ export const USER_NAME = "ann";
  * The root file system of a new Debian 12 machine. Do not change it; see `CleanMachines`. Each machine makes it once, which
  * takes two minutes and needs the network.
  */
-export async function cleanDebian(): Promise<string> {
-  if (existsSync(FOLDER)) return FOLDER;
-  const next = `${FOLDER}.next`;
+export async function cleanDebian(suite = "bookworm", packages: readonly string[] = []): Promise<string> {
+  const folder = [suite === "bookworm" ? FOLDER : `${FOLDER}-${suite}`, ...packages].join("+");
+  if (existsSync(folder)) return folder;
+  const next = `${folder}.next`;
   rmSync(next, { recursive: true, force: true });
   mkdirSync(next, { recursive: true });
-  await run("debootstrap", ["--variant=minbase", `--include=${PACKAGES}`, "bookworm", next]);
+  await run("debootstrap", [
+    "--variant=minbase",
+    `--include=${[PACKAGES, ...packages].join(",")}`,
+    suite,
+    next,
+  ]);
   await run("chroot", [next, "useradd", "--create-home", "--shell", "/bin/bash", USER_NAME]);
   writeFileSync(join(next, "etc/sudoers.d", USER_NAME), `${USER_NAME} ALL=(ALL) NOPASSWD:ALL\n`, {
     mode: 0o440,
   });
-  renameSync(next, FOLDER);
-  return FOLDER;
+  renameSync(next, folder);
+  return folder;
 }
 
 /** A copy of `cleanDebian` with further packages, which is also made once. */

@@ -119,7 +119,7 @@ describe.each([
       await laptop(
         `cd "$(mktemp -d)" && mkdir data && head -c 20M /dev/urandom >'data/a é' && ${there} && ${back} && diff -r data back`,
       ),
-    ).toBe("");
+    ).toMatch(/^(?:gpumesh: ps does not work here.*\n)*$/);
   });
 
   it("serves an editor, also across a restart of the daemons", async () => {

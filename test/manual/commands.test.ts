@@ -100,6 +100,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
 const undos: readonly (readonly [RegExp, string])[] = [
   [/node drain (dev\d(?: dev\d)*)/, "node resume"],
   [/node reserve (dev\d(?: dev\d)*)/, "node release"],
+  [/--name (train) .*--export/, "job remove --yes"],
   [/user create (\S+)/, "user remove"],
   [/api-token create (\S+)/, "api-token revoke"],
   [/notify add (\S+)/, "notify remove"],

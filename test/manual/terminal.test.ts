@@ -29,7 +29,7 @@ it("top follows the jobs, and gives the screen back at Ctrl-C", async () => {
   type("gpumesh top", "Enter");
   await expect.poll(screen).toContain("slots 0/4   jobs 0 running, 0 queued");
   await submit("training", "exec sleep 600");
-  await expect.poll(screen).toMatch(/slots 1\/4 {3}jobs 1 running[^]*\n1 +training +running/);
+  await expect.poll(screen).toMatch(/slots 1\/4 {3}jobs 1 running[^]*\n1 +training .*running/);
   type("C-c");
   await expect.poll(screen).toMatch(/^\$ gpumesh top\n\$\n/);
 });

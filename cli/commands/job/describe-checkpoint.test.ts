@@ -22,7 +22,8 @@ function restarted(fields: Partial<Job["checkpoint"]>, resumedFromMs = 0): Job {
 it.each([
   [/from scratch.*--checkpoint DIR$/, restarted({ directory: "" })],
   [/from scratch: no checkpoint of out/, restarted({})],
-  [/finds out as the previous attempt left it/, restarted({ shared: true })],
+  [/finds out as its last writer left it/, restarted({ shared: true })],
+  [/finds out as its last writer left it: shared/, restarted({ shared: true }, 4_000)],
   [/restored the checkpoint of 1970-01-01T00:00:04Z, 5s before/, restarted({}, 4_000)],
 ])("a restarted job is told %s", (text, shown) => {
   expect(describeRestart(shown)).toMatch(text);

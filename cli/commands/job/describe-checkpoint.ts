@@ -44,13 +44,14 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   const newest = started.at(-1);
   if (newest === undefined || checkpoint === null) return "";
   const { number, resumedFromMs, startedAtMs, endedAtMs } = newest;
+  const { directory, shared, savedAtMs } = checkpoint;
+  if (shared && (resumedFromMs > 0 || started.length > 1))
+    return `attempt ${number} finds ${directory} as its last writer left it: shared storage has no snapshots`;
   if (resumedFromMs > 0) {
     const age = `${span(startedAtMs - resumedFromMs)} before its start`;
     return `attempt ${number} restored the checkpoint of ${instant(resumedFromMs)}, ${age}`;
   }
   if (started.length === 1) return "";
-  const { directory, shared, savedAtMs } = checkpoint;
-  if (shared) return `attempt ${number} finds ${directory} as the previous attempt left it`;
   const scratch = `attempt ${number} begins from scratch`;
   if (directory === "")
     return `${scratch}, unless the job saves to shared storage; to keep its progress, submit it with --checkpoint DIR`;

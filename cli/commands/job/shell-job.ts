@@ -1,4 +1,4 @@
-import { quoteWord, userLine } from "../../../scheduler/launch/shell.ts";
+import { interruptibleLine, quoteWord, userLine } from "../../../scheduler/launch/shell.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";
@@ -78,9 +78,11 @@ export async function openShell(
     notePlace(cli, place);
     await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
     if (options.detach) {
+      // A name of digits would be read as a job's number.
+      const host = /^\w.*[a-z]|^[a-z]/i.test(String(job["name"])) ? String(job["name"]) : submitted.jobId;
       note(
         cli,
-        `To connect: ssh ${document.name}.gpumesh (first add the output of gpumesh ssh-config to ~/.ssh/config)`,
+        `To connect: ssh ${host}.gpumesh (first add the output of gpumesh ssh-config to ~/.ssh/config)`,
       );
       return leaveRunning(cli, options, mesh, submitted.jobId);
     }
@@ -109,7 +111,7 @@ exit 1`;
 const sessionLine = (commandLine?: string): string => `mkfifo ${PIPE} 2>/dev/null
 exec 9>${PIPE}
 trap : INT
-${commandLine === undefined ? A_SHELL : `/bin/sh -c ${quoteWord(userLine(commandLine))}`} 9>&-
+${commandLine === undefined ? A_SHELL : `/bin/sh -c ${quoteWord(interruptibleLine(userLine(commandLine)))}`} 9>&-
 code=$?
 echo ${commandLine === undefined ? "0" : '"$code"'} >&9
 exit "$code"`;

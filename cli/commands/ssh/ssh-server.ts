@@ -1,10 +1,8 @@
-import { generateKeyPairSync } from "node:crypto";
-import { addAbortListener } from "node:events";
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { duplexPair } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import ssh2, { type Connection, type ServerChannel, type Session } from "ssh2";
+import ssh2, { type ServerChannel, type Session } from "ssh2";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { quoteWord } from "../../../scheduler/launch/shell.ts";
 import { note, type Cli } from "../../cli.ts";
@@ -12,6 +10,9 @@ import type { Mesh } from "../../client/client.ts";
 import type { CommandOptions, UserCommand } from "../../client/user-command.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { A_SHELL, inputOf } from "../job/exec-session.ts";
+import { outputTo, pythonLine, type Exec } from "./channel.ts";
+import { Forwarding } from "./forwarding.ts";
+import { scpMeansHome } from "./scp-path.ts";
 
 /** As ssh exits when the connection fails. */
 const EXIT_BROKEN = 255;
@@ -19,16 +20,20 @@ const HANG_UP_MS_MAX = 3_000;
 
 /** Images rarely have OpenSSH, and mostly have Python. */
 const SFTP = `for server in /usr/lib/openssh /usr/libexec/openssh /usr/lib/ssh; do [ ! -x $server/sftp-server ] || exec $server/sftp-server; done
-python=$(command -v python3 || command -v python) || { echo "the job has neither sftp-server nor Python: copy with ssh and tar" >&2; exit 127; }
-exec "$python" -I -c ${quoteWord(readFileSync(new URL("./sftp-server.py", import.meta.url), "utf8"))}`;
-
-type Exec = (options: CommandOptions) => UserCommand;
+${pythonLine(readFileSync(new URL("./sftp-server.py", import.meta.url), "utf8"), "the job has neither sftp-server nor Python: copy with ssh and tar")}`;
+/** Without its native part, ssh2 has ssh's favourite, ChaCha20-Poly1305, only in slow WebAssembly. */
+const CIPHERS = ["aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes256-ctr"] as const;
 
 /**
- * Speaks ssh on stdin and stdout. Each session is a `job exec`, and each forwarded connection a `job forward`, so the
+ * Speaks ssh on stdin and stdout. Each session and forwarding is a `job exec` or a `job forward`, so the
  * mesh decides who may connect. Rejects before the handshake if it does not allow a command in the job.
  */
-export async function serveSsh(cli: Cli, mesh: Mesh, jobId: number): Promise<void> {
+export async function serveSsh(
+  cli: Cli,
+  mesh: Mesh,
+  jobId: number,
+  { host, key }: { readonly host: string; readonly key: string },
+): Promise<void> {
   const running = new Set<UserCommand>();
   const exec: Exec = (options) => {
     const command = mesh.exec(jobId, options);
@@ -45,20 +50,23 @@ export async function serveSsh(cli: Cli, mesh: Mesh, jobId: number): Promise<voi
   await Promise.race([admitted.promise, lost]);
 
   const closed = Promise.withResolvers<void>();
-  const key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({
-    type: "sec1",
-    format: "pem",
+  const sftpLine = (): Promise<string> =>
+    scpMeansHome(host).then(
+      (isHome) => (isHome ? `cd || exit\n${SFTP}` : SFTP),
+      () => (
+        note(cli, "gpumesh: ps does not work here, so scp takes ~ for the job's folder; scp -O does not"),
+        SFTP
+      ),
+    );
+  const server = new ssh2.Server({ hostKeys: [key], algorithms: { cipher: [...CIPHERS] } }, (client) => {
+    client.on("authentication", (context) => context.accept());
+    client.on("session", (accept) => serveSession(accept(), exec, sftpLine));
+    client.on("error", () => closed.resolve()).on("close", () => closed.resolve());
+    new Forwarding(cli, client, {
+      exec,
+      connectPort: (port, channel) => mesh.connectPort(jobId, port, channel),
+    }).serve();
   });
-  // Without its native part, ssh2 has ssh's favourite, ChaCha20-Poly1305, only in slow WebAssembly.
-  const server = new ssh2.Server(
-    { hostKeys: [key], algorithms: { cipher: ["aes128-gcm@openssh.com", "aes128-ctr"] } },
-    (client) => {
-      client.on("authentication", (context) => context.accept());
-      client.on("session", (accept) => serveSession(accept(), exec));
-      client.on("error", () => closed.resolve()).on("close", () => closed.resolve());
-      forwardPorts(cli, client, mesh, jobId);
-    },
-  );
   const [stdio, socket] = duplexPair();
   cli.stdin.on("end", closed.resolve).pipe(stdio).pipe(cli.stdout, { end: false });
   server.injectSocket(socket as Socket);
@@ -72,31 +80,24 @@ export async function serveSsh(cli: Cli, mesh: Mesh, jobId: number): Promise<voi
       Promise.allSettled([...running].map(({ exit }) => exit)),
       sleep(HANG_UP_MS_MAX, null, { ref: false }),
     ]);
+    // Until then ssh2's keep-alive timer holds this process, and ssh waits for it.
+    socket.destroy();
     cli.stdin.destroy();
   }
 }
 
-function serveSession(session: Session, exec: Exec): void {
+function serveSession(session: Session, exec: Exec, sftpLine: () => Promise<string>): void {
   let terminal: CommandOptions["terminal"];
   let command: UserCommand | undefined;
-  const start = async (channel: ServerChannel, commandLine: string): Promise<void> => {
-    const closed = new AbortController();
-    const onOutput: CommandOptions["onOutput"] = (stream, data) =>
-      new Promise((resolve) => {
-        const listener = addAbortListener(closed.signal, () => resolve());
-        (stream === "stdout" ? channel : channel.stderr).write(data, () =>
-          resolve(listener[Symbol.dispose]()),
-        );
-      });
-    const started = (command = exec({
-      commandLine,
-      keepsChildren: true,
-      onOutput,
-      ...(terminal && { terminal }),
-    }));
-    channel.on("error", () => undefined).pipe(inputOf(started));
-    session.on("close", () => (closed.abort(), started.stop()));
-    const { code, reason } = await started.exit.catch((error: unknown) => ({
+  const prelude = [`export SHELL=${A_SHELL} LANG="\${LANG:-C.UTF-8}"`];
+  const closed = new AbortController();
+  session.on("close", () => (closed.abort(), command?.stop()));
+  const start = async (channel: ServerChannel, line: string | Promise<string>): Promise<void> => {
+    const onOutput = outputTo({ stdout: channel, stderr: channel.stderr }, closed.signal);
+    const commandLine = [...prelude, await line].join("\n");
+    command = exec({ commandLine, keepsChildren: true, onOutput, ...(terminal && { terminal }) });
+    channel.on("error", () => undefined).pipe(inputOf(command));
+    const { code, reason } = await command.exit.catch((error: unknown) => ({
       code: EXIT_BROKEN,
       reason: errorMessage(error),
     }));
@@ -104,8 +105,21 @@ function serveSession(session: Session, exec: Exec): void {
     channel.exit(code);
     channel.end();
   };
-  // ssh2 passes no `accept` if the client wants no reply.
-  session.on("pty", (accept: (() => void) | undefined, _, info) => {
+  const refuse = (why: string) => (_: unknown, reject: Reply) => {
+    prelude.push(`echo ${quoteWord(`gpumesh: ${why}`)} >&2`);
+    reject?.();
+  };
+  session.on(
+    "auth-agent",
+    refuse("ssh -A does not work with jobs: forward the agent's socket with -R, or add -a"),
+  );
+  session.on("x11", refuse("ssh -X does not work with jobs: forward the display with -R, or add -x"));
+  session.on("env", (accept: Reply, reject: Reply, { key, val }) => {
+    if (!/^[A-Za-z_]\w*$/.test(key)) return reject?.();
+    prelude.push(`export ${key}=${quoteWord(val)}`);
+    accept?.();
+  });
+  session.on("pty", (accept: Reply, _, info) => {
     terminal = { rows: info.rows, columns: info.cols, type: info.term || "dumb" };
     accept?.();
   });
@@ -117,15 +131,9 @@ function serveSession(session: Session, exec: Exec): void {
   );
   session.on(
     "subsystem",
-    (accept, reject, { name }) => void (name === "sftp" ? start(accept(), SFTP) : reject()),
+    (accept, reject, { name }) => void (name === "sftp" ? start(accept(), sftpLine()) : reject()),
   );
 }
 
-function forwardPorts(cli: Cli, client: Connection, mesh: Mesh, jobId: number): void {
-  client.on("tcpip", (accept, reject, { destIP, destPort }) => {
-    if (!["localhost", "127.0.0.1", "::1"].includes(destIP)) return reject();
-    mesh
-      .connectPort(jobId, destPort, accept())
-      .catch((error: unknown) => note(cli, `gpumesh: ${errorMessage(error)}`));
-  });
-}
+/** ssh2 passes none if the client wants no reply. */
+type Reply = (() => void) | undefined;

@@ -38,6 +38,29 @@ export async function withOptions(jobFile: string, flags: CommonFlags & ResumeFl
   });
 }
 
+/** A native job file with those of the variables that it does not set itself. */
+export async function withDefaultVariables(
+  jobFile: string,
+  defaults: Readonly<Record<string, string>>,
+): Promise<string> {
+  if (Object.keys(defaults).length === 0) return jobFile;
+  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
+  const read = readDocument(jobFile);
+  if (read.kind === "faults" || !isObject(read.value)) return jobFile;
+  const taken = [read.value["environmentVariables"], read.value["secrets"]].flatMap((given) =>
+    isObject(given)
+      ? Object.keys(given)
+      : [given]
+          .flat()
+          .filter(isObject)
+          .map(({ name }) => name),
+  );
+  const env = Object.entries(defaults).flatMap(([name, value]) =>
+    taken.includes(name) ? [] : { name, value, literal: true as const },
+  );
+  return withOptions(jobFile, { env });
+}
+
 function changed(job: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {
   const { priority, ...others } = job;
   return {

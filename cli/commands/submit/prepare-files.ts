@@ -9,6 +9,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { placeTrials, preferCopy } from "../sweep/trial-place.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { findFolderNeed } from "./code/folder-need.ts";
+import { withActivation } from "./environment/project.ts";
 import { activeEnvironment } from "./environment/python-environment.ts";
 import { notePlace, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
 import { commandLineOf, leavesNodesIdle } from "./command-line.ts";
@@ -75,7 +76,11 @@ export function filePreparer(
     const isChanged = file !== null && (place.kind === "there" || place.sharedCheckpoint !== undefined);
     const jobFile = isChanged ? JSON.stringify(withPlace(file.written, place)) : numbered;
     return {
-      jobFile: sweepJob ? JSON.stringify(placeTrials(sweepJob, place)) : jobFile,
+      jobFile: await withActivation(
+        cli,
+        sweepJob ? JSON.stringify(placeTrials(sweepJob, place)) : jobFile,
+        attached,
+      ),
       secrets: await ownSecrets(cli, jobFile),
       ...attached,
     };

@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import type { Cli } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
 import type { Mesh } from "../../client/client.ts";
@@ -5,6 +6,7 @@ import { withJobNumbers } from "./after-names.ts";
 import { isCatchAll } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
+import { warnOfManifestAbove, withActivation } from "./environment/project.ts";
 import { chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
 import type { JobFlags } from "./job-options.ts";
@@ -48,6 +50,8 @@ export function submissionPreparer(
     const environment = toUpload
       ? await upload(toUpload, findJobCode(cli, folder, place))
       : isPlain && commandLine !== null && (await choose(folder.nodes, usesEnvironment(cli, commandLine)));
+    if (place.kind === "copy" && !toUpload)
+      warnOfManifestAbove(cli, resolve(cli.cwd, flags.workdir ?? "."), commandLine ?? "");
     const git = await readCommit(checkout);
     return {
       place,
@@ -68,7 +72,7 @@ export function prepareSubmission(
     cli,
     mesh,
     flags,
-  )({ folder, commandLine, hasSetup: withSettings(flags, flags).setup !== undefined });
+  )({ folder, commandLine, hasSetup: withSettings({ setup: flags.setup }, flags).setup !== undefined });
 }
 
 /** Submits a job with the caller's secrets, and with numbers for the jobs that it names. */
@@ -78,7 +82,7 @@ export async function submitPrepared(
   text: string,
   attached: SubmitOptions = {},
 ): ReturnType<Mesh["submit"]> {
-  const jobFile = await withJobNumbers(mesh, text);
+  const jobFile = await withJobNumbers(mesh, await withActivation(cli, text, attached));
   return mesh.submit(jobFile, { ...attached, secrets: await ownSecrets(cli, jobFile) });
 }
 

@@ -3,6 +3,7 @@ import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Mesh, SweepOptions } from "../../client/client.ts";
 import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
+import { withActivation } from "../submit/environment/project.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import { printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
@@ -23,7 +24,11 @@ export async function runSweep(
   mesh: Mesh,
   { settings, parameters, job: { name, ...job }, attached }: PreparedSweep,
 ): Promise<number> {
-  const file = JSON.stringify({ name, ...settings, job });
+  const file = JSON.stringify({
+    name,
+    ...settings,
+    job: JSON.parse(await withActivation(cli, JSON.stringify(job), attached)) as unknown,
+  });
   const secrets = await ownSecrets(cli, JSON.stringify(job));
   const submitted = await mesh.createSweep(file, { ...attached, secrets });
   if (submitted.kind === "faults") {

@@ -1,4 +1,5 @@
 import { dirname, join } from "node:path";
+import { COMPILE_CACHE_NAME } from "../../../scheduler/launch/environment.ts";
 import { gangHosts, mergeHosts } from "../../../scheduler/launch/gang-hosts.ts";
 import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
@@ -85,8 +86,10 @@ export function planPart(
   const isCut =
     spec.container !== undefined && owner !== null && short && !mountFor(short.jobsDir, found ?? null);
   const shortAttemptDir = short && !isCut ? join(short.jobsDir, entryKey(entry)) : dir;
+  const setups = join(dirname(dirname(shortAttemptDir)), setupsFolder(owner));
   const paths = {
     ...common,
+    compileCache: join(setups, COMPILE_CACHE_NAME),
     ...(isCut && short.instead),
     home,
     attemptDir: dir,
@@ -95,7 +98,6 @@ export function planPart(
     ...(!(spec.volumes ?? []).every(isOfPool) && { mountRoot }),
     ...(volumes.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };
-  const setups = join(dirname(dirname(shortAttemptDir)), setupsFolder(owner));
   const forbidden = whyForbidden(spec, context.runAs, user);
   const input = { job, spec, attempt, partIndex, paths, gpus };
   const launch: LaunchResult =

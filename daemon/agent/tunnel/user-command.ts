@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { interruptibleLine, quoteWord } from "../../../scheduler/launch/shell.ts";
 import type { UserCommand__Output } from "../../../proto/gen/gpumesh/v1/UserCommand.ts";
 
 const COMMAND_LINE_CHARACTERS_MAX = 65_536;
@@ -40,5 +40,5 @@ export function userCommandLine(
   const { rows, columns } = terminal;
   // script(1) turns the echo off if its own input is no terminal.
   const ready = `tty >${quoteWord(`${base}.tty`)}; stty sane rows ${rows} columns ${columns}`;
-  return start(`${ready}; exec /bin/sh -c ${quoteWord(commandLine)}`, "terminal");
+  return start(`${ready}; exec /bin/sh -c ${quoteWord(interruptibleLine(commandLine))}`, "terminal");
 }

@@ -140,17 +140,20 @@ describe("a container with GPUs", () => {
     },
   );
 
-  it("gets them by NVIDIA's driver if the CDI specification is stale", async () => {
-    let DeviceRequests = [{ Driver: "cdi" }];
-    await serveEngine((call, body) => {
-      if (call === "GET json")
-        return [200, { HostConfig: { DeviceRequests }, State: { Running: true, Pid: 7 } }];
-      if (call === "POST start" && DeviceRequests[0]?.Driver === "cdi") return [500, { message: "stale" }];
-      if (call !== "POST create") return [204];
-      ({ DeviceRequests } = JSON.parse(body).HostConfig);
-      return [201, { Id: "second" }];
-    });
-    expect(await startContainer(withGpus)).toBe(7);
-    expect(DeviceRequests).toMatchObject([{ Driver: "nvidia", DeviceIDs: gpus }]);
-  });
+  it.each(["nvidia.runtime-hook", "nvidia"])(
+    "gets them by the driver %s if the CDI specification is stale",
+    async (Driver) => {
+      let DeviceRequests = [{ Driver: "cdi" }];
+      await serveEngine((call, body) => {
+        if (call === "GET json")
+          return [200, { HostConfig: { DeviceRequests }, State: { Running: true, Pid: 7 } }];
+        if (call === "POST start" && DeviceRequests[0]?.Driver !== Driver) return [500, { message: "stale" }];
+        if (call !== "POST create") return [204];
+        ({ DeviceRequests } = JSON.parse(body).HostConfig);
+        return [201, { Id: "second" }];
+      });
+      expect(await startContainer(withGpus)).toBe(7);
+      expect(DeviceRequests).toMatchObject([{ Driver, DeviceIDs: gpus }]);
+    },
+  );
 });

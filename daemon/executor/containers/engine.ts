@@ -111,12 +111,15 @@ export function startContainer(plan: ContainerPlan): Promise<number> {
       // A CDI specification goes stale at a driver update (containers/podman#23935).
       const [request] = (await container.inspect()).HostConfig.DeviceRequests ?? [];
       if (!isAnswer(error) || request?.Driver !== "cdi") throw error;
-      await container.remove({ force: true });
-      await engine.createContainer({
-        name: nameOf(plan),
-        ...containerOptions(plan, deviceRequest({}, plan.setup.gpus)),
-      });
-      await container.start().catch(() => Promise.reject(error));
+      // Where the first of these exists, the second tries CDI again (moby, daemon/devices_nvidia_linux.go).
+      for (const Driver of ["nvidia.runtime-hook", "nvidia"]) {
+        await container.remove({ force: true });
+        const gpus = { ...deviceRequest({}, plan.setup.gpus), Driver };
+        await engine.createContainer({ name: nameOf(plan), ...containerOptions(plan, gpus) });
+        const [start] = await Promise.allSettled([container.start()]);
+        if (start.status === "fulfilled") return;
+      }
+      throw error;
     });
     const { State } = await container.inspect();
     if (State.Running) return State.Pid;

@@ -13,18 +13,23 @@ const UV_OPTIONS =
 /** The same of conda 26.7 and micromamba 2.9. */
 const CONDA_OPTIONS =
   "-n --name -p --prefix --cwd -a --attach -e --env --label -r --root_prefix --relocate_prefix".split(" ");
+/** And of pixi 0.69 and Poetry 2.5. */
+const PIXI_OPTIONS =
+  `-e --environment -m --manifest_path -w --workspace --color --auth_file --concurrent_downloads
+  --concurrent_solves --pinning_strategy --pypi_keyring_provider --tls_root_certs`.split(/\s+/);
+const POETRY_OPTIONS = ["-P", "--project", "-C", "--directory"];
 const CONDA_LIVE_OUTPUT = ["-s", "--no_capture_output", "--live_stream"];
 
-const RUNNER = /^(?:env\s+)?(?:\w+=\S*\s+)*(?:\S*\/)?(uv|conda|mamba|micromamba)\s+run\s+/;
+const RUNNER = /^(?:env\s+)?(?:\w+=\S*\s+)*(?:\S*\/)?(uv|pixi|poetry|conda|mamba|micromamba)\s+run\s+/;
 
 /**
- * Splits `uv run`, `conda run` or `micromamba run`, with its options and the space after them, from the command that it
+ * Splits `uv run`, `conda run` or the like, with its options and the space after them, from the command that it
  * runs. `runner` is empty for any other line.
  */
 export function splitRunner(line: string): { readonly runner: string; readonly command: string } {
-  const [start, tool] = RUNNER.exec(line) ?? [];
+  const [start, tool = ""] = RUNNER.exec(line) ?? [];
   if (start === undefined) return { runner: "", command: line };
-  const withValue = tool === "uv" ? UV_OPTIONS : CONDA_OPTIONS;
+  const withValue = { uv: UV_OPTIONS, pixi: PIXI_OPTIONS, poetry: POETRY_OPTIONS }[tool] ?? CONDA_OPTIONS;
   const { options, rest } = optionsBefore(line.slice(start.length), (name) => withValue.includes(name));
   // By default conda prints nothing until the command has ended (conda/cli/main_run.py, `execute`).
   const holdsOutput = tool === "conda" && !options.some(({ name }) => CONDA_LIVE_OUTPUT.includes(name));

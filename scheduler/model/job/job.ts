@@ -203,6 +203,8 @@ export interface Attempt {
   readonly from?: CheckpointRecord;
   /** Its program is not told of that checkpoint. Format 4, as `restoreMs`. */
   readonly startsOver?: true;
+  /** Format 5. Its program makes the checkpoint directory itself, so an empty one is removed. */
+  readonly omitsDirectory?: true;
   /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */
   readonly notShared?: string;
   /** The longest time that one of its nodes took to restore it. */
@@ -366,6 +368,8 @@ export interface PastAttempt {
   readonly noRankBegan?: true;
   /** No rank began because mpirun itself had failed. */
   readonly launchFailed?: true;
+  /** Its program failed because the checkpoint directory existed. Format 5. */
+  readonly refusedDirectory?: true;
   /** No node has written more than logs. Format 5, as the next. */
   readonly onlyLogs?: true;
   /** Of its newest checkpoint; absent for none. */

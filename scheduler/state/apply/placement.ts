@@ -91,6 +91,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         previous: job.history.findLast(hadRanks)?.number ?? null,
         ...(from === undefined ? {} : { from }),
         ...(from?.verdict === "noSave" && { startsOver: true }),
+        ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
         ...(job.spec.sharedWorkingDirectory &&
           supports(state, "sharedFolder") &&
           warnOfOwnCopy(state, parts)),

@@ -114,14 +114,27 @@ export async function sacct(words: readonly string[], cluster: Cluster): Promise
   const filters = await readFilters(given, cluster, isInWindow);
   const users = filters.users ?? (ids || given.has("allusers") ? undefined : [await cluster.user()]);
   const rows = matchedRows(await selectJobs(cluster, { ...filters, ids, users, sinceMs: from }));
-  return render(given, fields, given.has("array") ? rows.flatMap(unfold) : rows);
+  const shown = given.has("array") ? rows.flatMap(unfold) : rows;
+  return render(
+    given,
+    fields.map((field) => widen(field, shown)),
+    shown,
+  );
 }
 
 function parseField(word: string): Field {
   const [, start, width] = /^(\w+)(?:%(-?\d+))?$/.exec(word.toLowerCase()) ?? [];
   const field = start && FIELDS.find(([name]) => name.toLowerCase().startsWith(start));
   if (!field) throw new SlurmError(`Invalid field requested: "${word}"; --helpformat lists the fields`);
-  return [field[0], parseWidth(width ?? "0") || field[1], field[2]];
+  return width === undefined ? field : [field[0], parseWidth(width) || field[1], field[2]];
+}
+
+/** After a restore, job numbers are longer than any of Slurm's. Only a width that the user gave cuts them. */
+function widen(field: Field, rows: readonly JobRow[]): Field {
+  const [name, width, value] = field;
+  if (!name.startsWith("JobID") || !FIELDS.includes(field)) return field;
+  const length = (row: JobRow): number => /^[\d_]*/.exec(oneLine(value(row)))?.[0].length ?? 0;
+  return [name, -rows.reduce((most, row) => Math.max(most, length(row)), -width), value];
 }
 
 /** sacct(1), "DEFAULT TIME WINDOW". One that ends now is left open, because the leader's clock may be ahead. */

@@ -57,6 +57,41 @@ it("a Python program submits a job, follows its output and fetches its result", 
   expect(entries).toMatchObject([{ call: "SubmitJob", subject: `job ${jobs[0]?.id}`, refusal: "" }]);
 });
 
+it("the Python client takes ordinary types, and crosses processes", async () => {
+  const said = await python(
+    "import datetime, multiprocessing, os, pathlib",
+    "os.system('git init -q repo; cd repo; mkdir -p scratch/a; (echo scratch; echo .env) >.gitignore; cd scratch/a; touch f .env')",
+    "pool = multiprocessing.get_context('fork').Pool(1)",
+    "options = dict(time=datetime.timedelta(hours=1), env={'P': pathlib.Path('/p')}, gpus=None)",
+    "print(list(mesh.logs(pool.apply(mesh.run, [('ls', '-A', pathlib.Path('.')), 'repo/scratch/a'], options))))",
+    "for call, word in ((mesh.job, 999), (mesh.submit, {})):",
+    "    try: pool.apply(call, [word])",
+    "    except gpumesh.GpumeshError as error: print(type(error).__name__, error.code)",
+  );
+  expect(said).toBe("['f']\nGpumeshError not_found\nJobRefused invalid_argument\n");
+});
+
+it.each([
+  ["w", "aborted\n"],
+  ["a", "AAAABBBBBBBB\n"],
+])("a download is one version, if the file is opened with %s during a break", async (mode, expected) => {
+  const said = await python(
+    "job = mesh.run('cd $GPUMESH_JOB_TEMP; printf AAAA >model; pwd -P; exec sleep 600', None, slots_per_node=1)",
+    "folder, stream = next(mesh.logs(job)), mesh._stream",
+    "def broken(method, **request):",
+    "    yield from stream(method, **request)",
+    "    if method == 'ReadJobFile':",
+    "        mesh._stream = stream",
+    `        with open(folder + '/model', '${mode}') as file: file.write('B' * 8)`,
+    "        raise ConnectionError",
+    "mesh._stream = broken",
+    "try: print(open(mesh.download(job, 'model')).read())",
+    "except gpumesh.GpumeshError as error: print(error.code)",
+    "mesh.cancel(job, now=True)",
+  );
+  expect(said).toBe(expected);
+});
+
 it("a Python program runs a sweep and finds its best trial", async () => {
   const said = await python(
     "job = {'slotsPerNode': 1, 'command': 'echo loss=$PARAM_X'}",

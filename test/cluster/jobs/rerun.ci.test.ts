@@ -61,3 +61,17 @@ it("a rerun of an array's failed tasks has only their indexes", async () => {
   expect(await mesh.client.rerun(id, { failed: true })).toEqual({ kind: "submitted", jobId: id + 4 });
   expect((await mesh.client.wait(id + 4)).array).toMatchObject({ indexes: "0,2", atOnce: 2 });
 });
+
+it.each([
+  ["mkdir out && echo 1 >out/weights", ["moved", "succeeded"]],
+  ["mkdir out; mkdir out", ["moved", "failed"]],
+  ["mkdir out/a; mkdir out/a", ["failed"]],
+])(
+  "only a program that refuses its checkpoint directory is tried without it: %s",
+  async (command, outcomes) => {
+    const { attempts } = await mesh.client.wait(
+      await mesh.submit({ command, slotsPerNode: 1, checkpoint: "out" }),
+    );
+    expect(attempts.map(({ outcome }) => outcome)).toEqual(outcomes);
+  },
+);

@@ -46,6 +46,14 @@ describe("a shell", () => {
     expect(shell.printed()).toContain("nobody uses its shell any more");
   });
 
+  it("gives the code of a program that has caught a Ctrl-C", async () => {
+    const shell = open("run", "--pty", "--no-upload", "--", "python3", "-q");
+    await shell.answers("6 * 7", /42\r/);
+    await shell.answers("\x03", /KeyboardInterrupt/);
+    shell.type("exit(5)");
+    expect(await shell.exitCode).toBe(5);
+  });
+
   it("can also run directly on a machine", async () => {
     const shell = open("node", "exec", "n3");
     await shell.answers("test -t 0 && echo on [$GPUMESH_NODE]", /^on \[\]\r$/m);

@@ -53,7 +53,7 @@ export function requestFromOptions(
     workdir,
     shared,
     export: exported,
-  } = withSettings(flags, flags);
+  } = { ...flags, ...withSettings({}, flags) };
   return {
     ...findFolderNeed(cwd, {
       command,
@@ -64,7 +64,7 @@ export function requestFromOptions(
     upload: flags.needsCopy ?? upload,
     followLinks,
     // `--set` may give other forms.
-    checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
+    checkpoint: typeof checkpoint === "string" ? checkpoint : flags.checkpoint,
     inputsFrom: [inputsFrom].flat().map(String),
     shared: isGang && shared === undefined ? undefined : shared === true,
     exports: given(exported, Boolean),

@@ -7,7 +7,7 @@ import { runScript } from "./run-script.ts";
 
 const LINK = `mkdir -p -m 700 "$1" && touch "$1" && ln -sfnT "$1" "$2"`;
 
-/** Gives a job that can restart its user's compile cache on this node. If that fails, the attempt has an empty one. */
+/** Makes the user's compile cache on this node for a job that can restart, and marks it as used. */
 export function linkCompileCache({ handle: { dir }, setups, setup }: PartPlan): PreparationHook {
   return {
     begin: async ({ spec }) => {
