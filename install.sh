@@ -86,7 +86,7 @@ put_in_place() {
   # A node that was set up by hand may have its program behind this link.
   if old_link=$(readlink "$top"); then rm "$top"; fi
   mkdir -p "$top"
-  free_mb=$(df -Pm "$top" | awk 'NR == 2 { print $4 }')
+  free_mb=$(df -Pk "$top" | awk 'NR == 2 { printf "%.0f", $4 / 1024 }')
   [ "$free_mb" -ge "$needed_mb" ] ||
     fail "the disk of $top has $free_mb MB free, and gpumesh needs $needed_mb MB. Remove some files there"
   new=$(mktemp -d "$top/new.XXXXXX")

@@ -30,7 +30,7 @@ it.each([
   const training = 'trap "echo saved >out/model; exit" TERM; cat out/model && exit; sleep 600 & wait';
   await head.does(`mkdir project && cd project && gpumesh run -d --name train --nodes 2 --no-shared --checkpoint out -- '${training}' &&
     until gpumesh job exec train -- true; do sleep 1; done`);
-  expect(await head.does(`${LINES} | gpumesh job exec train --node host-2 -- cat | md5sum`)).toBe(
+  expect(await head.does(`${LINES} | gpumesh job exec train -- cat | md5sum`)).toBe(
     await head.does(`${LINES} | md5sum`),
   );
   expect(
