@@ -32,3 +32,23 @@ export function createLogger(write: (line: string) => void, environment: Environ
   for (const fault of faults) log(fault, "error");
   return log;
 }
+
+const REPEATS = { most: 10, withinMs: 60_000 };
+
+/** Passes on ten warnings a minute that differ only in an address, and sums up the rest in one line. */
+export function summariseRepeats(log: Logger): Logger {
+  const counts = new Map<string, number>();
+  return (message, level) => {
+    if (level !== "warn") return log(message, level);
+    const kind = message.replaceAll(/(?<=\s)[\da-f.:[\]]+:\d+/g, "ADDRESS");
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    if (count <= REPEATS.most) log(message, level);
+    if (count > 1) return;
+    setTimeout(() => {
+      const more = (counts.get(kind) ?? 0) - REPEATS.most;
+      counts.delete(kind);
+      if (more > 0) log(`${more} more times in the last minute: ${kind}`, level);
+    }, REPEATS.withinMs).unref();
+  };
+}

@@ -217,7 +217,9 @@ export class Connection {
   #tryOnce<Reply>(address: string, send: Send<Reply>, remainingMs: number): Promise<Reply> {
     const signal = this.#stopped.signal;
     const line = this.#line(address);
-    const timeoutMs = Math.min(TRY_TIMEOUT_MS, Math.max(TRY_TIMEOUT_LEAST_MS, remainingMs));
+    // A slow mesh gets as long as the failed tries took.
+    const grownMs = Math.max(TRY_TIMEOUT_MS, this.retryForMs - remainingMs || 0);
+    const timeoutMs = Math.min(grownMs, 3 * TRY_TIMEOUT_MS, Math.max(TRY_TIMEOUT_LEAST_MS, remainingMs));
     return new Promise((resolve, reject) => {
       const begun = performance.now();
       const call = send(line.api, { deadline: Date.now() + timeoutMs }, (error, reply) => {
@@ -256,8 +258,10 @@ export class Connection {
     const timer = setInterval(() => {
       if (line.ready() || this.#stopped.signal.aborted) return connecting.stop();
       const winner = rivals.find((other) => this.#lines.get(other)?.ready());
-      if (winner === undefined && performance.now() - begun < this.#connectTimeoutMs()) {
-        racing = 2 * racing + 2;
+      if (winner === undefined && performance.now() - begun < this.#connectTimeoutMs(line)) {
+        // Further handshakes would only make slow daemons slower.
+        const slow = rivals.filter((other) => this.#lines.get(other)?.shakesHands()).length;
+        if (slow < 2 + (performance.now() - begun) / 1_000) racing = 2 * racing + 2;
         for (const other of rivals.slice(0, racing)) this.#line(other).connect();
         return;
       }
@@ -308,10 +312,12 @@ export class Connection {
     this.#onAddresses([from, ...told]);
   }
 
-  /** Short enough to try every address before the time is over, if that is possible. */
-  #connectTimeoutMs(): number {
-    const fairMs = this.retryForMs / this.addresses.length;
-    return Math.min(CONNECT_TIMEOUT_MS, Math.max(CONNECT_TIMEOUT_LEAST_MS, fairMs));
+  /** Short enough to try every address before the time is over, if that is possible. A slow daemon gets more than an absent one. */
+  #connectTimeoutMs(line: DaemonChannel): number {
+    const fairMs = line.shakesHands()
+      ? Math.min(3 * TRY_TIMEOUT_MS, this.retryForMs / 2)
+      : Math.min(CONNECT_TIMEOUT_MS, this.retryForMs / this.addresses.length);
+    return Math.max(CONNECT_TIMEOUT_LEAST_MS, fairMs);
   }
 
   /** Closes the channel, so that the next call connects anew instead of waiting for the attempt that hangs. */

@@ -3,9 +3,10 @@ import { createSecureContext } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { loadApi } from "../../proto/load.ts";
+import { noteReach, reachedForMs } from "../../runtime/channel-reach.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import type { ClientContext } from "./context.ts";
-import { ABORTABLE_DNS } from "./abortable-dns.ts";
+import { ABORTABLE_DNS } from "../../runtime/abortable-dns.ts";
 
 /** A channel to one daemon. It connects on first use and again after a loss. */
 export interface DaemonChannel {
@@ -14,6 +15,8 @@ export interface DaemonChannel {
   of<Client>(service: ServiceConstructor<Client>): Client;
   /** Whether it is connected. */
   ready(): boolean;
+  /** Whether a machine has accepted its connection, and has not finished the handshake yet. */
+  shakesHands(): boolean;
   /** Begins to connect, without a call. */
   connect(): void;
   close(): void;
@@ -61,15 +64,17 @@ export function openDaemonChannel(address: string, context: ClientContext): Daem
   const Api = (apiConstructor ??= loadApi().Api);
   const sockets = new AbortController();
   setMaxListeners(0, sockets.signal);
-  const api = new Api(grpcTarget(address), credentials, {
-    ...CHANNEL_OPTIONS,
-    [ABORTABLE_DNS]: sockets.signal,
-  });
+  const options = { ...CHANNEL_OPTIONS, [ABORTABLE_DNS]: sockets.signal };
+  const channel = noteReach(credentials, (noting) => new grpc.Channel(grpcTarget(address), noting, options));
+  const api = new Api(address, credentials, { channelOverride: channel });
   return {
     api,
-    of: (Service) => new Service(address, credentials, { channelOverride: api.getChannel() }),
-    ready: () => api.getChannel().getConnectivityState(false) === grpc.connectivityState.READY,
-    connect: () => void api.getChannel().getConnectivityState(true),
+    of: (Service) => new Service(address, credentials, { channelOverride: channel }),
+    ready: () => channel.getConnectivityState(false) === grpc.connectivityState.READY,
+    shakesHands: () =>
+      reachedForMs(channel) !== null &&
+      channel.getConnectivityState(false) === grpc.connectivityState.CONNECTING,
+    connect: () => void channel.getConnectivityState(true),
     close() {
       api.close();
       setTimeout(() => sockets.abort(), CLOSING_MS).unref();

@@ -26,10 +26,16 @@ function describe(meshId: string, tried: readonly TriedAddress[], forMs: number)
   const what = leaderless
     ? `mesh ${meshId} answers, but no daemon could handle the request for ${seconds} s:`
     : `mesh ${meshId} could not be reached for ${seconds} s:`;
-  const lines = tried.map(({ address, error }) => `  ${address}: ${error}`);
+  const alike = Map.groupBy(tried, ({ error }) => error.replaceAll(/[\d.]+/g, ""));
+  const lines = [...alike.values()].flatMap((some) =>
+    some.length > ALIKE_LINES_MAX
+      ? `  ${some[0]?.address} and ${some.length - 1} more: ${some[0]?.error}`
+      : some.map(({ address, error }) => `  ${address}: ${error}`),
+  );
   return [what, ...lines, `${leaderless ? CHECK_LEADER : CHECK_NETWORK} ${CHECK_ADDRESSES}`].join("\n");
 }
 
+const ALIKE_LINES_MAX = 3;
 const CHECK_LEADER =
   "More than half of the mesh's voters must run and reach each other: start the daemons that do not answer (gpumeshd run). Meanwhile, a job pauses if its node does not reach more than half of the witnesses.";
 const CHECK_ADDRESSES = "If the machines have new addresses: gpumesh mesh find ADDRESS...";

@@ -28,9 +28,6 @@ import { classifySnapshot, type Decision, type NodeObservation } from "./snapsho
 import { findStraySave } from "./stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
 
-const LOOK_EVERY_MS = 300;
-/** So the first node of a large gang makes at most a hundred calls a second. */
-const LOOK_EVERY_MS_PER_NODE = 10;
 const RELEASE_MS_MAX = 60_000;
 const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
@@ -95,7 +92,7 @@ export class GangSnapshots {
         reportProblem: (problem) => reportCheckpoint(this.#mesh, entry, { problem }),
         endsAt: () => this.#own.endsAt,
         runningMs: this.#own.runningMs,
-        everyMs: Math.max(LOOK_EVERY_MS, this.#nodes.length * LOOK_EVERY_MS_PER_NODE),
+        everyMs: lookEveryMs(this.#nodes.length),
       },
       this.#signal,
     );
@@ -371,6 +368,11 @@ export class GangSnapshots {
     );
     return reply.id === "" ? null : reply;
   }
+}
+
+/** The first node makes at most 25 calls a second. Where a save would then wait for over 2 s, it makes up to 100. */
+function lookEveryMs(nodes: number): number {
+  return Math.max(300, Math.min(2_000, nodes * 40), nodes * 10);
 }
 
 function copiesOfStep({ parts }: CheckpointRecord): readonly TreeCopy[] {

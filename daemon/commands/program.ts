@@ -2,7 +2,7 @@ import { flushCompileCache } from "node:module";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
-import { createLogger } from "../../runtime/logger.ts";
+import { createLogger, summariseRepeats } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError } from "../mesh/tls/channels.ts";
@@ -107,7 +107,7 @@ async function joinExisting(token: string, options: Started, command: Command): 
 }
 
 async function run(options: { readonly data: string }): Promise<void> {
-  const log = createLogger((line) => process.stdout.write(line), process.env);
+  const log = summariseRepeats(createLogger((line) => process.stdout.write(line), process.env));
   const onFatal = (error: Error): never => {
     log(`fatal: ${error.message}`, "error");
     process.exit(isRefusal(error) ? EXIT_REFUSED : EXIT_FATAL);

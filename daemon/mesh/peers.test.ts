@@ -8,7 +8,7 @@ import { Directory } from "./members/directory.ts";
 import type { Member } from "./members/directory.ts";
 import { makeMesh } from "./tls/listener.fixture.ts";
 import { Peers } from "./peers.ts";
-import { reachedForMs } from "./tls/channels-watch.ts";
+import { reachedForMs } from "../../runtime/channel-reach.ts";
 
 const mesh = makeMesh("mesh");
 let directory: Directory;
@@ -83,6 +83,19 @@ describe("peers", () => {
     for (const socket of sockets) socket.destroy();
     overloaded.close();
     expect(keptSeconds).toEqual([2, 4, 8, 16, 16, 2]);
+  });
+
+  it("leave no socket of a dial that they have given up", async () => {
+    const silent = createServer().listen(0, "127.0.0.1");
+    await once(silent, "listening");
+    directory.replace([member("two", `127.0.0.1:${(silent.address() as AddressInfo).port}`)]);
+    peers.connection("two");
+    opened[0]?.channel.getConnectivityState(true);
+    const [socket] = await once(silent, "connection");
+    await once(socket, "data");
+    peers.stop();
+    await expect.poll(() => socket.closed).toBe(true);
+    silent.close();
   });
 
   it("close all connections when they stop", () => {

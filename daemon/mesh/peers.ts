@@ -5,18 +5,12 @@ import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { CertificatesClient } from "../../proto/gen/gpumesh/v1/Certificates.ts";
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { UserCertificatesClient } from "../../proto/gen/gpumesh/v1/UserCertificates.ts";
+import { reachedForMs } from "../../runtime/channel-reach.ts";
+import { CONNECT_TIMEOUT_MS, DialPolicy } from "./dial-policy.ts";
 import { unusedCredentials } from "./tls/channels.ts";
-import { reachedForMs, watchConnecting } from "./tls/channels-watch.ts";
+import { watchConnecting } from "./tls/channels-watch.ts";
 import type { Directory } from "./members/directory.ts";
 import { openRelay } from "./relay.ts";
-import { backoffMs } from "../../runtime/backoff.ts";
-
-/** A connection attempt that takes longer is replaced by a new one. */
-const CONNECT_TIMEOUT_MS = 2_000;
-/** How long a connection to a machine that accepts it is kept at least, by the number of those dropped before it. */
-const DROP_BACKOFF = { firstMs: CONNECT_TIMEOUT_MS, maxMs: 16_000 };
-/** Even an overloaded machine's kernel accepts a connection sooner. */
-const UNREACHABLE_AFTER_MS = 500;
 
 /** Opens a mutual TLS channel to the daemon with this name at this address. */
 export type OpenPeerChannel = (peer: { readonly name: string; readonly address: string }) => grpc.Channel;
@@ -51,14 +45,14 @@ export class Peers {
   readonly #directory: Directory;
   readonly #openChannel: OpenPeerChannel;
   readonly #connections = new Map<string, OpenConnection>();
-  /** How many young connections to each member were dropped in a row. */
-  readonly #drops = new Map<string, number>();
+  readonly #policy: DialPolicy;
   readonly #mesh = loadMesh();
   readonly #api = loadApi();
 
   constructor(directory: Directory, openChannel: OpenPeerChannel) {
     this.#directory = directory;
     this.#openChannel = openChannel;
+    this.#policy = new DialPolicy(directory);
   }
 
   /** The connection to a member; null while its address is not known. */
@@ -99,26 +93,19 @@ export class Peers {
     return { ...this.#clients(relay.address, channel), close };
   }
 
-  /**
-   * Closes the connection to a silent member; the next call connects again. Calls in progress on it fail.
-   *
-   * A machine that accepts connections and does not answer is overloaded, and each new handshake adds to its load. So
-   * this backs off. It does not for a machine that cannot be reached, which must be found soon after its return.
-   */
-  drop(name: string): void {
+  /** Closes the connection to a silent member, so that the next call connects again. False if the policy keeps it. */
+  drop(name: string): boolean {
     const connection = this.#connections.get(name);
-    if (connection === undefined) return;
-    const ageMs = reachedForMs(connection.channel);
-    // So the earlier connections were silent for lack of a network.
-    if (ageMs === null && performance.now() - connection.openedAtMs > UNREACHABLE_AFTER_MS)
-      this.#drops.delete(name);
-    if (ageMs !== null) {
-      const drops = ageMs > 2 * DROP_BACKOFF.maxMs ? 1 : (this.#drops.get(name) ?? 0) + 1;
-      if (ageMs < backoffMs(DROP_BACKOFF, drops)) return;
-      this.#drops.set(name, drops);
-    }
+    if (connection === undefined) return true;
+    const nowMs = performance.now();
+    const ages = {
+      openedForMs: nowMs - connection.openedAtMs,
+      reachedForMs: reachedForMs(connection.channel),
+    };
+    if (!this.#policy.replaces(name, ages, nowMs)) return false;
     connection.close();
     this.#connections.delete(name);
+    return true;
   }
 
   /**

@@ -1,3 +1,5 @@
+import { execFileSync } from "node:child_process";
+import { networkInterfaces } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { untilOrThrow } from "../harness/test-daemon.ts";
@@ -7,6 +9,7 @@ import { Crowd } from "./nodes/crowd.ts";
 import { ownTicks, residentMb, TICKS_PER_SECOND } from "./process-use.ts";
 
 const REST_MS = 10_000;
+const OUTAGE_MS = 20_000;
 const NEW_NODES = 100;
 /** While the mesh is being filled. The new nodes all come at once. */
 const JOINS_AT_ONCE = 20;
@@ -19,16 +22,26 @@ const WAIT_MS_MAX = 30_000;
  * any other time.
  *
  *   --nodes N   2,000 by default
+ *   --switch    instead, drops all packets for 20 s, and measures the return. It needs a network of its own:
+ *               unshare --net npm run bench -- nodes --switch --nodes 1000
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
-  const { values } = parseArgs({ args: [...flags], options: { nodes: { type: "string", default: "2000" } } });
+  const { values } = parseArgs({
+    args: [...flags],
+    options: { nodes: { type: "string", default: "2000" }, switch: { type: "boolean" } },
+  });
   const nodes = Number(values.nodes);
   if (!Number.isInteger(nodes) || nodes < 4)
     throw new Error(`--nodes wants a whole number from 4 on: ${values.nodes}`);
+  if (values.switch) {
+    if (Object.keys(networkInterfaces()).length > 0)
+      throw new Error("--switch cuts the network: run it under unshare --net");
+    execFileSync("ip", ["link", "set", "lo", "up"]);
+  }
   const mesh = await TestMesh.start({ daemons: 3 });
   const crowd = await Crowd.of(mesh);
   try {
-    return await measure(mesh, crowd, nodes);
+    return await (values.switch ? measureDeadSwitch(crowd, nodes) : measure(mesh, crowd, nodes));
   } finally {
     crowd.stop();
     await mesh.stop();
@@ -52,6 +65,28 @@ async function measure(mesh: TestMesh, crowd: Crowd, nodes: number): Promise<Ben
   );
   const failed = rows.some((row) => row.leasesEnded > 0 || row.otherLeaders > 0);
   return { table: lines.join("\n"), result: { rows }, failed };
+}
+
+async function measureDeadSwitch(crowd: Crowd, nodes: number): Promise<BenchResult> {
+  await crowd.growTo(nodes, JOINS_AT_ONCE);
+  await sleep(REST_MS);
+  crowd.stopPacing();
+  execFileSync("iptables", ["-A", "INPUT", "-j", "DROP"]);
+  await sleep(OUTAGE_MS);
+  execFileSync("iptables", ["-D", "INPUT", "-j", "DROP"]);
+  const begunMs = performance.now();
+  const away = (): number => crowd.nodes.filter(({ isBack }) => !isBack).length;
+  const lost = away();
+  await untilOrThrow(
+    () => away() === 0,
+    6 * OUTAGE_MS,
+    () => `${away()} nodes to return`,
+  );
+  const backS = Math.round((performance.now() - begunMs) / 1_000);
+  return {
+    table: `${lost} of ${nodes} nodes were cut off; all are back ${backS} s after the switch`,
+    result: { nodes, lost, backS },
+  };
 }
 
 type Row = Record<"nodes" | "cores" | "memoryMb" | "leasesEnded" | "otherLeaders", number> &

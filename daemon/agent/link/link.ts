@@ -6,6 +6,7 @@ import type { FromAgent } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
+import { REDIAL, silenceMaxMs, spreadMs } from "../../mesh/dial-policy.ts";
 import type { Directory, Member } from "../../mesh/members/directory.ts";
 import type { PeerConnection, Peers } from "../../mesh/peers.ts";
 import { membersOf, usersOf, removedOf, witnessesOf } from "../../mesh/members/directory-wire.ts";
@@ -19,18 +20,6 @@ import type { GpuReading } from "../../../proto/gen/gpumesh/v1/GpuReading.ts";
 /** As often as GPUs are sampled. */
 const READINGS_EVERY_MS = 5_000;
 const RENEWAL_INTERVAL_MS = 1_000;
-/** If the leader accepts no renewal for this long, the link leaves it and calls the other members. */
-const SILENCE_MAX_MS = 3_000;
-/** The leader of a large mesh may just be busy, and new connections of all nodes would keep it so. */
-const SILENCE_MAX_MS_IF_LARGE = 5_000;
-const REDIAL_DELAY_MIN_MS = 50;
-const REDIAL_DELAY_MAX_MS = 1_000;
-/**
- * The nodes of a large mesh lose their leader all at once. Each waits a random part of this time for each member before it
- * calls, and the witnesses hold it meanwhile. Otherwise the calls would keep the next leader from sending heartbeats.
- */
-const SPREAD_MS_A_MEMBER = 1.5;
-const SPREAD_MS_MAX = 3_000;
 
 export interface LinkOptions {
   readonly self: string;
@@ -90,7 +79,7 @@ export class Link {
   #takesWitnesses = false;
   /** Closes the connection, if only this link uses it. */
   #closeLine: (() => void) | null = null;
-  #delayMs = REDIAL_DELAY_MIN_MS;
+  #delayMs = REDIAL.firstMs;
   #timer: NodeJS.Timeout | null = null;
   #renewals: NodeJS.Timeout | null = null;
   #dialledAtMs = 0;
@@ -194,7 +183,7 @@ export class Link {
       this.#takesWitnesses = true;
       this.#options.directory.takeNextWitnesses();
       this.#leader = { name: from, term: message.welcome.term };
-      this.#delayMs = REDIAL_DELAY_MIN_MS;
+      this.#delayMs = REDIAL.firstMs;
       this.#options.lease.begin(message.welcome.leaseMs, session(message.welcome.session));
       this.#options.log(`leader is ${from} (term ${message.welcome.term})`);
       this.#options.onWelcome();
@@ -230,8 +219,8 @@ export class Link {
   #renew(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
     if (stream !== this.#stream) return;
     const now = this.#options.bootClockMs();
-    const silenceMaxMs = this.#options.directory.isLarge() ? SILENCE_MAX_MS_IF_LARGE : SILENCE_MAX_MS;
-    if (now - this.#lastAcceptedMs > silenceMaxMs) return this.#silent(stream);
+    if (now - this.#lastAcceptedMs > silenceMaxMs(this.#options.directory, "leader"))
+      return this.#silent(stream);
     if (this.#leader === null) return;
     const { lease, witnessGeneration, activities } = this.#options;
     const renewal = {
@@ -289,12 +278,7 @@ export class Link {
     const delay = this.#callees.hasHint && this.#callee?.isHinted !== true ? 0 : this.#delayMs;
     // A call that timed out has waited already. So one is always under way when the network returns.
     const waitedMs = this.#options.bootClockMs() - this.#dialledAtMs;
-    this.#delayMs = Math.min(this.#delayMs * 2, REDIAL_DELAY_MAX_MS);
+    this.#delayMs = Math.min(this.#delayMs * 2, REDIAL.maxMs);
     this.#timer = setTimeout(() => this.#dial(), Math.max(0, delay - waitedMs) + extraMs);
   }
-}
-
-function spreadMs(directory: Directory): number {
-  if (!directory.isLarge()) return 0;
-  return Math.random() * Math.min(directory.size() * SPREAD_MS_A_MEMBER, SPREAD_MS_MAX);
 }

@@ -3,6 +3,7 @@ import { loadMesh } from "../../../proto/load.ts";
 import type { AcquaintanceHandlers } from "../../../proto/gen/gpumesh/v1/Acquaintance.ts";
 import type { Introduction__Output } from "../../../proto/gen/gpumesh/v1/Introduction.ts";
 import type { Logger } from "../../../runtime/logger.ts";
+import { HANDSHAKE_TIMEOUT_MS, planDiscovery } from "../dial-policy.ts";
 import { hostAndPort, peerIdentity, unusedCredentials } from "../tls/channels.ts";
 import type { Directory } from "./directory.ts";
 
@@ -11,8 +12,6 @@ const INTERVAL_MS = 2_000;
 const ALONE_AFTER_MS = 5_000;
 /** A daemon with a new address tells the others for this long. */
 const ANNOUNCE_MS = 60_000;
-/** A busy machine takes seconds for a handshake. */
-const CALL_TIMEOUT_MS = 10_000;
 const CALLS_AT_ONCE_MAX = 16;
 const SUSPECTED_MAX = 256;
 
@@ -43,6 +42,7 @@ export class PeerDiscovery {
   readonly #isNewAddress: boolean;
   #aloneSince: number | null = performance.now();
   #turn = 0;
+  #nextAt = 0;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: PeerDiscoveryOptions) {
@@ -80,11 +80,15 @@ export class PeerDiscovery {
     const now = performance.now();
     this.#aloneSince = hasLeader() ? null : (this.#aloneSince ?? now);
     const isAlone = this.#aloneSince !== null && now - this.#aloneSince >= ALONE_AFTER_MS;
-    if (!isAlone && !(this.#isNewAddress && now - this.#startedAt < ANNOUNCE_MS)) return;
+    const announces = this.#isNewAddress && now - this.#startedAt < ANNOUNCE_MS;
+    if (!isAlone && !announces) this.#turn = 0;
+    if (!announces && (!isAlone || now < this.#nextAt)) return;
+    const round = planDiscovery(this.#options.directory);
+    const dials = announces ? CALLS_AT_ONCE_MAX : round.dials;
     const all = [...this.#known(), ...(isAlone && this.#isNewAddress ? this.#byName() : [])];
-    const from = (this.#turn * CALLS_AT_ONCE_MAX) % Math.max(1, all.length);
-    this.#turn += 1;
-    this.#call([...all.slice(from), ...all.slice(0, from)]);
+    const from = this.#turn % Math.max(1, all.length);
+    [this.#turn, this.#nextAt] = [from + dials, now + round.pauseMs];
+    this.#call([...all.slice(from), ...all.slice(0, from)].slice(0, dials));
   }
 
   #call(addresses: readonly string[]): void {
@@ -96,7 +100,7 @@ export class PeerDiscovery {
     this.#called.add(address);
     const channel = this.#options.openChannel(address);
     const client = new (loadMesh().Acquaintance)(address, unusedCredentials, { channelOverride: channel });
-    const deadline = Date.now() + CALL_TIMEOUT_MS;
+    const deadline = Date.now() + HANDSHAKE_TIMEOUT_MS;
     const call = client.meet(this.#introduction(), { deadline }, (_error, reply?: Introduction__Output) => {
       const context = call.getAuthContext();
       const there =

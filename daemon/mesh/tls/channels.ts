@@ -4,15 +4,18 @@ import {
   connect,
   createSecureContext,
   type PeerCertificate,
+  type SecureContext,
   type TLSSocket,
 } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
+import { ABORTABLE_DNS } from "../../../runtime/abortable-dns.ts";
 import { unbroken } from "../../../runtime/certificate-chain.ts";
+import { noteReach } from "../../../runtime/channel-reach.ts";
 import { identityOf, spkiDigestOf, type Identity } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { ANY_DAEMON_SERVER_NAME, daemonServerName } from "../../security/identity.ts";
+import { REDIAL } from "../dial-policy.ts";
 import { ChannelError, channelErrorOf } from "./channels-faults.ts";
-import { noteReach } from "./channels-watch.ts";
 
 export { ChannelError, channelErrorOf } from "./channels-faults.ts";
 export { watchConnecting } from "./channels-watch.ts";
@@ -25,8 +28,6 @@ export const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 const KEEPALIVE_TIME_MS = 10_000;
 const KEEPALIVE_TIMEOUT_MS = 5_000;
-const RECONNECT_INITIAL_MS = 50;
-const RECONNECT_MAX_MS = 1_000;
 const RESOLVE_AGAIN_MS = 1_000;
 const FETCH_AUTHORITY_TIMEOUT_MS = 10_000;
 const CHAIN_LENGTH_MAX = 8;
@@ -72,8 +73,8 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   "grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
   "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
   "grpc.keepalive_permit_without_calls": 1,
-  "grpc.initial_reconnect_backoff_ms": RECONNECT_INITIAL_MS,
-  "grpc.max_reconnect_backoff_ms": RECONNECT_MAX_MS,
+  "grpc.initial_reconnect_backoff_ms": REDIAL.firstMs,
+  "grpc.max_reconnect_backoff_ms": REDIAL.maxMs,
   "grpc.dns_min_time_between_resolutions_ms": RESOLVE_AGAIN_MS,
   "grpc.enable_retries": 0,
   "grpc-node.flow_control_window": WINDOW_BYTES,
@@ -97,18 +98,44 @@ export type ChannelTarget = {
  */
 export function openChannel(target: ChannelTarget): grpc.Channel {
   const { authorityPem, certificatePem, privateKeyPem } = target.identity;
-  const context = createSecureContext({
-    ca: authorityPem,
-    cert: certificatePem,
-    key: privateKeyPem,
-    minVersion: "TLSv1.3",
-  });
+  const context =
+    contexts.get(target.identity) ??
+    createSecureContext({
+      ca: authorityPem,
+      cert: certificatePem,
+      key: privateKeyPem,
+      minVersion: "TLSv1.3",
+    });
+  contexts.set(target.identity, context);
   const serverName = target.peerName === null ? ANY_DAEMON_SERVER_NAME : daemonServerName(target.peerName);
   const options = { ...CHANNEL_OPTIONS, "grpc.ssl_target_name_override": serverName };
-  return noteReach(
-    grpc.ChannelCredentials.createFromSecureContext(context),
-    (credentials) => new grpc.Channel(grpcTarget(target.address), credentials, options),
+  return noteReach(grpc.ChannelCredentials.createFromSecureContext(context), (credentials) =>
+    createChannel(target.address, credentials, options),
   );
+}
+
+/** Parsing the credentials costs as much as a handshake. */
+const contexts = new WeakMap<Credentials, SecureContext>();
+
+/** A channel whose unfinished dial ends with it. Otherwise each dial of an outage would shake hands after it, and stay open. */
+function createChannel(
+  address: string,
+  credentials: grpc.ChannelCredentials,
+  options: grpc.ChannelOptions,
+): grpc.Channel {
+  const sockets = new AbortController();
+  const channel = new grpc.Channel(grpcTarget(address), credentials, {
+    ...options,
+    [ABORTABLE_DNS]: sockets.signal,
+  });
+  const close = channel.close.bind(channel);
+  channel.close = () => {
+    const { CONNECTING, TRANSIENT_FAILURE } = grpc.connectivityState;
+    const isDialling = [CONNECTING, TRANSIENT_FAILURE].includes(channel.getConnectivityState(false));
+    close();
+    if (isDialling) sockets.abort();
+  };
+  return channel;
 }
 
 /**
@@ -122,8 +149,8 @@ export function openJoiningChannel(address: string, authorityPem: string): grpc.
     allowPartialTrustChain: true,
     minVersion: "TLSv1.3",
   });
-  return new grpc.Channel(
-    grpcTarget(address),
+  return createChannel(
+    address,
     grpc.ChannelCredentials.createFromSecureContext(context, {
       checkServerIdentity: checkDaemon,
     }),
@@ -179,7 +206,7 @@ function checkDaemon(_serverName: string, certificate: PeerCertificate): Error |
 
 function grpcTarget(address: string): string {
   const { host, port } = hostAndPort(address);
-  return `dns:${host.includes(":") ? `[${host}]` : host}:${port}`;
+  return `${ABORTABLE_DNS}:${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
 /** The parts of `host:port` or `[ipv6]:port`. Throws a ChannelError `bad-address`. */

@@ -1,3 +1,5 @@
+import { HANDSHAKE_TIMEOUT_MS } from "../dial-policy.ts";
+
 /** The most that one listener accepts from strangers and from members. */
 export type ListenerLimits = {
   /** The length of a TLS ClientHello, including record headers. */
@@ -6,7 +8,7 @@ export type ListenerLimits = {
   readonly helloTimeoutMs: number;
   /** From the end of the ClientHello to the end of the TLS handshake. */
   readonly handshakeTimeoutMs: number;
-  /** Connections that have not finished their TLS handshake. */
+  /** Connections that have not finished their TLS handshake. Further ones are refused before they cost any cryptography. */
   readonly handshakesMax: number;
   /** Connections in all. */
   readonly connectionsMax: number;
@@ -20,8 +22,8 @@ export type ListenerLimits = {
 
 export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
   helloBytesMax: 16 * 1024,
-  helloTimeoutMs: 5_000,
-  handshakeTimeoutMs: 5_000,
+  helloTimeoutMs: HANDSHAKE_TIMEOUT_MS,
+  handshakeTimeoutMs: HANDSHAKE_TIMEOUT_MS,
   handshakesMax: 1_024,
   connectionsMax: 16_384,
   joiningConnectionsMax: 128,

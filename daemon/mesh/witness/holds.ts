@@ -1,19 +1,14 @@
 import type * as grpc from "@grpc/grpc-js";
 import type { HoldAnswer__Output } from "../../../proto/gen/gpumesh/v1/HoldAnswer.ts";
 import type { HoldPing } from "../../../proto/gen/gpumesh/v1/HoldPing.ts";
+import { silenceMaxMs } from "../dial-policy.ts";
 import type { Directory } from "../members/directory.ts";
-import type { Peers } from "../peers.ts";
+import type { PeerConnection, Peers } from "../peers.ts";
 
 const PING_INTERVAL_MS = 1_000;
+const PAUSES_FROM_MEMBERS = 16;
 /**
- * A connection without an answer for this time is replaced. After an interruption TCP waits longer and longer before it
- * sends again, and a lease does not last that long.
- */
-const SILENCE_MAX_MS = 2_000;
-/** In a large mesh a witness may just be busy, and new connections of all nodes would keep it so. */
-const SILENCE_MAX_MS_IF_LARGE = 4_000;
-/**
- * In a large mesh, no ping is sent while the lease is younger than this. Renewals keep it so, and pings would be three of
+ * With so many members, no ping is sent while the lease is younger than this. Renewals keep it so, and pings would be three of
  * four messages or more.
  */
 const FRESH_LEASE_MS = 2_000;
@@ -84,20 +79,19 @@ export class Holds {
       line.close();
       this.#lines.delete(name);
     }
-    const silenceMaxMs = directory.isLarge() ? SILENCE_MAX_MS_IF_LARGE : SILENCE_MAX_MS;
     const leftMs = (deadlineMs?.() ?? nowMs) - nowMs;
     const pauses = this.#mayPause() && leftMs > directory.witnesses().leaseMs - FRESH_LEASE_MS;
     for (const name of members) {
       const line = name === self ? null : this.#lineTo(name);
       // A line is made ready before it is needed: a witness cannot shake hands with thousands of nodes within a lease.
-      if (!pauses || line?.isReady === false) line?.ping(nowMs, silenceMaxMs);
+      if (!pauses || line?.isReady === false) line?.ping(nowMs, silenceMaxMs(directory, "witness"));
     }
     this.#lookForFailure();
   }
 
   #mayPause(): boolean {
     const { directory } = this.#options;
-    return directory.isLarge() && directory.nextWitnesses() === null;
+    return directory.size() >= PAUSES_FROM_MEMBERS && directory.nextWitnesses() === null;
   }
 
   #heard(): void {
@@ -150,7 +144,7 @@ export function heldSince(sentMs: readonly (number | null)[]): number | null {
 class HoldLine {
   /** When the newest answered ping was sent; null before the first answer. */
   heldSinceMs: number | null = null;
-  /** Whether a stream could not be opened, or has ended. */
+  /** Whether a stream could not be opened, was silent, or has ended. */
   hasFailed = false;
   readonly #name: string;
   readonly #peers: HoldsOptions["peers"];
@@ -160,6 +154,7 @@ class HoldLine {
   /** The unanswered pings, oldest first. There are only a few, because a silent connection is soon replaced. */
   #pings: { readonly sequence: number; readonly sentMs: number }[] = [];
   #sequence = 0;
+  #connection: PeerConnection | null = null;
 
   constructor(name: string, peers: HoldsOptions["peers"], onChange: () => void) {
     this.#name = name;
@@ -172,11 +167,14 @@ class HoldLine {
     return this.#stream !== null && this.#pings.length === 0;
   }
 
-  ping(nowMs: number, silenceMaxMs: number): void {
+  /** A silent connection is replaced: after an interruption TCP waits ever longer to send again, and a lease does not last that long. */
+  ping(nowMs: number, silentAfterMs: number): void {
     const [oldest] = this.#pings;
-    if (oldest !== undefined && nowMs - oldest.sentMs >= silenceMaxMs) {
-      this.close();
-      this.#peers.drop(this.#name);
+    if (oldest !== undefined && nowMs - oldest.sentMs >= silentAfterMs) {
+      // While the connection is kept, a late answer on it still counts.
+      const isKept = !this.#peers.drop(this.#name) && this.#peers.connection(this.#name) === this.#connection;
+      if (!isKept) this.close();
+      this.hasFailed = true;
     }
     this.#stream ??= this.#open();
     if (this.#stream === null) return;
@@ -192,7 +190,8 @@ class HoldLine {
   }
 
   #open(): grpc.ClientDuplexStream<HoldPing, HoldAnswer__Output> | null {
-    const stream = this.#peers.connection(this.#name)?.peer.hold() ?? null;
+    this.#connection = this.#peers.connection(this.#name);
+    const stream = this.#connection?.peer.hold() ?? null;
     this.#pings = [];
     this.hasFailed ||= stream === null;
     const over = (): void => {

@@ -1,3 +1,4 @@
+import { REDIAL } from "../../mesh/dial-policy.ts";
 import type { Message } from "../core/core.ts";
 import type { PeerGate } from "../peers/peer-gate.ts";
 import { PeerLink } from "./peer-link.ts";
@@ -21,8 +22,8 @@ const DEFAULT_LINK_LIMITS: LinkLimits = {
   batchBytesMax: 1024 * 1024,
   messageAgeMsMax: 1000,
   dialTimeoutMs: 5000,
-  redialMsMin: 50,
-  redialMsMax: 1000,
+  redialMsMin: REDIAL.firstMs,
+  redialMsMax: REDIAL.maxMs,
   refusedRedialMs: 1000,
 };
 

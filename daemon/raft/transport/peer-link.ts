@@ -3,6 +3,8 @@ import type { RaftBatch } from "../../../proto/gen/gpumesh/v1/RaftBatch.ts";
 import type { RaftReceipt__Output } from "../../../proto/gen/gpumesh/v1/RaftReceipt.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import { backoffMs } from "../../../runtime/backoff.ts";
+import { reachedForMs } from "../../../runtime/channel-reach.ts";
+import { HANDSHAKE_TIMEOUT_MS } from "../../mesh/dial-policy.ts";
 import { channelErrorOf, unusedCredentials } from "../../mesh/tls/channels.ts";
 import type { RaftHello__Output } from "../../../proto/gen/gpumesh/v1/RaftHello.ts";
 import { helloFromWire, helloToWire } from "./hello-wire.ts";
@@ -20,7 +22,7 @@ const Raft = loadMesh().Raft;
 export type OpenChannel = (peer: RaftPeer) => grpc.Channel;
 
 export interface LinkLimits extends SendQueueLimits {
-  /** A stream that the peer has not accepted within this time is cancelled. */
+  /** A stream that the peer has not accepted within this time is cancelled, unless its handshake has begun. */
   readonly dialTimeoutMs: number;
   /**
    * The wait before the first repeated dial. It doubles up to `redialMsMax`. Up to half of it is then taken off at
@@ -155,7 +157,13 @@ export class PeerLink {
     stream.on("data", ({ hello }: RaftReceipt__Output) => this.#answered(stream, hello));
     stream.on("error", fail);
     stream.on("end", () => fail());
-    return { channel, stream, dialTimer: setTimeout(() => fail(), limits.dialTimeoutMs) };
+    const isSlow = (): boolean =>
+      (reachedForMs(channel) ?? Infinity) + limits.dialTimeoutMs < HANDSHAKE_TIMEOUT_MS;
+    const dialTimer: NodeJS.Timeout = setTimeout(
+      () => void (isSlow() ? dialTimer.refresh() : fail()),
+      limits.dialTimeoutMs,
+    );
+    return { channel, stream, dialTimer };
   }
 
   /** The peer has admitted this member and introduces itself. */

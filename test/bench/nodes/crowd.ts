@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { createSecureContext } from "node:tls";
+import { DialPolicy } from "../../../daemon/mesh/dial-policy.ts";
 import { fetchAuthority, openJoiningChannel, unusedCredentials } from "../../../daemon/mesh/tls/channels.ts";
 import { Directory } from "../../../daemon/mesh/members/directory.ts";
 import { membersOf, witnessesOf } from "../../../daemon/mesh/members/directory-wire.ts";
@@ -48,6 +49,10 @@ export class Crowd {
     await Promise.all(Array.from({ length: atOnce }, work));
   }
 
+  stopPacing(): void {
+    this.#dialer.isPaced = false;
+  }
+
   stop(): void {
     for (const node of this.nodes) node.stop();
   }
@@ -63,11 +68,10 @@ export class Crowd {
       // Daemons agree on this group. A spare key share for another one may cost as much as the rest of the handshake.
       ecdhCurve: "X25519MLKEM768",
     });
-    const peers = new LightPeers(this.#dialer, secure);
     // It lists only the real daemons, but the node must behave as in a mesh of this size.
     const size = (): number => real.length + this.nodes.length;
     const known = Object.assign(new Directory(meshId, real, witnessesOf(directory)), { size });
-    const node = new SimulatedNode(name, known, peers);
+    const node = new SimulatedNode(name, known, new LightPeers(this.#dialer, secure, new DialPolicy(known)));
     this.nodes.push(node);
     await node.leased;
   }

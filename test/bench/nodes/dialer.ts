@@ -13,6 +13,8 @@ const PROBE_EVERY_MS = 200;
 export class Dialer {
   /** Of the real daemons, by their names. */
   readonly addresses: ReadonlyMap<string, string>;
+  /** Once false, only the product's own policy restrains the nodes. */
+  isPaced = true;
   readonly #dead = new Set<string>();
   readonly #handshakes = new Set<TLSSocket>();
 
@@ -21,12 +23,17 @@ export class Dialer {
   }
 
   /** Null if the node has to try again later. */
-  dial(name: string, secureContext: SecureContext): TLSSocket | null {
+  dial(name: string, secureContext: SecureContext, onReached: () => void): TLSSocket | null {
     const address = this.addresses.get(name);
-    if (address === undefined || this.#dead.has(address) || this.#handshakes.size >= HANDSHAKES_MAX)
+    if (
+      address === undefined ||
+      (this.isPaced && (this.#dead.has(address) || this.#handshakes.size >= HANDSHAKES_MAX))
+    )
       return null;
     const options = { secureContext, servername: daemonServerName(name), ALPNProtocols: ["h2"] };
-    const socket = connectTls({ ...hostAndPort(address), ...options }).setNoDelay();
+    const socket = connectTls({ ...hostAndPort(address), ...options })
+      .setNoDelay()
+      .once("connect", onReached);
     this.#handshakes.add(socket);
     for (const event of ["secureConnect", "close"]) socket.once(event, () => this.#handshakes.delete(socket));
     socket.once("error", ({ code }: NodeJS.ErrnoException) => {

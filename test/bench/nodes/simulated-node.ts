@@ -57,6 +57,11 @@ export class SimulatedNode {
     return this.#leasesBegun > 1 || this.#lease.deadlineMs() < performance.now();
   }
 
+  /** Whether it has a leader and a lease. */
+  get isBack(): boolean {
+    return this.#link.leader() !== null && this.#lease.deadlineMs() > performance.now();
+  }
+
   stop(): void {
     this.#link.stop();
     this.#holds.stop();

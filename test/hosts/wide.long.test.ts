@@ -1,0 +1,40 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, it, onTestFinished } from "vitest";
+import { SYSTEM_PYTHON } from "../machine.ts";
+import { startOnHosts } from "./mesh-on-hosts.ts";
+
+const NODES = 32;
+const OUTAGE_MS = 20_000;
+/** The mesh waits for a gang's nodes as long as the gang has run. */
+const PROGRAM = `import os, sys, time
+from mpi4py import MPI
+MPI.COMM_WORLD.barrier()
+time.sleep(60)
+open(sys.argv[0] + ".begun", "w")
+while not os.path.exists(sys.argv[0] + ".finish"): time.sleep(1)
+print("sum", MPI.COMM_WORLD.allreduce(1))
+`;
+
+it(`an MPI job on ${NODES} real daemons outlasts a dead switch`, { timeout: 900_000 }, async () => {
+  const on = await startOnHosts(NODES, 1);
+  onTestFinished(() => on.stop(), 120_000);
+  const { hosts, mesh } = on;
+  const program = join(mesh.dir, "sum.py");
+  writeFileSync(program, PROGRAM);
+  const id = await mesh.submit({
+    nodeCount: NODES,
+    customMpiSettings: { commandLine: `${SYSTEM_PYTHON} ${program}` },
+  });
+  await mesh.until(() => existsSync(`${program}.begun`), "a minute of the job", 300_000);
+
+  for (let number = 1; number <= NODES; number++) hosts.plug(number, false);
+  await sleep(OUTAGE_MS);
+  for (let number = 1; number <= NODES; number++) hosts.plug(number, true);
+  await mesh.untilWhole();
+
+  writeFileSync(`${program}.finish`, "");
+  expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
+  expect((await mesh.log(id)).split(`sum ${NODES}`)).toHaveLength(NODES + 1);
+});
