@@ -1,20 +1,15 @@
 import { randomUUID } from "node:crypto";
 import type { Duplex } from "node:stream";
-import type { CancelJobReply__Output } from "../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { Content__Output } from "../../proto/gen/gpumesh/v1/Content.ts";
 import type { Event__Output } from "../../proto/gen/gpumesh/v1/Event.ts";
 import type { Explanation__Output } from "../../proto/gen/gpumesh/v1/Explanation.ts";
-import type { GetUsageReply__Output } from "../../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { Leftovers__Output } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
 import type { ListFindingsReply__Output } from "../../proto/gen/gpumesh/v1/ListFindingsReply.ts";
 import type { ListVotersReply__Output } from "../../proto/gen/gpumesh/v1/ListVotersReply.ts";
 import type { SearchJobsReply__Output } from "../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
-import type { TransferLeaderReply__Output } from "../../proto/gen/gpumesh/v1/TransferLeaderReply.ts";
 import type { Mesh__Output } from "../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node__Output } from "../../proto/gen/gpumesh/v1/Node.ts";
-import type { ListQuotasReply__Output } from "../../proto/gen/gpumesh/v1/ListQuotasReply.ts";
-import type { ListSharesReply__Output } from "../../proto/gen/gpumesh/v1/ListSharesReply.ts";
 import type { Quota__Output } from "../../proto/gen/gpumesh/v1/Quota.ts";
 import type { Share__Output } from "../../proto/gen/gpumesh/v1/Share.ts";
 import type { Sweep__Output } from "../../proto/gen/gpumesh/v1/Sweep.ts";
@@ -272,8 +267,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
   const renewIn = typeof context === "object" ? undefined : contextFolder(context, process.env);
   const connection = new Connection(found, { renewIn, ...options, retryForMs });
 
-  const job = (jobId: number): Promise<Job> =>
-    connection.unary<Job>((api, call, done) => api.getJob({ jobId }, call, done));
+  const job = (jobId: number): Promise<Job> => connection.unary("getJob", { jobId });
 
   const watch = (id: number, signal?: AbortSignal): AsyncIterable<Job> =>
     watchJob(connection, id, connection.signalWith(signal));
@@ -296,24 +290,18 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
         ...(gpus === undefined ? {} : { gpus: gpus ?? -1 }),
         ...(jobs === undefined ? {} : { jobs: jobs ?? -1 }),
       };
-      await connection.unary((api, call, done) => api.setQuota(request, call, done));
+      await connection.unary("setQuota", request);
     },
     async quotas() {
-      const reply = await connection.unary<ListQuotasReply__Output>((api, call, done) =>
-        api.listQuotas({}, call, done),
-      );
+      const reply = await connection.unary("listQuotas", {});
       return reply.quotas;
     },
     async shares() {
-      const reply = await connection.unary<ListSharesReply__Output>((api, call, done) =>
-        api.listShares({}, call, done),
-      );
+      const reply = await connection.unary("listShares", {});
       return reply.shares;
     },
     async usage(by, { sinceMs = 0 } = {}) {
-      const reply = await connection.unary<GetUsageReply__Output>((api, call, done) =>
-        api.getUsage({ by: [...by], sinceMs }, call, done),
-      );
+      const reply = await connection.unary("getUsage", { by: [...by], sinceMs });
       return reply.lines;
     },
     ...backupCalls(connection),
@@ -334,9 +322,8 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     ...submitCalls(connection),
     ...subscriptionCalls(connection),
     ...sweepCalls(connection),
-    why: (jobId) => connection.unary<Explanation>((api, call, done) => api.explainJob({ jobId }, call, done)),
-    plan: (jobFile, options) =>
-      connection.unary<Explanation>((api, call, done) => api.planJob({ jobFile, ...options }, call, done)),
+    why: (jobId) => connection.unary("explainJob", { jobId }),
+    plan: (jobFile, options) => connection.unary("planJob", { jobFile, ...options }),
     jobPages: (options) => jobPages(connection, options),
     async jobs(options) {
       const jobs: Job[] = [];
@@ -349,38 +336,30 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     },
     async cancel(id, { now = false, requestId = randomUUID(), onRemark } = {}) {
       const request = { jobId: id, requestId, ...(now ? { now } : {}) };
-      const { remark } = await connection.unary<CancelJobReply__Output>((api, call, done) =>
-        api.cancelJob(request, call, done),
-      );
+      const { remark } = await connection.unary("cancelJob", request);
       if (remark) onRemark?.(remark);
     },
     async checkpointed(jobId) {
-      await connection.unary((api, call, done) => api.noteCheckpoint({ jobId }, call, done));
+      await connection.unary("noteCheckpoint", { jobId });
     },
-    searchJobs: (search) =>
-      connection.unary<SearchJobsReply__Output>((api, call, done) => api.searchJobs(search, call, done)),
-    status: () => connection.unary<MeshStatus>((api, call, done) => api.getMesh({}, call, done)),
-    voters: () => connection.unary<Voters>((api, call, done) => api.listVoters({}, call, done)),
-    findings: () =>
-      connection.unary<ListFindingsReply__Output>((api, call, done) => api.listFindings({}, call, done)),
+    searchJobs: (search) => connection.unary("searchJobs", search),
+    status: () => connection.unary("getMesh", {}),
+    voters: () => connection.unary("listVoters", {}),
+    findings: () => connection.unary("listFindings", {}),
     async setVote(node, wish, { requestId = randomUUID() } = {}) {
-      const request = { requestId, node, wish };
-      await connection.unary((api, call, done) => api.setVote(request, call, done));
+      await connection.unary("setVote", { requestId, node, wish });
     },
     async transferLeader(node = "") {
       // The term makes a repeated call harmless: if a newer term has begun, the leader has already changed.
-      const { term } = await connection.unary<MeshStatus>((api, call, done) => api.getMesh({}, call, done));
-      const reply = await connection.unary<TransferLeaderReply__Output>((api, call, done) =>
-        api.transferLeader({ node, term }, call, done),
-      );
+      const { term } = await connection.unary("getMesh", {});
+      const reply = await connection.unary("transferLeader", { node, term });
       return reply.leader;
     },
     async configure(
       { voterReplaceAfterMs = 0, votersMax = 0, ...others },
       { requestId = randomUUID() } = {},
     ) {
-      const request = { requestId, voterReplaceAfterMs, votersMax, ...others };
-      await connection.unary((api, call, done) => api.configureMesh(request, call, done));
+      await connection.unary("configureMesh", { requestId, voterReplaceAfterMs, votersMax, ...others });
     },
     watch: (id, { signal } = {}) => watch(id, signal),
     async wait(id, { signal } = {}) {

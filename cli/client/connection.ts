@@ -1,11 +1,6 @@
-import type {
-  CallOptions,
-  ClientReadableStream,
-  ClientUnaryCall,
-  Metadata,
-  requestCallback,
-} from "@grpc/grpc-js";
+import type { CallOptions, ClientReadableStream, Metadata } from "@grpc/grpc-js";
 import { addressesIn } from "../../proto/address-header.ts";
+import { callUnary, type ReplyOf, type RequestOf } from "../../proto/unary.ts";
 import { RETIRED_KEY, TRUST_HEADER, trustDigest } from "../../runtime/certificate-chain.ts";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { ApiError } from "./api-error.ts";
@@ -16,12 +11,6 @@ import { abortReason } from "./pause.ts";
 import { renewNow } from "./renew-context.ts";
 import { Retrying } from "./retrying.ts";
 
-/** Starts one unary call. */
-export type Send<Reply> = (
-  api: ApiClient,
-  options: CallOptions,
-  done: requestCallback<Reply>,
-) => ClientUnaryCall;
 /** Opens one stream from the mesh. */
 export type Open<Message> = (api: ApiClient, options: CallOptions) => ClientReadableStream<Message>;
 
@@ -159,7 +148,10 @@ export class Connection {
    * Carries out a call on any daemon, and repeats it if no answer comes. Rejects with `ApiError`, `MeshUnreachable` or
    * the signal's reason.
    */
-  async unary<Reply>(send: Send<Reply>): Promise<Reply> {
+  async unary<Name extends keyof ApiClient>(
+    name: Name,
+    request: RequestOf<ApiClient[Name]>,
+  ): Promise<ReplyOf<ApiClient[Name]>> {
     const signal = this.#stopped.signal;
     const retrying = new Retrying(this, signal);
     for (;;) {
@@ -167,7 +159,7 @@ export class Connection {
       if (signal.aborted) throw abortReason(signal);
       const line = this.#line(address);
       try {
-        const reply = await this.#tryOnce(address, send, retrying.remainingMs);
+        const reply = await this.#tryOnce(address, name, request, retrying.remainingMs);
         await this.#renewal?.done;
         return reply;
       } catch (failure) {
@@ -214,33 +206,35 @@ export class Connection {
     this.#lines.clear();
   }
 
-  #tryOnce<Reply>(address: string, send: Send<Reply>, remainingMs: number): Promise<Reply> {
+  async #tryOnce<Name extends keyof ApiClient>(
+    address: string,
+    name: Name,
+    request: RequestOf<ApiClient[Name]>,
+    remainingMs: number,
+  ): Promise<ReplyOf<ApiClient[Name]>> {
     const signal = this.#stopped.signal;
     const line = this.#line(address);
     // A slow mesh gets as long as the failed tries took.
     const grownMs = Math.max(TRY_TIMEOUT_MS, this.retryForMs - remainingMs || 0);
     const timeoutMs = Math.min(grownMs, 3 * TRY_TIMEOUT_MS, Math.max(TRY_TIMEOUT_LEAST_MS, remainingMs));
-    return new Promise((resolve, reject) => {
-      const begun = performance.now();
-      const call = send(line.api, { deadline: Date.now() + timeoutMs }, (error, reply) => {
-        connecting.stop();
-        signal.removeEventListener("abort", hangUp);
-        const failure = callErrorOf(error, "unary");
-        if (connecting.failure !== null) reject(connecting.failure);
-        else if (failure instanceof BrokenCall && failure.timedOut && !line.ready())
-          reject(this.#stuck(address, begun));
-        else if (error !== null) reject(failure);
-        else if (reply === undefined) reject(new BrokenCall("INTERNAL", "the daemon answered nothing"));
-        else resolve(reply);
-      });
-      const hangUp = (): void => call.cancel();
-      const connecting = this.#watchConnecting(address, hangUp);
-      call.once("metadata", (header: Metadata) => {
-        this.#learn(address, addressesIn(header));
-        this.#followTrust(address, header.get(TRUST_HEADER)[0]?.toString());
-      });
-      signal.addEventListener("abort", hangUp, { once: true });
-    });
+    const [begun, call] = [performance.now(), new AbortController()];
+    const hangUp = (): void => call.abort();
+    const connecting = this.#watchConnecting(address, hangUp);
+    const onHeader = (header: Metadata): void => {
+      this.#learn(address, addressesIn(header));
+      this.#followTrust(address, header.get(TRUST_HEADER)[0]?.toString());
+    };
+    signal.addEventListener("abort", hangUp, { once: true });
+    try {
+      return await callUnary(line.api, name, request, { timeoutMs, signal: call.signal, onHeader });
+    } catch (error) {
+      const failure = callErrorOf(error, "unary");
+      const isStuck = failure instanceof BrokenCall && failure.timedOut && !line.ready();
+      throw connecting.failure ?? (isStuck ? this.#stuck(address, begun) : failure);
+    } finally {
+      connecting.stop();
+      signal.removeEventListener("abort", hangUp);
+    }
   }
 
   /**

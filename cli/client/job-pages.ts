@@ -42,9 +42,7 @@ export async function* jobPages(
       ...(filter && { filter }),
       ...(fold && { fold }),
     };
-    const page = await connection.unary<ListJobsReply__Output>((api, call, done) =>
-      api.listJobs(request, call, done),
-    );
+    const page = await connection.unary("listJobs", request);
     // Only the first and the last page count the jobs that follow.
     more = cursor === 0 || page.cursor === 0 ? page.more : Math.max(1, more - page.jobs.length);
     yield { jobs: page.jobs, more };

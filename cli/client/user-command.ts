@@ -7,7 +7,6 @@ import type { TunnelOutput__Output as TunnelOutput } from "../../proto/gen/gpume
 import { BrokenCall } from "./broken-call.ts";
 import type { Connection } from "./connection.ts";
 import { Retrying } from "./retrying.ts";
-import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 
 export interface TerminalSize {
   readonly rows: number;
@@ -154,9 +153,7 @@ export class StreamedCommand implements UserCommand {
   async #isJobPaused(): Promise<boolean> {
     if (this.#attempt === 0) return false;
     const jobId = this.#place.jobId ?? 0;
-    const job = await this.#connection
-      .unary<Job__Output>((api, call, done) => api.getJob({ jobId }, call, done))
-      .catch(() => null);
+    const job = await this.#connection.unary("getJob", { jobId }).catch(() => null);
     return Boolean(job?.pause);
   }
 

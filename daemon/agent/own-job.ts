@@ -16,7 +16,5 @@ export function controlOwnJob(
 ): Promise<Job__Output> {
   const request = { jobId: job, attempt: attempt.number, token: attempt.launch.token, action };
   const leader = new LeaderClient(access.peers, access.leaderName);
-  return leader.callIdempotent(CALL_MS_MAX, ({ peer }, options, done) =>
-    peer.controlOwnJob(request, options, done),
-  );
+  return leader.callIdempotent(CALL_MS_MAX, "peer.controlOwnJob", request);
 }

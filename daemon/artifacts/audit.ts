@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ExpectedArtifact__Output } from "../../proto/gen/gpumesh/v1/ExpectedArtifact.ts";
-import type { ListExpectedReply__Output } from "../../proto/gen/gpumesh/v1/ListExpectedReply.ts";
 import type { ReportHoldingsRequest } from "../../proto/gen/gpumesh/v1/ReportHoldingsRequest.ts";
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
@@ -113,9 +112,7 @@ export class Audit {
   }
 
   async #listExpected(after: string): Promise<readonly ExpectedArtifact__Output[]> {
-    const reply = await this.#leader.call<ListExpectedReply__Output>(CALL_MS_MAX, ({ peer }, options, done) =>
-      peer.listExpected({ after }, options, done),
-    );
+    const reply = await this.#leader.call(CALL_MS_MAX, "peer.listExpected", { after });
     if (reply.wantsAttempts && after === "")
       await this.#report({ attempts: { names: await this.#options.attempts() } });
     return reply.artifacts;
@@ -140,7 +137,5 @@ export async function reportHoldings(
   { peers, leaderName }: MeshAccess,
   request: ReportHoldingsRequest,
 ): Promise<void> {
-  await new LeaderClient(peers, leaderName).callIdempotent(CALL_MS_MAX, ({ peer }, options, done) =>
-    peer.reportHoldings(request, options, done),
-  );
+  await new LeaderClient(peers, leaderName).callIdempotent(CALL_MS_MAX, "peer.reportHoldings", request);
 }

@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import type { HasContentReply__Output } from "../../proto/gen/gpumesh/v1/HasContentReply.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Code } from "../../scheduler/model/job/job.ts";
 import { toFault } from "../../transfer/faults.ts";
@@ -54,12 +53,9 @@ async function* findSources(
   while (waiting.length > 0) {
     signal.throwIfAborted();
     const asked = waiting.splice(0, ASKED_AT_ONCE).map(async (name) => {
-      const reply = await callPeer<HasContentReply__Output>(
-        peers,
-        name,
-        AbortSignal.timeout(ASK_MS_MAX),
-        ({ peer }, done) => peer.hasContent({ id }, done),
-      ).catch(() => null);
+      const reply = await callPeer(peers, name, AbortSignal.timeout(ASK_MS_MAX), "peer.hasContent", {
+        id,
+      }).catch(() => null);
       return reply?.found ? [name] : [];
     });
     const found = (await Promise.all(asked)).flat();

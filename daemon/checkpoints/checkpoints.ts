@@ -238,11 +238,12 @@ export class Checkpoints implements JobCheckpoints {
     if (gang !== null) return gang.done;
     const first = entry.attempt.parts[0]?.node ?? "";
     while (!over.signal.aborted) {
-      const status = await callPeer<SnapshotStatus__Output>(
+      const status = await callPeer(
         this.#options.peers,
         first,
         AbortSignal.timeout(STATUS_MS_MAX),
-        ({ peer }, done) => peer.getSnapshotStatus({ attempt: entryKey(entry) }, done),
+        "peer.getSnapshotStatus",
+        { attempt: entryKey(entry) },
       ).catch(() => null);
       if (!status?.isActive || (!status.isCopying && performance.now() > (directory.endsAt ?? 0))) return;
       await sleep(STATUS_EVERY_MS);

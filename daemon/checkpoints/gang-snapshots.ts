@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import type { CaptureDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/CaptureDirectoryReply.ts";
-import type { DirectoryObservation__Output } from "../../proto/gen/gpumesh/v1/DirectoryObservation.ts";
-import type { PinDirectoryReply__Output } from "../../proto/gen/gpumesh/v1/PinDirectoryReply.ts";
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
 import { supports } from "../../scheduler/model/format.ts";
@@ -311,9 +308,7 @@ export class GangSnapshots {
         const folders = [...(leftovers[index] ?? [])];
         if (folders.length === 0) return;
         if (node === self) return this.#own.prune(generation, folders);
-        await callPeer(peers, node, this.#signal, ({ peer }, done) =>
-          peer.pruneDirectory({ attempt, generation, folders }, done),
-        );
+        await callPeer(peers, node, this.#signal, "peer.pruneDirectory", { attempt, generation, folders });
       }),
     );
   }
@@ -321,20 +316,17 @@ export class GangSnapshots {
   /** A node that misses this call finds the copy unused later. */
   #release(copies: readonly TreeCopy[]): void {
     for (const { id, node } of copies)
-      callPeer(this.#mesh.peers, node, AbortSignal.timeout(RELEASE_MS_MAX), ({ peer }, done) =>
-        peer.releaseTree({ id }, done),
-      ).catch(() => undefined);
+      callPeer(this.#mesh.peers, node, AbortSignal.timeout(RELEASE_MS_MAX), "peer.releaseTree", { id }).catch(
+        () => undefined,
+      );
   }
 
   async #observe(node: string): Promise<NodeObservation> {
     if (node === this.#mesh.self) return this.#own.observe();
     const request = { attempt: entryKey(this.#own.entry) };
-    const seen = await callPeer<DirectoryObservation__Output>(
-      this.#mesh.peers,
-      node,
-      this.#signal,
-      ({ peer }, done) => peer.observeDirectory(request, done),
-    ).catch((error: unknown) => Promise.reject(new NodeSilent(errorMessage(error))));
+    const seen = await callPeer(this.#mesh.peers, node, this.#signal, "peer.observeDirectory", request).catch(
+      (error: unknown) => Promise.reject(new NodeSilent(errorMessage(error))),
+    );
     if (seen.fault !== "") throw new Error(`node ${node}: ${seen.fault}`);
     return seen as NodeObservation;
   }
@@ -343,12 +335,7 @@ export class GangSnapshots {
     const act = async (action: PinAction): Promise<PinOutcome> => {
       if (node === this.#mesh.self) return this.#own.pin(action, request);
       const asked = { attempt: entryKey(this.#own.entry), ...request, action };
-      const reply = await callPeer<PinDirectoryReply__Output>(
-        this.#mesh.peers,
-        node,
-        this.#signal,
-        ({ peer }, done) => peer.pinDirectory(asked, done),
-      );
+      const reply = await callPeer(this.#mesh.peers, node, this.#signal, "peer.pinDirectory", asked);
       return reply.outcome as PinOutcome;
     };
     return { pin: act, freeze: () => act("freeze"), unpin: () => act("unpin") };
@@ -360,12 +347,10 @@ export class GangSnapshots {
         .capture(request, { signal: this.#signal })
         .catch((error: unknown) => Promise.reject(new Error(`node ${node}: ${errorMessage(error)}`)));
     const attempt = entryKey(this.#own.entry);
-    const reply = await callPeer<CaptureDirectoryReply__Output>(
-      this.#mesh.peers,
-      node,
-      this.#signal,
-      ({ peer }, done) => peer.captureDirectory({ attempt, ...request }, done),
-    );
+    const reply = await callPeer(this.#mesh.peers, node, this.#signal, "peer.captureDirectory", {
+      attempt,
+      ...request,
+    });
     return reply.id === "" ? null : reply;
   }
 }

@@ -123,6 +123,6 @@ export class PartReplication implements Disposable {
 
   #ask(node: string, request: TreeRequest): Promise<unknown> {
     const { peers, signal, isUrgent } = this.#plan;
-    return callPeer(peers, node, signal, ({ peer }, done) => peer.keepTree({ ...request, isUrgent }, done));
+    return callPeer(peers, node, signal, "peer.keepTree", { ...request, isUrgent });
   }
 }

@@ -1,4 +1,3 @@
-import type { ReportCheckpointReply__Output } from "../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
@@ -32,10 +31,7 @@ export async function reportCheckpoint(
   };
   const leader = new LeaderClient(peers, leaderName);
   // An election must not cost a job the checkpoint that it saved on its way out. A report is safe to repeat.
-  const reply = await leader.callIdempotent<ReportCheckpointReply__Output>(
-    CALL_MS_MAX,
-    ({ peer }, options, done) => peer.reportCheckpoint(request, options, done),
-  );
+  const reply = await leader.callIdempotent(CALL_MS_MAX, "peer.reportCheckpoint", request);
   return {
     steps: JSON.parse(reply.stepsJson) as CheckpointRecord[],
     partners: rest.savedBytes ? (JSON.parse(reply.partnersJson) as string[][]) : [reply.candidates],

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
-import type { LogInReply__Output } from "../../proto/gen/gpumesh/v1/LogInReply.ts";
 import { loadMesh } from "../../proto/load.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
@@ -60,9 +59,7 @@ async function logIn(text: string, contextDir: string, through: string | undefin
     channelOverride: channel,
   });
   const request = { requestId: randomUUID(), tokenId, tokenSecret, certificateRequest };
-  const reply = await askMesh<LogInReply__Output>(address, channel, (call, done) =>
-    certificates.logIn(request, call, done),
-  );
+  const reply = await askMesh(address, certificates, "logIn", request);
   const isForwarded =
     through !== undefined ||
     (address.startsWith("127.") && !reply.addresses.some((one) => one.startsWith("127.")));

@@ -1,6 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import type { DecideDeletionReply__Output } from "../../proto/gen/gpumesh/v1/DecideDeletionReply.ts";
-import type { UsedContentsReply__Output } from "../../proto/gen/gpumesh/v1/UsedContentsReply.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import type { StoredFiles, Verdict } from "../../scheduler/model/verdict.ts";
 import { reportHoldings } from "../artifacts/audit.ts";
@@ -35,10 +33,7 @@ export class GateClient {
     for (let at = 0; at < files.length; at += ASKED_AT_ONCE) {
       const candidates = files.slice(at, at + ASKED_AT_ONCE);
       try {
-        const reply = await this.#leader.call<DecideDeletionReply__Output>(
-          CALL_MS_MAX,
-          ({ peer }, options, done) => peer.decideDeletion({ candidates }, options, done),
-        );
+        const reply = await this.#leader.call(CALL_MS_MAX, "peer.decideDeletion", { candidates });
         this.#term = reply.term;
         for (const verdict of reply.verdicts) verdicts.set(verdict.id, verdict as Verdict);
       } catch (error) {
@@ -74,10 +69,7 @@ export class GateClient {
   async #askOlderLeader(files: readonly StoredFiles[]): Promise<readonly string[]> {
     const contents = files.filter(({ kind }) => kind === "content");
     const request = { ids: contents.map(({ id }) => id), keeper: this.#mesh.self };
-    const { ids, keepBeforeMs = 0 } = await this.#leader.call<UsedContentsReply__Output>(
-      CALL_MS_MAX,
-      ({ api }, options, done) => api.usedContents(request, options, done),
-    );
+    const { ids, keepBeforeMs = 0 } = await this.#leader.call(CALL_MS_MAX, "api.usedContents", request);
     return contents.flatMap(({ id, usedAtMs = 0 }) =>
       ids.includes(id) || usedAtMs < keepBeforeMs ? [] : id,
     );

@@ -64,9 +64,7 @@ export function startCaRotation(options: RotationOptions): () => void {
 async function update({ peers }: RotationOptions, keys: MeshKeys, node: NodeRecord): Promise<KeyHolder> {
   const signal = AbortSignal.timeout(NODE_TIMEOUT_MS);
   const authorities = trustedAuthorities(keys);
-  const shown = await callPeer<{ certificate: string }>(peers, node.id, signal, ({ nodeCertificate }, done) =>
-    nodeCertificate.show({}, done),
-  );
+  const shown = await callPeer(peers, node.id, signal, "nodeCertificate.show", {});
   const present = readIssued(authorities, shown.certificate);
   if (present?.identity.name !== node.id)
     throw new Error(`node ${node.id}: its certificate is not signed by a trusted CA key`);
@@ -76,8 +74,6 @@ async function update({ peers }: RotationOptions, keys: MeshKeys, node: NodeReco
     authorities,
     keptHolders: rotation?.stage.kind === "retired" ? rotation.certified.map(({ digest }) => digest) : [],
   };
-  await callPeer(peers, node.id, signal, ({ nodeCertificate }, done) =>
-    nodeCertificate.install(request, done),
-  );
+  await callPeer(peers, node.id, signal, "nodeCertificate.install", request);
   return { node: node.number, digest: holderDigest(present.certificate) };
 }

@@ -46,7 +46,7 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
   if (encoding.kind === "logs") {
     const { origin } = encoding;
     const source = from.includes(origin) ? origin : (from[failures % from.length] ?? origin);
-    await callPeer(peers, source, signal, ({ peer }, done) => peer.copyLogs({ origin, to }, done));
+    await callPeer(peers, source, signal, "peer.copyLogs", { origin, to });
     // Logs grow, so the copy of a holder that is away falls behind.
     const stale = holdersOf(store.view(), due.artifact).filter(
       (node) => node !== origin && !from.includes(node),
@@ -64,11 +64,10 @@ export async function copyArtifact(options: CopyOptions, one: Try): Promise<Comm
       .jobs.get(job)
       ?.steps?.findLast(({ parts }) => parts[0]?.id === id);
   const labelJson = step ? JSON.stringify({ job, step }) : "";
-  await callPeer(peers, to, signal, ({ peer }, done) =>
-    encoding.kind === "tree"
-      ? peer.keepTree({ id, from, bytes: due.artifact.bytes, labelJson }, done)
-      : peer.keepContent({ id, from: from[failures % from.length] ?? "" }, done),
-  );
+  if (encoding.kind === "tree")
+    await callPeer(peers, to, signal, "peer.keepTree", { id, from, bytes: due.artifact.bytes, labelJson });
+  else
+    await callPeer(peers, to, signal, "peer.keepContent", { id, from: from[failures % from.length] ?? "" });
   if (supports(store.view(), "artifacts") || job === undefined)
     return { kind: "noteCopies", at: now(), changes: [{ id, node: to, isThere: true }] };
   return { kind: "noteCheckpoint", at: now(), job, change: { kind: "replicated", id, nodes: [...from, to] } };

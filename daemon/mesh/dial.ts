@@ -40,14 +40,14 @@ export function askToDial(
   node: string,
   addresses: readonly string[],
 ): Promise<DialReply__Output | null> {
-  return callPeer<DialReply__Output>(peers, node, AbortSignal.timeout(ANSWER_MS_MAX), ({ peer }, done) =>
-    peer.dial({ addresses: [...addresses] }, done),
-  ).catch(() => null);
+  return callPeer(peers, node, AbortSignal.timeout(ANSWER_MS_MAX), "peer.dial", {
+    addresses: [...addresses],
+  }).catch(() => null);
 }
 
 /** Tells a node where its clone was refused, so that `doctor` can say why that machine is missing. */
 export function reportClone(peers: Pick<Peers, "connection">, node: string, cloneAddress: string): void {
-  callPeer(peers, node, AbortSignal.timeout(ANSWER_MS_MAX), ({ peer }, done) =>
-    peer.dial({ cloneAddress }, done),
-  ).catch(() => undefined);
+  callPeer(peers, node, AbortSignal.timeout(ANSWER_MS_MAX), "peer.dial", { cloneAddress }).catch(
+    () => undefined,
+  );
 }

@@ -3,21 +3,22 @@ import { expect, it, vi } from "vitest";
 import { LeaderClient, NoLeader } from "./leader-client.ts";
 import type { PeerConnection } from "./peers.ts";
 
-const n1 = {} as PeerConnection;
+const dial = vi.fn((request, _, done) => done(null, request));
+const n1 = { peer: { dial } } as unknown as PeerConnection;
 const peers = { connection: (name: string) => (name === "n1" ? n1 : null) };
 
 it("looks the leader up for each call, and sends nothing without its address", async () => {
   const names = [null, "n2", "n1"];
   const leader = new LeaderClient(peers, () => names.shift() ?? null);
-  const send = vi.fn();
-  await expect(leader.call(1_000, send)).rejects.toThrow(NoLeader);
-  await expect(leader.call(1_000, send)).rejects.toThrow(NoLeader);
-  expect(send).not.toHaveBeenCalled();
-  expect(await leader.call(1_000, (connection, _, done) => done(null, connection))).toBe(n1);
+  await expect(leader.call(1_000, "peer.dial", {})).rejects.toThrow(NoLeader);
+  await expect(leader.call(1_000, "peer.dial", {})).rejects.toThrow(NoLeader);
+  expect(dial).not.toHaveBeenCalled();
+  expect(await leader.call(1_000, "peer.dial", { addresses: ["a"] })).toEqual({ addresses: ["a"] });
 });
 
 it("passes the leader's error on unchanged", async () => {
   const refusal = new Error("refused") as ServiceError;
   const leader = new LeaderClient(peers, () => "n1");
-  await expect(leader.call(1_000, (_, __, done) => done(refusal))).rejects.toBe(refusal);
+  dial.mockImplementationOnce((_, __, done) => done(refusal));
+  await expect(leader.call(1_000, "peer.dial", {})).rejects.toBe(refusal);
 });

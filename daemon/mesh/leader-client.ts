@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { status, type CallOptions, type requestCallback } from "@grpc/grpc-js";
+import { status } from "@grpc/grpc-js";
+import type { ReplyOf, RequestOf } from "../../proto/unary.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
+import { callMember, type MemberCalls } from "./call-peer.ts";
 import type { PeerConnection, Peers } from "./peers.ts";
 
 const ELECTION_MS_MAX = 5_000;
 const RETRY_EVERY_MS = 250;
-
-type Send<Reply> = (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void;
 
 /** How a part of this daemon reaches the others. */
 export interface MeshAccess {
@@ -43,20 +43,23 @@ export class LeaderClient {
   }
 
   /** Makes one unary call. Rejects with `NoLeader`, or with gRPC's error and its status. */
-  call<Reply>(timeoutMs: number, send: Send<Reply>): Promise<Reply> {
-    return new Promise((resolve, reject) => {
-      send(this.connection(), { deadline: Date.now() + timeoutMs }, (error, reply) => {
-        if (error === null && reply !== undefined) resolve(reply);
-        else reject(error ?? new Error("the leader sent an empty reply"));
-      });
-    });
+  async call<Name extends keyof MemberCalls>(
+    timeoutMs: number,
+    name: Name,
+    request: RequestOf<MemberCalls[Name]>,
+  ): Promise<ReplyOf<MemberCalls[Name]>> {
+    return callMember(this.connection(), name, request, { timeoutMs });
   }
 
   /** As `call`, but retries for as long as an election takes. Only for calls that are safe to repeat. */
-  async callIdempotent<Reply>(timeoutMs: number, send: Send<Reply>): Promise<Reply> {
+  async callIdempotent<Name extends keyof MemberCalls>(
+    timeoutMs: number,
+    name: Name,
+    request: RequestOf<MemberCalls[Name]>,
+  ): Promise<ReplyOf<MemberCalls[Name]>> {
     for (const until = performance.now() + ELECTION_MS_MAX; ; await sleep(RETRY_EVERY_MS))
       try {
-        return await this.call(timeoutMs, send);
+        return await this.call(timeoutMs, name, request);
       } catch (error) {
         const isLeaderless = error instanceof NoLeader || hasErrorCode(error, status.UNAVAILABLE);
         if (!isLeaderless || performance.now() > until) throw error;

@@ -1,4 +1,6 @@
 import type { BucketReply__Output } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
+import { callUnary } from "../../proto/unary.ts";
+import { errorMessage } from "../../runtime/errors.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
 import type { BucketOrder } from "../../scheduler/model/job/export.ts";
@@ -31,10 +33,7 @@ export async function orderBucketTask(
   const peer = node && peers.connection(node)?.peer;
   if (!peer) return failed(whyNoExporter(bucket));
   const order: BucketOrder = { bucket, password: volumes?.[bucket.path] ?? "", job: job.id, task };
-  return new Promise((resolve) => {
-    const call = peer.workOnBucket({ orderJson: JSON.stringify(order) }, (error, reply) =>
-      resolve(reply ?? failed(`node ${node} did not finish: ${error?.details}`)),
-    );
-    signal.addEventListener("abort", () => call.cancel(), { once: true });
-  });
+  return callUnary(peer, "workOnBucket", { orderJson: JSON.stringify(order) }, { signal }).catch(
+    (error: unknown) => failed(`node ${node} did not finish: ${errorMessage(error)}`),
+  );
 }

@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { callUnary, type ReplyOf, type RequestOf } from "../../proto/unary.ts";
 import { channelErrorOf } from "../mesh/tls/channels.ts";
 import { SetupError } from "./data-folder.ts";
 
@@ -19,15 +20,16 @@ export class RefusedError extends SetupError {}
  * needs an id that makes a repeat safe. Rejects with a RefusedError that has the mesh's answer, or with another SetupError if
  * there was none.
  */
-export async function askMesh<Reply>(
+export async function askMesh<Client extends grpc.Client, Name extends keyof Client>(
   address: string,
-  channel: grpc.Channel,
-  send: (options: grpc.CallOptions, done: grpc.requestCallback<Reply>) => void,
-): Promise<Reply> {
+  client: Client,
+  name: Name,
+  request: RequestOf<Client[Name]>,
+): Promise<ReplyOf<Client[Name]>> {
   try {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await once(send);
+        return await callUnary(client, name, request, { timeoutMs: CALL_TIMEOUT_MS });
       } catch (error) {
         if (!isServiceError(error)) throw error;
         if (!MAY_BE_REPEATED.has(error.code)) throw new RefusedError(error.details);
@@ -36,20 +38,8 @@ export async function askMesh<Reply>(
       }
     }
   } finally {
-    channel.close();
+    client.close();
   }
-}
-
-function once<Reply>(
-  send: (options: grpc.CallOptions, done: grpc.requestCallback<Reply>) => void,
-): Promise<Reply> {
-  return new Promise((resolve, reject) => {
-    send({ deadline: Date.now() + CALL_TIMEOUT_MS }, (error, reply) => {
-      if (error !== null) reject(error);
-      else if (reply === undefined) reject(new SetupError("the mesh answered nothing"));
-      else resolve(reply);
-    });
-  });
 }
 
 function isServiceError(error: unknown): error is grpc.ServiceError {

@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { certificatesIn } from "../../runtime/certificate-chain.ts";
 import { loadMesh } from "../../proto/load.ts";
-import type { JoinReply__Output } from "../../proto/gen/gpumesh/v1/JoinReply.ts";
 import { ChannelError, fetchAuthority, openJoiningChannel, unusedCredentials } from "../mesh/tls/channels.ts";
 import { Directory } from "../mesh/members/directory.ts";
 import { membersOf } from "../mesh/members/directory-wire.ts";
@@ -62,9 +61,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   };
   const channel = openJoiningChannel(token.address, authorityPem);
   const joining = new (loadMesh().Join)(token.address, unusedCredentials, { channelOverride: channel });
-  const reply = await askMesh<JoinReply__Output>(token.address, channel, (call, done) =>
-    joining.join(request, call, done),
-  );
+  const reply = await askMesh(token.address, joining, "join", request);
   const { meshId } = reply;
   // An interrupted init may have left this file.
   await folder.removeBootstrap();

@@ -1,5 +1,4 @@
 import { X509Certificate } from "node:crypto";
-import type { IssueToUserReply__Output } from "../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
 import { loadMesh } from "../../proto/load.ts";
 import { unusedCredentials } from "../mesh/tls/channels.ts";
 import { createKeyAndRequest, spkiDigestOf } from "../security/ca.ts";
@@ -42,11 +41,7 @@ export async function newCredentials(
     channelOverride: channel,
   });
   const request = { name, certificateRequest: requestPem };
-  const { certificate, authorities } = await askMesh<IssueToUserReply__Output>(
-    address,
-    channel,
-    (options, done) => certificates.issue(request, options, done),
-  );
+  const { certificate, authorities } = await askMesh(address, certificates, "issue", request);
   const context = {
     credentials: { authorityPem: authorities || authorityPem, certificatePem: certificate, privateKeyPem },
     meshId: daemon.config.meshId,

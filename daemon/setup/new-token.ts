@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import type { CreateJoinTokenReply__Output } from "../../proto/gen/gpumesh/v1/CreateJoinTokenReply.ts";
 import { loadApi } from "../../proto/load.ts";
 import { unusedCredentials } from "../mesh/tls/channels.ts";
 import { askMesh } from "./ask-mesh.ts";
@@ -11,8 +10,6 @@ export async function newJoinToken(folder: DataFolder): Promise<string> {
   const { address, channel } = channelToDaemon(await readOwnDaemon(folder));
   const api = new (loadApi().Api)(address, unusedCredentials, { channelOverride: channel });
   const request = { requestId: randomUUID(), validMs: 0 };
-  const reply = await askMesh<CreateJoinTokenReply__Output>(address, channel, (options, done) =>
-    api.createJoinToken(request, options, done),
-  );
+  const reply = await askMesh(address, api, "createJoinToken", request);
   return reply.token;
 }

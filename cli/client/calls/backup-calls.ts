@@ -48,9 +48,8 @@ export function backupCalls(connection: Connection): BackupCalls {
       const { folder = "", everyMs = 0, keep = 0 } = schedule ?? {};
       const key = schedule && (await newPassphraseKey(schedule.passphrase));
       const request = { requestId: randomUUID(), folder, everyMs, keep, key };
-      await connection.unary((api, call, done) => api.setBackupSchedule(request, call, done));
+      await connection.unary("setBackupSchedule", request);
     },
-    backupSchedule: () =>
-      connection.unary<BackupSchedule__Output>((api, call, done) => api.getBackupSchedule({}, call, done)),
+    backupSchedule: () => connection.unary("getBackupSchedule", {}),
   };
 }

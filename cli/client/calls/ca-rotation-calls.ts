@@ -12,10 +12,9 @@ export interface CaRotationCalls {
 
 export function caRotationCalls(connection: Connection): CaRotationCalls {
   return {
-    caRotation: () => connection.unary((api, call, done) => api.getCaRotation({}, call, done)),
-    beginCaRotation: (number) =>
-      connection.unary((api, call, done) => api.beginCaRotation({ number }, call, done)),
+    caRotation: () => connection.unary("getCaRotation", {}),
+    beginCaRotation: (number) => connection.unary("beginCaRotation", { number }),
     finishCaRotation: (number, { force = false } = {}) =>
-      connection.unary((api, call, done) => api.finishCaRotation({ number, force }, call, done)),
+      connection.unary("finishCaRotation", { number, force }),
   };
 }

@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import type { ChangeJobReply__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import type { Connection } from "../connection.ts";
 
@@ -41,9 +40,7 @@ export function changeCalls(connection: Connection): ChangeCalls {
     { requestId = randomUUID(), onRemark }: Parameters<ChangeCalls["requeueJob"]>[1] = {},
     values: ChangeJobRequest = {},
   ): Promise<void> => {
-    const { remark } = await connection.unary<ChangeJobReply__Output>((api, call, done) =>
-      api.changeJob({ ...values, jobId, requestId, action }, call, done),
-    );
+    const { remark } = await connection.unary("changeJob", { ...values, jobId, requestId, action });
     if (remark) onRemark?.(remark);
   };
   return {

@@ -102,7 +102,7 @@ export function contentCalls(connection: Connection): ContentCalls {
     },
     putContent: (open, onProgress) =>
       upload((report) => put(connection, open(), connection.signalWith(undefined), report), onProgress),
-    storage: () => connection.unary<Storage__Output>((api, call, done) => api.getStorage({}, call, done)),
+    storage: () => connection.unary("getStorage", {}),
     findFolder: (path, nodes, options) =>
       findFolder(connection, { path, nodes: [...nodes], ...options, listsSilent: true }),
     async nodesWithout(path, nodes, options) {
@@ -174,9 +174,7 @@ async function findFolder(
   request: FindFolderRequest,
 ): Promise<FindFolderReply__Output> {
   try {
-    return await connection.unary<FindFolderReply__Output>((api, call, done) =>
-      api.findFolder(request, call, done),
-    );
+    return await connection.unary("findFolder", request);
   } catch (error) {
     // A daemon of an older version cannot find out, and takes no folder along either.
     if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return { lacking: [], silent: [] };

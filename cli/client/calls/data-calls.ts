@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { DataSet__Output } from "../../../proto/gen/gpumesh/v1/DataSet.ts";
-import type { ListDataSetsReply__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsReply.ts";
 import type { Connection } from "../connection.ts";
 import { ApiError } from "../api-error.ts";
 
@@ -31,8 +30,7 @@ export interface DataCalls {
 }
 
 export function dataCalls(connection: Connection): DataCalls {
-  const list = () =>
-    connection.unary<ListDataSetsReply__Output>((api, call, done) => api.listDataSets({}, call, done));
+  const list = () => connection.unary("listDataSets", {});
   return {
     async setDataSet(name, content, { files = 0, fileBytes, workspace, requestId = randomUUID() } = {}) {
       // An older leader would ignore the field, and share the data set.
@@ -49,7 +47,7 @@ export function dataCalls(connection: Connection): DataCalls {
         ...(fileBytes !== undefined && { fileBytes }),
         ...(content && { content, tree: "tree" in content }),
       };
-      await connection.unary((api, call, done) => api.setDataSet(request, call, done));
+      await connection.unary("setDataSet", request);
     },
     dataSets: async () => (await list()).dataSets,
     takesTrees: async () => (await list()).takesTrees,

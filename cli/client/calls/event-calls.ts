@@ -26,9 +26,7 @@ export interface EventCalls {
 
 export function eventCalls(connection: Connection): EventCalls {
   const ask = ({ job = 0, ...options }: EventsOptions = {}, after = ""): Promise<ListEventsReply__Output> =>
-    connection.unary<ListEventsReply__Output>((api, call, done) =>
-      api.listEvents({ ...options, jobId: job, after }, call, done),
-    );
+    connection.unary("listEvents", { ...options, jobId: job, after });
   return {
     events: async (options) => (await ask(options)).events,
     async *followEvents({ signal, ...options } = {}) {

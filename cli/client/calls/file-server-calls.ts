@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import type { FileServer__Output } from "../../../proto/gen/gpumesh/v1/FileServer.ts";
-import type { ListFileServersReply__Output } from "../../../proto/gen/gpumesh/v1/ListFileServersReply.ts";
 import type { Connection } from "../connection.ts";
 
 export interface FileServerCalls {
@@ -20,14 +19,10 @@ export interface FileServerCalls {
 export function fileServerCalls(connection: Connection): FileServerCalls {
   return {
     async setFileServer(name, place, { requestId = randomUUID() } = {}) {
-      await connection.unary((api, call, done) =>
-        api.setFileServer({ requestId, name, ...place }, call, done),
-      );
+      await connection.unary("setFileServer", { requestId, name, ...place });
     },
     async fileServers() {
-      const reply = await connection.unary<ListFileServersReply__Output>((api, call, done) =>
-        api.listFileServers({}, call, done),
-      );
+      const reply = await connection.unary("listFileServers", {});
       return reply.fileServers;
     },
   };

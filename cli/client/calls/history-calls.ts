@@ -12,10 +12,7 @@ export interface HistoryCalls {
 export function historyCalls(connection: Connection): HistoryCalls {
   return {
     gpuHistory: (nodes, { sinceMs = 0 } = {}) =>
-      connection.unary<GpuHistory>((api, call, done) =>
-        api.getGpuHistory({ nodes: [...nodes], sinceMs }, call, done),
-      ),
-    poolHistory: (pool, { sinceMs = 0 } = {}) =>
-      connection.unary<PoolHistory>((api, call, done) => api.getPoolHistory({ pool, sinceMs }, call, done)),
+      connection.unary("getGpuHistory", { nodes: [...nodes], sinceMs }),
+    poolHistory: (pool, { sinceMs = 0 } = {}) => connection.unary("getPoolHistory", { pool, sinceMs }),
   };
 }

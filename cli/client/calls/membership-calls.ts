@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import type { CreateJoinTokenReply__Output } from "../../../proto/gen/gpumesh/v1/CreateJoinTokenReply.ts";
 import type { KeptJoinToken__Output } from "../../../proto/gen/gpumesh/v1/KeptJoinToken.ts";
-import type { ListJoinTokensReply__Output } from "../../../proto/gen/gpumesh/v1/ListJoinTokensReply.ts";
 import type { RemoveNodeReply__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
 import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
@@ -57,10 +56,7 @@ const REMOVAL_POLL_MS = 500;
 export function membershipCalls(connection: Connection): MembershipCalls {
   return {
     async createJoinToken({ requestId = randomUUID(), ...options } = {}) {
-      const request = { requestId, ...options };
-      const made = await connection.unary<JoinToken>((api, call, done) =>
-        api.createJoinToken(request, call, done),
-      );
+      const made = await connection.unary("createJoinToken", { requestId, ...options });
       const { pool, spot, uses, node } = options;
       // A leader of an older version makes a token without limits. Nobody has seen its secret yet.
       if (made.kept === null && (pool || spot || uses || node))
@@ -71,20 +67,18 @@ export function membershipCalls(connection: Connection): MembershipCalls {
       return made;
     },
     async joinTokens() {
-      const reply = await connection.unary<ListJoinTokensReply__Output>((api, call, done) =>
-        api.listJoinTokens({}, call, done),
-      );
+      const reply = await connection.unary("listJoinTokens", {});
       return reply.tokens;
     },
     async revokeJoinToken(id) {
-      await connection.unary((api, call, done) => api.revokeJoinToken({ id }, call, done));
+      await connection.unary("revokeJoinToken", { id });
     },
     async removeNode(node, { atOnce = false, onProgress, requestId = randomUUID() } = {}) {
       const request = { requestId, node, atOnce };
       let before: Partial<RemoveNodeReply__Output> = {};
       for (;;) {
         const reply: RemoveNodeReply__Output = await connection
-          .unary<RemoveNodeReply__Output>((api, call, done) => api.removeNode(request, call, done))
+          .unary("removeNode", request)
           .catch((error: unknown) => {
             // This client belongs to the node itself, and the mesh now refuses both. If the only answer got lost, the disk may
             // hold the key.

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ListNodesReply__Output } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
+import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { Node__Output } from "../../../proto/gen/gpumesh/v1/Node.ts";
-import type { ResetGpusReply__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
 import type { ResetGpusRequest } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
-import type { Connection, Send } from "../connection.ts";
+import type { RequestOf } from "../../../proto/unary.ts";
+import type { Connection } from "../connection.ts";
 
 const RESET_POLL_MS = 1_000;
 
@@ -78,17 +78,16 @@ export interface NodeCalls {
 }
 
 export function nodeCalls(connection: Connection): NodeCalls {
-  const nodesOf = async (send: Send<ListNodesReply__Output>): Promise<readonly Node__Output[]> =>
-    (await connection.unary(send)).nodes;
+  const nodesOf = async <Name extends `${"drain" | "resume" | "release" | "clear"}Nodes`>(
+    name: Name,
+    request: RequestOf<ApiClient[Name]>,
+  ): Promise<readonly Node__Output[]> => (await connection.unary(name, request)).nodes;
   return {
     async nodes() {
       const nodes: Node__Output[] = [];
       let cursor = 0;
       do {
-        const request = { cursor };
-        const reply = await connection.unary<ListNodesReply__Output>((api, call, done) =>
-          api.listNodes(request, call, done),
-        );
+        const reply = await connection.unary("listNodes", { cursor });
         nodes.push(...reply.nodes);
         ({ cursor } = reply);
       } while (cursor !== 0);
@@ -96,35 +95,32 @@ export function nodeCalls(connection: Connection): NodeCalls {
     },
     drain(nodes, { reason = "", deadlineAfterMs = 0, requestId = randomUUID() } = {}) {
       const request = { requestId, nodes: [...nodes], reason, deadlineAfterMs };
-      return nodesOf((api, call, done) => api.drainNodes(request, call, done));
+      return nodesOf("drainNodes", request);
     },
     resume(nodes, { requestId = randomUUID() } = {}) {
       const request = { requestId, nodes: [...nodes] };
-      return nodesOf((api, call, done) => api.resumeNodes(request, call, done));
+      return nodesOf("resumeNodes", request);
     },
     async reserve(nodes, { forWhom, fromMs = 0, untilMs, reason = "", onRemark, ...options }) {
       const { requestId = randomUUID() } = options;
       const names = { nodes: [...nodes], forWhom: [...forWhom] };
-      const request = { requestId, ...names, fromMs, untilMs, reason };
-      const reply = await connection.unary<ListNodesReply__Output>((api, call, done) =>
-        api.reserveNodes(request, call, done),
-      );
+      const reply = await connection.unary("reserveNodes", { requestId, ...names, fromMs, untilMs, reason });
       for (const remark of reply.remarks) onRemark?.(remark);
       return reply.nodes;
     },
     release(nodes, { requestId = randomUUID() } = {}) {
       const request = { requestId, nodes: [...nodes] };
-      return nodesOf((api, call, done) => api.releaseNodes(request, call, done));
+      return nodesOf("releaseNodes", request);
     },
     clear(nodes, reason, { requestId = randomUUID() } = {}) {
       const request = { requestId, nodes: [...nodes], reason };
-      return nodesOf((api, call, done) => api.clearNodes(request, call, done));
+      return nodesOf("clearNodes", request);
     },
     resetGpus: (node, { gpus = [], mig, requestId = randomUUID() } = {}) =>
       awaitReset(connection, { requestId, node, gpus: [...gpus], mig: mig ?? "" }),
     async confirmDead(node, { requestId = randomUUID() } = {}) {
       const request = { requestId, node };
-      await connection.unary((api, call, done) => api.confirmDead(request, call, done));
+      await connection.unary("confirmDead", request);
     },
   };
 }
@@ -134,9 +130,7 @@ async function awaitReset(
   request: ResetGpusRequest,
 ): ReturnType<NodeCalls["resetGpus"]> {
   for (;;) {
-    const reply = await connection.unary<ResetGpusReply__Output>((api, call, done) =>
-      api.resetGpus(request, call, done),
-    );
+    const reply = await connection.unary("resetGpus", request);
     if (reply.done)
       return reply.failure === "" ? { kind: "reset" } : { kind: "failed", reason: reply.failure };
     await sleep(RESET_POLL_MS);

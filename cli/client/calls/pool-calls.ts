@@ -1,15 +1,10 @@
 import { randomUUID } from "node:crypto";
-import type { DeletePoolReply__Output } from "../../../proto/gen/gpumesh/v1/DeletePoolReply.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
-import type { ListPoolsReply__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
-import type { ListProvidersReply__Output } from "../../../proto/gen/gpumesh/v1/ListProvidersReply.ts";
-import type { ListNodesReply__Output } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node__Output } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { PlanPoolReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { Provider, Provider__Output } from "../../../proto/gen/gpumesh/v1/Provider.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
-import type { SetPoolReply__Output } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
 import type { Connection } from "../connection.ts";
 import type { DrainOptions } from "./node-calls.ts";
 
@@ -61,58 +56,40 @@ export interface PoolCalls {
 export function poolCalls(connection: Connection): PoolCalls {
   return {
     async setPool(pool, poolFile, { requestId = randomUUID() } = {}) {
-      const request = { requestId, pool, poolFile };
-      const reply = await connection.unary<SetPoolReply__Output>((api, call, done) =>
-        api.setPool(request, call, done),
-      );
+      const reply = await connection.unary("setPool", { requestId, pool, poolFile });
       return reply.faults;
     },
     async pools() {
-      const reply = await connection.unary<ListPoolsReply__Output>((api, call, done) =>
-        api.listPools({}, call, done),
-      );
+      const reply = await connection.unary("listPools", {});
       return reply.pools;
     },
     async createPool(pool, plan, { requestId = randomUUID() } = {}) {
       const request = { requestId, pool, plan };
-      await connection.unary((api, call, done) => api.createPool(request, call, done));
+      await connection.unary("createPool", request);
     },
     async changePool(pool, change, { requestId = randomUUID() } = {}) {
       const request = { requestId, pool, change };
-      await connection.unary((api, call, done) => api.changePool(request, call, done));
+      await connection.unary("changePool", request);
     },
     async deletePool(pool, { now = false, onLost, requestId = randomUUID() } = {}) {
-      const request = { requestId, pool, atOnce: now };
-      const { lost } = await connection.unary<DeletePoolReply__Output>((api, call, done) =>
-        api.deletePool(request, call, done),
-      );
+      const { lost } = await connection.unary("deletePool", { requestId, pool, atOnce: now });
       for (const title of lost) onLost?.(title);
     },
-    planPool: (pool, job) =>
-      connection.unary<PlanPoolReply__Output>((api, call, done) =>
-        api.planPool({ pool, ...(job === undefined ? {} : { job }) }, call, done),
-      ),
+    planPool: (pool, job) => connection.unary("planPool", { pool, ...(job === undefined ? {} : { job }) }),
     async drainPool(pool, { reason = "", deadlineAfterMs = 0, requestId = randomUUID() } = {}) {
-      const request = { requestId, pool, reason, deadlineAfterMs };
-      const reply = await connection.unary<ListNodesReply__Output>((api, call, done) =>
-        api.drainNodes(request, call, done),
-      );
+      const reply = await connection.unary("drainNodes", { requestId, pool, reason, deadlineAfterMs });
       return reply.nodes;
     },
     async resumePool(pool, { requestId = randomUUID() } = {}) {
-      const reply = await connection.unary<ListNodesReply__Output>((api, call, done) =>
-        api.resumeNodes({ requestId, pool }, call, done),
-      );
+      const reply = await connection.unary("resumeNodes", { requestId, pool });
       return reply.nodes;
     },
     async setProvider(name, provider, { requestId = randomUUID() } = {}) {
       const request = { requestId, name, provider: provider === null ? null : { ...provider, name } };
-      await connection.unary((api, call, done) => api.setProvider(request, call, done));
+      await connection.unary("setProvider", request);
     },
     async providers() {
-      const reply = await connection.unary<ListProvidersReply__Output>((api, call, done) =>
-        api.listProviders({}, call, done),
-      );
+      const reply = await connection.unary("listProviders", {});
       return reply.providers;
     },
   };

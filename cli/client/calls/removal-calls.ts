@@ -1,7 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { FindEndedJobsReply__Output } from "../../../proto/gen/gpumesh/v1/FindEndedJobsReply.ts";
 import type { Leftovers__Output } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
-import type { RemoveJobsReply__Output } from "../../../proto/gen/gpumesh/v1/RemoveJobsReply.ts";
 import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/job/removal-command.ts";
 import type { Connection } from "../connection.ts";
 
@@ -55,9 +53,7 @@ export function removalCalls(connection: Connection): RemovalCalls {
     for (let at = 0; at < ids.length; at += REMOVED_AT_ONCE_MAX) {
       const jobIds = ids.slice(at, at + REMOVED_AT_ONCE_MAX);
       const request = { requestId: randomUUID(), jobIds, onlyCount };
-      const reply = await connection.unary<RemoveJobsReply__Output>((api, call, done) =>
-        api.removeJobs(request, call, done),
-      );
+      const reply = await connection.unary("removeJobs", request);
       bytes += reply.bytes;
       for (const node of reply.away) away.add(node);
       onProgress(at + jobIds.length);
@@ -70,16 +66,13 @@ export function removalCalls(connection: Connection): RemovalCalls {
     states = [],
   } = {}) => {
     const request = { jobIds: [...ids], endedBeforeMs, states: [...states] };
-    const reply = await connection.unary<FindEndedJobsReply__Output>((api, call, done) =>
-      api.findEndedJobs(request, call, done),
-    );
+    const reply = await connection.unary("findEndedJobs", request);
     return reply.jobIds.map((id, nth) => ({ id, user: reply.users[nth] ?? "" }));
   };
   return {
     endedJobsByUser,
     endedJobs: async (options) => (await endedJobsByUser(options)).map(({ id }) => id),
-    leftovers: (node) =>
-      connection.unary<Leftovers__Output>((api, call, done) => api.getLeftovers({ node }, call, done)),
+    leftovers: (node) => connection.unary("getLeftovers", { node }),
     roomOfJobs: (ids, { onProgress } = {}) => inParts(ids, true, onProgress),
     removeJobs: (ids, { onProgress } = {}) => inParts(ids, false, onProgress),
   };

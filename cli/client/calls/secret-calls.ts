@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import type { KeptSecret__Output } from "../../../proto/gen/gpumesh/v1/KeptSecret.ts";
-import type { ListSecretsReply__Output } from "../../../proto/gen/gpumesh/v1/ListSecretsReply.ts";
 import type { Connection } from "../connection.ts";
 
 export interface SecretCalls {
@@ -21,12 +20,10 @@ export function secretCalls(connection: Connection): SecretCalls {
   return {
     async setSecret(name, value, { workspace = "", requestId = randomUUID() } = {}) {
       const request = { requestId, name, workspace, ...(value === null ? {} : { value }) };
-      await connection.unary((api, call, done) => api.setSecret(request, call, done));
+      await connection.unary("setSecret", request);
     },
     async secrets() {
-      const reply = await connection.unary<ListSecretsReply__Output>((api, call, done) =>
-        api.listSecrets({}, call, done),
-      );
+      const reply = await connection.unary("listSecrets", {});
       return reply.secrets;
     },
   };

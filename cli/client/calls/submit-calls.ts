@@ -1,9 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Items__Output as Items } from "../../../proto/gen/gpumesh/v1/Items.ts";
 import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
-import type { JobSchema__Output } from "../../../proto/gen/gpumesh/v1/JobSchema.ts";
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
-import type { SubmitJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Connection } from "../connection.ts";
@@ -67,35 +65,26 @@ export interface SubmitCalls {
 export function submitCalls(connection: Connection): SubmitCalls {
   return {
     async submit(jobFile, { requestId = randomUUID(), ...options } = {}) {
-      const request = { requestId, jobFile, ...options };
-      const reply = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
-        api.submitJob(request, call, done),
-      );
+      const reply = await connection.unary("submitJob", { requestId, jobFile, ...options });
       return submitted(reply);
     },
     async submitAll(jobs) {
       const request = {
         jobs: jobs.map(({ requestId = randomUUID(), ...job }) => ({ requestId, ...job })),
       };
-      const reply = await connection.unary<SubmitJobsReply__Output>((api, call, done) =>
-        api.submitJobs(request, call, done),
-      );
+      const reply = await connection.unary("submitJobs", request);
       return reply.jobs.map((job) =>
         job.jobId === 0 && job.faults.length === 0 ? { kind: "heldBack" } : submitted(job),
       );
     },
     async rerun(jobId, { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false } = {}) {
-      const reply = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
-        resume || resumeArgs !== ""
-          ? api.resumeJob({ requestId, jobId, resumeArgs }, call, done)
-          : api.resubmitJob({ requestId, jobId, failed }, call, done),
-      );
+      const reply = await (resume || resumeArgs !== ""
+        ? connection.unary("resumeJob", { requestId, jobId, resumeArgs })
+        : connection.unary("resubmitJob", { requestId, jobId, failed }));
       return submitted(reply);
     },
     async jobSchema() {
-      const reply = await connection.unary<JobSchema__Output>((api, call, done) =>
-        api.getJobSchema({}, call, done),
-      );
+      const reply = await connection.unary("getJobSchema", {});
       return JSON.parse(reply.schemaJson) as Record<string, unknown>;
     },
   };

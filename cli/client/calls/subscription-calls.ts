@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import type { ListSubscriptionsReply__Output } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsReply.ts";
 import type { Subscription__Output } from "../../../proto/gen/gpumesh/v1/Subscription.ts";
 import type { Connection } from "../connection.ts";
 
@@ -28,13 +27,10 @@ export interface SubscriptionCalls {
 export function subscriptionCalls(connection: Connection): SubscriptionCalls {
   return {
     async subscribe(name, wish, { requestId = randomUUID() } = {}) {
-      const request = { requestId, name, ...wish, on: [...(wish?.on ?? [])] };
-      await connection.unary((api, call, done) => api.setSubscription(request, call, done));
+      await connection.unary("setSubscription", { requestId, name, ...wish, on: [...(wish?.on ?? [])] });
     },
     async subscriptions() {
-      const reply = await connection.unary<ListSubscriptionsReply__Output>((api, call, done) =>
-        api.listSubscriptions({}, call, done),
-      );
+      const reply = await connection.unary("listSubscriptions", {});
       return reply.subscriptions;
     },
   };

@@ -1,6 +1,4 @@
 import { randomUUID } from "node:crypto";
-import type { ListSweepsReply__Output } from "../../../proto/gen/gpumesh/v1/ListSweepsReply.ts";
-import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Sweep__Output as Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { ApiError } from "../api-error.ts";
@@ -52,9 +50,7 @@ export function sweepCalls(connection: Connection): SweepCalls {
     async createSweep(text, { requestId = randomUUID(), ...attached } = {}) {
       const request = { requestId, sweepFile: text, ...attached };
       const begun = performance.now();
-      const { jobId, faults, ageMs } = await connection.unary<SubmitJobReply__Output>((api, call, done) =>
-        api.createSweep(request, call, done),
-      );
+      const { jobId, faults, ageMs } = await connection.unary("createSweep", request);
       if (faults.length > 0) return { kind: "faults", faults };
       // A sweep that this call made is younger than the call, even if the answer to its first try was lost.
       const wasThere = ageMs > performance.now() - begun;
@@ -67,8 +63,7 @@ export function sweepCalls(connection: Connection): SweepCalls {
       return { kind: "submitted", jobId, wasThere };
     },
     sweep(sweepId, { ranked = 0 } = {}) {
-      const request = { sweepId, ranked: Math.min(ranked, RANKED_MAX) };
-      return connection.unary<Sweep>((api, call, done) => api.getSweep(request, call, done));
+      return connection.unary("getSweep", { sweepId, ranked: Math.min(ranked, RANKED_MAX) });
     },
     async *watchSweep(id, { signal } = {}) {
       const stopped = connection.signalWith(signal);
@@ -88,18 +83,16 @@ export function sweepCalls(connection: Connection): SweepCalls {
       let [cursor, more] = [0, 0];
       do {
         const request = { limit: Math.min(limit - sweeps.length, PAGE_SWEEPS_MAX), cursor };
-        const page = await connection.unary<ListSweepsReply__Output>((api, call, done) =>
-          api.listSweeps(request, call, done),
-        );
+        const page = await connection.unary("listSweeps", request);
         sweeps.push(...page.sweeps);
         ({ cursor, more } = page);
       } while (cursor !== 0 && sweeps.length < limit);
       return { sweeps, more };
     },
     stopSweep: (sweepId, { requestId = randomUUID() } = {}) =>
-      connection.unary<Sweep>((api, call, done) => api.stopSweep({ sweepId, requestId }, call, done)),
+      connection.unary("stopSweep", { sweepId, requestId }),
     resubmitSweep: (sweepId, { requestId = randomUUID() } = {}) =>
-      connection.unary<Sweep>((api, call, done) => api.resubmitSweep({ sweepId, requestId }, call, done)),
+      connection.unary("resubmitSweep", { sweepId, requestId }),
   };
   return calls;
 }

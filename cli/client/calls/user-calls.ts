@@ -1,9 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { ApiToken__Output } from "../../../proto/gen/gpumesh/v1/ApiToken.ts";
 import type { CreateApiTokenReply__Output } from "../../../proto/gen/gpumesh/v1/CreateApiTokenReply.ts";
-import type { ListApiTokensReply__Output } from "../../../proto/gen/gpumesh/v1/ListApiTokensReply.ts";
 import type { ListAuditReply__Output } from "../../../proto/gen/gpumesh/v1/ListAuditReply.ts";
-import type { ListPeopleReply__Output } from "../../../proto/gen/gpumesh/v1/ListPeopleReply.ts";
 import type { Person__Output } from "../../../proto/gen/gpumesh/v1/Person.ts";
 import type { SetPersonReply__Output } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
 import type { Connection } from "../connection.ts";
@@ -65,36 +63,25 @@ export interface PeopleCalls {
 export function peopleCalls(connection: Connection): PeopleCalls {
   return {
     setPerson(name, { requestId = randomUUID(), ...options } = {}) {
-      const request = { requestId, name, ...options };
-      return connection.unary<SetPersonReply__Output>((api, call, done) =>
-        api.setPerson(request, call, done),
-      );
+      return connection.unary("setPerson", { requestId, name, ...options });
     },
     async people() {
-      const reply = await connection.unary<ListPeopleReply__Output>((api, call, done) =>
-        api.listPeople({}, call, done),
-      );
+      const reply = await connection.unary("listPeople", {});
       return reply.people;
     },
     async removePerson(name, { requestId = randomUUID() } = {}) {
-      await connection.unary((api, call, done) => api.removePerson({ requestId, name }, call, done));
+      await connection.unary("removePerson", { requestId, name });
     },
     createApiToken(name, { requestId = randomUUID(), ...options }) {
-      const request = { requestId, name, ...options };
-      return connection.unary<CreateApiTokenReply__Output>((api, call, done) =>
-        api.createApiToken(request, call, done),
-      );
+      return connection.unary("createApiToken", { requestId, name, ...options });
     },
     async apiTokens() {
-      const reply = await connection.unary<ListApiTokensReply__Output>((api, call, done) =>
-        api.listApiTokens({}, call, done),
-      );
+      const reply = await connection.unary("listApiTokens", {});
       return reply.tokens;
     },
     async revokeApiToken(name, { requestId = randomUUID() } = {}) {
-      await connection.unary((api, call, done) => api.revokeApiToken({ requestId, name }, call, done));
+      await connection.unary("revokeApiToken", { requestId, name });
     },
-    audit: (options = {}) =>
-      connection.unary<ListAuditReply__Output>((api, call, done) => api.listAudit(options, call, done)),
+    audit: (options = {}) => connection.unary("listAudit", options),
   };
 }

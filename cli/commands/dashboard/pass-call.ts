@@ -1,4 +1,4 @@
-import type { CallOptions, ClientReadableStream, ClientUnaryCall, requestCallback } from "@grpc/grpc-js";
+import type { ClientReadableStream } from "@grpc/grpc-js";
 import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import { messageOfStream, endOfStream } from "../../../proto/envelope.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
@@ -42,16 +42,13 @@ export async function passCall(
       const messages = connection.stream((api) => (api as unknown as Calls<Streaming>)[own](request), signal);
       return { status: 200, type: "application/connect+json", body: streamed(messages, responseType) };
     }
-    const reply = await connection.unary<object>((api, options, done) =>
-      (api as unknown as Calls<Unary>)[own](request, options, done),
-    );
+    const reply = (await connection.unary(own, request)) as object;
     return json(200, toJson(responseType, reply));
   } catch (error) {
     return json(error instanceof Error && error.name === "MeshUnreachable" ? 503 : 400, errorOf(error));
   }
 }
 
-type Unary = (request: object, options: CallOptions, done: requestCallback<object>) => ClientUnaryCall;
 type Streaming = (request: object) => ClientReadableStream<object>;
 type Calls<Call> = Readonly<Record<Uncapitalize<CallName>, Call>>;
 

@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import type { HasContentReply__Output } from "../../../proto/gen/gpumesh/v1/HasContentReply.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
@@ -26,12 +25,10 @@ export async function authorizeUploads(
     id,
     nodes: [node = ""],
   } of uploads.filter((upload) => upload !== undefined)) {
-    const receipt = await callPeer<HasContentReply__Output>(
-      context.peers,
-      node,
-      AbortSignal.timeout(ASK_MS_MAX),
-      ({ peer }, done) => peer.hasContent({ id, workspace }, done),
-    ).catch(() => null);
+    const receipt = await callPeer(context.peers, node, AbortSignal.timeout(ASK_MS_MAX), "peer.hasContent", {
+      id,
+      workspace,
+    }).catch(() => null);
     if (receipt?.found === true || isUsedIn(view, workspace, id)) continue;
     throw receipt === null
       ? new CallError(

@@ -1,9 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
-import type {
-  LocateFilesReply,
-  LocateFilesReply__Output,
-} from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
+import type { LocateFilesReply } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { jobResults } from "../../../scheduler/model/job/results.ts";
@@ -32,11 +29,7 @@ export interface Neighbours extends Pick<ApiContext, "peers" | "directory"> {
 /** Asks the leader which nodes hold a job's checkpoints and the copies of its results. Null from one before format 3. */
 export async function locateFiles(neighbours: Neighbours, job: number): Promise<FileLocations | null> {
   try {
-    const reply = await askLeader<LocateFilesReply__Output>(
-      neighbours,
-      neighbours.leaderName(),
-      ({ peer }, options, done) => peer.locateFiles({ jobId: job }, options, done),
-    );
+    const reply = await askLeader(neighbours, neighbours.leaderName(), "peer.locateFiles", { jobId: job });
     return fileLocations.parse(JSON.parse(reply.locationsJson));
   } catch (error) {
     if (callErrorOf(error).code === status.UNIMPLEMENTED) return null;

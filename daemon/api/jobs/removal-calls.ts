@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { callUnary } from "../../../proto/unary.ts";
 import { nodesOf, removableJobs } from "../../../scheduler/explain/removal.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { jobId, type NodeId } from "../../../scheduler/model/ids.ts";
@@ -16,6 +17,7 @@ import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
 import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import { findSubmitter } from "../../../scheduler/state/change-target.ts";
+import { callPeer } from "../../mesh/call-peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -97,26 +99,22 @@ export async function settledJobs(
   return { removed, ended, term: store.leadership().term };
 }
 
-export function getLeftovers({ peers }: ApiContext, { node }: LeftoversRequest__Output): Promise<Leftovers> {
+export async function getLeftovers(
+  { peers }: ApiContext,
+  { node }: LeftoversRequest__Output,
+): Promise<Leftovers> {
   const line = peers.connection(node);
   const late = `node ${node} timed out while measuring the disk usage of ended jobs`;
-  return new Promise((resolve, reject) => {
-    if (line === null)
-      return reject(new CallError(status.NOT_FOUND, `the address of node ${node} is not known`));
-    return line.peer.countLeftovers({ node }, { deadline: Date.now() + NODE_MS_MAX }, (error, reply) => {
-      if (error === null && reply !== undefined) resolve(reply);
-      else reject(new CallError(status.FAILED_PRECONDITION, late));
-    });
+  if (line === null) throw new CallError(status.NOT_FOUND, `the address of node ${node} is not known`);
+  return callUnary(line.peer, "countLeftovers", { node }, { timeoutMs: NODE_MS_MAX }).catch(() => {
+    throw new CallError(status.FAILED_PRECONDITION, late);
   });
 }
 
 /** Null if the node does not answer in time. */
 function heldOn(peers: Peers, node: string, request: HeldJobsRequest): Promise<number | null> {
-  const line = peers.connection(node);
-  if (line === null) return Promise.resolve(null);
-  return new Promise((resolve) => {
-    line.peer.clearJobs(request, { deadline: Date.now() + NODE_MS_MAX }, (error, reply) =>
-      resolve(error === null ? (reply?.bytes ?? 0) : null),
-    );
-  });
+  return callPeer(peers, node, AbortSignal.timeout(NODE_MS_MAX), "peer.clearJobs", request).then(
+    ({ bytes }) => bytes,
+    () => null,
+  );
 }

@@ -1,19 +1,20 @@
 import { status } from "@grpc/grpc-js";
-import type { CallOptions, requestCallback } from "@grpc/grpc-js";
+import type { ReplyOf, RequestOf } from "../../../proto/unary.ts";
+import type { MemberCalls } from "../../mesh/call-peer.ts";
 import { LeaderClient, NoLeader } from "../../mesh/leader-client.ts";
-import type { PeerConnection } from "../../mesh/peers.ts";
 import type { ApiContext } from "../api-context.ts";
 import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 
 const TIMEOUT_MS = 10_000;
 
 /** Passes a call on to the leader with this name, under the certificate of this daemon. */
-export function askLeader<Reply>(
+export function askLeader<Name extends keyof MemberCalls>(
   { peers }: Pick<ApiContext, "peers">,
-  name: string | null,
-  send: (leader: PeerConnection, options: CallOptions, done: requestCallback<Reply>) => void,
-): Promise<Reply> {
-  return new LeaderClient(peers, () => name).call(TIMEOUT_MS, send).catch((error: unknown) => {
+  leader: string | null,
+  name: Name,
+  request: RequestOf<MemberCalls[Name]>,
+): Promise<ReplyOf<MemberCalls[Name]>> {
+  return new LeaderClient(peers, () => leader).call(TIMEOUT_MS, name, request).catch((error: unknown) => {
     throw error instanceof NoLeader
       ? new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly")
       : callErrorOf(error);

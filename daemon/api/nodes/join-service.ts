@@ -5,7 +5,6 @@ import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
 import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { whyNotValid, whyUsedUp } from "../../../scheduler/model/tokens/join-token.ts";
 import type { JoinReply } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
-import type { JoinReply__Output } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinRequest__Output } from "../../../proto/gen/gpumesh/v1/JoinRequest.ts";
 import { directoryMessage } from "../../mesh/members/directory-wire.ts";
 import { CERTIFICATE_DAYS, certifyKey, nodeNameSchema, verifiedRequest } from "../../security/ca.ts";
@@ -15,12 +14,12 @@ import type { Store } from "../../state-store/store.ts";
 import { callErrorOf, CallError } from "../../mesh/call-error.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import type { ApiContext } from "../api-context.ts";
+import { askLeader } from "../middleware/ask-leader.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
 /** A new node is told the raft members and so many others. The leader tells it the rest when it registers. */
 const MEMBERS_TOLD_MAX = 32;
-const FORWARD_TIMEOUT_MS = 10_000;
 /** At most so many characters of an unusable name are quoted in the answer. */
 const NAME_QUOTED_MAX = 64;
 
@@ -35,17 +34,7 @@ export async function join(
 ): Promise<JoinReply> {
   const store = context.store();
   if (store?.leadership().leads === true) return admit(context, request);
-  const line = leaderName === null ? null : context.peers.connection(leaderName);
-  if (line === null)
-    throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
-  const deadline = new Date(Date.now() + FORWARD_TIMEOUT_MS);
-  return new Promise<JoinReply__Output>((resolve, reject) => {
-    line.peer.admit(request, { deadline }, (error, reply) => {
-      if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
-      else resolve(reply);
-    });
-  });
+  return askLeader(context, leaderName, "peer.admit", request);
 }
 
 /**

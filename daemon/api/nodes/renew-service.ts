@@ -2,7 +2,6 @@ import { status } from "@grpc/grpc-js";
 import { certificatesIn } from "../../../runtime/certificate-chain.ts";
 import type { CertificatesHandlers } from "../../../proto/gen/gpumesh/v1/Certificates.ts";
 import type { RenewCertificateReply } from "../../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
-import type { RenewCertificateReply__Output } from "../../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
 import type { RenewCertificateRequest__Output } from "../../../proto/gen/gpumesh/v1/RenewCertificateRequest.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { whyLeftBehind } from "../../../scheduler/model/node/left-behind.ts";
@@ -14,10 +13,9 @@ import { whyRetired } from "../../security/retired-keys.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { callErrorOf, CallError } from "../../mesh/call-error.ts";
+import { askLeader } from "../middleware/ask-leader.ts";
 import { logIn } from "../users/log-in.ts";
 import { noteCertified } from "../users/note-certified.ts";
-
-const FORWARD_TIMEOUT_MS = 10_000;
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -59,17 +57,7 @@ async function renew(
     await noteCertified(context, mesh, certificate);
     return { certificate, authorities: trustedAuthorities(mesh) };
   }
-  const line = leaderName === null ? null : context.peers.connection(leaderName);
-  if (line === null)
-    throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
-  const deadline = Date.now() + FORWARD_TIMEOUT_MS;
-  return new Promise<RenewCertificateReply__Output>((resolve, reject) => {
-    line.certificates.renew(request, { deadline }, (error, reply) => {
-      if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
-      else resolve(reply);
-    });
-  });
+  return askLeader(context, leaderName, "certificates.renew", request);
 }
 
 /**

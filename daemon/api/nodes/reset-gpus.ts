@@ -1,6 +1,7 @@
-import { status } from "@grpc/grpc-js";
+import { status, type ServiceError } from "@grpc/grpc-js";
 import type { ResetGpusReply } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
 import type { ResetGpusRequest__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
+import { callUnary } from "../../../proto/unary.ts";
 import { checkRequestId, freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { invalid, knownNodes } from "./drain-calls.ts";
@@ -20,12 +21,9 @@ export async function resetGpus(
   knownNodes(await freshStore(context), [node]);
   const connection = context.peers.connection(node);
   if (connection === null) throw unanswered(node, status.UNAVAILABLE);
-  return new Promise((resolve, reject) => {
-    connection.peer.resetOwnGpus(request, { deadline: Date.now() + NODE_TIMEOUT_MS }, (error, reply) => {
-      if (error === null && reply !== undefined) resolve(reply);
-      else reject(unanswered(node, error?.code));
-    });
-  });
+  return callUnary(connection.peer, "resetOwnGpus", request, { timeoutMs: NODE_TIMEOUT_MS }).catch(
+    ({ code }: ServiceError) => Promise.reject(unanswered(node, code)),
+  );
 }
 
 function unanswered(node: string, code: status | undefined): CallError {

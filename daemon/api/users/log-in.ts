@@ -1,15 +1,15 @@
 import { status } from "@grpc/grpc-js";
-import type { LogInReply, LogInReply__Output } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
+import type { LogInReply } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
 import type { LogInRequest__Output } from "../../../proto/gen/gpumesh/v1/LogInRequest.ts";
 import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { whyNotForLogin } from "../../../scheduler/model/tokens/join-token.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
 import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";
-import { CallError, callErrorOf } from "../../mesh/call-error.ts";
+import { CallError } from "../../mesh/call-error.ts";
+import { askLeader } from "../middleware/ask-leader.ts";
 import { noteCertified } from "./note-certified.ts";
 
-const FORWARD_TIMEOUT_MS = 10_000;
 const ADDRESSES_MAX = 16;
 
 /** Exchanges a user's token for a certificate. Anybody can call this. A daemon that does not lead asks the leader. */
@@ -19,17 +19,7 @@ export async function logIn(
   leaderName: string | null,
 ): Promise<LogInReply> {
   if (context.store()?.leadership().leads === true) return admit(context, request);
-  const line = leaderName === null ? null : context.peers.connection(leaderName);
-  if (line === null)
-    throw new CallError(status.UNAVAILABLE, "the mesh has no leader at the moment; try again shortly");
-  const deadline = Date.now() + FORWARD_TIMEOUT_MS;
-  return new Promise<LogInReply__Output>((resolve, reject) => {
-    line.certificates.logIn(request, { deadline }, (error, reply) => {
-      if (error !== null) reject(callErrorOf(error));
-      else if (reply === undefined) reject(new CallError(status.INTERNAL, "the leader sent an empty reply"));
-      else resolve(reply);
-    });
-  });
+  return askLeader(context, leaderName, "certificates.logIn", request);
 }
 
 /** A stranger cannot make the log grow: nothing is proposed until the token fits and the certificate could be issued. */

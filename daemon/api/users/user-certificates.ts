@@ -1,8 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type {
-  IssueToUserReply,
-  IssueToUserReply__Output,
-} from "../../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
+import type { IssueToUserReply } from "../../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
 import type { IssueToUserRequest__Output } from "../../../proto/gen/gpumesh/v1/IssueToUserRequest.ts";
 import type { UserCertificatesHandlers } from "../../../proto/gen/gpumesh/v1/UserCertificates.ts";
 import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
@@ -24,9 +21,7 @@ export function userCertificates(
   const answer = (request: IssueToUserRequest__Output): Promise<IssueToUserReply> =>
     context.store()?.leadership().leads === true
       ? issue(context, request)
-      : askLeader<IssueToUserReply__Output>(context, leaderName(), (leader, options, done) =>
-          leader.userCertificates.issue(request, options, done),
-        );
+      : askLeader(context, leaderName(), "userCertificates.issue", request);
   return {
     Issue: (call, callback) => {
       if (peerIdentity(call)?.role !== "daemon")

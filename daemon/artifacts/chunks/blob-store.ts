@@ -210,7 +210,7 @@ export class BlobStore {
     return {
       id,
       bytes,
-      nodes: await makeSecondCopy(this.#options, id, (peer, done) => peer.keepContent(request, done)),
+      nodes: await makeSecondCopy(this.#options, id, "peer.keepContent", request),
     };
   }
 

@@ -1,6 +1,4 @@
 import { join } from "node:path";
-import type { AppendLogsReply__Output } from "../../../proto/gen/gpumesh/v1/AppendLogsReply.ts";
-import type { PlaceArtifactReply__Output } from "../../../proto/gen/gpumesh/v1/PlaceArtifactReply.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import type { Logger } from "../../../runtime/logger.ts";
@@ -116,9 +114,10 @@ export class LogShipper {
     const failing = [...this.#holders].flatMap(([name, { failures }]) =>
       failures < FAILURES_MAX ? [] : name,
     );
-    const { nodes, isNew } = await new LeaderClient(peers, leaderName).call<PlaceArtifactReply__Output>(
+    const { nodes, isNew } = await new LeaderClient(peers, leaderName).call(
       CALL_MS_MAX,
-      ({ peer }, options, done) => peer.placeArtifact({ failing }, options, done),
+      "peer.placeArtifact",
+      { failing },
     );
     if (isNew) await copies.create(self);
     this.#askedAtMs = performance.now();
@@ -131,11 +130,12 @@ export class LogShipper {
 
   #appendOn(holder: string, origin: string): AppendLogs {
     return async (ranges) => {
-      const reply = await callPeer<AppendLogsReply__Output>(
+      const reply = await callPeer(
         this.#options.peers,
         holder,
         AbortSignal.timeout(CALL_MS_MAX),
-        ({ peer }, done) => peer.appendLogs({ origin, ranges }, done),
+        "peer.appendLogs",
+        { origin, ranges },
       );
       return reply.sizes;
     };

@@ -3,7 +3,6 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
-import type { PlaceArtifactReply__Output } from "../../../proto/gen/gpumesh/v1/PlaceArtifactReply.ts";
 import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/TransferProgress.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
@@ -88,9 +87,7 @@ async function* askForTargets(
 ): AsyncGenerator<string, void> {
   for (;;) {
     const reply = await new LeaderClient(peers, leaderName)
-      .callIdempotent<PlaceArtifactReply__Output>(IDLE_MS_MAX, ({ peer }, options, done) =>
-        peer.placeArtifact({ id, failing: tried }, options, done),
-      )
+      .callIdempotent(IDLE_MS_MAX, "peer.placeArtifact", { id, failing: tried })
       .catch((error: unknown) => {
         onRetry(errorMessage(error));
         return sleep(TRY_EVERY_MS, null, { ref: false });

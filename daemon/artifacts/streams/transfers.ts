@@ -358,11 +358,7 @@ export class Transfers {
   async #askForBlocks(node: string, tree: string, lane: number): Promise<Grant> {
     const signal = AbortSignal.timeout(GRANT_MS_MAX);
     const { peers } = this.#options;
-    return this.#locate(
-      await callPeer<Grant>(peers, node, signal, ({ peer }, done) =>
-        peer.grantTransfer({ tree, lane }, done),
-      ),
-    );
+    return this.#locate(await callPeer(peers, node, signal, "peer.grantTransfer", { tree, lane }));
   }
 
   #locate({ node, grant }: Omit<Grant, "address">): Grant {

@@ -148,7 +148,7 @@ export class LegacyCheckpoints {
   async #report(jobId: number, step: CheckpointRecord): Promise<void> {
     const leader = new LeaderClient(this.#options.peers, this.#options.leaderName);
     const request = { jobId, stepJson: JSON.stringify(step) };
-    await leader.call(CALL_MS_MAX, ({ api }, options, done) => api.noteCheckpoint(request, options, done));
+    await leader.call(CALL_MS_MAX, "api.noteCheckpoint", request);
   }
 }
 

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { status, type CallOptions, type ClientReadableStream, type requestCallback } from "@grpc/grpc-js";
+import { status, type ClientReadableStream } from "@grpc/grpc-js";
 import { declarationOf, isCallName, methodName, type CallName } from "../../../proto/api-calls.ts";
 import { endOfStream, messageOfStream } from "../../../proto/envelope.ts";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
@@ -168,11 +168,7 @@ async function reply(
     return name === "GetMesh" ? { ...answer, ...access } : answer;
   }
   // A call that any daemon answers by itself, such as the audit.
-  type Asking = (request: object, options: CallOptions, done: requestCallback<object>) => void;
-  return askLeader<object>(context, self, ({ api }, ...rest) => {
-    const asking = api as unknown as Readonly<Record<string, Asking | undefined>>;
-    asking[methodName(name)]?.(request, ...rest);
-  });
+  return askLeader(context, self, `api.${methodName(name as CallName)}`, request) as Promise<object>;
 }
 
 /** The answers of this daemon's own gRPC service, which knows where logs and files are. */

@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { ApiHandlers } from "../../../proto/gen/gpumesh/v1/Api.ts";
 import type { LookForFolderRequest } from "../../../proto/gen/gpumesh/v1/LookForFolderRequest.ts";
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
+import { callUnary } from "../../../proto/unary.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
@@ -50,9 +51,7 @@ export function contentCalls(
           (grant) => call.write({ grant, blake3 }),
           abortedBy(call),
         );
-        const nodes = await makeSecondCopy(mesh, id, (peer, done) =>
-          peer.keepTree({ id, bytes, from: [mesh.self] }, done),
-        );
+        const nodes = await makeSecondCopy(mesh, id, "peer.keepTree", { id, bytes, from: [mesh.self] });
         call.write({ stored: { id, bytes, nodes } });
         call.end();
       });
@@ -142,13 +141,11 @@ export function contentPeerCalls(
 function isThere(peers: Peers, name: string, request: LookForFolderRequest): Promise<boolean | undefined> {
   const line = peers.connection(name);
   if (line === null) return Promise.resolve(undefined);
-  const deadline = Date.now() + LOOK_MS_MAX;
-  return new Promise((resolve) => {
-    line.peer.lookForFolder(request, { deadline }, (error, reply) => {
-      // A daemon of an older version cannot say. Its jobs start in the folder, as they always did.
-      resolve(error?.code === status.UNIMPLEMENTED || reply?.found);
-    });
-  });
+  return callUnary(line.peer, "lookForFolder", request, { timeoutMs: LOOK_MS_MAX }).then(
+    ({ found }) => found,
+    // A daemon of an older version cannot say. Its jobs start in the folder, as they always did.
+    (error: unknown) => hasErrorCode(error, status.UNIMPLEMENTED) || undefined,
+  );
 }
 
 function answer(call: { emit(event: "error", error: CallError): boolean }, work: () => Promise<void>): void {

@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import type { SettledJobsReply__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
 import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
@@ -67,9 +66,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     jobsDir: folders.jobs,
     findEnded: (ids) =>
       new LeaderClient(options.peers, options.leaderName)
-        .call<SettledJobsReply__Output>(CALL_MS_MAX, ({ api }, limit, done) =>
-          api.settledJobs({ jobIds: [...ids] }, limit, done),
-        )
+        .call(CALL_MS_MAX, "api.settledJobs", { jobIds: [...ids] })
         .then(({ ended, removed }) => [...ended, ...removed]),
     signal: ending,
   });

@@ -87,6 +87,6 @@ export class Crowd {
       name,
       certificateRequest: this.#key.requestPem,
     };
-    return askMesh(address, channelOverride, (options, done) => client.join(request, options, done));
+    return askMesh(address, client, "join", request);
   }
 }

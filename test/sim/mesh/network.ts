@@ -55,7 +55,7 @@ export class MeshNetwork {
       open.delete(to);
     };
     const peers = {
-      drop,
+      drop: (to: string) => (drop(to), true),
       connection: (to: string) => {
         let connection = open.get(to);
         if (connection === undefined || connection.isOver) {
