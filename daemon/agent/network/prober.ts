@@ -13,6 +13,8 @@ const IDENTITY_BYTES = 16;
 /** A packet may be lost, so a node that has not answered by then is called a second time beside the first. */
 const AGAIN_AFTER_MS = 250;
 const GIVE_UP_AFTER_MS = 600;
+/** A node that has accepted the call may be busy with the start of the gang. */
+const SLOW_MS_MAX = 3_000;
 /** Once connected, a call gets this many more round trips: TCP's slow start needs five between distant sites. */
 const ROUND_TRIPS_MAX = 8;
 
@@ -36,7 +38,7 @@ export interface NodeProber {
   readonly interfaces: readonly NetworkInterface[];
   readonly rdma: readonly RdmaLink[];
   /**
-   * Makes these calls, in a local network within a second. The result has null for a call that was fully answered, else why it failed. The
+   * Makes these calls, in a local network within a few seconds. The result has null for a call that was fully answered, else why it failed. The
    * next `call` must wait for the end of this one.
    */
   call(calls: readonly ProbeCall[]): Promise<readonly (string | null)[]>;
@@ -110,7 +112,7 @@ function reach(call: ProbeCall): Promise<string | null> {
     let why = "no answer";
     const end = (result: string | null): void => {
       clearTimeout(again);
-      clearTimeout(giveUpTimer);
+      clearInterval(giveUpTimer);
       for (const socket of sockets) socket.destroy();
       resolve(result);
     };
@@ -126,15 +128,17 @@ function reach(call: ProbeCall): Promise<string | null> {
     // end the daemon.
     attempt();
     const again = setTimeout(attempt, AGAIN_AFTER_MS);
-    let giveUpTimer = setTimeout(() => end(why), GIVE_UP_AFTER_MS);
     const began = performance.now();
-    sockets[0]?.once("connect", () => {
-      clearTimeout(giveUpTimer);
-      giveUpTimer = setTimeout(
-        () => end(why),
-        GIVE_UP_AFTER_MS + ROUND_TRIPS_MAX * (performance.now() - began),
-      );
-    });
+    let limitMs = GIVE_UP_AFTER_MS;
+    sockets[0]?.once(
+      "connect",
+      () => (limitMs = SLOW_MS_MAX + ROUND_TRIPS_MAX * (performance.now() - began)),
+    );
+    // After a stall of this process, timers run before the events of sockets.
+    const giveUpTimer = setInterval(
+      () => setImmediate(() => performance.now() - began >= limitMs && end(why)),
+      GIVE_UP_AFTER_MS / 6,
+    );
   });
 }
 

@@ -6,12 +6,10 @@ import type { Directory } from "../members/directory.ts";
 import type { PeerConnection, Peers } from "../peers.ts";
 
 const PING_INTERVAL_MS = 1_000;
+/** With so many members, no ping is sent while renewals keep the lease fresh. Pings would be most of all messages. */
 const PAUSES_FROM_MEMBERS = 16;
-/**
- * With so many members, no ping is sent while the lease is younger than this. Renewals keep it so, and pings would be three of
- * four messages or more.
- */
-const FRESH_LEASE_MS = 2_000;
+/** In a large mesh it counts as fresh for longer than one interval, at the price of a smaller reserve. */
+const FRESH_LEASE_MS_IF_LARGE = 2_000;
 
 export interface HoldsOptions {
   readonly self: string;
@@ -80,7 +78,8 @@ export class Holds {
       this.#lines.delete(name);
     }
     const leftMs = (deadlineMs?.() ?? nowMs) - nowMs;
-    const pauses = this.#mayPause() && leftMs > directory.witnesses().leaseMs - FRESH_LEASE_MS;
+    const freshMs = directory.isLarge() ? FRESH_LEASE_MS_IF_LARGE : PING_INTERVAL_MS;
+    const pauses = this.#mayPause() && leftMs > directory.witnesses().leaseMs - freshMs;
     for (const name of members) {
       const line = name === self ? null : this.#lineTo(name);
       // A line is made ready before it is needed: a witness cannot shake hands with thousands of nodes within a lease.
