@@ -25,96 +25,171 @@ const LINKED_GPUS_MAX = 256;
 const MIG_DEVICES_MAX = 64;
 const RDMA_PORTS_MAX = 256;
 
-const networkInterface = z.object({
+export const networkInterface = z.object({
   name,
   address: name,
+  /** The subnet in CIDR form, e.g. `10.0.0.0/24`. */
   cidr: name,
   speedMbps: z.number().nullable(),
   up: z.boolean(),
+  /** No network card is below it, as with a VPN. Set only while a gang searches its network. */
   virtual: z.literal(true).exactOptional(),
 });
 
-const gangInterface = networkInterface.extend({
+export const gangInterface = networkInterface.extend({
+  /** The RDMA ports that NCCL must use, e.g. `mlx5_0:1`; absent if it may use all. */
   rdma: z.array(name).max(RDMA_PORTS_MAX).exactOptional(),
+  /** The GID index of the ports' RoCE addresses; absent if they have no common one. */
   gidIndex: count.exactOptional(),
 });
 const interfaces = z.array(gangInterface).max(LIST_ENTRIES_MAX);
 
-const gpu = z.object({
+export const gpu = z.object({
   uuid: name,
+  /** Rank in PCI bus order on its node, from 0. */
   index: count,
   name: text,
   memoryMiB: z.number().nullable(),
   pciBusId: name,
+  /** N of `/dev/nvidiaN` on its node, which may differ from `index`; null if unknown. */
   minorNumber: count.nullable().default(null),
+  /** Only healthy GPUs are offered to jobs. */
   healthy: z.boolean(),
   reasons: z.array(text).max(100),
+  /** The GPU no longer answers, so what runs on it is lost. On any other unhealthy GPU, the running job may finish. */
   isLost: z.literal(true).exactOptional(),
+  /** Why the GPU is not offered although it may be healthy; null while a job holds it, or once it is proven free. */
   withheld: z
-    .object({ kind: z.enum(["foreign", "quarantined"]), reason: text })
+    .object({
+      kind: z.enum(["foreign", "quarantined"]),
+      /** The processes on the GPU, or why they are unknown: one line for users. */
+      reason: text,
+    })
     .nullable()
     .default(null),
+  /** The MIG devices of a GPU that is split: jobs get these, and never the GPU itself. */
   mig: z
-    .array(z.object({ uuid: name, profile: name, memoryMiB: z.number().nullable() }))
+    .array(
+      z.object({
+        uuid: name,
+        /** `1g.10gb`: its compute slices and its memory. */
+        profile: name,
+        memoryMiB: z.number().nullable(),
+      }),
+    )
     .max(MIG_DEVICES_MAX)
     .exactOptional(),
 });
 
-const inventory = z.object({
+export const inventory = z.object({
   hostname: name,
   cpus: count,
+  /** Jobs do not get all of it: see `memoryForJobs`. */
   memoryMiB: z.number().min(0),
+  /** How much memory each process of a job may lock, which fast network adapters need; absent without a limit. */
   lockableMemoryKiB: count.exactOptional(),
+  /** CPU slots offered to jobs; the number of CPUs unless the operator set another. */
   slots: count,
+  /** In PCI bus order. Empty where the machine has no GPU. */
   gpus: z.array(gpu).max(GPUS_MAX),
+  /** How the GPUs are linked; absent if that is unknown, or if all links are equal. */
   links: z
     .array(z.array(z.number().min(0)).max(LINKED_GPUS_MAX))
     .max(LINKED_GPUS_MAX)
     .exactOptional(),
   interfaces: z.array(networkInterface).max(LIST_ENTRIES_MAX),
+  /** Absent where the machine has none. */
   rdma: z
-    .array(z.object({ name, kind: z.enum(RDMA_KINDS), rateGbps: z.number().min(0), up: z.boolean() }))
+    .array(
+      z.object({
+        /** As NCCL names it, e.g. `mlx5_0:1`. */
+        name,
+        kind: z.enum(RDMA_KINDS),
+        /** 0 if the driver does not report it. */
+        rateGbps: z.number().min(0),
+        up: z.boolean(),
+      }),
+    )
     .max(RDMA_PORTS_MAX)
     .exactOptional(),
+  /** A file that tells NCCL how GPUs and network adapters are linked; absent where the machine has none. */
   topologyFile: text.exactOptional(),
+  /** Version of the GPU driver; null without one. */
   driver: z.string().nullable(),
 });
 
-const nodeFacts = z.object({
+export const nodeFacts = z.object({
   id: name.transform(nodeId),
+  /** Where other daemons reach it: `host:port`. */
   address: name,
+  /** The interface that carries the advertised address; null when none was found. */
   network: networkInterface.nullable(),
   pool: name.transform(poolId),
+  /** True for a VM that its provider may take away. */
   spot: z.boolean(),
+  /**
+   * Machines that fail together, such as those of one rack, zone or power feed, name the same domain. Null if none is
+   * set.
+   */
   failureDomain: name.nullable(),
+  /** The labels by which jobs can choose the node: `key=value`, sorted, each key once; absent for none. */
   labels: z.array(name).refine(areLabels).exactOptional(),
+  /** Equal for nodes with short round trips between them. Absent for `FIRST_SITE`, and while it is unknown. */
   site: count.exactOptional(),
+  /** Changes with every boot of the machine: a new one proves that all processes of the old boot are dead. */
   bootId: name,
   version: name,
+  /** The newest format that it understands (`FORMAT`); absent for 0. */
   format: count.exactOptional(),
   inventory,
+  /** Faults of the machine as a whole; absent for none. */
   faults: z
     .array(
       z.object({
+        /** Identifies the fault, so that its daemon recognises it later. */
         kind: name,
+        /** What it is and what to do, in one line. */
         reason: text,
+        /** Unix ms. */
         since: time,
+        /** Jobs would fail there, so the node takes no new ones. */
         stopsJobs: z.boolean(),
+        /** Set if the machine's cloud has announced it. */
         notice: z
-          .object({ id: name, endsAt: time.nullable(), machines: count.exactOptional() })
+          .object({
+            /** The cloud's own id of the event. Machines that it concerns together have the same one. */
+            id: name,
+            /** When it happens, Unix ms; null if the cloud does not say. */
+            endsAt: time.nullable(),
+            /** Set if the cloud waits for word that it may go on: how many machines the event concerns. */
+            machines: count.exactOptional(),
+          })
           .exactOptional(),
       }),
     )
     .max(NODE_FAULTS_MAX)
     .exactOptional(),
+  /** The version of its pool's set-up task that has succeeded on this boot; absent for none. */
   setup: z.int().min(0).exactOptional(),
+  /** What it can mount for jobs; absent if its daemon does not say. */
   volumes: z
-    .array(z.object({ kind: name, missing: text.exactOptional() }))
+    .array(
+      z.object({
+        /** One of `VolumeKind`, or a kind that only newer daemons know. */
+        kind: name,
+        /** Why it cannot: a command that installs what is missing, or what its kernel lacks. Absent if it can. */
+        missing: text.exactOptional(),
+      }),
+    )
     .max(LIST_ENTRIES_MAX)
     .exactOptional(),
+  /** Of its CPUs, as Node names it; absent if its daemon does not say. */
   architecture: name.exactOptional(),
+  /** How long before an eviction its cloud gives notice; absent if it listens to none. */
   noticeMs: z.number().min(0).exactOptional(),
+  /** Whether it can give a job mounts of its own; absent if its daemon does not say. */
   canMount: z.boolean().exactOptional(),
+  /** Its disk holds a copy of the mesh's state, and with it the key of the mesh's authority. */
   holdsKey: z.literal(true).exactOptional(),
 });
 
@@ -130,27 +205,38 @@ const poolSettings = z.object({
   healthChecks: z.array(z.object({ ...poolCommand.shape, name, intervalSeconds: z.int().min(1) })),
 });
 
-const commandExit = z.object({
+export const commandExit = z.object({
+  /** `task-0`, or `rsh-...` for what mpirun started through the remote shell. */
   command: name,
+  /** As a shell gives it: 128 + signal, 127 not found, 126 not executable. */
   code: z.int(),
+  /** The cause of its end: itself, an order to stop, a pause from which it never resumed, or the loss of its shim. */
   endedBy: z.enum(["itself", "stopped", "deadline", "shim-lost"]),
   reason: text.nullable(),
+  /** Only for the task of a map. */
   failedItems: z.int().min(0).exactOptional(),
 });
 const exits = z.array(commandExit).max(LIST_ENTRIES_MAX);
+/** Nothing of the attempt runs on the node any more, and its ledger says so on disk. */
 const stopped = z.object({
   kind: z.literal("stopped"),
   exits,
+  /** mpirun has started no rank there; absent if that is unknown, or if the job has no mpirun. */
   noRankBegan: z.literal(true).exactOptional(),
+  /** It has written nothing but logs. From format 4 on. */
   noResults: z.literal(true).exactOptional(),
 });
 
-const survey = z
+export const survey = z
   .array(
     z.object({
+      /** Its subnet, e.g. `10.1.0.0/24`, `MESH_ADDRESSES`, or an `RdmaKind` that the gang cannot use. */
       name,
+      /** The speed of its slowest interface; null if a driver does not report it. */
       speedMbps: z.number().nullable(),
+      /** Why the ranks do not use it, in one line; null for the one that they use. */
       reason: text.nullable(),
+      /** Pairs of parts, by index, where the first does not reach the second; absent if none is known. */
       cut: z
         .array(z.tuple([count, count]))
         .max(LIST_ENTRIES_MAX)
@@ -160,21 +246,26 @@ const survey = z
   .max(LIST_ENTRIES_MAX)
   .exactOptional();
 
-const partReport = z.discriminatedUnion("kind", [
+export const partReport = z.discriminatedUnion("kind", [
+  /** The first node of a gang also reports over which network the ranks communicate. */
   z.object({
     kind: z.literal("prepared"),
     survey,
     restoreMs: count.exactOptional(),
     interfaces: interfaces.exactOptional(),
   }),
+  /** Nothing was started here. With a survey, the reason is that no network connects the nodes. */
   z.object({
     kind: z.literal("refused"),
     reason: text,
     survey,
     outage: z.enum(["engine", "registry", "code", "storage", "pool"]).exactOptional(),
   }),
+  /** When the job had saved its work (Unix ms, by the node's clock), and how long that took if it has marked the beginning. */
   z.object({ kind: z.literal("saved"), at: time, tookMs: count.exactOptional() }),
+  /** All tasks of the part ended by themselves; its processes may not all be gone yet. */
   z.object({ kind: z.literal("exited"), exits }),
+  /** The reading comes from the first node of a trial that has a metric. */
   stopped.extend({ reading: metricReading.exactOptional() }),
 ]);
 
@@ -184,10 +275,12 @@ const progress = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("started") }),
   z.object({ kind: z.literal("exited"), exits }),
   stopped,
+  /** The node is lost, and proven to run nothing of this attempt. */
   z.object({ kind: z.literal("lost"), reason: text }),
 ]);
 
-const attempt = z.object({
+export const attempt = z.object({
+  /** 1, 2, 3, ... */
   number: z.int().min(1),
   fence: z.object({ epoch: count, index: z.int().min(1) }),
   placedAt: time,
@@ -199,7 +292,9 @@ const attempt = z.object({
         address: name,
         hostname: name,
         network: gangInterface.nullable(),
+        /** UUIDs of the GPUs that this attempt holds on the node. */
         gpus: z.array(name).max(GPUS_MAX),
+        /** CUDA's numbers for the same GPUs on the node; absent if the job does not ask for numbers. */
         gpuIndexes: z.array(count).max(GPUS_MAX).exactOptional(),
         slots: slotCount,
         progress,
@@ -207,19 +302,39 @@ const attempt = z.object({
     )
     .min(1)
     .max(GANG_NODES_MAX),
-  launch: z.object({ rendezvousPort: z.int().min(1).max(65_535), token: z.string().min(16).max(256) }),
+  launch: z.object({
+    /** TCP port on the first node for the ranks' rendezvous. */
+    rendezvousPort: z.int().min(1).max(65_535),
+    /** Secret that `gpumesh-rsh` must present. Followed by the node's name, it marks every process of the attempt. */
+    token: z.string().min(16).max(256),
+  }),
+  /** Fixed when the attempt is placed, so that its nodes and every leader apply the same rule until it ends. */
   onNodeLost: z.enum(NODE_LOSS_RULES),
+  /** The newest earlier attempt whose ranks had started: this one can continue from its output. Null for none. */
   previous: z.int().min(1).nullable(),
+  /** The format that was in force then, by which all of its nodes go until it ends; absent before format 3. */
   format: count.exactOptional(),
+  /** Its pool's settings for jobs when it was placed, and their version; absent for none. */
   pool: jobSettings.extend({ version: count }).exactOptional(),
+  /** The checkpoint with which it begins; absent for none. */
   from: checkpointRecord.exactOptional(),
+  /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */
   notShared: text.exactOptional(),
+  /** Format 5. Its program makes the checkpoint directory itself, so an empty one is removed. */
   omitsDirectory: z.literal(true).exactOptional(),
+  /** Its program is not told of that checkpoint. Format 4, as `restoreMs`. */
   startsOver: z.literal(true).exactOptional(),
+  /** The results of the jobs in `inputsFrom`; absent for none. */
   inputs: z.array(jobResults).exactOptional(),
+  /** Absent if its nodes have not looked for a network. */
   survey,
+  /** The interfaces that its ranks use, one for each part; absent if they are the parts' own `network`. */
   interfaces: interfaces.exactOptional(),
 });
+
+/** The type of a document is that of its schema, so no field can be in one and not in the other. */
+export type Inferred<Schema> = Frozen<z.output<Schema>>;
+type Frozen<T> = T extends string | number ? T : { readonly [Key in keyof T]: Frozen<T[Key]> };
 
 /** The parsed document, or one line that says what is malformed. */
 export type Parsed<T> =

@@ -1,3 +1,4 @@
+import type * as schemas from "../schemas.ts";
 import type { z } from "zod";
 import type { GpuPart } from "./gpu-part.ts";
 import type { IdleWarning } from "./idle-limit.ts";
@@ -6,12 +7,10 @@ import type { Used } from "./day-sums.ts";
 import type { Removal } from "./removal.ts";
 import type { Volume } from "./volume.ts";
 import type { CheckpointRecord } from "./checkpoint.ts";
-import type { JobId, NodeId, Session } from "../ids.ts";
+import type { JobId, NodeId } from "../ids.ts";
 import type { IndexSet } from "../index-set.ts";
-import type { GangInterface, NetworkSurvey } from "../node/network-survey.ts";
-import type { JobResults } from "./results.ts";
+import type { NetworkSurvey } from "../node/network-survey.ts";
 import type { Hang } from "./hang.ts";
-import type { JobSettings } from "../pool/job-settings.ts";
 import type { JobHold } from "./job-change.ts";
 import type { MetricReading } from "../metrics/metric.ts";
 import type { GpuTime } from "./gpu-time.ts";
@@ -119,102 +118,33 @@ export interface ArrayShape {
 export const NOTICE_MS = 30_000;
 
 /** Identifies one attempt for ever: (recovery epoch, raft index). An order or report with another fence is stale. */
-export interface Fence {
-  readonly epoch: number;
-  readonly index: number;
-}
+export type Fence = SentAttempt["fence"];
 
 /** How one command (rank, mpirun, or remote shell) ended. */
-export interface ReportedExit {
-  /** `task-0`, or `rsh-...` for what mpirun started through the remote shell. */
-  readonly command: string;
-  /** As a shell gives it: 128 + signal, 127 not found, 126 not executable. */
-  readonly code: number;
-  /** The cause of its end: itself, an order to stop, a pause from which it never resumed, or the loss of its shim. */
-  readonly endedBy: "itself" | "stopped" | "deadline" | "shim-lost";
-  readonly reason: string | null;
-  /** Only for the task of a map. */
-  readonly failedItems?: number;
-}
+export type ReportedExit = schemas.Inferred<typeof schemas.commandExit>;
 
 /** What is known about one node's part of a gang, from that node's reports or from its loss. */
-export type PartProgress =
-  | { readonly kind: "assigned" }
-  | { readonly kind: "prepared" }
-  | { readonly kind: "started" }
-  /** All tasks of this part ended by themselves; its processes may not all be gone yet. */
-  | { readonly kind: "exited"; readonly exits: readonly ReportedExit[] }
-  /** Proven empty: nothing of this attempt runs on the node any more. */
-  | {
-      readonly kind: "stopped";
-      readonly exits: readonly ReportedExit[];
-      /** mpirun has started no rank there; absent if that is unknown, or if the job has no mpirun. */
-      readonly noRankBegan?: true;
-      /** It has written nothing but logs. From format 4 on. */
-      readonly noResults?: true;
-    }
-  /** The node is lost, and proven to run nothing of this attempt. */
-  | { readonly kind: "lost"; readonly reason: string };
+export type PartProgress = SentAttempt["parts"][number]["progress"];
 
 /** One node's share of a gang. */
-export interface Part {
-  readonly node: NodeId;
-  readonly session: Session;
-  readonly address: string;
-  readonly hostname: string;
-  readonly network: GangInterface | null;
-  /** UUIDs of the GPUs that this attempt holds on the node. */
-  readonly gpus: readonly string[];
-  /** CUDA's numbers for the same GPUs on the node; absent if the job does not ask for numbers. */
-  readonly gpuIndexes?: readonly number[];
-  readonly slots: number;
-  readonly progress: PartProgress;
+export interface Part extends Readonly<SentAttempt["parts"][number]> {
   /** Set while the part is paused on a lost node: how long the leader waits for that node. From format 4 on. */
   readonly waitMs?: number;
 }
 
 /** Values for the launch that the leader chooses, because nothing else determines them. */
-export interface LaunchChoice {
-  /** TCP port on the first node for the ranks' rendezvous. */
-  readonly rendezvousPort: number;
-  /** Secret that `gpumesh-rsh` must present. Followed by the node's name, it marks every process of the attempt. */
-  readonly token: string;
-}
+export type LaunchChoice = SentAttempt["launch"];
 
-export interface Attempt {
-  /** 1, 2, 3, ... */
-  readonly number: number;
-  readonly fence: Fence;
-  readonly placedAt: number;
-  /** The format that was in force then, by which all of its nodes go until it ends; absent before format 3. */
-  readonly format?: number;
+type SentAttempt = schemas.Inferred<typeof schemas.attempt>;
+
+/** What its nodes get, and here the fields that only the leader has. */
+export interface Attempt extends SentAttempt {
   /** The first part is the head: rank 0 and mpirun run there. */
   readonly parts: readonly Part[];
-  readonly launch: LaunchChoice;
-  /** Fixed when the attempt is placed, so that its nodes and every leader apply the same rule until it ends. */
-  readonly onNodeLost: NodeLossRule;
   /** What its pool mounted for jobs when it was placed; absent for nothing. */
   readonly volumes?: readonly Volume[];
-  /** Its pool's settings for jobs when it was placed, and their version; absent for none. */
-  readonly pool?: JobSettings & { readonly version: number };
-  /** The newest earlier attempt whose ranks had started: this one can continue from its output. Null for none. */
-  readonly previous: number | null;
-  /** The checkpoint with which it begins; absent for none. */
-  readonly from?: CheckpointRecord;
-  /** Its program is not told of that checkpoint. Format 4, as `restoreMs`. */
-  readonly startsOver?: true;
-  /** Format 5. Its program makes the checkpoint directory itself, so an empty one is removed. */
-  readonly omitsDirectory?: true;
-  /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */
-  readonly notShared?: string;
   /** The longest time that one of its nodes took to restore it. */
   readonly restoreMs?: number;
-  /** The results of the jobs in `inputsFrom`; absent for none. */
-  readonly inputs?: readonly JobResults[];
-  /** Absent if its nodes have not looked for a network. */
-  readonly survey?: NetworkSurvey;
-  /** The interfaces that its ranks use, one for each part; absent if they are the parts' own `network`. */
-  readonly interfaces?: readonly GangInterface[];
   /** Absent while none of its nodes has been away, and before format 4. */
   readonly absences?: Absences;
 }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { name, text } from "../schema-words.ts";
+import type { Inferred } from "../schemas.ts";
 import { OTHER_NAMES_MAX, RUNGS_MAX } from "./limits.ts";
 
 export const METRIC_GOALS = ["minimize", "maximize"] as const;
@@ -36,7 +37,7 @@ export const metricReading = z.object({
   /** Without `last`: the metrics that the trial reported instead. */
   otherNames: z.array(name).max(OTHER_NAMES_MAX).exactOptional(),
 });
-export type MetricReading = Readonly<z.infer<typeof metricReading>>;
+export type MetricReading = Inferred<typeof metricReading>;
 
 /** Lower is better. A value that is not finite costs Infinity under either goal. */
 export function costOf(written: string, { goal }: Pick<Metric, "goal">): number {

@@ -1,26 +1,12 @@
-import type { NetworkInterface } from "./inventory.ts";
+import type * as schemas from "../schemas.ts";
 
 /** A node's interface on the network of its gang. */
-export interface GangInterface extends NetworkInterface {
-  /** The RDMA ports that NCCL must use, e.g. `mlx5_0:1`; absent if it may use all. */
-  readonly rdma?: readonly string[];
-  /** The GID index of the ports' RoCE addresses; absent if they have no common one. */
-  readonly gidIndex?: number;
-}
+export type GangInterface = schemas.Inferred<typeof schemas.gangInterface>;
 
 /** What the nodes of a gang found out about their networks before its ranks started, the best network first. */
 export type NetworkSurvey = readonly SurveyedNetwork[];
 
-export interface SurveyedNetwork {
-  /** Its subnet, e.g. `10.1.0.0/24`, `MESH_ADDRESSES`, or an `RdmaKind` that the gang cannot use. */
-  readonly name: string;
-  /** The speed of its slowest interface; null if a driver does not report it. */
-  readonly speedMbps: number | null;
-  /** Why the ranks do not use it, in one line; null for the one that they use. */
-  readonly reason: string | null;
-  /** Pairs of parts, by index, where the first does not reach the second; absent if none is known. */
-  readonly cut?: readonly (readonly [from: number, to: number])[];
-}
+export type SurveyedNetwork = NonNullable<schemas.Inferred<typeof schemas.survey>>[number];
 
 /** The name of the network that the mesh itself uses, if that is more than one subnet. */
 export const MESH_ADDRESSES = "the addresses of the mesh";

@@ -1,58 +1,17 @@
-import type { Gpu, Inventory, NetworkInterface } from "./inventory.ts";
-import type { JobId, NodeId, PoolId, Session } from "../ids.ts";
+import type * as schemas from "../schemas.ts";
+import type { Gpu } from "./inventory.ts";
+import type { JobId, NodeId, Session } from "../ids.ts";
 import type { Reservation } from "./reservation.ts";
 import { describeRdmaLoss, type RdmaLoss } from "./rdma.ts";
 
 /** What a daemon reports about itself when it registers. */
-export interface NodeFacts {
-  readonly id: NodeId;
-  /** Where other daemons reach it: `host:port`. */
-  readonly address: string;
-  /** The interface that carries the advertised address; null when none was found. */
-  readonly network: NetworkInterface | null;
-  readonly pool: PoolId;
-  /** True for a VM that its provider may take away. */
-  readonly spot: boolean;
-  /**
-   * Machines that fail together, such as those of one rack, zone or power feed, name the same domain. Null if none is
-   * set.
-   */
-  readonly failureDomain: string | null;
+export interface NodeFacts extends schemas.Inferred<typeof schemas.nodeFacts> {
   /** The choice of its pool from which the machine comes. `apply` sets it, and no daemon sends it. Format 5. */
   readonly choice?: string;
-  /** The labels by which jobs can choose the node: `key=value`, sorted, each key once; absent for none. */
-  readonly labels?: readonly string[];
-  /** Equal for nodes with short round trips between them. Absent for `FIRST_SITE`, and while it is unknown. */
-  readonly site?: number;
-  /** Changes with every boot of the machine: a new one proves that all processes of the old boot are dead. */
-  readonly bootId: string;
-  readonly version: string;
-  /** The newest format that it understands (`FORMAT`); absent for 0. */
-  readonly format?: number;
-  readonly inventory: Inventory;
-  /** Faults of the machine as a whole; absent for none. */
-  readonly faults?: readonly NodeFault[];
-  /** The version of its pool's set-up task that has succeeded on this boot; absent for none. */
-  readonly setup?: number;
-  /** What it can mount for jobs; absent if its daemon does not say. */
-  readonly volumes?: readonly VolumeSupport[];
-  /** Of its CPUs, as Node names it; absent if its daemon does not say. */
-  readonly architecture?: string;
-  /** Whether it can give a job mounts of its own; absent if its daemon does not say. */
-  readonly canMount?: boolean;
-  /** How long before an eviction its cloud gives notice; absent if it listens to none. */
-  readonly noticeMs?: number;
-  /** Its disk holds a copy of the mesh's state, and with it the key of the mesh's authority. */
-  readonly holdsKey?: true;
 }
 
 /** Whether a node can mount volumes of one kind. */
-export interface VolumeSupport {
-  /** One of `VolumeKind`, or a kind that only newer daemons know. */
-  readonly kind: string;
-  /** Why it cannot: a command that installs what is missing, or what its kernel lacks. Absent if it can. */
-  readonly missing?: string;
-}
+export type VolumeSupport = NonNullable<NodeFacts["volumes"]>[number];
 
 /** The most faults that one machine reports at the same time. */
 export const NODE_FAULTS_MAX = 20;
@@ -70,27 +29,9 @@ export function isUnreachable({ facts }: Pick<NodeRecord, "facts">): boolean {
 /** The site of the mesh's first node. */
 export const FIRST_SITE = 1;
 
-export interface NodeFault {
-  /** Identifies the fault, so that its daemon recognises it later. */
-  readonly kind: string;
-  /** What it is and what to do, in one line. */
-  readonly reason: string;
-  /** Unix ms. */
-  readonly since: number;
-  /** Jobs would fail there, so the node takes no new ones. */
-  readonly stopsJobs: boolean;
-  /** Set if the machine's cloud has announced it. */
-  readonly notice?: NodeNotice;
-}
+export type NodeFault = NonNullable<NodeFacts["faults"]>[number];
 
-export interface NodeNotice {
-  /** The cloud's own id of the event. Machines that it concerns together have the same one. */
-  readonly id: string;
-  /** When it happens, Unix ms; null if the cloud does not say. */
-  readonly endsAt: number | null;
-  /** Set if the cloud waits for word that it may go on: how many machines the event concerns. */
-  readonly machines?: number;
-}
+export type NodeNotice = NonNullable<NodeFault["notice"]>;
 
 /** Whether the node's cloud has announced that it takes the machine away or restarts it. */
 export function hasNotice(node: Pick<NodeRecord, "facts"> | undefined): boolean {

@@ -1,16 +1,11 @@
+import type * as schemas from "../schemas.ts";
+
 /** Ports of different kinds do not reach each other. Among equally fast kinds, the first is preferred. */
 export const RDMA_KINDS = ["InfiniBand", "EFA", "RoCE"] as const;
 export type RdmaKind = (typeof RDMA_KINDS)[number];
 
 /** A port of an adapter for remote direct memory access. */
-export interface RdmaPort {
-  /** As NCCL names it, e.g. `mlx5_0:1`. */
-  readonly name: string;
-  readonly kind: RdmaKind;
-  /** 0 if the driver does not report it. */
-  readonly rateGbps: number;
-  readonly up: boolean;
-}
+export type RdmaPort = NonNullable<schemas.Inferred<typeof schemas.inventory>["rdma"]>[number];
 
 /** The number and total rate of a node's active ports of one kind. It has no names: they may change at a boot. */
 export interface RdmaCapacity {

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { JobSpec, NamedValue } from "../job/job.ts";
 import { name, text } from "../schema-words.ts";
+import type { Inferred } from "../schemas.ts";
 
 /** A command line for bash, which runs as the daemon's user. After its timeout it is killed, and has failed. */
 export const poolCommand = z.object({ commandLine: text, timeoutSeconds: z.int().min(1) });
@@ -27,7 +28,7 @@ export const jobSettings = z.object({
   /** Absent if a job can open only its own GPUs. */
   constrainGpus: z.literal(false).exactOptional(),
 });
-export type JobSettings = Readonly<z.infer<typeof jobSettings>>;
+export type JobSettings = Inferred<typeof jobSettings>;
 
 /** The job with its pool's variables. Its own win, and `$NAME` in its value of NAME means the pool's. */
 export function withPoolEnvironment(spec: JobSpec, { env }: JobSettings = {}): JobSpec {
