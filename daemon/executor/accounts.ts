@@ -105,5 +105,7 @@ async function areOnOneMount(...pinned: readonly string[]): Promise<boolean> {
 
 async function ask(program: string, ...words: readonly string[]): Promise<string> {
   const end = await runCommand(program, words, { timeoutMs: 10_000, env: { PATH: systemPath } });
+  if (end.kind === "failed")
+    throw new Error(`cannot look up the account's groups with ${program}: ${end.reason}`);
   return end.kind === "exited" ? end.stdout : "";
 }

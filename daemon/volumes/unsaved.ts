@@ -3,6 +3,7 @@ import { mkdir, rename, stat } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../runtime/errors.ts";
+import { ifExists } from "../../runtime/if-exists.ts";
 import { systemPath } from "../executor/processes/system-programs.ts";
 
 /** A node that is short of memory or processes may not start grep for a while. */
@@ -51,11 +52,7 @@ export async function setAsideDoubtfulFiles(cache: string): Promise<void> {
       const target = join(folder, "{doubtful}", ...path);
       await mkdir(dirname(target), { recursive: true });
       // A note may have no copy yet.
-      const isMoved = await rename(join(folder, remote, ...path), target).then(
-        () => true,
-        () => false,
-      );
-      if (!isMoved) break;
+      if ((await ifExists(rename(join(folder, remote, ...path), target))) === null) break;
     }
   }
 }

@@ -1,4 +1,5 @@
 import { readdir } from "node:fs/promises";
+import { hasErrorCode } from "../../../../runtime/errors.ts";
 import { isWithin, LOGS_FOLDER_NAME, USAGE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
 import { findArguments } from "../../../artifacts/results/find-files.ts";
@@ -72,5 +73,8 @@ async function mayHaveResults(
 ): Promise<boolean> {
   if (!isOwn(path, attemptDir)) return true;
   if (name === LOGS_FOLDER_NAME || name === USAGE_FOLDER_NAME) return false;
-  return (await readdir(path).catch(() => [])).some((entry) => !except.includes(entry));
+  return readdir(path).then(
+    (entries) => entries.some((entry) => !except.includes(entry)),
+    (error: unknown) => !hasErrorCode(error, "ENOENT"),
+  );
 }
