@@ -3,7 +3,7 @@ import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts"
 import { supports, type Feature } from "../../scheduler/model/format.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
-import type { InstallerEndpoint } from "../http/join-line.ts";
+import type { InstallerEndpoint } from "../installer/join-line.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpumesh/v1/PartActivity.ts";

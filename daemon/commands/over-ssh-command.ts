@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command } from "commander";
-import { installedFolder } from "../http/installed-folder.ts";
+import { installedFolder } from "../installer/installed-folder.ts";
 import { SetupError } from "../setup/data-folder.ts";
 import { setUpOverSsh, type SetupProgress } from "../setup/service/over-ssh.ts";
 import { ProgressTable } from "../setup/service/progress-table.ts";

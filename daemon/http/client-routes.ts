@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { buildWheel, PYTHON_CLIENT, wheelName } from "../../package/wheel.ts";
 import type { Answer } from "./installer.ts";
-import type { InstallerEndpoint } from "./join-line.ts";
+import type { InstallerEndpoint } from "../installer/join-line.ts";
 
 /** With the server name client.gpumesh, the daemon's own port serves these too, so that one forwarded port is enough. */
 export const LAPTOP_PATHS = ["/client", "/client.tgz", "/client-node"];

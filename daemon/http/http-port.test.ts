@@ -9,7 +9,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { certifyServer, createAuthority, type Authority } from "../security/ca.ts";
 import { HttpPort, type HttpPortOptions } from "./http-port.ts";
 import { textResponse, type PortRequest } from "./port-request.ts";
-import { joinLine, type InstallerEndpoint } from "./join-line.ts";
+import { joinLine, type InstallerEndpoint } from "../installer/join-line.ts";
 
 const run = promisify(execFile);
 let dir: string;

@@ -11,14 +11,14 @@ import { clientRoutes, LAPTOP_PATHS } from "./client-routes.ts";
 import type { Answer } from "./installer.ts";
 import { installerRoutes, sendLine } from "./installer.ts";
 import { RequestLimiter, type AskLeader } from "./request-limiter.ts";
-import { urlOf, type InstallerEndpoint } from "./join-line.ts";
+import { urlOf, type InstallerEndpoint } from "../installer/join-line.ts";
 import {
   readOperatorCertificate,
   type CertificateFiles,
   type OperatorCertificate,
 } from "./operator-certificate.ts";
 import { ownHosts } from "./own-hosts.ts";
-import { portIdentity } from "./port-identity.ts";
+import { portIdentity } from "../installer/port-identity.ts";
 import { keptCertificate, signedCertificate, type CertifyPort } from "./signed-certificate.ts";
 
 export type HttpPortOptions = {

@@ -13,7 +13,7 @@ import { CallError, callErrorOf } from "../mesh/call-error.ts";
 import type { LeaderCalls } from "../api/leader-calls.ts";
 import { abortedBy } from "../mesh/server-streams.ts";
 import type { CallSources } from "./connect/answer-call.ts";
-import { installedFolder } from "./installed-folder.ts";
+import { installedFolder } from "../installer/installed-folder.ts";
 import {
   CALLS_PATH,
   textResponse,

@@ -3,7 +3,7 @@ import type { ServerResponse } from "node:http";
 import { basename, join } from "node:path";
 import type { Logger } from "../../runtime/logger.ts";
 import { ArchiveSender } from "./archive-sender.ts";
-import type { InstallerEndpoint } from "./join-line.ts";
+import type { InstallerEndpoint } from "../installer/join-line.ts";
 
 export type Answer = (response: ServerResponse, query: URLSearchParams) => Promise<void> | void;
 

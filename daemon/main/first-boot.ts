@@ -1,6 +1,6 @@
 import { JOIN_MS_MAX } from "../../scheduler/model/pool/machine.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
-import type { InstallerEndpoint } from "../http/join-line.ts";
+import type { InstallerEndpoint } from "../installer/join-line.ts";
 
 const PAUSE_SECONDS = 10;
 

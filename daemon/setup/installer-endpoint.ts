@@ -1,7 +1,7 @@
 import { parseAddress } from "../../scheduler/model/text/address.ts";
-import { installedFolder } from "../http/installed-folder.ts";
-import { joinLine, urlOf, type InstallerEndpoint } from "../http/join-line.ts";
-import { portIdentity } from "../http/port-identity.ts";
+import { installedFolder } from "../installer/installed-folder.ts";
+import { joinLine, urlOf, type InstallerEndpoint } from "../installer/join-line.ts";
+import { portIdentity } from "../installer/port-identity.ts";
 import type { DaemonConfig, DataFolder } from "./data-folder.ts";
 
 type Served = Pick<DaemonConfig, "advertise" | "httpPort">;

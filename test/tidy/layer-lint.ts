@@ -43,7 +43,6 @@ function folderOf({ name }: Layer): string {
 const FILE_LAYERS = new Set([
   "scheduler/cycle",
   "daemon/main",
-  "daemon/http/http-service",
   "daemon/workers/worker-main",
   "daemon/checkpoints/lane-main",
   ...PURE_RUNTIME,

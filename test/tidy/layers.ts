@@ -30,11 +30,8 @@ const schedulerLayers: readonly Layer[] = [
   pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
   pure("scheduler/launch", ["scheduler/model"]),
 ];
-const wholeScheduler = [
-  ...schedulerLayers.map((layer) => layer.name),
-  "scheduler/cycle",
-  "scheduler/simulate",
-];
+const belowCycle = schedulerLayers.map((layer) => layer.name);
+const wholeScheduler = [...belowCycle, "scheduler/cycle", "scheduler/simulate"];
 const VIEW_OF_THE_SCHEDULER = ["scheduler/model", "scheduler/jobfile", "scheduler/explain"];
 
 const BELOW_ARTIFACTS = [
@@ -94,7 +91,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/api", [
     "daemon/orders",
     "daemon/backup",
-    "daemon/http",
+    "daemon/installer",
     "daemon/state-store",
     "daemon/voters",
     "daemon/mesh",
@@ -119,37 +116,18 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/buckets", ["daemon/executor", "scheduler/model"]),
   layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "scheduler/model", "scheduler/state"]),
   layer("daemon/security", ["scheduler/model"]),
-  layer("daemon/http", ["daemon/security", "package"]),
-  layer("daemon/http/batch-ai", [
-    "daemon/http",
+  layer("daemon/installer", ["daemon/security", "package"]),
+  layer("daemon/http", [
     "daemon/api",
-    "daemon/state-store",
-    "daemon/mesh",
-    "daemon/security",
-    "proto",
-    "scheduler/state",
-    ...VIEW_OF_THE_SCHEDULER,
-  ]),
-  layer("daemon/http/metrics", [
-    "scheduler/explain",
-    "daemon/mesh",
-    "daemon/http",
-    "daemon/api",
-    "scheduler/model",
-    "scheduler/state",
-  ]),
-  layer("daemon/http/connect", ["daemon/mesh", "daemon/http", "daemon/api", "proto", "scheduler/model"]),
-  layer("daemon/http/http-service", [
-    "daemon/http",
-    "daemon/http/batch-ai",
-    "daemon/http/connect",
-    "daemon/http/metrics",
-    "daemon/api",
+    "daemon/installer",
     "daemon/mesh",
     "daemon/security",
     "daemon/setup",
+    "daemon/state-store",
+    "package",
     "proto",
-    "scheduler/model",
+    "scheduler/state",
+    ...VIEW_OF_THE_SCHEDULER,
   ]),
   layer("daemon/disk-space", [
     "daemon/artifacts",
@@ -185,13 +163,13 @@ const daemonLayers: readonly Layer[] = [
     "proto",
     "scheduler/model",
   ]),
-  layer("daemon/setup", ["daemon/http", "daemon/mesh", "daemon/security", "proto", "scheduler/model"]),
+  layer("daemon/setup", ["daemon/installer", "daemon/mesh", "daemon/security", "proto", "scheduler/model"]),
 ];
 
 const codeOfTheProject: readonly Layer[] = [
   ...schedulerLayers,
-  pure("scheduler/cycle", wholeScheduler),
-  pure("scheduler/simulate", wholeScheduler),
+  pure("scheduler/cycle", belowCycle),
+  pure("scheduler/simulate", [...belowCycle, "scheduler/cycle"]),
   ...daemonLayers,
   layer("daemon/main", [
     "slurm/node",

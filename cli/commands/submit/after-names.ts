@@ -1,8 +1,8 @@
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { findReferences, withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import type { Job, Mesh } from "../../client/client.ts";
-import { newestNamed } from "../job/choice/job-words.ts";
+import type { Mesh } from "../../client/client.ts";
+import { findJobOrSweep } from "../job/choice/job-words.ts";
 import { withOptions } from "./over-file.ts";
 import { mayHaveDependencies, type PipelineFile } from "./pipeline-files.ts";
 
@@ -30,20 +30,6 @@ export async function withJobNumbers(
     jobFile,
     defined({ after: after?.map(numbered), inputsFrom: inputsFrom?.map(numbered) }),
   );
-}
-
-/** The number of the caller's newest job or sweep of this name. */
-export async function findJobOrSweep(mesh: Mesh, name: string): Promise<number> {
-  const isMeant = (one: Pick<Job, "name" | "submittedBy">): boolean =>
-    one.name === name && one.submittedBy === mesh.user;
-  const sweep = (await mesh.sweeps()).sweeps.find(isMeant);
-  if (sweep === undefined) return (await newestNamed(mesh, name)).id;
-  for await (const { jobs } of mesh.jobPages())
-    for (const job of jobs) {
-      if (job.id < sweep.id) return sweep.id;
-      if (isMeant(job) && !job.trial) return job.id;
-    }
-  return sweep.id;
 }
 
 /** The job file with only the numbers in `after` and `inputsFrom`. */

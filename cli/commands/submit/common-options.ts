@@ -182,3 +182,5 @@ export function variablesOfOptions({ env = [], setupRefresh }: CommonFlags): rea
     return { name: pair.slice(0, at), value: pair.slice(at + 1) };
   });
 }
+
+export const UPLOAD_ENV_HELP = "give its nodes a copy of your active conda environment or venv";

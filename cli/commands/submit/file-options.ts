@@ -1,9 +1,9 @@
 import type { Command } from "commander";
-import { UPLOAD_ENV_HELP } from "./environment/upload-environment.ts";
 import {
   addCommonOptions,
   addResumeOptions,
   FOLLOW_LINKS_HELP,
+  UPLOAD_ENV_HELP,
   type CommonFlags,
   type ResumeFlags,
 } from "./common-options.ts";

@@ -6,10 +6,10 @@ import {
   another,
   commonProperties,
   FOLLOW_LINKS_HELP,
+  UPLOAD_ENV_HELP,
   variablesOfOptions,
   type CommonFlags,
 } from "./common-options.ts";
-import { UPLOAD_ENV_HELP } from "./environment/upload-environment.ts";
 import { variablesOf } from "./file-path.ts";
 import { parseVolumes } from "./storage-options.ts";
 

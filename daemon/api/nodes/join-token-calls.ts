@@ -14,7 +14,7 @@ import type { ListJoinTokensReply } from "../../../proto/gen/gpumesh/v1/ListJoin
 import type { ListJoinTokensRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJoinTokensRequest.ts";
 import type { RevokeJoinTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeJoinTokenReply.ts";
 import type { RevokeJoinTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeJoinTokenRequest.ts";
-import { joinLine } from "../../http/join-line.ts";
+import { joinLine } from "../../installer/join-line.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
 import type { Store } from "../../state-store/store.ts";

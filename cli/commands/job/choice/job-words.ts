@@ -103,3 +103,17 @@ export async function jobsOfUser(
   }
   return { jobs: jobs.slice(0, limit), more: jobs.length > limit ? 1 : 0 };
 }
+
+/** The number of the caller's newest job or sweep of this name. */
+export async function findJobOrSweep(mesh: Mesh, name: string): Promise<number> {
+  const isMeant = (one: Pick<Job, "name" | "submittedBy">): boolean =>
+    one.name === name && one.submittedBy === mesh.user;
+  const sweep = (await mesh.sweeps()).sweeps.find(isMeant);
+  if (sweep === undefined) return (await newestNamed(mesh, name)).id;
+  for await (const { jobs } of mesh.jobPages())
+    for (const job of jobs) {
+      if (job.id < sweep.id) return sweep.id;
+      if (isMeant(job) && !job.trial) return job.id;
+    }
+  return sweep.id;
+}

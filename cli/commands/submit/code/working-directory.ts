@@ -8,7 +8,7 @@ import type { JobDefaults } from "../../../../scheduler/model/pool/pool-rules.ts
 import type { Job, Mesh, StoredContent } from "../../../client/client.ts";
 import { callerPath, note, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
-import { findJobOrSweep } from "../after-names.ts";
+import { findJobOrSweep } from "../../job/choice/job-words.ts";
 import type { ResumeFlags } from "../common-options.ts";
 import type { JobFlags } from "../job-options.ts";
 import { filePath, shownPath } from "../file-path.ts";

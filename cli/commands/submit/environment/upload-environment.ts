@@ -9,8 +9,6 @@ import { shownPath } from "../file-path.ts";
 import { planUpload, type JobCode, type PlannedFolder } from "./plan-upload.ts";
 import { activeEnvironment, type PythonEnvironment } from "./python-environment.ts";
 
-export const UPLOAD_ENV_HELP = "give its nodes a copy of your active conda environment or venv";
-
 /**
  * The environment that `--upload-env` sends. Throws a CliError if there is none that the job could use.
  *
