@@ -1,8 +1,9 @@
 import type { Page } from "../docs/page.ts";
 
-/** Every line of a page's code blocks that calls `gpumesh`, without its prompt and its comment. */
+/** Every line of a page's code blocks that calls `gpumesh`, without its prompt and its comment. Transcripts have their own test. */
 export function commandLines({ blocks }: Page): readonly string[] {
   return blocks
+    .filter(({ language }) => language !== "console")
     .flatMap(({ code }) => code.replaceAll(/\\\n */g, "").split("\n"))
     .map((line) =>
       line
