@@ -1,5 +1,6 @@
 import { CORE_MUTANTS } from "./core-mutants.ts";
 import { FENCING_MUTANTS } from "./fencing-mutants.ts";
+import { FILE_MUTANTS } from "./file-mutants.ts";
 import { LOG_MUTANTS } from "./log-mutants.ts";
 import { MESH_MUTANTS } from "./mesh-mutants.ts";
 import type { Mutant } from "./mutant.ts";
@@ -164,7 +165,7 @@ export const MUTANTS: Readonly<Record<"replicas" | "mesh" | "fencing" | "year", 
   replicas: [...CORE_MUTANTS, ...LOG_MUTANTS, ...DRIVER_MUTANTS].toSorted((a, b) =>
     a.bug.localeCompare(b.bug, "en", { numeric: true }),
   ),
-  mesh: MESH_MUTANTS,
+  mesh: [...MESH_MUTANTS, ...FILE_MUTANTS],
   fencing: FENCING_MUTANTS,
   year: YEAR_MUTANTS,
 };

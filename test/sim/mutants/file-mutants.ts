@@ -1,0 +1,37 @@
+import type { Mutant } from "./mutant.ts";
+
+/** Bugs in the handling of real files, which no simulator has. */
+export const FILE_MUTANTS: readonly Mutant[] = [
+  {
+    bug: "unseen-rewrite",
+    what: "a file that is rewritten with the same size counts as unchanged",
+    edits: [
+      { file: "daemon/artifacts/trees/scan-folder.ts", find: " ${size} ${ctimeMs}`", put: " ${size}`" },
+    ],
+    unitTests: "daemon/checkpoints/checkpoint-directory.test.ts",
+  },
+  {
+    bug: "early-marker",
+    what: "an export is marked as complete before its files are there",
+    edits: [
+      {
+        file: "daemon/buckets/layout.ts",
+        find: ".files`, await client.listLocal",
+        put: ".complete`, await client.listLocal",
+      },
+    ],
+    unitTests: "daemon/buckets/layout.test.ts",
+  },
+  {
+    bug: "pruned-stranger",
+    what: "all files in an old export's folder are deleted",
+    edits: [
+      {
+        file: "daemon/buckets/layout.ts",
+        find: "client.readLines(`${folder}/${copy}.files`)",
+        put: "client.list(`${folder}/${copy}`, true)",
+      },
+    ],
+    unitTests: "daemon/buckets/layout.test.ts",
+  },
+];
