@@ -5,7 +5,6 @@ import { testSuites } from "./suites.ts";
 import { deletionComplaints } from "./tidy/deletion.ts";
 import { generateAgain, readGenerated, staleComplaints } from "./tidy/generated.ts";
 import { importComplaints } from "./tidy/imports.ts";
-import { layers } from "./tidy/layers.ts";
 import { markComplaints } from "./tidy/marks.ts";
 import { pinComplaints, registryComplaints, resolvedComplaints } from "./tidy/packages.ts";
 import { purityComplaints } from "./tidy/purity.ts";
@@ -27,16 +26,6 @@ const modules = files.filter(({ path }) => isModule(path));
 describe("the project", () => {
   it("keeps every import within the layers that may know each other", () => {
     expectNone(modules.flatMap((file) => importComplaints(file)));
-  });
-
-  it("has no circle of layers", () => {
-    const reachesItself = (name: string): boolean => {
-      const below = (one: string) => layers.find((layer) => layer.name === one)?.mayImport ?? [];
-      const reached = new Set(below(name));
-      for (const one of reached) for (const next of below(one)) reached.add(next);
-      return reached.has(name);
-    };
-    expect(layers.map(({ name }) => name).filter(reachesItself)).toEqual([]);
   });
 
   it("deletes stored files only in the collector's layer", () => {

@@ -24,5 +24,6 @@ it("gpumesh usage prints a table, JSON, or a file for a spreadsheet", async () =
   expect(JSON.parse((await bench.run([...words, "--output", "json"])).stdout)).toMatchObject({
     by: ["user", "week"],
   });
+  expect(asked.splice(1, 1)).toEqual([["pool"]]);
   expect(asked).toEqual([1, 2, 3].map(() => ["user", "week"]));
 });

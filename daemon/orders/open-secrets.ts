@@ -1,13 +1,13 @@
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
-import { listStorage } from "../../scheduler/model/job/volume.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
 import type { PoolSettings } from "../../scheduler/model/pool/pool.ts";
 import {
+  isVolumeSecret,
+  listStorage,
   REGISTRY_PASSWORD,
   secretsIn,
-  type Secret,
-  isVolumeSecret,
   volumeSecretName,
+  type Secret,
 } from "../../scheduler/model/secrets/secret.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";

@@ -114,7 +114,9 @@ describe("a custom toolkit", () => {
         "PRTE_MCA_prte_default_hostfile": "/g/n1/7-3/hostfile",
         "PRTE_MCA_prte_keep_fqdn_hostnames": "1",
         "PRTE_MCA_rml_base_radix": "64",
+        "SCREENDIR": "/g/n1/7-3/tmp/screen",
         "TMPDIR": "/g/n1/7-3/tmp",
+        "TMUX_TMPDIR": "/g/n1/7-3/tmp",
         "TP_SOCKET_IFNAME": "eth0",
       }
     `);

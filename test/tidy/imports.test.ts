@@ -122,7 +122,7 @@ describe("layers", () => {
     expect(layers.flatMap(({ mayImport }) => mayImport).filter((name) => !names.includes(name))).toEqual([]);
   });
 
-  it("lets no two layers import each other, except cycle and simulate", () => {
+  it("lets no two layers import each other", () => {
     const reach = (from: string): ReadonlySet<string> => {
       const seen = new Set<string>();
       const visit = (name: string): void => {
@@ -136,7 +136,7 @@ describe("layers", () => {
       return seen;
     };
     const cyclic = layers.map(({ name }) => name).filter((name) => reach(name).has(name));
-    expect(cyclic).toEqual(["scheduler/cycle", "scheduler/simulate"]);
+    expect(cyclic).toEqual([]);
   });
 });
 

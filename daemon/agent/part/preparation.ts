@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { listStorage } from "../../../scheduler/model/job/volume.ts";
+import { listStorage } from "../../../scheduler/model/secrets/secret.ts";
 import { restoreShortPath } from "../../executor/short-path.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";

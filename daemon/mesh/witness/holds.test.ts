@@ -189,10 +189,17 @@ describe("pings", () => {
   }
 
   it("go on in a small mesh while renewals come", async () => {
-    await start(99);
+    await start(15);
     for (let count = 0; count < 2; count++) await beat({ isRenewed: true });
     await until(() => answered.length === 3);
     expect(answered).toEqual([1, 2, 3]);
+  });
+
+  it("pause in a wider mesh, but not for one beat without a renewal", async () => {
+    await start(99);
+    for (const isRenewed of [true, true, true, false]) await beat({ isRenewed });
+    await until(() => held.at(-1) === nowMs);
+    expect(answered).toEqual([1, 2]);
   });
 
   it("pause in a large mesh until a renewal is missing, and then count at once", async () => {

@@ -42,11 +42,6 @@ export interface Volume {
 
 export const BUCKET_KINDS: readonly VolumeKind[] = ["s3", "gcs", "azureBlob"];
 
-/** The job's volumes, and the buckets to which it exports and from which it resumes. */
-export function listStorage(spec: Pick<JobSpec, "volumes" | "export" | "resumeBucket">): readonly Volume[] {
-  return [...(spec.volumes ?? []), spec.export?.bucket, spec.resumeBucket].filter((one) => one !== undefined);
-}
-
 /** Where a job's mount root has the volumes of its pool. A job has no volumes of its own there. */
 export const POOL_FOLDER = ".pool";
 

@@ -1,5 +1,5 @@
 import type { JobSpec } from "../job/job.ts";
-import { listStorage, type Volume } from "../job/volume.ts";
+import type { Volume } from "../job/volume.ts";
 
 /** A variable of commands whose value only the leader can read. The leader sends it to the nodes that run the commands. */
 export type Secret = { readonly name: string } & SecretValue;
@@ -95,4 +95,9 @@ export function volumeSecretName({ path }: Pick<Volume, "path">): string {
 
 export function isVolumeSecret(secretName: string): boolean {
   return secretName.startsWith(SECRET_PREFIX);
+}
+
+/** The job's volumes, and the buckets to which it exports and from which it resumes. */
+export function listStorage(spec: Pick<JobSpec, "volumes" | "export" | "resumeBucket">): readonly Volume[] {
+  return [...(spec.volumes ?? []), spec.export?.bucket, spec.resumeBucket].filter((one) => one !== undefined);
 }
