@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectMesh, type Job, type LogStreamName, type Mesh } from "../../cli/client/client.ts";
 import { LOST_RACE } from "../../scheduler/launch/lost-race.fixture.ts";
+import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
 import { TestDaemon, untilOrThrow } from "./test-daemon.ts";
 
 /** The port of every daemon. Their addresses differ. */
@@ -205,7 +206,7 @@ export class TestMesh {
   async untilWhole({ spot }: Pick<TestMeshOptions, "spot"> = {}): Promise<void> {
     const steady = this.daemons.filter((_, index) => spot?.(index + 1) !== true).length;
     const voters = steady >= 5 ? 5 : this.daemons.length >= 3 && steady !== 1 ? 3 : 1;
-    const witnesses = steady >= 1 ? steady : this.daemons.length;
+    const witnesses = Math.min(WITNESSES_MAX, steady >= 1 ? steady : this.daemons.length);
     await this.until(async () => {
       const [nodes, status] = await Promise.all([this.client.nodes(), this.client.status()]);
       const idle = nodes.filter((node) => node.state === "idle").length;

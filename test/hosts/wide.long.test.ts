@@ -32,9 +32,9 @@ it(`an MPI job on ${NODES} real daemons outlasts a dead switch`, { timeout: 900_
   for (let number = 1; number <= NODES; number++) hosts.plug(number, false);
   await sleep(OUTAGE_MS);
   for (let number = 1; number <= NODES; number++) hosts.plug(number, true);
-  await mesh.untilWhole();
 
   writeFileSync(`${program}.finish`, "");
   expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
   expect((await mesh.log(id)).split(`sum ${NODES}`)).toHaveLength(NODES + 1);
+  await mesh.untilWhole();
 });
