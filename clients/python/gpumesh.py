@@ -35,7 +35,7 @@ import unicodedata
 import urllib.parse
 import uuid
 import warnings
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -468,7 +468,7 @@ def _to_json(value):
             return f"{other.total_seconds():.0f}s"
         if isinstance(other, datetime.datetime):
             return other.astimezone().isoformat(timespec="seconds")
-        if isinstance(other, (Mapping, Set, range)):
+        if isinstance(other, (Mapping, set, frozenset, range)):
             return dict(other) if isinstance(other, Mapping) else list(other)
         if hasattr(other, "tolist"):  # the numbers and arrays of NumPy and PyTorch
             return other.tolist()

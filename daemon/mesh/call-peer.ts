@@ -35,7 +35,9 @@ export async function callPeer<Name extends keyof MemberCalls>(
   signal.throwIfAborted();
   const clients = peers.connection(node);
   if (clients === null) throw new Error(`the address of node ${node} is not known`);
-  return callMember(clients, name, request, { signal }).catch((error: ServiceError) => {
-    throw new Error(`node ${node}: ${signal.aborted ? "no answer" : error.details}`, { cause: error });
+  return callMember(clients, name, request, { signal }).catch((error: unknown) => {
+    throw new Error(`node ${node}: ${signal.aborted ? "no answer" : (error as ServiceError).details}`, {
+      cause: error,
+    });
   });
 }

@@ -74,6 +74,11 @@ export function silenceMaxMs(members: Members, peer: "witness" | "leader"): numb
   return { witness: 2_000, leader: 3_000 }[peer] + (members.isLarge() ? 2_000 : 0);
 }
 
+/** More time for a leader that another member has just named: it lives, and each new call or relay would make it slower. */
+export function namedLeaderSlackMs(members: Members, calledForMs = 0): number {
+  return calledForMs < 3 * HANDSHAKE_TIMEOUT_MS ? slackMs(members, 0.5) : 0;
+}
+
 /**
  * The nodes of a large mesh lose their leader all at once. Each waits this long before it calls, and the witnesses hold it
  * meanwhile. Otherwise the calls would keep the next leader from sending heartbeats.

@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { LeaderClient, NoLeader } from "./leader-client.ts";
 import type { PeerConnection } from "./peers.ts";
 
-const dial = vi.fn((request, _, done) => done(null, request));
+const dial = vi.fn((request, _, done) => void done(null, request));
 const n1 = { peer: { dial } } as unknown as PeerConnection;
 const peers = { connection: (name: string) => (name === "n1" ? n1 : null) };
 
@@ -19,6 +19,6 @@ it("looks the leader up for each call, and sends nothing without its address", a
 it("passes the leader's error on unchanged", async () => {
   const refusal = new Error("refused") as ServiceError;
   const leader = new LeaderClient(peers, () => "n1");
-  dial.mockImplementationOnce((_, __, done) => done(refusal));
+  dial.mockImplementationOnce((_, __, done) => void done(refusal));
   await expect(leader.call(1_000, "peer.dial", {})).rejects.toBe(refusal);
 });

@@ -91,7 +91,7 @@ describe("peers", () => {
     directory.replace([member("two", `127.0.0.1:${(silent.address() as AddressInfo).port}`)]);
     peers.connection("two");
     opened[0]?.channel.getConnectivityState(true);
-    const [socket] = await once(silent, "connection");
+    const [socket] = (await once(silent, "connection")) as [Socket];
     await once(socket, "data");
     peers.stop();
     await expect.poll(() => socket.closed).toBe(true);

@@ -6,7 +6,7 @@ import type { CertificatesClient } from "../../proto/gen/gpumesh/v1/Certificates
 import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { UserCertificatesClient } from "../../proto/gen/gpumesh/v1/UserCertificates.ts";
 import { reachedForMs } from "../../runtime/channel-reach.ts";
-import { CONNECT_TIMEOUT_MS, DialPolicy } from "./dial-policy.ts";
+import { CONNECT_TIMEOUT_MS, DialPolicy, namedLeaderSlackMs } from "./dial-policy.ts";
 import { unusedCredentials } from "./tls/channels.ts";
 import { watchConnecting } from "./tls/channels-watch.ts";
 import type { Directory } from "./members/directory.ts";
@@ -89,7 +89,7 @@ export class Peers {
       channel.close();
       relay.close();
     };
-    const watch = watchConnecting(channel, CONNECT_TIMEOUT_MS, close);
+    const watch = watchConnecting(channel, CONNECT_TIMEOUT_MS + namedLeaderSlackMs(this.#directory), close);
     return { ...this.#clients(relay.address, channel), close };
   }
 

@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it, onTestFinished } from "vitest";
@@ -12,8 +12,9 @@ const PROGRAM = `import os, sys, time
 from mpi4py import MPI
 MPI.COMM_WORLD.barrier()
 time.sleep(60)
-open(sys.argv[0] + ".begun", "w")
-while not os.path.exists(sys.argv[0] + ".finish"): time.sleep(1)
+while not os.path.exists(sys.argv[0] + ".finish"):
+    open(sys.argv[0] + ".begun", "w")
+    time.sleep(1)
 print("sum", MPI.COMM_WORLD.allreduce(1))
 `;
 
@@ -32,6 +33,12 @@ it(`an MPI job on ${NODES} real daemons outlasts a dead switch`, { timeout: 900_
   for (let number = 1; number <= NODES; number++) hosts.plug(number, false);
   await sleep(OUTAGE_MS);
   for (let number = 1; number <= NODES; number++) hosts.plug(number, true);
+  rmSync(`${program}.begun`);
+  const isWhole = async () => (await mesh.client.nodes()).every(({ state }) => state !== "lost");
+  await mesh.until(
+    async () => existsSync(`${program}.begun`) && (await isWhole()) && !(await mesh.client.job(id)).pause,
+    "the job to go on",
+  );
 
   writeFileSync(`${program}.finish`, "");
   expect((await mesh.succeeded(id)).attempts).toHaveLength(1);

@@ -40,7 +40,7 @@ it.each(pages)("$path shows what its commands print", async ({ text }) => {
     const { stdout } = await promisify(execFile)("sh", ["-c", `exec 2>&1 </dev/null; ${line}`], {
       cwd,
       env,
-    }).catch((error) => expect.fail(`${line}\n${error.stdout}`));
+    }).catch((error: unknown) => expect.fail(`${line}\n${(error as { stdout: string }).stdout}`));
     return stdout.replaceAll(env.HOME, "~");
   };
   mkdirSync(cwd);

@@ -6,7 +6,7 @@ import type { FromAgent } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
-import { REDIAL, silenceMaxMs, spreadMs } from "../../mesh/dial-policy.ts";
+import { namedLeaderSlackMs, REDIAL, silenceMaxMs, spreadMs } from "../../mesh/dial-policy.ts";
 import type { Directory, Member } from "../../mesh/members/directory.ts";
 import type { PeerConnection, Peers } from "../../mesh/peers.ts";
 import { membersOf, usersOf, removedOf, witnessesOf } from "../../mesh/members/directory-wire.ts";
@@ -219,8 +219,9 @@ export class Link {
   #renew(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
     if (stream !== this.#stream) return;
     const now = this.#options.bootClockMs();
-    if (now - this.#lastAcceptedMs > silenceMaxMs(this.#options.directory, "leader"))
-      return this.#silent(stream);
+    const { directory } = this.#options;
+    const slackMs = this.#callee?.isHinted ? namedLeaderSlackMs(directory, now - this.#dialledAtMs) : 0;
+    if (now - this.#lastAcceptedMs > silenceMaxMs(directory, "leader") + slackMs) return this.#silent(stream);
     if (this.#leader === null) return;
     const { lease, witnessGeneration, activities } = this.#options;
     const renewal = {

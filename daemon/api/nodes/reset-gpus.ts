@@ -22,7 +22,7 @@ export async function resetGpus(
   const connection = context.peers.connection(node);
   if (connection === null) throw unanswered(node, status.UNAVAILABLE);
   return callUnary(connection.peer, "resetOwnGpus", request, { timeoutMs: NODE_TIMEOUT_MS }).catch(
-    ({ code }: ServiceError) => Promise.reject(unanswered(node, code)),
+    (error: unknown) => Promise.reject(unanswered(node, (error as ServiceError).code)),
   );
 }
 

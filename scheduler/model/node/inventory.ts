@@ -16,8 +16,6 @@ export type LinkStrengths = readonly (readonly number[])[];
 
 export type Gpu = schemas.Inferred<typeof schemas.gpu>;
 
-export type MigDevice = NonNullable<Gpu["mig"]>[number];
-
 /**
  * Why a GPU is withheld from jobs. `foreign`: a process that gpumesh did not start uses it. gpumesh leaves the
  * process alone, and the GPU is free once it has ended. `quarantined`: an ended job may have left processes on the

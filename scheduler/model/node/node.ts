@@ -31,8 +31,6 @@ export const FIRST_SITE = 1;
 
 export type NodeFault = NonNullable<NodeFacts["faults"]>[number];
 
-export type NodeNotice = NonNullable<NodeFault["notice"]>;
-
 /** Whether the node's cloud has announced that it takes the machine away or restarts it. */
 export function hasNotice(node: Pick<NodeRecord, "facts"> | undefined): boolean {
   return node?.facts?.faults?.some(({ notice, stopsJobs }) => notice !== undefined && stopsJobs) === true;
