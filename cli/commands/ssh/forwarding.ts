@@ -27,11 +27,17 @@ export class Forwarding {
   readonly #job: Job;
   /** By their addresses. */
   readonly #listeners = new Map<string, UserCommand>();
+  #ready: Promise<unknown> = Promise.resolve();
 
   constructor(cli: Cli, client: Connection, job: Job) {
     this.#cli = cli;
     this.#client = client;
     this.#job = job;
+  }
+
+  /** Resolves when each -R so far listens or has failed. ssh does not wait for that before it starts a command. */
+  get ready(): Promise<unknown> {
+    return this.#ready;
   }
 
   serve(): void {
@@ -63,6 +69,9 @@ export class Forwarding {
   /** Resolves when the listener has ended, or could not begin. */
   async #listen(asked: TcpipBindInfo | SocketBindInfo, accept?: (port: number) => void): Promise<void> {
     const { command, lines } = this.#relay(["listen", ...addressOf(asked)]);
+    const settled = Promise.withResolvers<unknown>();
+    this.#ready = this.#ready.then(() => settled.promise);
+    command.exit.then(settled.resolve, settled.resolve);
     let bound: typeof asked | null = null;
     for await (const line of lines) {
       // ssh itself says why it refuses a connection. The caller in the job then gets an end of file.
@@ -72,6 +81,7 @@ export class Forwarding {
         bound = "socketPath" in asked ? asked : { ...asked, bindPort: Number(line) };
         this.#listeners.set(addressOf(bound).join(":"), command);
         accept?.(Number(line));
+        settled.resolve(null);
       } else if ("socketPath" in bound) this.#client.openssh_forwardOutStreamLocal(bound.socketPath, take);
       else this.#client.forwardOut(bound.bindAddr, bound.bindPort, LOOPBACK, 0, take);
     }

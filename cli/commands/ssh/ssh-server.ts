@@ -59,13 +59,14 @@ export async function serveSsh(
       ),
     );
   const server = new ssh2.Server({ hostKeys: [key], algorithms: { cipher: [...CIPHERS] } }, (client) => {
-    client.on("authentication", (context) => context.accept());
-    client.on("session", (accept) => serveSession(accept(), exec, sftpLine));
-    client.on("error", () => closed.resolve()).on("close", () => closed.resolve());
-    new Forwarding(cli, client, {
+    const forwarding = new Forwarding(cli, client, {
       exec,
       connectPort: (port, channel) => mesh.connectPort(jobId, port, channel),
-    }).serve();
+    });
+    forwarding.serve();
+    client.on("authentication", (context) => context.accept());
+    client.on("session", (accept) => serveSession(accept(), exec, sftpLine, forwarding));
+    client.on("error", () => closed.resolve()).on("close", () => closed.resolve());
   });
   const [stdio, socket] = duplexPair();
   cli.stdin.on("end", closed.resolve).pipe(stdio).pipe(cli.stdout, { end: false });
@@ -86,7 +87,12 @@ export async function serveSsh(
   }
 }
 
-function serveSession(session: Session, exec: Exec, sftpLine: () => Promise<string>): void {
+function serveSession(
+  session: Session,
+  exec: Exec,
+  sftpLine: () => Promise<string>,
+  forwarding: Forwarding,
+): void {
   let terminal: CommandOptions["terminal"];
   let command: UserCommand | undefined;
   const prelude = [`export SHELL=${A_SHELL} LANG="\${LANG:-C.UTF-8}"`];
@@ -94,6 +100,7 @@ function serveSession(session: Session, exec: Exec, sftpLine: () => Promise<stri
   session.on("close", () => (closed.abort(), command?.stop()));
   const start = async (channel: ServerChannel, line: string | Promise<string>): Promise<void> => {
     const onOutput = outputTo({ stdout: channel, stderr: channel.stderr }, closed.signal);
+    await forwarding.ready;
     const commandLine = [...prelude, await line].join("\n");
     command = exec({ commandLine, keepsChildren: true, onOutput, ...(terminal && { terminal }) });
     channel.on("error", () => undefined).pipe(inputOf(command));

@@ -117,7 +117,7 @@ describe("jobs on a mesh of three", () => {
   it.each([
     [{ nodeCount: 4, slotsPerNode: 1 }, "nodeCount", "at most 3"],
     [{ nodeCount: 1, slotsPerNode: 3 }, "slots", "at most 2"],
-    [{ nodeCount: 1, gpusPerNode: 1 }, "gpus", "at most 0"],
+    [{ nodeCount: 1, gpusPerNode: 1 }, "gpus", "only 0"],
     [{ nodeCount: 1, pool: "elsewhere" }, "pool", "default"],
   ])("a job that no set of nodes could run is refused with the limit: %j", async (asks, path, allowed) => {
     const result = await mesh.client.submit(JSON.stringify({ ...plain("too-large", "true"), ...asks }));

@@ -65,7 +65,7 @@ describe.skipIf(!isRoot)(
       const seen = "['.gitignore', 'numbers.txt', 'train.py']";
       const lines = stdout.split("\n").flatMap((line) => line.replace(/^\[.*?\] /, "") || []);
       expect(lines.toSorted()).toEqual([0, 1, 2].map((node) => `${node} 44999850000 ${seen}`));
-      expect(stderr).toMatch(/^n\d, n\d, n\d do not have .*\/a project$/m);
+      expect(stderr).toMatch(/^the job gets a copy, because n\d, n\d, n\d do not have .*\/a project$/m);
 
       await gpumesh("job", "files", "get", "1", "model.txt", "--to", "results");
       const models = ["n1", "n2", "n3"].map((node) =>
