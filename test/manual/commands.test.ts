@@ -174,7 +174,7 @@ for (const round of [undefined, ...lastRounds])
           (table) => table.find(([which]) => which.test(line))?.[1],
         );
         const { code, output } = await run(local, until);
-        if (code === 0) done.push(local);
+        if (code === 0 || until !== undefined) done.push(local);
         const expected = until ?? refusal;
         if (expected !== undefined) expect(output).toMatch(expected);
         // `doctor` exits with 4 after a warning, and on a machine that others use too the default port may be taken.
