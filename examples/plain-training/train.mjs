@@ -50,7 +50,11 @@ const sum = (vectors) =>
 function lines(socket) {
   const reader = createInterface({ input: socket })[Symbol.asyncIterator]();
   return {
-    read: async () => JSON.parse((await reader.next()).value),
+    read: async () => {
+      const { done, value } = await reader.next();
+      if (done) throw new Error("another rank has closed its connection");
+      return JSON.parse(value);
+    },
     write: (vector) => socket.write(`${JSON.stringify(vector)}\n`),
     end: () => socket.end(),
   };

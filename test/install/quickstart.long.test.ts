@@ -2,11 +2,14 @@ import { readFileSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { packFolder } from "../../package/archive.ts";
+import { readManual } from "../docs/page.ts";
 import { repositoryRoot } from "../machine.ts";
+import { expectShown, transcripts, type Step } from "../manual/transcript.ts";
 import { joinLineIn, makeArchive } from "./archive.ts";
 import { debianWith, USER_NAME } from "./clean-debian.ts";
 import { CleanMachines, MAKE_FUSE, type CleanMachine } from "./clean-machines.ts";
 
+const END = "end-of-output";
 const POLL = { timeout: 90_000, interval: 2_000 };
 
 it(
@@ -21,16 +24,23 @@ it(
     if (first === undefined || second === undefined) throw new Error("there are no machines");
     await copyArchiveTo(first);
     const page = readFileSync(join(repositoryRoot, "docs/quickstart.md"), "utf8");
-    const blocks = [...page.matchAll(/^```sh\n([^]*?)^```$/gm)].map(([, block = ""]) => block);
+    const blocks = readManual()
+      .filter(({ path }) => path === "docs/quickstart.md")
+      .flatMap(transcripts);
     const [demo, stopDemo, fakeGpus, init, train, show, list, resume, fetchModel, ...untested] = blocks;
     expect(untested).toEqual([]);
     // Each block gets a new shell, in the working directory in which the last one ended.
-    const type = (block = "false\n"): Promise<string> =>
-      first.does(`(set -e; [ ! -e .cwd ] || cd "$(cat .cwd)"\n${block}pwd >~/.cwd)`);
+    const run = (steps: readonly Step[] = []): Promise<string> => {
+      const lines = steps.map(({ command }) => `${command}; echo; echo ${END}\n`).join("");
+      return first.does(`(set -e; [ ! -e .cwd ] || cd "$(cat .cwd)"\n${lines}pwd >~/.cwd) 2>&1`);
+    };
+    const type = async (steps: readonly Step[] = []): Promise<string> => {
+      const outputs = (await run(steps)).replaceAll(`/home/${USER_NAME}`, "~").split(END);
+      for (const [index, step] of steps.entries()) expectShown(step, outputs[index] ?? "");
+      return outputs.join("");
+    };
 
-    expect(await type(demo)).toContain("job 1 (line-fit) succeeded");
-    expect(await type(stopDemo)).toContain("Stopped dev1, dev2, dev3");
-    expect(await type(fakeGpus)).toContain("are not real");
+    for (const block of [demo, stopDemo, fakeGpus]) await type(block);
 
     await first.does("mkdir gpumesh/.gpumesh-dev && touch gpumesh/.gpumesh-dev/key");
     await second.does(joinLineIn(await type(init)));
@@ -39,9 +49,11 @@ it(
     await second.does("test ! -e /opt/gpumesh/current/.gpumesh-dev");
 
     await type(train);
-    await expect.poll(() => type(show), POLL).toMatch(/replicated on host-\d, host-\d/);
+    await expect.poll(() => run(show), POLL).toMatch(/replicated on host-\d, host-\d/);
+    await type(show);
     await second.off();
-    await expect.poll(() => type(list), POLL).toMatch(/^host-2 +lost/m);
+    await expect.poll(() => run(list), POLL).toMatch(/^host-2 +lost/m);
+    await type(list);
     expect(await type(resume)).toMatch(/resuming after epoch \d+0\n.*world size 1,/);
 
     const model: unknown = JSON.parse((await type(fetchModel)).trimEnd().split("\n").at(-1) ?? "");

@@ -6,9 +6,9 @@ import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { readManual } from "../docs/page.ts";
 import { environmentFor } from "./shell.ts";
+import { expectShown, transcripts } from "./transcript.ts";
 
-// A block of the language `console` shows commands with their output. Those of one page run in order on a new development
-// mesh, and must print each line that the page shows, apart from numbers. `...` stands for lines that are left out.
+// The transcripts of one page run in order on a new development mesh. test/install runs the quickstart on clean machines.
 
 const TRAIN = `import os
 os.makedirs("out", exist_ok=True)
@@ -19,20 +19,10 @@ for epoch in done + 1, done + 2:
 `;
 
 const pages = readManual()
-  .map(({ path, blocks }) => ({
-    path,
-    text: blocks.flatMap(({ language, code }) => (language === "console" ? code : [])).join(""),
-  }))
-  .filter(({ text }) => text !== "");
-const comparable = (text: string) =>
-  text.split("\n").map((line) =>
-    line
-      .replaceAll(/\d[\d.]*(?: ?m?s\b)?/g, "N")
-      .replaceAll(/\s+/g, " ")
-      .trim(),
-  );
+  .map((page) => ({ path: page.path, steps: transcripts(page).flat() }))
+  .filter(({ path, steps }) => steps.length > 0 && path !== "docs/quickstart.md");
 
-it.each(pages)("$path shows what its commands print", async ({ text }) => {
+it.each(pages)("$path shows what its commands print", async ({ steps }) => {
   const dir = mkdtempSync(join(tmpdir(), "gm-"));
   const env = environmentFor({ dir, contextDir: join(dir, "home/.gpumesh-dev/context") });
   const cwd = join(env.HOME, "project");
@@ -50,14 +40,5 @@ it.each(pages)("$path shows what its commands print", async ({ text }) => {
     rmSync(dir, { recursive: true, maxRetries: 10 });
   });
   await type("cd && gpumesh up --dev 1 --fake-gpus 2");
-  for (const step of text.split(/^\$ /m).slice(1)) {
-    const [command = "", ...shown] = step
-      .trimEnd()
-      .split("\n")
-      .filter((line) => line !== "...");
-    const output = await type(command);
-    expect
-      .soft(comparable(output), `$ ${command}\n${output}`)
-      .toEqual(expect.arrayContaining(comparable(shown.join("\n"))));
-  }
+  for (const step of steps) expectShown(step, await type(step.command));
 });
