@@ -18,7 +18,7 @@ import type { MeshAccess } from "../mesh/leader-client.ts";
 import { CheckpointDownloads } from "./checkpoint-downloads.ts";
 import type { LegacyCheckpoints } from "./legacy/legacy-checkpoints.ts";
 import { isDamage, isDiskFull, type Transfers } from "../artifacts/streams/transfers.ts";
-import { GangSnapshots } from "./gang-snapshots.ts";
+import { GangSnapshots, lookEveryMs } from "./gang-snapshots.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
 import { SharedDirectories } from "./shared-directory.ts";
@@ -26,7 +26,8 @@ import { WatchedDirectory } from "./watched-directory.ts";
 
 /** Each has two holders, and 32 MiB on their way. */
 const PARTS_AT_ONCE = 4;
-const STATUS_EVERY_MS = 100;
+/** How often a node asks whether the last snapshot is done, for each look of the first node. */
+const STATUS_CALLS_A_LOOK = 3;
 const STATUS_MS_MAX = 4_000;
 /** SIGTERM waits no longer for a look at the directory. */
 const STOP_DELAY_MS_MAX = 500;
@@ -246,7 +247,7 @@ export class Checkpoints implements JobCheckpoints {
         { attempt: entryKey(entry) },
       ).catch(() => null);
       if (!status?.isActive || (!status.isCopying && performance.now() > (directory.endsAt ?? 0))) return;
-      await sleep(STATUS_EVERY_MS);
+      await sleep(lookEveryMs(entry.attempt.parts.length) / STATUS_CALLS_A_LOOK);
     }
   }
 

@@ -356,7 +356,7 @@ export class GangSnapshots {
 }
 
 /** The first node makes at most 25 calls a second. Where a save would then wait for over 2 s, it makes up to 100. */
-function lookEveryMs(nodes: number): number {
+export function lookEveryMs(nodes: number): number {
   return Math.max(300, Math.min(2_000, nodes * 40), nodes * 10);
 }
 
