@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
-import { install } from "../harness/install.ts";
+import { installSources } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
 
@@ -11,7 +11,7 @@ const [older, newer] = ["1.0.0", "2.0.0"];
 const versions = new Versions();
 let mesh: TestMesh;
 beforeAll(async () => {
-  for (const version of [older, newer]) install(versions.folder(version), version);
+  for (const version of [older, newer]) installSources(versions.folder(version), version);
   makeLater(versions.folder(newer));
   for (const name of names) versions.choose(name, older);
   const program = (number: number): string => versions.program(`n${number}`);
