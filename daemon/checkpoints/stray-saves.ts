@@ -5,24 +5,25 @@ import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { findFiles } from "../artifacts/results/find-files.ts";
 import { WEIGHTS } from "./save-detector.ts";
 
-/** A warning if the job has saved weights beside its checkpoint directory since this time (Unix ms); else empty. */
+/** A warning if the job has saved weights beside its checkpoint directory since this time (Unix ms), and none in it; else empty. */
 export async function findStraySave(
   { entry, attemptDir, folder, user }: CheckpointLocation,
   sinceMs: number,
 ): Promise<string> {
   const path = join(attemptDir, CODE_FOLDER_NAME);
   if (folder === path) return "";
-  for await (const files of findFiles({ path, except: [relative(path, folder)] }, user)) {
-    const save = files.find(
-      (file) =>
-        file.changedAtMs > sinceMs &&
-        file.size > 0 &&
-        WEIGHTS.test(file.path) &&
-        !/(?:^|\/)\./.test(file.path),
-    );
-    if (save === undefined) continue;
-    const better = save.path.includes("/") ? (save.path.split("/", 1)[0] ?? "") : ".";
-    return `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${save.path}, which a restart would lose: if that is its checkpoint, use --checkpoint ${shellWord(better)}`;
-  }
-  return "";
+  const findWritten = async (where: Parameters<typeof findFiles>[0], isSave: (path: string) => boolean) => {
+    for await (const files of findFiles(where, user)) {
+      const save = files.find((file) => file.changedAtMs > sinceMs && file.size > 0 && isSave(file.path));
+      if (save !== undefined) return save.path;
+    }
+    return null;
+  };
+  const beside = { path, except: [relative(path, folder)] };
+  const stray = await findWritten(beside, (file) => WEIGHTS.test(file) && !/(?:^|\/)\./.test(file));
+  // The directory's first snapshot comes some seconds after its first save.
+  if (stray === null || (await findWritten({ path: folder }, (file) => WEIGHTS.test(file))) !== null)
+    return "";
+  const better = stray.includes("/") ? (stray.split("/", 1)[0] ?? "") : ".";
+  return `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which a restart would lose: if that is its checkpoint, use --checkpoint ${shellWord(better)}`;
 }

@@ -1,0 +1,22 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, expect, it } from "vitest";
+import { cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
+import { findStraySave } from "./stray-saves.ts";
+
+afterEach(cleanUp);
+
+it("warns of weights beside the checkpoint directory only while that has none", async () => {
+  const attemptDir = temporaryFolder();
+  const folder = join(attemptDir, "code/out");
+  const place = { entry: { spec: { checkpoint: { path: "out" } } }, attemptDir, folder, user: null };
+  const find = () => findStraySave(place as never, 0);
+  mkdirSync(join(attemptDir, "code"));
+  writeFileSync(join(attemptDir, "code/model.pt"), "weights");
+  expect(await find()).toContain("model.pt");
+  mkdirSync(folder);
+  writeFileSync(join(folder, "train.log"), "step 1");
+  expect(await find()).toContain("model.pt");
+  writeFileSync(join(folder, "__0_0.distcp"), "weights");
+  expect(await find()).toBe("");
+});
