@@ -27,3 +27,14 @@ it("gpumesh quota set sends the limits that the user gives, and prints those tha
   expect(sent).toEqual([{ gpus: -1 }, { jobs: 3 }]);
   expect(await gpumesh(...set)).toMatchObject({ exitCode: 2 });
 });
+
+it("gpumesh quota set warns of a misspelt user", async () => {
+  await bench.serve({
+    SetQuota: (_, reply) => reply(null, {}),
+    ListPools: (_, reply) => reply(null, { pools: [{ name: "default", nodes: 1 }] }),
+    ListQuotas: (_, reply) => reply(null, {}),
+    ListPeople: (_, reply) => reply(null, { people: [{ name: "ann" }] }),
+  });
+  expect((await gpumesh("quota", "set", "--user", "ann", "--gpus", "2")).stderr).toBe("");
+  expect((await gpumesh("quota", "set", "--user", "anm", "--gpus", "2")).stderr).toContain("user list");
+});

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { present, withMesh, type Bind } from "../cli.ts";
+import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { hasNodes } from "./pool/pool.ts";
@@ -41,6 +41,8 @@ export function addQuotaCommands(program: Command, bind: Bind): void {
       const now = `${user || `workspace ${workspace}`} may hold ${gpus} GPUs and ${jobs} running jobs in pool ${pool}\n`;
       await present(cli, options, quota ?? { workspace, pool }, () => now);
       hasNodes(cli, pool, await mesh.pools());
+      if (user !== "" && user !== mesh.user && !(await mesh.people()).some(({ name }) => name === user))
+        note(cli, `warning: ${user} is not among the mesh's users; to check the name: gpumesh user list`);
       return EXIT.ok;
     });
   });

@@ -145,7 +145,8 @@ export async function stopDevMesh(
   endJobs: (folder: DataFolder) => Promise<void>,
 ): Promise<readonly string[]> {
   const names = existsSync(dir) ? readdirSync(dir).filter((name) => /^dev\d+$/.test(name)) : [];
-  if (names.length === 0) throw new SetupError(`no development mesh was started in ${resolve(dir)}`);
+  if (names.length === 0)
+    throw new SetupError(`no development mesh was started in ${resolve(dir)}; name its folder with --data`);
   const stopped: string[] = [];
   const stop = async (parent: string, name: string): Promise<void> => {
     const folder = new DataFolder(join(parent, name));

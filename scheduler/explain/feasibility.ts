@@ -82,7 +82,8 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
 function quotaFaults(view: StateView, job: Asker, held: number, where: string): Fault[] {
   const exceeded = quotasOf(view.quotas, job).find(({ gpus }) => held > (gpus ?? Infinity));
   if (exceeded === undefined) return [];
-  const allowed = `at most ${exceeded.gpus}: the quota of ${describeHolder(exceeded)} in pool ${job.spec.pool}`;
+  const together = job.spec.nodeCount > 1 ? ` on all ${job.spec.nodeCount} nodes together` : "";
+  const allowed = `at most ${exceeded.gpus}${together}: the quota of ${describeHolder(exceeded)} in pool ${job.spec.pool}`;
   return [{ path: "gpusPerNode", found: `${count(held, "GPU")} ${where}`, allowed }];
 }
 

@@ -26,7 +26,8 @@ export function addPoolCommands(program: Command, bind: Bind): void {
       noteOddLetter(cli, options.file, poolFile);
       const pools = await mesh.pools();
       await present(cli, options, pools.find(({ name }) => name === pool) ?? { name: pool }, () => "");
-      if (hasNodes(cli, pool, pools)) note(cli, "To see whether its nodes become ready: gpumesh node list");
+      if (hasNodes(cli, pool, pools))
+        note(cli, `Pool ${pool} has the new file. To see whether its nodes become ready: gpumesh node list`);
       return EXIT.ok;
     });
   });

@@ -7,7 +7,11 @@ import { isCatchAll } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
 import { warnOfManifestAbove, withActivation } from "./environment/project.ts";
-import { chooseEnvironment, usesEnvironment } from "./environment/python-environment.ts";
+import {
+  chooseEnvironment,
+  usesEnvironment,
+  warnOfInactiveEnvironment,
+} from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
 import type { JobFlags } from "./job-options.ts";
 import { ownSecrets } from "./own-secrets.ts";
@@ -50,6 +54,7 @@ export function submissionPreparer(
     const environment = toUpload
       ? await upload(toUpload, findJobCode(cli, folder, place))
       : isPlain && commandLine !== null && (await choose(folder.nodes, usesEnvironment(cli, commandLine)));
+    if (isPlain && !toUpload) warnOfInactiveEnvironment(cli, commandLine ?? "");
     if (place.kind === "copy" && !toUpload)
       warnOfManifestAbove(cli, resolve(cli.cwd, flags.workdir ?? "."), commandLine ?? "");
     const git = await readCommit(checkout);

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { Mesh } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
@@ -7,6 +7,9 @@ import { programsIn } from "../folder-of-files.ts";
 import { findCandidates, probeFolder, type JobNodes } from "../code/node-folders.ts";
 
 export type PythonEnvironment = NonNullable<JobSpec["pythonEnvironment"]>;
+
+/** The variable that each kind of environment sets, and a file that only that kind has. */
+const MARKERS = { VIRTUAL_ENV: "pyvenv.cfg", CONDA_PREFIX: "conda-meta" };
 
 /** The caller's conda environment or venv. If one was activated on top of the other, the first in PATH counts. */
 export function activeEnvironment({
@@ -32,6 +35,21 @@ export function usesEnvironment(cli: Cli, commandLine: string): boolean {
       ? program.endsWith(".py") || resolve(cli.cwd, program).startsWith(`${prefix}/`)
       : existsSync(join(prefix, "bin", program)),
   );
+}
+
+/** Warns if the caller's shell takes a program of the command line from an environment that is only on the PATH. */
+export function warnOfInactiveEnvironment(cli: Cli, commandLine: string): void {
+  if (activeEnvironment(cli) !== null) return;
+  const folders = (cli.environment["PATH"] ?? "").split(":").map((folder) => resolve(cli.cwd, folder));
+  for (const program of programsIn(commandLine).filter((name) => !name.includes("/"))) {
+    const prefix = dirname(folders.find((folder) => existsSync(join(folder, program))) ?? "/");
+    const [variable] = Object.entries(MARKERS).find(([, file]) => existsSync(join(prefix, file))) ?? [];
+    if (variable !== undefined)
+      return note(
+        cli,
+        `warning: your ${program} is from ${prefix}, which is not active, so the job may find another. Activate that environment, or set ${variable} to it`,
+      );
+  }
 }
 
 /** The active environment, if the job's nodes have it. If they do not, warns about a command that uses it. */
