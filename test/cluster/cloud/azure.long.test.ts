@@ -40,7 +40,7 @@ it("an allocation that fails with Azure's real delays keeps its reason, and its 
     .toMatchObject([{ properties: { storageProfile: { osDisk: { diskSizeGB: 256 } } } }]);
   await expect.poll(vms, wait).toEqual([]);
   const { plans, machines } = store.view().cloud;
-  expect([...machines.values()]).toMatchObject([{ state: { reason: "it was not made" } }]);
+  expect([...machines.values()]).toMatchObject([{ state: { reason: "the provider could not create it" } }]);
   expect(plans.get(plan.pool)?.trouble?.kind).toBe("capacity");
   expect(plans.get(plan.pool)?.trouble?.message).toContain("No capacity for this size.");
 });
