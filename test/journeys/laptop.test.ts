@@ -6,7 +6,7 @@ import { FILES } from "../chaos/image.ts";
 import { MAKE_IMAGE } from "../chaos/site.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
-import { type CleanMachine, CleanMachines } from "../install/clean-machines.ts";
+import { type CleanMachine, CleanMachines, MAKE_FUSE } from "../install/clean-machines.ts";
 import { repositoryRoot } from "../machine.ts";
 
 const PACKAGES = [
@@ -17,6 +17,7 @@ const PACKAGES = [
   "python3-venv",
   "rsync",
   "socat",
+  "sshfs",
 ];
 let all: CleanMachines;
 let head: CleanMachine, worker: CleanMachine, machine: CleanMachine;
@@ -36,7 +37,7 @@ beforeAll(async () => {
   [head, worker, machine] = all.machines as [CleanMachine, CleanMachine, CleanMachine];
   for (const node of [head, worker])
     await node.does(`echo '${FILES["etc/docker/daemon.json"]}' | sudo tee /etc/docker/daemon.json &&
-      until sudo systemctl reset-failed; do sleep 1; done && sudo systemctl restart docker && ${MAKE_IMAGE}`);
+      until sudo systemctl reset-failed; do sleep 1; done && sudo systemctl restart docker && ${MAKE_IMAGE} && ${MAKE_FUSE}`);
   const archive = makeArchive();
   head.copyIn(archive, "/srv/gpumesh");
   rmSync(archive, { recursive: true });
