@@ -10,9 +10,9 @@ import { repositoryRoot } from "../machine.ts";
 // An owner follows docs/operating/team.md. Two contributors then work from laptops that have no Node.
 
 const page = readFileSync(join(repositoryRoot, "docs/operating/team.md"), "utf8");
-const [rules = "", setRules, protect, addUsers, selfService] = [...page.matchAll(/```\w+\n(.*?)```/gs)].map(
-  ([, code]) => code,
-);
+const [rules = "", setRules, protect, addUsers, setQuota = "", selfService] = [
+  ...page.matchAll(/```\w+\n(.*?)```/gs),
+].map(([, code]) => code);
 let all: CleanMachines;
 let owner: CleanMachine;
 const onLaptop = (nth: number) => (line: string) =>
@@ -48,6 +48,7 @@ beforeAll(async () => {
     await laptop.does(`! command -v node && cp -r /srv/project . && ${lines?.[nth]} && python3 -m venv venv &&
       venv/bin/pip install --no-index --cert ${ca} -f ${url}/python/ gpumesh-client`);
   }
+  await owner.does(setQuota);
   await ann(`${selfService}`);
   training = (await ann("gpumesh run -d --name long -- python3 train.py 900 2>/dev/null")).trim();
 });
