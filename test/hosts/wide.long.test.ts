@@ -18,8 +18,16 @@ while not os.path.exists(sys.argv[0] + ".finish"):
 print("sum", MPI.COMM_WORLD.allreduce(1))
 `;
 
+/**
+ * The service's `Nice` and `CPUWeight`. Linux shares the cores among sessions first ("autogroup" in sched(7)), so in the test's own
+ * session all daemons together would get as much as one rank.
+ */
+const AS_SERVICE = '[ ! -e /proc/self/autogroup ] || echo -10 >/proc/self/autogroup; exec nice -n -5 "$@"';
+
 it(`an MPI job on ${NODES} real daemons outlasts a dead switch`, { timeout: 900_000 }, async () => {
-  const on = await startOnHosts(NODES, 1);
+  const on = await startOnHosts(NODES, 1, {
+    wrap: (hosts, number) => [...hosts.wrap(number), "setsid", "sh", "-c", AS_SERVICE, "sh"],
+  });
   onTestFinished(() => on.stop(), 120_000);
   const { hosts, mesh } = on;
   const program = join(mesh.dir, "sum.py");
