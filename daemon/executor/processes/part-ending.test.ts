@@ -1,7 +1,10 @@
+import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { expect, it } from "vitest";
 import { bootClockMs } from "../boot-clock.ts";
 import type { CommandGroup } from "./command-group.ts";
-import { endProcesses } from "./part-ending.ts";
+import { askUnguarded, endProcesses } from "./part-ending.ts";
 
 const KILL_MS = 200;
 const part = { cgroup: null, tokenEntry: "GPUMESH_ATTEMPT_TOKEN=of-nobody", since: 0 };
@@ -30,4 +33,27 @@ it("no process is reported as left before KILL has had its time, however slow th
   expect(await endProcesses({ ...part, groups: [slowGroup(1)] }, () => 0, KILL_MS)).toEqual({ kind: "gone" });
   const stuck = await endProcesses({ ...part, groups: [slowGroup(Infinity)] }, () => 0, KILL_MS);
   expect(stuck).toEqual({ kind: "left", processes: [] });
+});
+
+it("spares a save that a trap starts while strays are searched", async () => {
+  const token = randomUUID();
+  const env = { ...process.env, GPUMESH_ATTEMPT_TOKEN: token };
+  const children = [1, 2].map(() => spawn("sh", ["-c", "echo ready; read -r line"], { env }));
+  const exits = Promise.all(children.map((child) => once(child, "exit")));
+  await Promise.all(children.map(({ stdout }) => once(stdout, "data")));
+
+  const members: unknown[] = [];
+  const groups = [{ members: () => members }] as never;
+  const asked = askUnguarded({
+    cgroup: null,
+    groups,
+    tokenEntry: `GPUMESH_ATTEMPT_TOKEN=${token}`,
+    since: 0,
+  });
+  members.push(children[0]?.pid);
+  await asked;
+
+  for (const { stdin } of children) stdin.destroy();
+  await exits;
+  expect(children.map(({ signalCode }) => signalCode)).toEqual([null, "SIGTERM"]);
 });

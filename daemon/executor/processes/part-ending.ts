@@ -27,8 +27,10 @@ export interface PartProcesses {
 
 /** Sends TERM to those processes of a part that no guard signals. */
 export async function askUnguarded(part: PartProcesses): Promise<void> {
+  // In this order, because a trap may start the program that saves during the search.
+  const tagged = await taggedPids(part);
   const inGroups = new Set(groupPids(part));
-  for (const pid of await taggedPids(part)) if (!inGroups.has(pid)) sendSignal(pid, "SIGTERM");
+  for (const pid of tagged) if (!inGroups.has(pid)) sendSignal(pid, "SIGTERM");
 }
 
 /**

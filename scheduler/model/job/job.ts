@@ -137,7 +137,7 @@ export type LaunchChoice = SentAttempt["launch"];
 
 type SentAttempt = schemas.Inferred<typeof schemas.attempt>;
 
-/** What its nodes get, and here the fields that only the leader has. */
+/** An attempt as its nodes get it, with the fields that only the leader has. */
 export interface Attempt extends SentAttempt {
   /** The first part is the head: rank 0 and mpirun run there. */
   readonly parts: readonly Part[];
