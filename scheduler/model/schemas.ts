@@ -148,7 +148,7 @@ export const nodeFacts = z.object({
       z.object({
         /** Identifies the fault, so that its daemon recognises it later. */
         kind: name,
-        /** What it is and what to do, in one line. */
+        /** The fault and its remedy, in one line. */
         reason: text,
         /** Unix ms. */
         since: time,
@@ -171,7 +171,7 @@ export const nodeFacts = z.object({
     .exactOptional(),
   /** The version of its pool's set-up task that has succeeded on this boot; absent for none. */
   setup: z.int().min(0).exactOptional(),
-  /** What it can mount for jobs; absent if its daemon does not say. */
+  /** The kinds of volumes that the node can mount; absent if its daemon does not say. */
   volumes: z
     .array(
       z.object({
