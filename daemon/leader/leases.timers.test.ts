@@ -318,6 +318,17 @@ describe("a node that the leader does not hear", () => {
     expect(lines).toContain("node n1 sends heartbeats again");
   });
 
+  it("is not lost if half of the witnesses have missed it, but never at the same instant", async () => {
+    for (const missing of [
+      { n2: LONG_MS, n3: LONG_MS },
+      { n4: LONG_MS, n5: LONG_MS },
+    ]) {
+      silentMs = { n2: 100, n3: 100, n4: 100, n5: 100, ...missing };
+      await pass(2 * EXPIRY_MS);
+    }
+    expect(stateOf()).toBe("ready");
+  });
+
   it("is not declared lost on its own testimony, because a witness does not ping itself", async () => {
     silentMs = { n1: LONG_MS, n2: LONG_MS, n3: LONG_MS, n4: 100, n5: 100 };
     await pass(5 * EXPIRY_MS);

@@ -103,6 +103,8 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "no-common-instant",
     what: "what the witnesses said at different instants is put together",
+    // The simulator needs about a thousand seeds for it.
+    unitTests: "daemon/leader/leases.timers.test.ts",
     edits: [
       {
         file: LEASES,

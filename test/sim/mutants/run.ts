@@ -101,7 +101,7 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
 
 function pass(copy: string, unitTests: string): Promise<boolean> {
   const vitest = join(copy, "node_modules/vitest/vitest.mjs");
-  const child = spawn(process.execPath, [vitest, "run", "--project", "unit", "--project", "sim", unitTests], {
+  const child = spawn(process.execPath, [vitest, "run", unitTests], {
     cwd: copy,
     stdio: "ignore",
   });
