@@ -181,7 +181,7 @@ it("gives 200 commands at once the results that they have without it", { timeout
       return {
         alone,
         code,
-        notes: stderr.split("Useful commands")[0],
+        notes: stderr.split(/^(?:job \d+ takes|Useful commands)/m)[0],
         spec: (await client.job(Number(stdout))).specJson,
       };
     };
