@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { readIfThere } from "../../../daemon/executor/part-folder.ts";
 import { connectMesh } from "../../../cli/client/client.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 import { repositoryRoot } from "../../machine.ts";
@@ -46,8 +47,7 @@ function find(nodes: string, store: string, text: string): string[] {
   const paths = fs.globSync(`${mesh.dir}/${nodes}/nvme/*/${store}/**/*`);
   return paths.filter(
     (path) =>
-      fs.statSync(path, { throwIfNoEntry: false })?.size === text.length &&
-      fs.readFileSync(path, "utf8") === text,
+      fs.statSync(path, { throwIfNoEntry: false })?.size === text.length && readIfThere(path) === text,
   );
 }
 

@@ -1,6 +1,7 @@
-import { globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { readIfThere } from "../../../daemon/executor/part-folder.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 const SAVE = `cd $GPUMESH_CHECKPOINT_DIR; cat * >/dev/null 2>&1
@@ -20,7 +21,7 @@ it("deletes what a later attempt supersedes, also in the copies of outputs.keep,
   await mesh.succeeded(job);
   const attemptsWith = (pattern: string): string =>
     globSync(join(mesh.dir, pattern))
-      .map((path) => readFileSync(path, "utf8").trim())
+      .map((path) => readIfThere(path)?.trim() ?? "")
       .toSorted()
       .join("");
   await mesh.until(
