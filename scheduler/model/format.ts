@@ -3,7 +3,7 @@
  * has a change that older daemons would miss or apply differently. Until `supports` says yes, everything
  * works as before the change.
  */
-export const FORMAT = 5;
+export const FORMAT = 6;
 
 /** The format that each feature came with. Old log entries are applied by these numbers, so they never change. */
 const FEATURES = {
@@ -75,6 +75,10 @@ const FEATURES = {
   poolRules: 5,
   savedBytes: 5,
   sharedFolder: 5,
+  gateAtCommit: 6,
+  jobSummaries: 6,
+  preparationLimits: 6,
+  principals: 6,
 } as const;
 
 export type Feature = keyof typeof FEATURES;
