@@ -1,7 +1,7 @@
 import { backoffMs } from "../../runtime/backoff.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
+import type { JobId, NodeId, PoolId } from "../../scheduler/model/ids.ts";
 import type { ExportTask } from "../../scheduler/model/job/export.ts";
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
@@ -73,15 +73,16 @@ export function startExports({ store, peers, now, log }: ExportsOptions): () => 
     for (const [id, { node, stop }] of running)
       if (!exporting.has(id) || (node && view.nodes.get(node)?.state.kind !== "ready")) stop.abort();
     for (const id of retries.keys()) if (!exporting.has(id)) retries.delete(id);
-    const exporters = new Map<unknown, readonly NodeId[]>();
+    const exporters = new Map<PoolId | null, readonly NodeId[]>();
     for (const job of exporting.values()) {
       const { times = 0, notBefore = 0 } = retries.get(job.id) ?? {};
       const task =
         running.has(job.id) || performance.now() < notBefore ? null : nextExportTask(view, job, now());
       if (task === null || job.spec.export === undefined) continue;
       const { bucket } = job.spec.export;
-      const nodes = exporters.get(bucket.identity) ?? listExporters(view, bucket);
-      exporters.set(bucket.identity, nodes);
+      const onlyPool = bucket.identity ? job.spec.pool : null;
+      const nodes = exporters.get(onlyPool) ?? listExporters(view, bucket, job.spec.pool);
+      exporters.set(onlyPool, nodes);
       // After a failure the next node tries: this one may lack space, or a route.
       const [node, kind] = [
         nodes[(job.id + times) % nodes.length],

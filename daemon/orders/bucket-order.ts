@@ -6,7 +6,8 @@ import type { NodeId } from "../../scheduler/model/ids.ts";
 import type { BucketOrder } from "../../scheduler/model/job/export.ts";
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
-import { allowsIdentity, identityFault, whyNoExporter } from "../../scheduler/state/files/exports.ts";
+import { checkIdentityUse } from "../../scheduler/model/pool/cloud-identity.ts";
+import { whyNoExporter } from "../../scheduler/state/files/exports.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { secretsOfJob } from "./open-secrets.ts";
@@ -26,12 +27,12 @@ export async function orderBucketTask(
   }: { readonly bucket: Volume; readonly task: BucketOrder["task"]; readonly node: NodeId | undefined },
 ): Promise<BucketReply__Output> {
   const failed = (failure: string): BucketReply__Output => ({ failure, isDenied: false, found: "" });
+  const misuse = checkIdentityUse(view.mesh, job.spec.pool, bucket);
+  if (misuse !== null) return failed(describeFault(misuse));
   const { fault, volumes } = secretsOfJob(view, job) ?? {};
   if (fault) return failed(fault);
-  if (bucket.identity && !allowsIdentity(view.mesh, job.spec.pool))
-    return failed(describeFault(identityFault(job.spec.pool)));
   const peer = node && peers.connection(node)?.peer;
-  if (!peer) return failed(whyNoExporter(bucket));
+  if (!peer) return failed(whyNoExporter(bucket, job.spec.pool));
   const order: BucketOrder = { bucket, password: volumes?.[bucket.path] ?? "", job: job.id, task };
   return callUnary(peer, "workOnBucket", { orderJson: JSON.stringify(order) }, { signal }).catch(
     (error: unknown) => failed(`node ${node} did not finish: ${errorMessage(error)}`),

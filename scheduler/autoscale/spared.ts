@@ -29,6 +29,6 @@ export function lastHolders({ committed: view }: PlanView): ReadonlyMap<NodeId, 
   // Without a permanent node that can export, one machine stays for it, but not through an outage of the bucket.
   for (const { id, state, spec } of view.files.exporting.values())
     if (isTerminal(state) && spec.export && view.files.exports.get(id)?.problem === undefined)
-      spare(listExporters(view, spec.export.bucket), id);
+      spare(listExporters(view, spec.export.bucket, spec.pool), id);
   return spared;
 }

@@ -120,6 +120,11 @@ it("a machine's identity serves only once an owner has allowed it", async () => 
   expect(await user(`! ${line}`)).toContain("only once an owner has set cloudIdentity");
   expect(await requests("/latest/")).toBe(0);
   await host(4).does("echo 'cloudIdentity: true' | gpumesh pool set default -f -");
+  expect(await user(`! ${line}`)).toContain("for another server, use a secret");
+  expect(await requests("/latest/")).toBe(0);
+  const trusted = { url: "s3://models/all", endpoint: `http://${host(5).address}:9000`, identity: true };
+  const file = JSON.stringify({ cloudIdentity: true, defaults: { export: trusted } });
+  await host(4).does(`echo '${file}' | gpumesh pool set default -f -`);
   expect(await user(line)).toMatch(/small-\d+.*its results are in/s);
 });
 

@@ -47,7 +47,7 @@ export async function pinExportedCheckpoint(
   const { found, failure } = await orderBucketTask(
     { view, peers: context.peers, signal: AbortSignal.timeout(FIND_MS_MAX) },
     { ...job, id: 0 },
-    { bucket, task: { kind: "find" }, node: listExporters(view, bucket)[0] },
+    { bucket, task: { kind: "find" }, node: listExporters(view, bucket, job.spec.pool)[0] },
   );
   if (failure)
     throw new CallError(status.FAILED_PRECONDITION, `cannot resume from ${bucketUrl(bucket)}: ${failure}`);

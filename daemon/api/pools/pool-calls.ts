@@ -10,7 +10,7 @@ import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/Lis
 import type { SetPoolReply } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
 import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPoolRequest.ts";
 import { hasMeshRole } from "../../../scheduler/model/users/confinement.ts";
-import { allowsIdentity, identityFault } from "../../../scheduler/state/files/exports.ts";
+import { allowsIdentity, identityFault } from "../../../scheduler/model/pool/cloud-identity.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { ApiContext } from "../api-context.ts";
 import { seenBy } from "../middleware/workspace-scope.ts";

@@ -25,7 +25,7 @@ export interface PoolRules {
   readonly limits: PoolLimits;
 }
 
-type Pools = { readonly pools?: PoolsSettings } | null;
+export type Pools = { readonly pools?: PoolsSettings } | null;
 
 export function poolRules(mesh: Pools, pool: string): PoolRules {
   return mesh?.pools?.[poolId(pool)]?.rules ?? { defaults: {}, limits: {} };

@@ -1,8 +1,9 @@
 import type { Fault } from "../../model/fault.ts";
-import { nodeId, poolId, type NodeId } from "../../model/ids.ts";
+import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
 import { bucketUrl, EXPORT_KIND, findFinalAttempt, type ExportTask } from "../../model/job/export.ts";
 import { isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
 import type { Volume } from "../../model/job/volume.ts";
+import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
 import { listStorage } from "../../model/secrets/secret.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { located } from "../artifacts/holders.ts";
@@ -46,48 +47,46 @@ export function nextExportTask(view: StateView, job: JobRecord, now: number): Ex
   return { kind: "results", attempt, merge, copy: job.reopened ? `results-${pad(attempt)}` : "results" };
 }
 
-/** The nodes that can reach the bucket for a job. A pool's machines serve only if no other node can, because they cost money. */
-export function listExporters(view: StateView, { identity }: Volume): readonly NodeId[] {
+/**
+ * The nodes that can reach the bucket for a job of this pool. A cloud identity serves only its own pool's jobs.
+ * Rented machines serve only if no other node can, because they cost money.
+ */
+export function listExporters(view: StateView, { identity }: Volume, pool: PoolId): readonly NodeId[] {
   const able = [...view.nodes.values()]
     .filter(({ state, leaving }) => state.kind === "ready" && state.silence === null && leaving === undefined)
     .filter(({ facts }) =>
       facts?.volumes?.some(({ kind, missing }) => kind === EXPORT_KIND && missing === undefined),
     )
-    .filter(({ facts }) => !identity || allowsIdentity(view.mesh, facts?.pool ?? ""))
+    .filter(({ facts }) => !identity || facts?.pool === pool)
     .map(({ id }) => id)
     .toSorted();
   const permanent = able.filter((name) => isPermanent(view, name));
   return permanent.length > 0 ? permanent : able.slice(0, 1);
 }
 
-export function whyNoExporter({ identity }: Volume): string {
-  return `no node${identity ? " in a pool with cloudIdentity" : ""} has rclone; on a node that stays, run: apt-get install rclone`;
-}
-
-export function allowsIdentity(mesh: StateView["mesh"], pool: string): boolean {
-  return mesh?.pools?.[poolId(pool)]?.jobSettings?.cloudIdentity === true;
-}
-
-export function identityFault(pool: string): Fault {
-  return {
-    path: "identity",
-    found: "true",
-    allowed: `only once an owner has set cloudIdentity: true in the pool file of ${pool}`,
-  };
+export function whyNoExporter({ identity }: Volume, pool: PoolId): string {
+  return `no node${identity ? ` of pool ${pool}` : ""} has rclone; on a node that stays, run: apt-get install rclone`;
 }
 
 export function bucketFaults(view: StateView, spec: JobSpec): readonly Fault[] {
-  const usesIdentity = listStorage(spec).some(({ identity }) => identity);
-  const closed = (spec.alternatives ?? [spec]).find(
-    ({ pool }) => usesIdentity && !allowsIdentity(view.mesh, pool),
+  const [misuse] = (spec.alternatives ?? [spec]).flatMap(({ pool }) =>
+    listStorage(spec).flatMap((storage) => checkIdentityUse(view.mesh, pool, storage) ?? []),
   );
-  if (closed !== undefined) return [identityFault(closed.pool)];
+  if (misuse !== undefined) return [misuse];
   const { bucket } = spec.export ?? {};
   // The machines of an autoscaled pool may bring rclone.
-  if (bucket === undefined || view.cloud.plans.has(spec.pool) || listExporters(view, bucket).length > 0)
+  if (
+    bucket === undefined ||
+    view.cloud.plans.has(spec.pool) ||
+    listExporters(view, bucket, spec.pool).length > 0
+  )
     return [];
   return [
-    { path: "export", found: bucketUrl(bucket), allowed: `none yet, because ${whyNoExporter(bucket)}` },
+    {
+      path: "export",
+      found: bucketUrl(bucket),
+      allowed: `none yet, because ${whyNoExporter(bucket, spec.pool)}`,
+    },
   ];
 }
 
