@@ -84,11 +84,20 @@ export class PartFolder {
     replaceFile(join(this.path, "part.json"), JSON.stringify({ ...record, freeBefore }));
   }
 
-  /** Undefined when the part was never opened, or not completely. */
+  /**
+   * Undefined when the part was never opened, or not completely: the record is not synced, so a power cut can tear it.
+   * That is no proof that the part is gone. The agent's ledger holds its GPUs until `endPart` finds no process.
+   */
   record(): PartRecord | undefined {
     const text = readIfThere(join(this.path, "part.json"));
-    // Records of earlier versions have no setup.
-    return text === undefined ? undefined : { setup: {}, ...(JSON.parse(text) as Omit<PartRecord, "setup">) };
+    if (text === undefined) return undefined;
+    try {
+      // Records of earlier versions have no setup.
+      return { setup: {}, ...(JSON.parse(text) as Omit<PartRecord, "setup">) };
+    } catch (error) {
+      if (error instanceof SyntaxError) return undefined;
+      throw error;
+    }
   }
 
   /** Marks the end. Returns the instant at which the rest is killed: of several calls the earliest counts. */

@@ -40,6 +40,26 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
       await harness.close();
     });
 
+    it.each([
+      ["empty", ""],
+      ["cut short", '{"id":"1'],
+      ["zeroed", "\0".repeat(64)],
+    ])("ends a part whose record is %s, and keeps its files", async (_, torn) => {
+      const { executor } = harness;
+      const model = join(part.dir, "model");
+      writeFileSync(model, "weights");
+      await executor.start(part, harness.shellCommand("task-0", "exec sleep 300"));
+      const folder = harness.folder(part, "task-0");
+      const { pid } = folder.started()?.command ?? expect.unreachable();
+      writeFileSync(join(folder.path, "../../part.json"), torn);
+
+      expect(await executor.list()).toEqual([]);
+      expect(await executor.endPart(part, 0)).toEqual({ kind: "gone" });
+      expect(liveProcess(pid)).toBeUndefined();
+      await executor.forgetPart(part);
+      expect(readFileSync(model, "utf8")).toBe("weights");
+    });
+
     it("hands over any argument and value as it is", async () => {
       const text = fc.oneof(
         fc.string({ unit: "binary" }),
