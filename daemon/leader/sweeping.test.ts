@@ -41,6 +41,31 @@ describe("sweeping", () => {
     expect(store.view().jobs.size).toBe(0);
   });
 
+  it.each([
+    ["runAs", "alice, nobody", /^trial 1: runAs nobody/],
+    ["workspace", "vision, speech", /^trial 1: alice has access only to workspace vision/],
+  ])("stops at the first trial whose %s its user may not give", async (property, values, reason) => {
+    const store = await storeOfMesh("one");
+    await propose(store, {
+      kind: "setPerson",
+      at: NOW,
+      requestId: "alice",
+      name: "alice",
+      workspace: "vision",
+      by: "root",
+    });
+    const job = JSON.stringify({ command: "x", workspace: "vision", [property]: "parameters['X']" });
+    const { id } = await submit(
+      store,
+      "sweep-1",
+      `{name: s, parameters: {X: {values: [${values}]}}, job: ${job}}`,
+    );
+    stop = startSweeping({ store, now: () => NOW, log: () => {} });
+    await until(() => store.view().sweeps.get(id)?.stopped !== null);
+    expect(store.view().sweeps.get(id)?.stopped).toMatch(reason);
+    expect(store.view().jobs.size).toBe(1);
+  });
+
   it("keeps the file of a sweep in memory only while trials are left", async () => {
     const files = new SweepFiles();
     const sweep = await submit(await storeOfMesh("one"), "sweep-1");

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Logger } from "../../runtime/logger.ts";
+import { listForeign, thingsOf } from "../../scheduler/admission/workspaces.ts";
 import { missingDataSets } from "../../scheduler/explain/data-sets.ts";
 import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
 import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
@@ -10,6 +11,8 @@ import { lookUpDefaults, priorityFaults, timeLimitFaults } from "../../scheduler
 import { StoreError, type Store } from "../state-store/store.ts";
 import { SweepFiles } from "./sweep-files.ts";
 import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
+import { withSealed } from "../../scheduler/model/secrets/secret.ts";
+import { whyNotAs } from "../../scheduler/model/users/confinement.ts";
 
 export interface SweepingOptions {
   readonly store: Store;
@@ -55,6 +58,13 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
       return false;
     }
     const { parameters, spec } = trial;
+    const final = updatedSpec(withSealed(spec, sweep.secrets), sweep.update);
+    const [foreign] = listForeign(store.view(), sweep.submittedBy, thingsOf(store.view(), final));
+    const denial = whyNotAs(mesh, sweep.submittedBy, final) ?? foreign;
+    if (denial !== undefined) {
+      await halt(sweep, `trial ${index}: ${denial}`);
+      return false;
+    }
     const numbered = {
       ...spec,
       ...sweep.attached,

@@ -28,6 +28,12 @@ const schedulerLayers: readonly Layer[] = [
   ]),
   pure("scheduler/explain", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
   pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
+  pure("scheduler/admission", [
+    "scheduler/model",
+    "scheduler/state",
+    "scheduler/explain",
+    "scheduler/jobfile",
+  ]),
   pure("scheduler/launch", ["scheduler/model"]),
 ];
 const belowCycle = schedulerLayers.map((layer) => layer.name);
@@ -97,6 +103,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/mesh",
     "daemon/security",
     "proto",
+    "scheduler/admission",
     "scheduler/state",
     ...VIEW_OF_THE_SCHEDULER,
   ]),
@@ -126,6 +133,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/state-store",
     "package",
     "proto",
+    "scheduler/admission",
     "scheduler/state",
     ...VIEW_OF_THE_SCHEDULER,
   ]),

@@ -7,6 +7,7 @@ import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSe
 import type { ListDataSetsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsRequest.ts";
 import type { SetDataSetReply } from "../../../proto/gen/gpumesh/v1/SetDataSetReply.ts";
 import type { SetDataSetRequest__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
 import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
@@ -22,7 +23,7 @@ import {
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeOwned } from "../middleware/ownership.ts";
-import { mustBeOwn, seenBy } from "../middleware/workspace-scope.ts";
+import { mustBeOwn } from "../middleware/workspace-scope.ts";
 import { located } from "../../../scheduler/state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
 

@@ -2,11 +2,11 @@ import { isLater, type MeshEvent } from "../../../scheduler/model/events/mesh-ev
 import type { Event } from "../../../proto/gen/gpumesh/v1/Event.ts";
 import type { ListEventsReply } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
 import type { ListEventsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListEventsRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 
 const EVENTS_MAX = 1_000;
 

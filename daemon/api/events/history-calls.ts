@@ -3,11 +3,11 @@ import type { GetGpuHistoryRequest__Output as GetGpuHistoryRequest } from "../..
 import type { GetPoolHistoryRequest__Output as GetPoolHistoryRequest } from "../../../proto/gen/gpumesh/v1/GetPoolHistoryRequest.ts";
 import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumesh/v1/GpuHistory.ts";
 import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpumesh/v1/PoolHistory.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { nodeId, poolId } from "../../../scheduler/model/ids.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import { checkName, freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import { gpuHistory } from "./gpu-history.ts";
 import { poolHistory } from "./pool-history.ts";
 

@@ -1,3 +1,4 @@
+import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { countIndexes } from "../../../scheduler/model/index-set.ts";
@@ -6,7 +7,7 @@ import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { bestTrial } from "../../../scheduler/model/job/trial-ranking.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
 import type { Store } from "../../state-store/store.ts";
-import { mustBeOwn, workspaceOfJob } from "../middleware/workspace-scope.ts";
+import { mustBeOwn } from "../middleware/workspace-scope.ts";
 
 /** Every node of the dependent job fetches the files of each task. */
 const ARRAY_TASKS_MAX = 1_000;

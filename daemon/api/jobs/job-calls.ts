@@ -19,12 +19,12 @@ import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import type { NoteCheckpointReply } from "../../../proto/gen/gpumesh/v1/NoteCheckpointReply.ts";
 import type { NoteCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/NoteCheckpointRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import { idleJobs } from "./idle-jobs.ts";
 import { withActivity } from "./job-activity.ts";
 import { presentArray, presentFolded, stateOfArray } from "./present-array.ts";

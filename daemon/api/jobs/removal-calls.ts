@@ -13,6 +13,7 @@ import type { RemoveJobsReply } from "../../../proto/gen/gpumesh/v1/RemoveJobsRe
 import type { RemoveJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveJobsRequest.ts";
 import type { SettledJobsReply } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
 import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsRequest.ts";
+import { seenBy, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
 import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
@@ -21,7 +22,6 @@ import { callPeer } from "../../mesh/call-peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 
 /** Shorter than the caller waits. A node that needs longer goes on by itself. */
 const NODE_MS_MAX = 3_500;

@@ -23,13 +23,13 @@ import type { ListSweepsReply } from "../../../proto/gen/gpumesh/v1/ListSweepsRe
 import type { ListSweepsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSweepsRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
+import { seenBy, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
-import { seenBy, workspaceOfJob } from "../middleware/workspace-scope.ts";
 import { checkUploadsKept, sweepAttachments, sweepSecrets } from "./sweep-attachments.ts";
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";

@@ -2,10 +2,10 @@ import type { GetMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/GetMe
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { ListNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListNodesRequest.ts";
 import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { accessOf } from "../../mesh/members/users.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore, storeOf } from "../api-context.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";

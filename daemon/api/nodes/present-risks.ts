@@ -1,10 +1,10 @@
 import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import type { MeshPicture } from "../../../scheduler/explain/examine-mesh.ts";
 import { countConfined } from "../../../scheduler/model/users/confinement.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 import { idleJobs } from "../jobs/idle-jobs.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 
 const IDLE_JOBS_MAX = 100;
 

@@ -9,11 +9,11 @@ import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsRepl
 import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
 import type { SetPoolReply } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
 import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPoolRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { hasMeshRole } from "../../../scheduler/model/users/confinement.ts";
 import { allowsIdentity, identityFault } from "../../../scheduler/model/pool/cloud-identity.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { ApiContext } from "../api-context.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { checkName, checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";

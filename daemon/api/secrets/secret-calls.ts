@@ -5,6 +5,7 @@ import type { ListSecretsReply } from "../../../proto/gen/gpumesh/v1/ListSecrets
 import type { ListSecretsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSecretsRequest.ts";
 import type { SetSecretReply } from "../../../proto/gen/gpumesh/v1/SetSecretReply.ts";
 import type { SetSecretRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSecretRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { KEPT_OWNER, seal } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
 import {
@@ -17,7 +18,6 @@ import {
   storeOf,
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import { secretValueSchema } from "../jobs/job-secrets.ts";
 
 export async function setSecret(

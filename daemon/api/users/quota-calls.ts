@@ -9,12 +9,12 @@ import type { ListSharesReply } from "../../../proto/gen/gpumesh/v1/ListSharesRe
 import type { ListSharesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSharesRequest.ts";
 import type { SetQuotaReply } from "../../../proto/gen/gpumesh/v1/SetQuotaReply.ts";
 import type { SetQuotaRequest__Output } from "../../../proto/gen/gpumesh/v1/SetQuotaRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { requireUserSupport } from "./user-calls.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
 
 export async function setQuota(

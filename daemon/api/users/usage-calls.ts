@@ -1,10 +1,10 @@
 import { status } from "@grpc/grpc-js";
 import type { GetUsageReply } from "../../../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { GetUsageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetUsageRequest.ts";
+import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { usageBy, USAGE_WORDS, type UsageWord } from "../../../scheduler/explain/usage.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { seenBy } from "../middleware/workspace-scope.ts";
 import type { GpuTime } from "../../../scheduler/model/job/gpu-time.ts";
 import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";
