@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vites
 import { TestBench } from "../cli/cli.fixture.ts";
 import { connectMesh } from "../cli/client/client.ts";
 import type { ApiContext } from "../daemon/api/api-context.ts";
-import { contextOf } from "../daemon/api/api.fixture.ts";
+import { caller, contextOf } from "../daemon/api/api.fixture.ts";
 import { changeJob } from "../daemon/api/jobs/change-job.ts";
 import { cancelJob, getJob, listJobs } from "../daemon/api/jobs/job-calls.ts";
 import { listNodes } from "../daemon/api/nodes/mesh-calls.ts";
@@ -31,10 +31,10 @@ beforeAll(async () => {
   const context = contextOf(store, { now: () => cluster.now });
   const handle =
     <Request, Reply>(
-      work: (context: ApiContext, request: Request, user: string) => Promise<Reply>,
+      work: (context: ApiContext, request: Request, user: ReturnType<typeof caller>) => Promise<Reply>,
     ): handleUnaryCall<Request, Reply> =>
     (call, done) =>
-      void work(context, call.request, "ada").then((reply) => done(null, reply), done);
+      void work(context, call.request, caller("ada", store)).then((reply) => done(null, reply), done);
   await bench.begin();
   await bench.serve({
     GetJob: handle(getJob),

@@ -2,13 +2,11 @@ import { propagate, status } from "@grpc/grpc-js";
 import type { CallOptions, handleUnaryCall, Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import { leaderCallNames, methodName, type LeaderCallName } from "../../proto/api-calls.ts";
 import { TRUST_HEADER } from "../../runtime/certificate-chain.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import { whyLeftBehind } from "../../scheduler/model/node/left-behind.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { Job } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { GetJobRequest__Output } from "../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
-import { channelErrorOf, peerIdentity } from "../mesh/tls/channels.ts";
+import { channelErrorOf } from "../mesh/tls/channels.ts";
 import type { Leadership } from "../state-store/store.ts";
 import { callErrorOf, CallError } from "../mesh/call-error.ts";
 import type { Done } from "./middleware/forward.ts";
@@ -21,16 +19,12 @@ import type { ApiContext } from "./api-context.ts";
 import { endedLogs, grantJobFiles, listJobFiles, readJobFile } from "./jobs/job-files.ts";
 import type { Handler, LeaderCalls } from "./leader-calls.ts";
 import { heldUntil, LeaderWait } from "./middleware/leader-wait.ts";
-import {
-  COMMAND_ON_NODE,
-  isConfinedCaller,
-  isDaemonItself,
-  needRole,
-  withRoles,
-} from "./middleware/roles.ts";
+import { COMMAND_ON_NODE, needRole, withRoles } from "./middleware/roles.ts";
 import { authorizeRequest } from "./middleware/workspace-scope.ts";
 import { addressHeader } from "../../proto/address-header.ts";
+import { isConfined } from "../../scheduler/model/users/principal.ts";
 import { entryAddresses } from "../mesh/members/entry-addresses.ts";
+import { authenticate } from "./middleware/authenticate.ts";
 
 export interface ApiOptions extends ApiContext {
   /** Null on a daemon that is not a member of raft. */
@@ -64,11 +58,11 @@ export function apiService(options: ApiOptions): ApiHandlers {
   const onLeader = (name: LeaderCallName): handleUnaryCall<object, object> => {
     const method = methodName(name);
     const answer = async (call: ServerUnaryCall<object, object>): Promise<object> => {
-      const user = userOf(call, options.store);
       const deadline = heldUntil(call);
       let refused: Leadership | null = null;
       for (;;) {
         await leaderWait.settled(refused, deadline);
+        const user = authenticate(options, call);
         const here = ownCalls()?.[method] as Handler | undefined;
         if (here !== undefined) return here(options, call.request, user, call);
         const forwardedUnder: Leadership | null = options.store()?.leadership() ?? null;
@@ -104,8 +98,8 @@ export function apiService(options: ApiOptions): ApiHandlers {
     call: IncomingCall & Pick<ServerUnaryCall<unknown, unknown>, "getDeadline">,
     request: GetJobRequest__Output,
   ): Promise<Job> => {
-    const user = userOf(call, options.store);
     await leaderWait.settled(null, heldUntil(call));
+    const user = authenticate(options, call);
     const calls = ownCalls();
     if (calls !== null) return calls.getJob(options, request, user);
     return forwarder.unary<Job__Output>(call, user, (api, metadata, deadline, done) =>
@@ -118,11 +112,12 @@ export function apiService(options: ApiOptions): ApiHandlers {
     handleUnaryCall<object, object>
   >;
 
-  return withRoles(options.directory, {
+  return withRoles(options, {
     ...options.localCalls,
     ...unaryCalls,
     NoteCheckpoint: (call, callback) => {
-      if (call.request.stepJson === "" || isDaemonItself(call)) unaryCalls.NoteCheckpoint(call, callback);
+      if (call.request.stepJson === "" || authenticate(options, call).credential.kind === "daemon")
+        unaryCalls.NoteCheckpoint(call, callback);
       else
         callback(
           new CallError(
@@ -133,8 +128,8 @@ export function apiService(options: ApiOptions): ApiHandlers {
     },
     WatchJob: (call) =>
       answerStream(call, async () => {
-        const user = userOf(call, options.store);
         await leaderWait.settled(null, heldUntil(call));
+        const user = authenticate(options, call);
         const calls = ownCalls();
         if (calls !== null) {
           await authorizeRequest(options, user, "WatchJob", call.request);
@@ -144,16 +139,16 @@ export function apiService(options: ApiOptions): ApiHandlers {
       }),
     WatchMesh: (call) =>
       answerStream(call, async () => {
-        const user = userOf(call, options.store);
         await leaderWait.settled(null, heldUntil(call));
+        const user = authenticate(options, call);
         const calls = ownCalls();
         if (calls !== null) return calls.watchMesh(options, call);
         return forwarder.stream(call, user, (api, metadata) => api.watchMesh({}, metadata));
       }),
     TakeBackup: (call) =>
       answerStream(call, async () => {
-        const user = userOf(call, options.store);
         await leaderWait.settled(null, heldUntil(call));
+        const user = authenticate(options, call);
         const calls = ownCalls();
         if (calls !== null) return calls.takeBackup(options, call);
         return forwarder.stream(call, user, (api, metadata) => api.takeBackup(call.request, metadata));
@@ -187,12 +182,11 @@ export function apiService(options: ApiOptions): ApiHandlers {
       ),
     Tunnel: (call) =>
       answerStream(call, async () => {
-        const user = userOf(call, options.store);
+        const user = authenticate(options, call);
         const open = await readTunnelRequest(call);
-        if (open.node !== "") needRole(options.directory, call, COMMAND_ON_NODE);
+        if (open.node !== "") needRole(user, COMMAND_ON_NODE);
         const job = open.node === "" ? await findJob(call, { jobId: open.jobId }) : null;
-        if (job !== null && open.command && isConfinedCaller(options.directory, call))
-          authorizeCommand(job, user);
+        if (job !== null && open.command && isConfined(user)) authorizeCommand(job, user);
         const place =
           job === null
             ? { node: memberNamed(options.directory, open.node), attempt: open.attempt }
@@ -224,20 +218,4 @@ function isRefusedConnection(error: unknown): boolean {
     error.code === status.UNAVAILABLE &&
     channelErrorOf(error, "").code === "refused"
   );
-}
-
-/** The user who makes the call: from the client's certificate, or named by the daemon that forwards the call. */
-function userOf(call: IncomingCall, store: ApiContext["store"]): string {
-  const identity = peerIdentity(call);
-  if (identity === null)
-    throw new CallError(status.UNAUTHENTICATED, "the caller has no certificate of this mesh");
-  const forwarded = forwardedUser(call.metadata);
-  if (forwarded === null) return identity.name;
-  if (identity.role === "daemon") {
-    const node = nodeId(identity.name);
-    const leftBehindAt = store()?.view().nodes.get(node)?.leftBehindAt ?? null;
-    if (leftBehindAt === null) return forwarded;
-    throw new CallError(status.PERMISSION_DENIED, whyLeftBehind(node, leftBehindAt));
-  }
-  throw new CallError(status.PERMISSION_DENIED, "only a daemon may make a call on behalf of another user");
 }

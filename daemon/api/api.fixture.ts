@@ -9,6 +9,7 @@ import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { ReadHeldLogRequest__Output } from "../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
 import type { SubmitJobRequest__Output } from "../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
+import { findPrincipal, type Principal } from "../../scheduler/model/users/principal.ts";
 import { openChannel, SERVER_OPTIONS } from "../mesh/tls/channels.ts";
 import { Directory } from "../mesh/members/directory.ts";
 import type { Member } from "../mesh/members/directory.ts";
@@ -36,6 +37,13 @@ export const JOB_FILE =
 
 export function jobRequest(requestId: string, jobFile: string): SubmitJobRequest__Output {
   return { requestId, jobFile, array: "", secrets: {}, code: null };
+}
+
+/** The caller with a certificate of this name: an owner, unless the store has a user of that name. */
+export function caller(name: string, store?: Pick<MemoryStore, "view">): Principal {
+  const principal = findPrincipal(store?.view().mesh ?? null, { name, credential: { kind: "admin" } }, NOW);
+  if (principal === null) throw new Error(`${name} has no access`);
+  return principal;
 }
 
 /** The store of a mesh whose first node `one` has registered, with the join token `t1`. */

@@ -2,6 +2,7 @@ import { leaderCallNames, methodName, type LeaderCallName, type RequestOf } from
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { EventTrail } from "../state-store/event-trail.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
+import type { Principal } from "../../scheduler/model/users/principal.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { listEventsOf } from "./events/event-calls.ts";
 import { historyCalls } from "./events/history-calls.ts";
@@ -45,7 +46,7 @@ import * as userCalls from "./users/user-calls.ts";
 export type Handler<Request = object, Reply = object> = (
   context: ApiContext,
   request: Request,
-  user: string,
+  user: Principal,
   call?: Cancellable,
 ) => Promise<Reply>;
 

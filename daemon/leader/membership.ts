@@ -8,7 +8,7 @@ import type { Members, Store } from "../state-store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 import { LEASE_MS } from "./timing.ts";
 import { formatAccount } from "../../scheduler/model/users/account.ts";
-import { accountOf } from "../../scheduler/model/users/confinement.ts";
+import { accountOfUser } from "../../scheduler/model/users/principal.ts";
 
 /**
  * The members of the mesh according to the state and to raft. A node that has not registered yet keeps the address that
@@ -44,8 +44,9 @@ export function removedFrom(view: StateView, raft: Members): Removed {
 }
 
 export function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
-  return (mesh?.people ?? []).map(({ name, number, role, workspace, removed }) => {
-    const account = accountOf(mesh, name);
+  return (mesh?.people ?? []).map((user) => {
+    const { name, number, role, workspace, removed } = user;
+    const account = accountOfUser(mesh, user);
     return {
       name,
       number,

@@ -12,7 +12,7 @@ import { StoreError, type Store } from "../state-store/store.ts";
 import { SweepFiles } from "./sweep-files.ts";
 import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
 import { withSealed } from "../../scheduler/model/secrets/secret.ts";
-import { whyNotAs } from "../../scheduler/model/users/confinement.ts";
+import { findSubmitterRights, whyNotAs } from "../../scheduler/model/users/confinement.ts";
 
 export interface SweepingOptions {
   readonly store: Store;
@@ -59,8 +59,11 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
     }
     const { parameters, spec } = trial;
     const final = updatedSpec(withSealed(spec, sweep.secrets), sweep.update);
-    const [foreign] = listForeign(store.view(), sweep.submittedBy, thingsOf(store.view(), final));
-    const denial = whyNotAs(mesh, sweep.submittedBy, final) ?? foreign;
+    const user = findSubmitterRights(mesh, sweep.submittedBy, sweep, now());
+    const denial =
+      user === null
+        ? `${sweep.submittedBy} has no access any more`
+        : (whyNotAs(mesh, user, final) ?? listForeign(store.view(), user, thingsOf(store.view(), final))[0]);
     if (denial !== undefined) {
       await halt(sweep, `trial ${index}: ${denial}`);
       return false;

@@ -40,10 +40,10 @@ import { heldLog } from "../node/held-logs.ts";
 import type { LinkWatch } from "../node/link-watch.ts";
 import type { OwnCertificate } from "../node/own-certificate.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
-import { accountOfCaller, isConfinedCaller, workspaceOfCaller } from "../api/middleware/roles.ts";
 import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import { audited } from "../api/middleware/audited.ts";
+import { authenticate } from "../api/middleware/authenticate.ts";
 import { contentCalls, contentPeerCalls } from "../node/artifact-services/content-service.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 import type { FolderServer } from "../volumes/sftp/folder-server.ts";
@@ -113,11 +113,7 @@ export function createServers(options: ServersOptions): {
     trust: () => options.certificate.trust,
     localCalls: {
       ...guard(
-        contentCalls(options, context.peers, (call) => ({
-          confined: isConfinedCaller(context.directory, call),
-          account: accountOfCaller(context.directory, call),
-          workspace: workspaceOfCaller(context.directory, call),
-        })),
+        contentCalls(options, context.peers, (call) => authenticate(context, call)),
         needScratch,
       ),
       ...auditCalls({ ...context, self, trail: options.trail }),

@@ -2,31 +2,21 @@ import { workspaceInSweep } from "../jobfile/sweep/sweep-file.ts";
 import { poolId, type JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { secretsIn } from "../model/secrets/secret.ts";
-import { workspaceOf } from "../model/users/confinement.ts";
+import { seenBy, type Principal } from "../model/users/principal.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Visibility } from "../state/visibility.ts";
 
 /** A job, pool or secret with its workspace; undefined if all workspaces share it. */
 export type Thing = readonly [name: string, workspace: string | undefined];
 
-/** Whether the user may see what belongs to this workspace. */
-export function seenBy(
-  { mesh }: Pick<StateView, "mesh">,
-  user: string,
-): (workspace: string | undefined) => boolean {
-  const only = workspaceOf(mesh, user);
-  return (workspace) => only === null || workspace === undefined || workspace === only;
-}
-
 /** A refusal for each of these things that belongs to another workspace than the user's. */
-export function listForeign(view: StateView, user: string, things: Iterable<Thing>): readonly string[] {
-  const isSeen = seenBy(view, user);
-  const only = workspaceOf(view.mesh, user);
+export function listForeign(view: StateView, user: Principal, things: Iterable<Thing>): readonly string[] {
+  const isSeen = seenBy(user);
   return [...things]
     .filter(([, workspace]) => !isSeen(workspace))
     .map(([name, workspace]) => {
       const other = Visibility.forUser(view, user).showsAll ? `workspace ${workspace}` : "another workspace";
-      return `${user} has access only to workspace ${only}, but ${name} belongs to ${other}`;
+      return `${user.name} has access only to workspace ${user.workspace}, but ${name} belongs to ${other}`;
     });
 }
 

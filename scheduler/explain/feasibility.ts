@@ -170,7 +170,7 @@ function kindFaults(nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
 
 function noPool(view: StateView, { spec, submittedBy }: Asker, registered: readonly FreeCapacity[]): Fault {
   const all = [...registered.map((node) => node.record.facts?.pool ?? ""), ...view.cloud.plans.keys()];
-  const visibility = Visibility.forUser(view, submittedBy);
+  const visibility = Visibility.forSubmitter(view, submittedBy);
   const pools = [...new Set(all)].filter((pool) => visibility.showsPool(pool)).toSorted();
   const allowed =
     pools.length === 0

@@ -2,7 +2,7 @@ import type { JobId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { span } from "../model/text/span.ts";
 import type { StateView } from "../state/state-view.ts";
-import { Visibility } from "../state/visibility.ts";
+import type { Visibility } from "../state/visibility.ts";
 
 const JOBS_NAMED_MAX = 10;
 
@@ -24,8 +24,12 @@ export function describeUnsavedWork(jobs: readonly JobRecord[], now: number): st
 }
 
 /** Such as `job 3 of ann (12m of unsaved work), job 4 of bob`, as far as the viewer may know it. */
-export function describeLosses(view: StateView, ids: readonly JobId[], viewer: string, now?: number): string {
-  const visibility = Visibility.forUser(view, viewer);
+export function describeLosses(
+  view: StateView,
+  ids: readonly JobId[],
+  visibility: Visibility,
+  now?: number,
+): string {
   const named = ids.slice(0, JOBS_NAMED_MAX).map((id) => {
     const job = view.job(id);
     if (job === undefined || !visibility.showsWorkspace(job.spec.workspace)) return `job ${id}`;

@@ -241,7 +241,7 @@ function waitsForReservation(
   const who =
     leaving.length === 0
       ? ""
-      : `, where ${describeLosses(view, leaving, submittedBy)} ${leaving.length === 1 ? "is" : "are"} being stopped`;
+      : `, where ${describeLosses(view, leaving, Visibility.forSubmitter(view, submittedBy))} ${leaving.length === 1 ? "is" : "are"} being stopped`;
   // The scheduler guesses the ends of jobs without a time limit. Only limits support a time for users.
   const latest = Math.max(
     0,

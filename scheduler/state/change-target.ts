@@ -1,10 +1,9 @@
 import type { JobId } from "../model/ids.ts";
 import { indexesOf } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
-import type { JobHold } from "../model/job/job-change.ts";
+import { isByOperator, type ChangeJob, type JobHold } from "../model/job/job-change.ts";
 import { isTerminal, type JobRecord } from "../model/job/job.ts";
 import { hasTrialsLeft, type Sweep } from "../model/job/sweep.ts";
-import { isConfined } from "../model/users/confinement.ts";
 import type { StateView } from "./state-view.ts";
 
 /** The unended work that one number names. */
@@ -33,10 +32,11 @@ export function findTarget(view: StateView, id: JobId): Target | null {
 /** The hold that this user puts on the target. */
 export function holdBy(
   { mesh }: StateView,
-  by: string,
+  command: ChangeJob,
   { submittedBy }: Pick<Target, "submittedBy">,
 ): JobHold {
-  const byOperator = by !== submittedBy && !isConfined(mesh, by);
+  const { by } = command;
+  const byOperator = by !== submittedBy && isByOperator(mesh, command);
   return { by, ...(byOperator && { byOperator }) };
 }
 

@@ -1,9 +1,9 @@
 import type { SubmitJob } from "../model/command.ts";
 import { supports } from "../model/format.ts";
-import { confine, confinementOf } from "../model/users/confinement.ts";
 import { onFileServers } from "../model/data/file-server.ts";
 import { UNTRIED, type Dependency, type JobRecord, type JobSpec, type Submission } from "../model/job/job.ts";
 import { findDataSet } from "../model/data/data-set.ts";
+import { confineByName } from "../model/users/legacy-confinement.ts";
 import { nextJob } from "./numbering.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -13,7 +13,7 @@ type JobRequest = Pick<SubmitJob, "at" | "requestId" | "submittedBy">;
 export function submissionOf(view: StateView, asked: JobRequest & { readonly spec: JobSpec }): Submission {
   const { at, requestId, submittedBy, spec } = asked;
   const queuedFrom = Math.max(at, view.newestQueuedFrom);
-  const whole = confine(withVersions(view, spec), confinementOf(view.mesh, submittedBy));
+  const whole = confineByName(view.mesh, withVersions(view, spec), submittedBy);
   return { id: nextJob(view), requestId, submittedAt: at, queuedFrom, submittedBy, spec: whole };
 }
 

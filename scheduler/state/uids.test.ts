@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { findPrincipal } from "../model/users/principal.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { formatAccount, isMeshUid, nextUid, parseMeshAccount } from "../model/users/account.ts";
 import { whyNotAs } from "../model/users/confinement.ts";
@@ -109,7 +110,11 @@ it("runAs may name a mapped account only for the user who is mapped to it", () =
   mesh.set("ann");
   mesh.set("bob", { account: { kind: "node", name: "ann" } });
   mesh.set("bob", { workspace: "vision" });
-  const why = (name: string, runAs: string) => whyNotAs(mesh.cluster.state.mesh, name, { runAs });
+  const why = (name: string, runAs: string) => {
+    const known = mesh.cluster.state.mesh;
+    const principal = findPrincipal(known, { name, credential: { kind: "user" } }, 0);
+    return principal === null ? "no access" : whyNotAs(known, principal, { runAs });
+  };
   expect(why("bob", "ann")).toBeNull();
   expect(why("bob", "bob")).toContain("may run jobs as the user ann");
   expect(why("ann", "ann")).toContain("another user is mapped");

@@ -1,6 +1,6 @@
 import { nodeId, poolId } from "../model/ids.ts";
 import type { Reservation } from "../model/node/reservation.ts";
-import { workspaceOf } from "../model/users/confinement.ts";
+import type { Access } from "../model/users/principal.ts";
 import type { StateView } from "./state-view.ts";
 
 type View = Pick<StateView, "mesh" | "cloud" | "nodes">;
@@ -19,8 +19,13 @@ export class Visibility {
     this.#only = view.mesh?.userIsolation === true ? workspace : null;
   }
 
-  static forUser(view: View, user: string): Visibility {
-    return new Visibility(view, workspaceOf(view.mesh, user));
+  static forUser(view: View, { workspace }: Access): Visibility {
+    return new Visibility(view, workspace ?? null);
+  }
+
+  /** For the texts of a job, which are the same for all its readers. */
+  static forSubmitter(view: View, name: string): Visibility {
+    return new Visibility(view, workspaceOf(view.mesh, name));
   }
 
   get showsAll(): boolean {
@@ -64,4 +69,13 @@ export class Visibility {
     if (shown.length === reservation.forWhom.length) return reservation;
     return { ...reservation, forWhom: [...shown, "another workspace"], reason: "" };
   }
+}
+
+/** The workspace to which the name of a user or token belongs; null for none. */
+function workspaceOf(mesh: View["mesh"], name: string): string | null {
+  const user = mesh?.people?.find((one) => one.name === name);
+  if (user !== undefined) return user.workspace ?? null;
+  const token = mesh?.apiTokens?.find((one) => one.name === name);
+  const creator = mesh?.people?.find((one) => one.name === token?.by);
+  return creator?.workspace ?? token?.workspace ?? null;
 }

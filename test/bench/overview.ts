@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser } from "playwright-core";
-import { contextOf } from "../../daemon/api/api.fixture.ts";
+import { caller, contextOf } from "../../daemon/api/api.fixture.ts";
 import { AuditTrail } from "../../daemon/api/audit/audit-trail.ts";
 import { leaderCalls } from "../../daemon/api/leader-calls.ts";
 import { createApiToken } from "../../daemon/api/users/api-token-calls.ts";
@@ -82,7 +82,7 @@ async function serve(
     validMs: 0,
     asLink: false,
   };
-  const { token = "" } = await createApiToken(context, request, "admin");
+  const { token = "" } = await createApiToken(context, request, caller("admin"));
   const calls = leaderCalls(decide, planScaling, { all: () => [] });
   const trail = new AuditTrail(join(folder, "audit"), console.error);
   const port = await HttpPort.open({

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
-import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
@@ -15,12 +15,12 @@ const ASK_MS_MAX = 3_000;
  */
 export async function authorizeUploads(
   context: ApiContext,
-  user: string,
+  user: Principal,
   uploads: readonly (Code | undefined)[],
 ): Promise<void> {
   const view = storeOf(context).view();
-  const workspace = workspaceOf(view.mesh, user);
-  if (workspace === null || view.mesh?.userIsolation !== true || !supports(view, "artifacts")) return;
+  const { workspace } = user;
+  if (workspace === undefined || view.mesh?.userIsolation !== true || !supports(view, "artifacts")) return;
   for (const {
     id,
     nodes: [node = ""],

@@ -8,6 +8,7 @@ import { freshStore, type ApiContext } from "../api-context.ts";
 import type { GetStorageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetStorageRequest.ts";
 import type { Storage } from "../../../proto/gen/gpumesh/v1/Storage.ts";
 import { reportStorage } from "../../../scheduler/explain/storage.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 /** The deletion gate, as daemons before format 5 ask it. They apply the hold themselves. */
@@ -27,7 +28,7 @@ export async function usedContents(
 export async function getStorage(
   context: ApiContext,
   _request: GetStorageRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<Storage> {
   const view = (await freshStore(context)).view();
   return reportStorage(view, Visibility.forUser(view, user), context.now());

@@ -1,7 +1,16 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import {
+  caller,
+  contextOf,
+  JOB_FILE,
+  jobRequest,
+  machine,
+  NOW,
+  propose,
+  storeOfMesh,
+} from "../api.fixture.ts";
 import { submitJob } from "../jobs/submit-calls.ts";
 import { listDataSets, setDataSet } from "./data-calls.ts";
 
@@ -30,16 +39,16 @@ async function startMesh(format = 3) {
       return setDataSet(
         context,
         { ...next(), name: "train", content, files: 1, tree: false, workspace },
-        user,
+        caller(user, store),
       );
     },
-    list: async (user: string) => (await listDataSets(context, {}, user)).dataSets,
+    list: async (user: string) => (await listDataSets(context, {}, caller(user, store))).dataSets,
     /** Submits a job, and returns the version that it reads. */
     async read(user: string) {
       const reply = await submitJob(
         context,
         jobRequest(randomUUID(), `${JOB_FILE}data: [{ name: train }]`),
-        user,
+        caller(user, store),
       );
       return store.view().job(jobId(Number(reply.jobId)))?.spec.data?.[0]?.content?.bytes;
     },

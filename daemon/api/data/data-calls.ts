@@ -7,9 +7,8 @@ import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSe
 import type { ListDataSetsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsRequest.ts";
 import type { SetDataSetReply } from "../../../proto/gen/gpumesh/v1/SetDataSetReply.ts";
 import type { SetDataSetRequest__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
-import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import {
@@ -30,7 +29,7 @@ import { authorizeUploads } from "./authorize-upload.ts";
 export async function setDataSet(
   context: ApiContext,
   request: SetDataSetRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<SetDataSetReply> {
   const { requestId, name, content: asked, files, fileBytes, tree } = request;
   checkRequestId(requestId);
@@ -61,7 +60,7 @@ export async function setDataSet(
   if (code === undefined && view.answerTo(requestId) === null) checkRemoval(view, name, workspace, by);
   const size = fileBytes !== undefined && supports(view, "trees") && { fileBytes };
   const content = code === undefined ? null : { ...code, files, ...size, ...(tree && { tree }) };
-  const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by } as const;
+  const command = { kind: "setDataSet", at: context.now(), requestId, name, content, by: by.name } as const;
   await resultOf(storeOf(context).propose({ ...command, ...(workspace !== undefined && { workspace }) }));
   return {};
 }
@@ -69,10 +68,10 @@ export async function setDataSet(
 export async function listDataSets(
   context: ApiContext,
   _request: ListDataSetsRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListDataSetsReply> {
   const view = (await freshStore(context)).view();
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const visibility = Visibility.forUser(view, user);
   return {
     takesTrees: supports(view, "trees"),
@@ -96,20 +95,20 @@ export async function listDataSets(
 function chooseWorkspace(
   view: StateView,
   { name, content, workspace }: SetDataSetRequest__Output,
-  user: string,
+  user: Principal,
 ): string | undefined {
   if (workspace) {
     mustBeOwn(view, user, [[`data set ${name}`, workspace]]);
     return workspace;
   }
-  const own = workspaceOf(view.mesh, user);
-  if (own === null) return undefined;
+  const own = user.workspace;
+  if (own === undefined) return undefined;
   return content && view.mesh?.userIsolation === true ? own : findDataSet(view.mesh, name, own)?.workspace;
 }
 
 /** Throws a CallError if there is no such data set, or if the user may not remove it. */
-function checkRemoval(view: StateView, name: string, workspace: string | undefined, user: string): void {
-  const isSeen = seenBy(view, user);
+function checkRemoval(view: StateView, name: string, workspace: string | undefined, user: Principal): void {
+  const isSeen = seenBy(user);
   const seen = view.mesh?.dataSets?.filter((one) => isSeen(one.workspace)) ?? [];
   const named = seen.filter((one) => one.name === name);
   const found = named.find((one) => one.workspace === workspace) ?? named[0];
@@ -125,7 +124,7 @@ function checkRemoval(view: StateView, name: string, workspace: string | undefin
         ? `data set ${name} is shared by all workspaces: leave out --workspace`
         : `data set ${name} belongs to a workspace; to remove it: gpumesh data remove ${name} --workspace ${found.workspace}`,
     );
-  if (workspace === undefined && found.putBy !== user && !Visibility.forUser(view, user).showsAll)
+  if (workspace === undefined && found.putBy !== user.name && !Visibility.forUser(view, user).showsAll)
     throw new CallError(
       status.PERMISSION_DENIED,
       `data set ${name} is shared by all workspaces: ask a user with a role for the whole mesh to remove it`,

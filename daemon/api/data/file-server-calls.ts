@@ -6,6 +6,7 @@ import type { ListFileServersReply } from "../../../proto/gen/gpumesh/v1/ListFil
 import type { ListFileServersRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFileServersRequest.ts";
 import type { SetFileServerReply } from "../../../proto/gen/gpumesh/v1/SetFileServerReply.ts";
 import type { SetFileServerRequest__Output } from "../../../proto/gen/gpumesh/v1/SetFileServerRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import {
   checkName,
@@ -21,7 +22,7 @@ import { CallError } from "../../mesh/call-error.ts";
 export async function setFileServer(
   context: ApiContext,
   { requestId, name, node, path }: SetFileServerRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<SetFileServerReply> {
   checkRequestId(requestId);
   checkName(name);
@@ -38,7 +39,7 @@ export async function setFileServer(
       `${JSON.stringify(path)} is not a valid folder: give an absolute path, such as /srv/team`,
     );
   const place = node === "" ? null : { node, path: posix.join(path, ".").replace(/\/$/, "") };
-  const command = { kind: "setFileServer", at: context.now(), requestId, name, place, by } as const;
+  const command = { kind: "setFileServer", at: context.now(), requestId, name, place, by: by.name } as const;
   await resultOf(storeOf(context).propose(command));
   return {};
 }
@@ -46,7 +47,7 @@ export async function setFileServer(
 export async function listFileServers(
   context: ApiContext,
   _request: ListFileServersRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListFileServersReply> {
   const view = (await freshStore(context)).view();
   const visibility = Visibility.forUser(view, user);

@@ -2,7 +2,7 @@ import { isLater, type MeshEvent } from "../../../scheduler/model/events/mesh-ev
 import type { Event } from "../../../proto/gen/gpumesh/v1/Event.ts";
 import type { ListEventsReply } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
 import type { ListEventsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListEventsRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -12,9 +12,13 @@ const EVENTS_MAX = 1_000;
 
 export const listEventsOf =
   (trail: Pick<EventTrail, "all">) =>
-  async (context: ApiContext, request: ListEventsRequest__Output, user: string): Promise<ListEventsReply> => {
+  async (
+    context: ApiContext,
+    request: ListEventsRequest__Output,
+    user: Principal,
+  ): Promise<ListEventsReply> => {
     const view = (await freshStore(context)).view();
-    const isSeen = seenBy(view, user);
+    const isSeen = seenBy(user);
     const all = trail.all();
     const limit = request.limit > 0 ? Math.min(request.limit, EVENTS_MAX) : EVENTS_MAX;
     const found = withoutHiddenNodes(all, Visibility.forUser(view, user))

@@ -10,7 +10,7 @@ import type { ListSubscriptionsReply } from "../../../proto/gen/gpumesh/v1/ListS
 import type { ListSubscriptionsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsRequest.ts";
 import type { SetSubscriptionReply } from "../../../proto/gen/gpumesh/v1/SetSubscriptionReply.ts";
 import type { SetSubscriptionRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSubscriptionRequest.ts";
-import { hasMeshRole } from "../../../scheduler/model/users/confinement.ts";
+import { hasMeshRole, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { personalName } from "../../../scheduler/model/users/user.ts";
 import { seal, SUBSCRIPTION_OWNER } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -31,17 +31,19 @@ const PERSONAL_MAX = 3;
 export async function setSubscription(
   context: ApiContext,
   request: SetSubscriptionRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<SetSubscriptionReply> {
   const { requestId, way } = request;
   checkRequestId(requestId);
   if (way !== "") checkName(request.name);
   needSupport(context, "notifications", "send notices");
   const store = storeOf(context);
-  const admitted = hasMeshRole(store.view().mesh, by, "owner") ? request : asPersonal(context, request, by);
+  const admitted = hasMeshRole(by, "owner") ? request : asPersonal(context, request, by);
   const { name } = admitted;
   const wish = way === "" ? null : wishOf(admitted, authorityKeyOf(store));
-  await resultOf(store.propose({ kind: "setSubscription", at: context.now(), requestId, name, wish, by }));
+  await resultOf(
+    store.propose({ kind: "setSubscription", at: context.now(), requestId, name, wish, by: by.name }),
+  );
   return {};
 }
 
@@ -49,12 +51,13 @@ export async function setSubscription(
 function asPersonal(
   context: ApiContext,
   request: SetSubscriptionRequest__Output,
-  user: string,
+  user: Principal,
 ): SetSubscriptionRequest__Output {
   needSupport(context, "personalTokens", "send personal notifications");
-  const name = personalName(user, request.name);
+  const name = personalName(user.name, request.name);
   if (request.way === "") return { ...request, name };
-  const isAboutOwnJobs = (request.user || user) === user && request.on.every((topic) => /^job\b/.test(topic));
+  const isAboutOwnJobs =
+    (request.user || user.name) === user.name && request.on.every((topic) => /^job\b/.test(topic));
   if (request.way !== "mail" || !isAboutOwnJobs)
     throw new CallError(
       status.PERMISSION_DENIED,
@@ -62,21 +65,21 @@ function asPersonal(
     );
   const others = storeOf(context)
     .view()
-    .mesh?.subscriptions?.filter((one) => one.setBy === user && one.name !== name);
+    .mesh?.subscriptions?.filter((one) => one.setBy === user.name && one.name !== name);
   if ((others?.length ?? 0) >= PERSONAL_MAX)
     throw unfit(`you have ${PERSONAL_MAX} notifications: remove one first; see gpumesh notify list`);
-  return { ...request, name, user };
+  return { ...request, name, user: user.name };
 }
 
 export async function listSubscriptions(
   context: ApiContext,
   _request: ListSubscriptionsRequest__Output,
-  caller: string,
+  caller: Principal,
 ): Promise<ListSubscriptionsReply> {
   const { mesh } = (await freshStore(context)).view();
-  const seesAll = hasMeshRole(mesh, caller, "operator");
+  const seesAll = hasMeshRole(caller, "operator");
   const subscriptions =
-    mesh?.subscriptions?.filter(({ name }) => seesAll || name === personalName(caller, name)) ?? [];
+    mesh?.subscriptions?.filter(({ name }) => seesAll || name === personalName(caller.name, name)) ?? [];
   return {
     subscriptions: subscriptions.map(({ name, on, user = "", way, shown, setBy, setAt, trouble }) => ({
       name,

@@ -5,7 +5,16 @@ import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import type { SweepRules } from "../../../scheduler/model/job/sweep.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
 import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
-import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import {
+  caller,
+  contextOf,
+  JOB_FILE,
+  jobRequest,
+  machine,
+  NOW,
+  propose,
+  storeOfMesh,
+} from "../api.fixture.ts";
 import { resubmitJob, resumeJob } from "./resubmit-job.ts";
 import { submitJob, submitJobs } from "./submit-calls.ts";
 
@@ -18,10 +27,14 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
   const next = () => ({ requestId: `request-${++requests}`, at: NOW, by: "ann" });
   return {
     submit: (lines = "", fields: Partial<SubmitJobRequest__Output> = {}, user = "ann") =>
-      submitJob(contextOf(store), { ...jobRequest(next().requestId, JOB_FILE + lines), ...fields }, user),
+      submitJob(
+        contextOf(store),
+        { ...jobRequest(next().requestId, JOB_FILE + lines), ...fields },
+        caller(user, store),
+      ),
     submitAll: async (...files: readonly string[]) => {
       const jobs = files.map((file, nth) => jobRequest(`together-${nth}`, `{command: x, ${file}}`));
-      const { jobs: replies = [] } = await submitJobs(contextOf(store), { jobs }, "ann");
+      const { jobs: replies = [] } = await submitJobs(contextOf(store), { jobs }, caller("ann", store));
       return replies.map(({ jobId: id, faults: [fault] = [] }) =>
         fault ? `${fault.path}: ${fault.found}` : id,
       );
@@ -34,9 +47,17 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
         sweep: { name: "search", file: "", trials: 1, atOnce: 1, ...rules },
       }),
     rerun: (id: number, afterMs = 0, user = "ann") =>
-      resubmitJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id }, user),
+      resubmitJob(
+        contextOf(store, { now: () => NOW + afterMs }),
+        { ...next(), jobId: id },
+        caller(user, store),
+      ),
     resume: (id: number, resumeArgs = "", afterMs = 0) =>
-      resumeJob(contextOf(store, { now: () => NOW + afterMs }), { ...next(), jobId: id, resumeArgs }, "ann"),
+      resumeJob(
+        contextOf(store, { now: () => NOW + afterMs }),
+        { ...next(), jobId: id, resumeArgs },
+        caller("ann", store),
+      ),
     cancel: (id: number) => propose(store, { kind: "cancelJob", ...next(), job: jobId(id) }),
     remove: (id: number) => propose(store, { kind: "removeJobs", ...next(), jobs: [jobId(id)] }),
     putData: (digit: string) =>

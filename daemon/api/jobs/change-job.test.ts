@@ -1,6 +1,15 @@
 import { expect, it } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { contextOf, JOB_FILE, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import {
+  caller,
+  contextOf,
+  JOB_FILE,
+  jobRequest,
+  machine,
+  NOW,
+  propose,
+  storeOfMesh,
+} from "../api.fixture.ts";
 import { changeJob } from "./change-job.ts";
 import { submitJob } from "./submit-calls.ts";
 
@@ -8,10 +17,10 @@ async function queuedJob(format = 3) {
   const store = await storeOfMesh();
   await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
   const context = contextOf(store);
-  await submitJob(context, jobRequest("request-1", `${JOB_FILE}time: 1h\n`), "ann");
+  await submitJob(context, jobRequest("request-1", `${JOB_FILE}time: 1h\n`), caller("ann"));
   return {
     update: (values: object) =>
-      changeJob(context, { requestId: "request-2", jobId: 1, action: "update", ...values }, "ann"),
+      changeJob(context, { requestId: "request-2", jobId: 1, action: "update", ...values }, caller("ann")),
     spec: () => store.view().job(jobId(1))?.spec,
   };
 }

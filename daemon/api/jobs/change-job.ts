@@ -4,8 +4,14 @@ import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobRepl
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import { requeueOf, updatedSpec, type JobChange } from "../../../scheduler/model/job/job-change.ts";
+import {
+  requeueOf,
+  updatedSpec,
+  type ChangeJob,
+  type JobChange,
+} from "../../../scheduler/model/job/job-change.ts";
 import { isTerminal, type JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
 import {
@@ -14,7 +20,8 @@ import {
   timeLimitFaults,
   type DefaultsLookup,
 } from "../../../scheduler/model/pool/pool-rules.ts";
-import { isConfined } from "../../../scheduler/model/users/confinement.ts";
+import { confine, confinementOf, findSubmitterRights } from "../../../scheduler/model/users/confinement.ts";
+import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { findTarget } from "../../../scheduler/state/change-target.ts";
 import {
   checkRequestId,
@@ -31,7 +38,11 @@ import { checkFeasibility, checkRights } from "./submit-calls.ts";
 
 type Request = ChangeJobRequest__Output;
 
-export async function changeJob(context: ApiContext, request: Request, by: string): Promise<ChangeJobReply> {
+export async function changeJob(
+  context: ApiContext,
+  request: Request,
+  by: Principal,
+): Promise<ChangeJobReply> {
   const { requestId } = request;
   checkRequestId(requestId);
   needSupport(context, "jobChanges", "hold, release, update or requeue jobs");
@@ -39,11 +50,27 @@ export async function changeJob(context: ApiContext, request: Request, by: strin
   const change = await admitChange(context, request, by);
   const job = jobId(request.jobId);
   const reply = change.kind === "requeue" ? remarkOnLoss(store.view(), by, job, context.now()) : {};
-  await resultOf(store.propose({ kind: "changeJob", at: context.now(), requestId, job, change, by }));
+  await resultOf(
+    store.propose({
+      kind: "changeJob",
+      at: context.now(),
+      requestId,
+      job,
+      change,
+      by: by.name,
+      ...roleForApply(context, by),
+    }),
+  );
   return reply;
 }
 
-async function admitChange(context: ApiContext, request: Request, by: string): Promise<JobChange> {
+/** Voters before format 6 go by the caller's name, which would give a token all rights of its user. */
+function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "byOperator"> {
+  if (caller.isReduced) needSupport(context, "principals", "hold a token to a lower role than its user's");
+  return supports(storeOf(context).view(), "principals") ? { byOperator: !isConfined(caller) } : {};
+}
+
+async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<JobChange> {
   const { action, priority, time, name, pool, begin } = request;
   if (action === "update") return admitUpdate(context, request, by);
   if ((priority ?? time ?? name ?? pool ?? begin) !== undefined)
@@ -52,17 +79,17 @@ async function admitChange(context: ApiContext, request: Request, by: string): P
       "to set priority, time, name, pool or begin, action must be update",
     );
   if (action === "hold" || action === "release") return { kind: action };
-  if (action === "requeue" || action === "requeueHold") return admitRequeue(context, request);
+  if (action === "requeue" || action === "requeueHold") return admitRequeue(context, request, by);
   throw new CallError(
     status.INVALID_ARGUMENT,
     "action must be hold, release, update, requeue or requeueHold",
   );
 }
 
-async function admitUpdate(context: ApiContext, request: Request, by: string): Promise<JobChange> {
+async function admitUpdate(context: ApiContext, request: Request, by: Principal): Promise<JobChange> {
   const target = findTarget(storeOf(context).view(), jobId(request.jobId));
   if (target === null) throw new CallError(status.NOT_FOUND, `there is no job ${request.jobId}`);
-  const { jobs, array, sweep, submittedBy } = target;
+  const { jobs, array, sweep } = target;
   const { mesh } = storeOf(context).view();
   const specs = [
     ...jobs.map(({ spec }) => spec),
@@ -78,24 +105,32 @@ async function admitUpdate(context: ApiContext, request: Request, by: string): P
     .map(({ spec }) => updatedSpec(spec, inPlace));
   const [excess] = [...updated, ...started].flatMap((spec) => [
     ...(update.maxRunSeconds === undefined ? [] : timeLimitFaults(mesh, spec)),
-    ...(update.priority === undefined || !isConfined(mesh, by) ? [] : priorityFaults(mesh, spec)),
+    ...(update.priority === undefined || !isConfined(by) ? [] : priorityFaults(mesh, spec)),
   ]);
   if (excess !== undefined)
     throw new CallError(
       status.FAILED_PRECONDITION,
       `job ${request.jobId} was not updated: ${describeFault(excess)}`,
     );
-  if (update.pool !== undefined) await checkPlaceable(context, request, updated, submittedBy);
+  if (update.pool !== undefined) await checkPlaceable(context, request, updated, by);
   return { kind: "update", update };
 }
 
-async function admitRequeue(context: ApiContext, request: Request): Promise<JobChange> {
+async function admitRequeue(context: ApiContext, request: Request, by: Principal): Promise<JobChange> {
   const store = storeOf(context);
   const found = store.view().job(jobId(request.jobId));
   const job = found && (await store.wholeJob(found));
   if (job !== undefined && isTerminal(job.state) && job.removed === undefined) {
-    checkRights(context, job.spec, job.submittedBy);
-    await checkPlaceable(context, request, [job.spec], job.submittedBy);
+    const stored = findSubmitterRights(store.view().mesh, job.submittedBy, job.spec, context.now());
+    const submitter = by.name === job.submittedBy ? by : stored;
+    if (submitter === null)
+      throw new CallError(status.PERMISSION_DENIED, `${job.submittedBy} has no access any more`);
+    checkRights(context, job.spec, submitter);
+    await checkPlaceable(context, request, [job.spec], submitter);
+    return requeueOf(
+      { ...job, spec: confine(job.spec, confinementOf(submitter)) },
+      request.action === "requeueHold",
+    );
   }
   return requeueOf(job, request.action === "requeueHold");
 }
@@ -118,7 +153,7 @@ async function checkPlaceable(
   context: ApiContext,
   request: Request,
   specs: readonly JobSpec[],
-  owner: string,
+  owner: Principal,
 ): Promise<void> {
   // No request has an empty id, so admission skips none of these as known.
   const jobs = specs.map((whole) => {

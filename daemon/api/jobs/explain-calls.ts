@@ -10,11 +10,11 @@ import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { priorityFaults, timeLimitFaults } from "../../../scheduler/model/pool/pool-rules.ts";
-import { isConfined, mayChange } from "../../../scheduler/model/users/confinement.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { isDeferred, updatedSpec } from "../../../scheduler/model/job/job-change.ts";
 import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import { isConfined, mayChange, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
@@ -29,7 +29,7 @@ export function explainCalls(decide: Decide) {
   const explainJob = async (
     context: ApiContext,
     request: GetJobRequest__Output,
-    user: string,
+    user: Principal,
   ): Promise<Explanation> => {
     const store = await freshStore(context);
     const [view, found] = [store.view(), findAny(store, request.jobId)];
@@ -55,14 +55,14 @@ export function explainCalls(decide: Decide) {
   const planJob = async (
     context: ApiContext,
     request: SubmitJobRequest__Output,
-    user: string,
+    user: Principal,
   ): Promise<Explanation> => {
     const verdict = await validateJob(context, request, user);
     if (verdict.kind === "faults") return { faults: [...verdict.faults] };
     checkRights(context, verdict.spec, user);
     const view = (await freshStore(context)).view();
     const now = context.now();
-    const job = asSubmitted(view, verdict.spec, user, now);
+    const job = asSubmitted(view, verdict.spec, user.name, now);
     if (job.state.kind !== "queued") throw new Error("a submitted job must be queued first");
     const forecast = new Forecast(view, now, decide);
     const reason = explainQueued(view, job, job.state, now);
@@ -86,7 +86,7 @@ export function explainCalls(decide: Decide) {
 
 interface Viewpoint {
   readonly view: StateView;
-  readonly user: string;
+  readonly user: Principal;
   readonly now: number;
 }
 
@@ -108,8 +108,7 @@ function suggestChanges(
 
 function isAllowed({ view, user }: Viewpoint, spec: JobSpec, change: Change): boolean {
   const { mesh } = view;
-  const isModest = (next: JobSpec): boolean =>
-    !isConfined(mesh, user) || priorityFaults(mesh, next).length === 0;
+  const isModest = (next: JobSpec): boolean => !isConfined(user) || priorityFaults(mesh, next).length === 0;
   if (change.kind === "end") return mayChange(mesh, user, view.job(change.job)?.submittedBy);
   if (change.kind === "priority") return isModest({ ...spec, priority: change.to });
   if (change.kind !== "pool") return true;
@@ -122,7 +121,7 @@ function isAllowed({ view, user }: Viewpoint, spec: JobSpec, change: Change): bo
 }
 
 function presentLosses({ view, user, now }: Viewpoint, jobs: readonly JobId[]): Pick<Explanation, "losses"> {
-  return jobs.length === 0 ? {} : { losses: describeLosses(view, jobs, user, now) };
+  return jobs.length === 0 ? {} : { losses: describeLosses(view, jobs, Visibility.forUser(view, user), now) };
 }
 
 function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { contextOf, JOB_FILE, jobRequest, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, JOB_FILE, jobRequest, storeOfMesh } from "../api.fixture.ts";
 import { submitJob } from "./submit-calls.ts";
 
 it("the leader answers others while it reads a job file with 10,000 variables", async () => {
@@ -8,9 +8,9 @@ it("the leader answers others while it reads a job file with 10,000 variables", 
   const large = submitJob(
     context,
     jobRequest("request-1", `command: x\nenvironmentVariables:\n${variables}`),
-    "ann",
+    caller("ann"),
   );
-  expect(await submitJob(context, jobRequest("request-2", JOB_FILE), "bob")).toEqual({
+  expect(await submitJob(context, jobRequest("request-2", JOB_FILE), caller("bob"))).toEqual({
     jobId: 1,
     faults: [],
   });

@@ -5,6 +5,7 @@ import { countIndexes } from "../../../scheduler/model/index-set.ts";
 import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { bestTrial } from "../../../scheduler/model/job/trial-ranking.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
 import type { Store } from "../../state-store/store.ts";
 import { mustBeOwn } from "../middleware/workspace-scope.ts";
@@ -21,7 +22,7 @@ interface Source {
 export async function inputFaults(
   store: Store,
   sources: readonly (JobId | Source)[],
-  user: string,
+  user: Principal,
 ): Promise<readonly Fault[]> {
   const faults: Fault[] = [];
   for (const [nth, source] of sources.entries()) {
@@ -35,7 +36,7 @@ export async function inputFaults(
 }
 
 /** A job that does not exist is a fault of `after`, which names all sources too. */
-async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<Fault, "path"> | null> {
+async function sourceFault(store: Store, id: JobId, user: Principal): Promise<Omit<Fault, "path"> | null> {
   const view = store.view();
   mustBeOwn(view, user, [[`job ${id}`, workspaceOfJob(view, id)]]);
   const sweep = view.sweeps.get(id);
@@ -51,7 +52,7 @@ async function sourceFault(store: Store, id: JobId, user: string): Promise<Omit<
   return filesFault(id, { spec: (await store.wholeJob(source)).spec, array: null });
 }
 
-async function sweepFault(store: Store, sweep: Sweep, user: string): Promise<Omit<Fault, "path"> | null> {
+async function sweepFault(store: Store, sweep: Sweep, user: Principal): Promise<Omit<Fault, "path"> | null> {
   const { id, metric, stopped } = sweep;
   const view = store.view();
   const allowed = `the job ID of one of its trials; to list them: gpumesh sweep show ${id}`;

@@ -5,6 +5,7 @@ import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/List
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import {
+  caller,
   contextOf,
   JOB_FILE,
   jobRequest,
@@ -24,7 +25,7 @@ beforeEach(async () => {
 });
 
 async function submit(requestId: string, jobFile = JOB_FILE): Promise<number> {
-  const reply = await submitJob(contextOf(store), jobRequest(requestId, jobFile), "alice");
+  const reply = await submitJob(contextOf(store), jobRequest(requestId, jobFile), caller("alice"));
   expect(reply.faults).toEqual([]);
   return Number(reply.jobId);
 }
@@ -36,7 +37,7 @@ describe("get and cancel", () => {
       const missing = { code: status.NOT_FOUND };
       await expect(getJob(contextOf(store), { jobId: id })).rejects.toMatchObject(missing);
       await expect(
-        cancelJob(contextOf(store), { jobId: id, requestId: "cancel-1" }, "alice"),
+        cancelJob(contextOf(store), { jobId: id, requestId: "cancel-1" }, caller("alice")),
       ).rejects.toMatchObject(missing);
     });
   }
@@ -44,14 +45,16 @@ describe("get and cancel", () => {
   it("show that the job is cancelled and by whom; a second cancel is a FAILED_PRECONDITION", async () => {
     await submit("request-1");
     const cancel = { jobId: 1, requestId: "cancel-1" };
-    await cancelJob(contextOf(store), cancel, "bob");
-    expect(await cancelJob(contextOf(store), cancel, "bob")).toEqual({ remark: "job 1 belongs to alice" });
+    await cancelJob(contextOf(store), cancel, caller("bob"));
+    expect(await cancelJob(contextOf(store), cancel, caller("bob"))).toEqual({
+      remark: "job 1 belongs to alice",
+    });
     expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({
       state: "cancelled",
       reason: "cancelled by bob",
     });
     await expect(
-      cancelJob(contextOf(store), { ...cancel, requestId: "cancel-2" }, "bob"),
+      cancelJob(contextOf(store), { ...cancel, requestId: "cancel-2" }, caller("bob")),
     ).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
     });
@@ -60,10 +63,10 @@ describe("get and cancel", () => {
   it("end a job at once only if all nodes understand that order", async () => {
     await submit("request-1");
     const cancel = { jobId: 1, requestId: "cancel-1", now: true };
-    await expect(cancelJob(contextOf(store), cancel, "bob")).rejects.toThrow("leave out --now");
+    await expect(cancelJob(contextOf(store), cancel, caller("bob"))).rejects.toThrow("leave out --now");
     expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({ state: "queued" });
     await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 2 } });
-    await cancelJob(contextOf(store), cancel, "bob");
+    await cancelJob(contextOf(store), cancel, caller("bob"));
     expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({ state: "cancelled" });
   });
 });
@@ -73,7 +76,7 @@ async function list(
   over: Partial<ListJobsRequest__Output> = {},
 ): Promise<ListJobsReply & { ids: unknown[] }> {
   const all = { states: [], limit: 0, arrayId: 0, sweepId: 0, cursor: 0 };
-  const reply = await listJobs(contextOf(store), { ...all, ...over }, "ann");
+  const reply = await listJobs(contextOf(store), { ...all, ...over }, caller("ann"));
   return { ...reply, ids: (reply.jobs ?? []).map(({ id }) => id) };
 }
 
@@ -93,14 +96,14 @@ describe("list", () => {
   it("stops when its caller has left", async () => {
     await submit("request-1");
     const all = { states: [], limit: 0, arrayId: 0, sweepId: 0, cursor: 0 };
-    await expect(listJobs(contextOf(store), all, "ann", { cancelled: true })).rejects.toMatchObject({
+    await expect(listJobs(contextOf(store), all, caller("ann"), { cancelled: true })).rejects.toMatchObject({
       code: status.CANCELLED,
     });
   });
 
   it("gives the newest jobs first, only in the given states, up to the given limit", async () => {
     for (const nth of [1, 2, 3, 4]) await submit(`request-${nth}`);
-    await cancelJob(contextOf(store), { jobId: 2, requestId: "cancel-1" }, "alice");
+    await cancelJob(contextOf(store), { jobId: 2, requestId: "cancel-1" }, caller("alice"));
     const queued = ["queued"];
     expect(await list()).toMatchObject({ ids: [4, 3, 2, 1], more: 0, cursor: 0 });
     expect(await list({ states: queued })).toMatchObject({ ids: [4, 3, 1], more: 0 });
@@ -117,7 +120,7 @@ describe("list", () => {
     const first = await list({ limit: 5_000 });
     expect(first).toMatchObject({ more: 1_002 });
     await submit("request-new");
-    await cancelJob(contextOf(store), { jobId: 1_500, requestId: "cancel-1" }, "alice");
+    await cancelJob(contextOf(store), { jobId: 1_500, requestId: "cancel-1" }, caller("alice"));
     const second = await list({ cursor: Number(first.cursor) });
     const third = await list({ cursor: Number(second.cursor) });
     expect([...first.ids, ...second.ids, ...third.ids]).toEqual(
@@ -142,7 +145,7 @@ describe("list", () => {
     await propose(store, { kind: "submitSweep", ...asked, sweep });
     for (const index of [0, 1, 2]) await submitTrial(store, 1, index);
     const first = await list({ sweepId: 1, limit: 1 });
-    await cancelJob(contextOf(store), { jobId: 3, requestId: "cancel-1" }, "alice");
+    await cancelJob(contextOf(store), { jobId: 3, requestId: "cancel-1" }, caller("alice"));
     await propose(store, { kind: "resubmitSweep", at: NOW, requestId: "again-1", sweep: jobId(1) });
     await submitTrial(store, 1, 1);
     const second = await list({ sweepId: 1, cursor: Number(first.cursor) });
@@ -173,7 +176,7 @@ describe("an array", () => {
   it("is cancelled with all of its members", async () => {
     const array = await submit("request-1", `${JOB_FILE}\narray: 0-9`);
     const context = contextOf(store);
-    await cancelJob(context, { jobId: array, requestId: "cancel-1" }, "alice");
+    await cancelJob(context, { jobId: array, requestId: "cancel-1" }, caller("alice"));
     expect(await getJob(context, { jobId: array })).toMatchObject({
       state: "cancelled",
       reason: "10 cancelled; cancelled by alice",

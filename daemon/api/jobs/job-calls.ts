@@ -19,7 +19,7 @@ import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import type { NoteCheckpointReply } from "../../../proto/gen/gpumesh/v1/NoteCheckpointReply.ts";
 import type { NoteCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/NoteCheckpointRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
@@ -46,13 +46,13 @@ const LIST_BYTES_MAX = 3 * 1024 * 1024;
 export async function cancelJob(
   context: ApiContext,
   request: CancelJobRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<CancelJobReply> {
   const { requestId } = request;
   checkRequestId(requestId);
   const job = jobId(request.jobId);
   const store = storeOf(context);
-  const command = { kind: "cancelJob", at: context.now(), requestId, job, by: user } as const;
+  const command = { kind: "cancelJob", at: context.now(), requestId, job, by: user.name } as const;
   if (request.now === true && !supports(store.view(), "gracePeriod"))
     throw new CallError(
       status.FAILED_PRECONDITION,
@@ -101,12 +101,12 @@ export async function getJob(context: ApiContext, request: GetJobRequest__Output
 export async function listJobs(
   context: ApiContext,
   request: ListJobsRequest__Output,
-  user: string,
+  user: Principal,
   call?: Cancellable,
 ): Promise<ListJobsReply> {
   const store = await freshStore(context);
   const view = store.view();
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const limit = Math.min(request.limit > 0 ? request.limit : JOBS_LISTED_MAX, JOBS_LISTED_MAX);
   const matches = jobMatcher(view, request);
   const isListed = (one: JobRecord | JobArray): boolean => isSeen(one.spec.workspace) && matches(one);

@@ -13,7 +13,8 @@ import type { RemoveJobsReply } from "../../../proto/gen/gpumesh/v1/RemoveJobsRe
 import type { RemoveJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveJobsRequest.ts";
 import type { SettledJobsReply } from "../../../proto/gen/gpumesh/v1/SettledJobsReply.ts";
 import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsRequest.ts";
-import { seenBy, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
 import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
@@ -31,12 +32,12 @@ const TREES_MAX = 10_000;
 export async function findEndedJobs(
   context: ApiContext,
   { jobIds, endedBeforeMs, states }: FindEndedJobsRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<FindEndedJobsReply> {
   const view = (await freshStore(context)).view();
   const endedBefore = endedBeforeMs === 0 ? Infinity : endedBeforeMs;
   const found = removableJobs(view, { ids: jobIds.map(jobId), endedBefore, states });
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   if ("jobs" in found) {
     const seen = found.jobs.filter((id) => isSeen(workspaceOfJob(view, id)));
     return { jobIds: seen, users: seen.map((id) => findSubmitter(view, id) ?? "") };
@@ -49,7 +50,7 @@ export async function findEndedJobs(
 export async function removeJobs(
   context: ApiContext,
   { requestId, jobIds, onlyCount }: RemoveJobsRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<RemoveJobsReply> {
   const store = onlyCount ? await freshStore(context) : storeOf(context);
   if (jobIds.length > REMOVED_AT_ONCE_MAX)
@@ -73,7 +74,7 @@ export async function removeJobs(
         "jobs cannot be removed until all nodes have this version of gpumesh",
       );
     const jobs = jobIds.map(jobId);
-    await resultOf(store.propose({ kind: "removeJobs", at: context.now(), requestId, jobs, by }));
+    await resultOf(store.propose({ kind: "removeJobs", at: context.now(), requestId, jobs, by: by.name }));
   }
   const request = { jobIds, onlyCount, term: store.leadership().term };
   const held = await Promise.all(

@@ -10,7 +10,7 @@ import { memberId } from "../../../scheduler/model/job/job-array.ts";
 import type { ArrayShape, JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import { withLongestTime } from "../../../scheduler/model/pool/pool-rules.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
-import { isConfined } from "../../../scheduler/model/users/confinement.ts";
+import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
 import { describeExpiredUpload, retainedUntil } from "../../../scheduler/state/artifacts/retention.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
@@ -24,7 +24,7 @@ import { checkFeasibility, queue } from "./submit-calls.ts";
 export function resubmitJob(
   context: ApiContext,
   request: ResubmitJobRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<SubmitJobReply> {
   return rerun(context, request, user, (same) => same);
 }
@@ -33,7 +33,7 @@ export function resubmitJob(
 export function resumeJob(
   context: ApiContext,
   request: ResumeJobRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<SubmitJobReply> {
   return rerun(context, request, user, ({ deadline, ...same }, { id, spec }) => {
     needSupport(context, "resume", "resume a job");
@@ -70,7 +70,7 @@ function parseResumeArgs({ resumeArgs }: ResumeJobRequest__Output): Pick<JobSpec
 async function rerun(
   context: ApiContext,
   { requestId, jobId, failed }: ResubmitJobRequest__Output,
-  user: string,
+  user: Principal,
   adapt: (same: JobSpec, earlier: JobRecord) => JobSpec,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
@@ -133,12 +133,12 @@ function failedTasks(store: Store, id: number): Original {
 }
 
 /** Why a rerun would hand this user something of the job's submitter; null if it would not. */
-function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: string): string | null {
-  if (submittedBy === user) return null;
+function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: Principal): string | null {
+  if (submittedBy === user.name) return null;
   if (secretsIn(spec).some((secret) => !("kept" in secret))) return `has secrets of ${submittedBy}`;
   if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
-  const isPrivate = mesh?.userIsolation === true && isConfined(mesh, user);
+  const isPrivate = mesh?.userIsolation === true && isConfined(user);
   const use = (spec.code && "runs code") ?? (spec.items && "has items");
   return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
 }

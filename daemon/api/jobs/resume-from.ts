@@ -1,6 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { bucketUrl } from "../../../scheduler/model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { listExporters } from "../../../scheduler/state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -11,7 +12,7 @@ import { authorizeJobNeeds, mustBeOwn } from "../middleware/workspace-scope.ts";
 export async function resolveResumeFrom(
   context: ApiContext,
   { resumes }: JobSpec,
-  user: string,
+  user: Principal,
   isArray: boolean,
 ): Promise<Pick<JobSpec, "resumes">> {
   if (resumes === undefined) return {};
@@ -36,7 +37,7 @@ export async function resolveResumeFrom(
 export async function pinExportedCheckpoint(
   context: ApiContext,
   job: Pick<JobRecord, "requestId" | "spec">,
-  user: string,
+  user: Principal,
 ): Promise<Pick<JobSpec, "resumeBucket">> {
   const { resumeBucket: bucket } = job.spec;
   if (bucket === undefined) return {};

@@ -2,7 +2,16 @@ import { beforeEach, expect, it } from "vitest";
 import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
-import { contextOf, JOB_FILE, jobRequest, NOW, propose, storeOfMesh, submitTrial } from "../api.fixture.ts";
+import {
+  caller,
+  contextOf,
+  JOB_FILE,
+  jobRequest,
+  NOW,
+  propose,
+  storeOfMesh,
+  submitTrial,
+} from "../api.fixture.ts";
 import { cancelJob } from "./job-calls.ts";
 import { searchJobs } from "./search-jobs.ts";
 import { submitJob } from "./submit-calls.ts";
@@ -13,18 +22,19 @@ let store: MemoryStore;
 beforeEach(async () => {
   store = await storeOfMesh();
   const context = contextOf(store);
-  await submitJob(context, jobRequest("request-1", JOB_FILE), "alice");
-  await submitJob(context, jobRequest("request-2", JOB_FILE.replace("train", "eval")), "bob");
+  await submitJob(context, jobRequest("request-1", JOB_FILE), caller("alice"));
+  await submitJob(context, jobRequest("request-2", JOB_FILE.replace("train", "eval")), caller("bob"));
   const sweep = { name: "search", file: "", trials: 2, atOnce: 1 };
   await propose(store, { kind: "submitSweep", at: NOW, requestId: "request-3", submittedBy: "bob", sweep });
   await submitTrial(store, 3, 0);
-  await submitJob(context, jobRequest("request-4", `${JOB_FILE}array: 0-11999`), "alice");
-  for (const jobId of [2, 6]) await cancelJob(context, { jobId, requestId: `cancel-${jobId}` }, "bob");
+  await submitJob(context, jobRequest("request-4", `${JOB_FILE}array: 0-11999`), caller("alice"));
+  for (const jobId of [2, 6])
+    await cancelJob(context, { jobId, requestId: `cancel-${jobId}` }, caller("bob"));
 });
 
 function search(request: Partial<Search>): Promise<SearchJobsReply> {
   const all = { text: "", states: [], user: "", kind: "", arrayId: 0, sort: "", offset: 0, limit: 0 };
-  return searchJobs(contextOf(store), { ...all, ...request }, "alice");
+  return searchJobs(contextOf(store), { ...all, ...request }, caller("alice"));
 }
 
 it.each<[Partial<Search>, number[]]>([

@@ -3,12 +3,13 @@ import { status } from "@grpc/grpc-js";
 import type { JobSummary } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
 import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
-import { seenBy, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { describeSize } from "../../../scheduler/explain/turn.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { summarizeCommand } from "../../../scheduler/model/job/describe-command.ts";
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -40,7 +41,7 @@ const SORT_KEYS = new Map<string, (entry: Entry) => string | number>([
 export async function searchJobs(
   context: ApiContext,
   search: Search,
-  user: string,
+  user: Principal,
 ): Promise<SearchJobsReply> {
   const { arrayId, offset, limit, sort } = search;
   checkLimits(search);
@@ -104,8 +105,8 @@ function hasFailedItems(entry: Entry): boolean {
 }
 
 /** All filters but that of the state. */
-function matcher(view: StateView, search: Search, user: string): (entry: Entry) => boolean {
-  const isSeen = seenBy(view, user);
+function matcher(view: StateView, search: Search, user: Principal): (entry: Entry) => boolean {
+  const isSeen = seenBy(user);
   const words: readonly string[] = search.text.toLowerCase().match(/\S+/g) ?? [];
   const passes = filterMatcher(search.filter);
   return (entry) => {

@@ -8,6 +8,7 @@ import { unseal } from "../../security/sealing.ts";
 import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { StoreError } from "../../state-store/store.ts";
 import {
+  caller,
   contextOf,
   JOB_FILE,
   jobRequest,
@@ -28,7 +29,7 @@ beforeEach(async () => {
 });
 
 async function submit(requestId: string, jobFile = JOB_FILE): Promise<number> {
-  const reply = await submitJob(contextOf(store), jobRequest(requestId, jobFile), "alice");
+  const reply = await submitJob(contextOf(store), jobRequest(requestId, jobFile), caller("alice"));
   expect(reply.faults).toEqual([]);
   return Number(reply.jobId);
 }
@@ -77,7 +78,7 @@ describe("submit", () => {
 
   for (const jobFile of ["", "\0", "{", "a: [", "name: x", `name: ${"x".repeat(3_000_000)}`, "&a [*a, *a]"]) {
     it(`returns faults for the job file ${JSON.stringify(jobFile.slice(0, 20))}`, async () => {
-      const reply = await submitJob(contextOf(store), jobRequest("request-1", jobFile), "alice");
+      const reply = await submitJob(contextOf(store), jobRequest("request-1", jobFile), caller("alice"));
       expect(reply.jobId).toBe(0);
       expect(reply.faults?.length).toBeGreaterThan(0);
       expect(store.view().jobs.size).toBe(0);
@@ -85,7 +86,7 @@ describe("submit", () => {
   }
 
   it("refuses a job that the nodes could never run", async () => {
-    const reply = await submitJob(contextOf(store), jobRequest("request-1", wide), "alice");
+    const reply = await submitJob(contextOf(store), jobRequest("request-1", wide), caller("alice"));
     expect(reply.faults).toMatchObject([{ path: "nodeCount", found: "3" }]);
   });
 
@@ -96,7 +97,7 @@ describe("submit", () => {
       const deadline = new Date(NOW + hours * 3_600_000).toISOString().slice(0, 19);
       return jobRequest(`request-${hours}`, `${JOB_FILE}deadline: ${deadline}Z\n`);
     };
-    const replies = [-1, 1].map((hours) => submitJob(contextOf(store), request(hours), "alice"));
+    const replies = [-1, 1].map((hours) => submitJob(contextOf(store), request(hours), caller("alice")));
     expect(await Promise.all(replies)).toMatchObject([
       { jobId: 0, faults: [{ path: "deadline", found: "2023-11-14T21:13:20Z" }] },
       { jobId: 1, faults: [] },
@@ -107,7 +108,9 @@ describe("submit", () => {
     const barrier = vi
       .spyOn(store, "readBarrier")
       .mockRejectedValue(new StoreError("unavailable", "no quorum"));
-    await expect(submitJob(contextOf(store), jobRequest("request-1", wide), "alice")).rejects.toMatchObject({
+    await expect(
+      submitJob(contextOf(store), jobRequest("request-1", wide), caller("alice")),
+    ).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
     barrier.mockRestore();
@@ -118,10 +121,10 @@ describe("submit", () => {
     await propose(store, { kind: "admitNode", at: NOW, node: nodeId("two"), ...admission });
     expect(await submit("request-1", wide)).toBe(1);
     const later = contextOf(store, { now: () => NOW + 3_600_000 });
-    const reply = await submitJob(later, jobRequest("request-2", wide), "alice");
+    const reply = await submitJob(later, jobRequest("request-2", wide), caller("alice"));
     expect(reply.faults).toMatchObject([{ path: "nodeCount" }]);
     // An accepted job is not checked again.
-    expect(await submitJob(later, jobRequest("request-1", wide), "alice")).toMatchObject({
+    expect(await submitJob(later, jobRequest("request-1", wide), caller("alice"))).toMatchObject({
       jobId: 1,
     });
   });
@@ -140,7 +143,7 @@ describe("submit", () => {
     const [node = nodeId("none")] = store.view().cloud.machines.keys();
     const admission = { tokenId: "t1", secretHash: hashSecret(SECRET), requestId: "admit-two" };
     await propose(store, { kind: "admitNode", at: NOW, node, ...admission });
-    const reply = await submitJob(contextOf(store), jobRequest("request-1", wide), "alice");
+    const reply = await submitJob(contextOf(store), jobRequest("request-1", wide), caller("alice"));
     expect(reply.faults).toMatchObject([
       { path: "nodeCount", allowed: expect.stringMatching(/^at most 2: /) },
     ]);
@@ -148,10 +151,10 @@ describe("submit", () => {
 
   it("answers UNAVAILABLE while the mesh is being created", async () => {
     const request = jobRequest("request-1", JOB_FILE);
-    await expect(submitJob(contextOf(new MemoryStore()), request, "alice")).rejects.toMatchObject({
+    await expect(submitJob(contextOf(new MemoryStore()), request, caller("alice"))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
-    await expect(submitJob(contextOf(null), request, "alice")).rejects.toMatchObject({
+    await expect(submitJob(contextOf(null), request, caller("alice"))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
   });
@@ -162,7 +165,7 @@ describe("a job's secrets", () => {
   const request = { ...jobRequest("request-1", jobFile), secrets: { HF_TOKEN: "hunter3", KEY: "unused" } };
 
   it("are sealed before the job is queued, and only their names are shown", async () => {
-    await submitJob(contextOf(store), request, "alice");
+    await submitJob(contextOf(store), request, caller("alice"));
     const job = store.view().jobs.get(jobId(1));
     const key = store.view().mesh?.authority.privateKeyPem ?? "";
     const opened = job?.spec.secrets?.map((secret) =>
@@ -184,12 +187,12 @@ describe("a job's secrets", () => {
     const registry = "{image: i, credentials: {username: ann}}";
     const withLogin = `${JOB_FILE}containerSettings: {imageSourceRegistry: ${registry}}\n`;
     const secrets = { REGISTRY_PASSWORD: "hunter5" };
-    await submitJob(contextOf(store), { ...request, jobFile: withLogin, secrets }, "alice");
+    await submitJob(contextOf(store), { ...request, jobFile: withLogin, secrets }, caller("alice"));
     const { password } = store.view().jobs.get(jobId(1))?.spec.container?.login ?? {};
     const sealed = password !== undefined && "sealed" in password ? password.sealed : "";
     expect(unseal("", { owner: "request-1", name: REGISTRY_PASSWORD }, sealed)).toBe("hunter5");
     expect((await getJob(contextOf(store), { jobId: 1 })).specJson).toContain('"sealed":""');
-    const missing = await submitJob(contextOf(store), jobRequest("request-2", withLogin), "alice");
+    const missing = await submitJob(contextOf(store), jobRequest("request-2", withLogin), caller("alice"));
     expect(missing.faults).toMatchObject([{ path: REGISTRY_PASSWORD, found: "no secret REGISTRY_PASSWORD" }]);
   });
 
@@ -199,7 +202,7 @@ describe("a job's secrets", () => {
     const { faults } = await submitJob(
       contextOf(store),
       jobRequest("request-1", `${JOB_FILE}${volumes}`),
-      "alice",
+      caller("alice"),
     );
     expect(faults).toEqual([]);
     const { password } = store.view().jobs.get(jobId(1))?.spec.volumes?.[0] ?? {};
@@ -210,7 +213,7 @@ describe("a job's secrets", () => {
     const secrets = { KEY: "\0hunter4" };
     const files = [jobFile, `${JOB_FILE}secrets: [{name: KEY}]\n`];
     const replies = files.map((file) =>
-      submitJob(contextOf(store), { ...request, jobFile: file, secrets }, ""),
+      submitJob(contextOf(store), { ...request, jobFile: file, secrets }, caller("")),
     );
     expect((await Promise.all(replies)).map(({ faults }) => faults)).toEqual([
       [
@@ -240,7 +243,7 @@ describe("a submit of several jobs", () => {
   async function submitAll(
     jobs: readonly SubmitJobRequest__Output[],
   ): Promise<readonly [id: unknown, faults: readonly (string | undefined)[]][]> {
-    const reply = await submitJobs(contextOf(store), { jobs: [...jobs] }, "alice");
+    const reply = await submitJobs(contextOf(store), { jobs: [...jobs] }, caller("alice"));
     return (reply.jobs ?? []).map(({ jobId, faults = [] }) => [jobId, faults.map((fault) => fault.path)]);
   }
 

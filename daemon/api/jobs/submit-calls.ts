@@ -24,7 +24,7 @@ import {
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
 import { lookUpDefaults, priorityFaults, timeLimitFaults } from "../../../scheduler/model/pool/pool-rules.ts";
-import { isConfined, whyNotAs, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
+import { confine, confinementOf, whyNotAs } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { PutOfResource } from "../../../scheduler/model/resource.ts";
@@ -36,6 +36,7 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { SubmitJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsRequest.ts";
+import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { bucketFaults } from "../../../scheduler/state/files/exports.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -65,7 +66,7 @@ const REGISTRATION_MS_MAX = 60_000;
 export async function submitJob(
   context: ApiContext,
   request: SubmitJobRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<SubmitJobReply> {
   checkRequestId(request.requestId);
   const verdict = await validateJob(context, request, user);
@@ -81,7 +82,7 @@ export async function submitJob(
 export async function submitJobs(
   context: ApiContext,
   request: SubmitJobsRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<SubmitJobsReply> {
   checkBatch(request.jobs);
   const verdicts = await checkFeasibility(context, await parseAll(context, request.jobs, user), user);
@@ -117,7 +118,7 @@ export interface NamedJob {
 export async function submitNamed(
   context: ApiContext,
   { resource, place, ...asked }: NamedJob,
-  user: string,
+  user: Principal,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
   const [verdict] = await checkFeasibility(context, [await parse(context, request, user, place)], user);
@@ -156,7 +157,7 @@ function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
 export async function validateJob(
   context: ApiContext,
   request: SubmitJobRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<Verdict> {
   const [verdict] = await checkFeasibility(context, [await parse(context, request, user)], user);
   if (verdict === undefined) throw new Error("admission returned no result for a job");
@@ -166,7 +167,7 @@ export async function validateJob(
 async function parseAll(
   context: ApiContext,
   requests: readonly SubmitJobRequest__Output[],
-  user: string,
+  user: Principal,
 ): Promise<readonly Verdict[]> {
   const all: Verdict[] = [];
   let bytes = 0;
@@ -183,7 +184,7 @@ async function parseAll(
 async function parse(
   context: ApiContext,
   request: SubmitJobRequest__Output,
-  user: string,
+  user: Principal,
   place: Place = {},
 ): Promise<Verdict> {
   const { requestId, jobFile } = request;
@@ -194,8 +195,8 @@ async function parse(
   );
   if (parsed.kind === "faults") return parsed;
   // Jobs of a user with a role for one workspace belong there, unless they name another one.
-  const workspace = parsed.job.workspace === DEFAULT_WORKSPACE ? workspaceOf(mesh, user) : null;
-  const job = { ...withoutReferences(parsed.job), ...(workspace !== null && { workspace }), ...place };
+  const workspace = parsed.job.workspace === DEFAULT_WORKSPACE ? user.workspace : undefined;
+  const job = { ...withoutReferences(parsed.job), ...(workspace !== undefined && { workspace }), ...place };
   const unsupported = notSupportedYet(job);
   if (unsupported.length === 0) {
     const text = asked === "" ? (parsed.job.array ?? null) : asked;
@@ -261,7 +262,7 @@ export function codeOf(
 export async function checkFeasibility(
   context: ApiContext,
   parsed: readonly Verdict[],
-  user: string,
+  user: Principal,
 ): Promise<readonly Verdict[]> {
   const jobs = linkJobs(context, parsed);
   const first = await admitJobs(context, storeOf(context), jobs, user);
@@ -295,7 +296,7 @@ async function admitJobs(
   context: ApiContext,
   store: Store,
   jobs: readonly Verdict[],
-  user: string,
+  user: Principal,
 ): Promise<readonly Verdict[]> {
   const view = store.view();
   if (view.mesh === null)
@@ -329,7 +330,7 @@ async function admitJobs(
     const before = known.get(demand);
     if (before !== undefined) return before;
     if (known.size > 0) await nextTurn();
-    const faults = feasibility(view, spec, user);
+    const faults = feasibility(view, spec, user.name);
     known.set(demand, faults);
     return faults;
   };
@@ -344,7 +345,7 @@ async function admitJobs(
           ...(await inputFaults(store, listInputs(job.spec, job.links ?? []), user)),
           ...deadlineFaults(job.spec, now),
           ...timeLimitFaults(view.mesh, job.spec),
-          ...(isConfined(view.mesh, user) ? priorityFaults(view.mesh, job.spec) : []),
+          ...(isConfined(user) ? priorityFaults(view.mesh, job.spec) : []),
           ...bucketFaults(view, job.spec),
           ...missingSecrets(view, job.spec),
           ...missingDataSets(view, job.spec),
@@ -360,7 +361,7 @@ async function admitJobs(
 }
 
 /** Throws a CallError if the user may not run the job as the user that it names, or where it belongs. */
-export function checkRights(context: ApiContext, spec: JobSpec, user: string): void {
+export function checkRights(context: ApiContext, spec: JobSpec, user: Principal): void {
   const view = storeOf(context).view();
   const why = whyNotAs(view.mesh, user, spec);
   if (why !== null) throw new CallError(status.PERMISSION_DENIED, why);
@@ -372,16 +373,16 @@ export function checkRights(context: ApiContext, spec: JobSpec, user: string): v
 export async function queue(
   context: ApiContext,
   job: ParsedJob,
-  user: string,
+  user: Principal,
   resource?: PutOfResource,
 ): Promise<JobId> {
   const { requestId, spec, array, links } = job;
   checkRights(context, spec, user);
   const asked = {
     requestId,
-    spec,
+    spec: confine(spec, confinementOf(user)),
     ...(array === null ? {} : { array }),
-    submittedBy: user,
+    submittedBy: user.name,
     ...(resource && { resource }),
     ...(links && { links: links.map((link) => ({ ...link, source: link.source.requestId })) }),
   };

@@ -4,6 +4,7 @@ import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/Sub
 import { supports } from "../../../scheduler/model/format.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { uploadedEnvironment as uploadSchema } from "../../../scheduler/model/job/job-spec.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
@@ -29,7 +30,7 @@ export function submitterFacts(
   context: ApiContext,
   request: Pick<SubmitJobRequest__Output, keyof typeof submitterFactsSchema.shape>,
   { container, setup }: JobSpec,
-  user: string,
+  user: Principal,
 ): Pick<JobSpec, "git" | "pythonEnvironment" | "uploadedEnvironment"> {
   const parsed = submitterFactsSchema.safeParse(request);
   if (!parsed.success) {
@@ -50,6 +51,6 @@ export function submitterFacts(
   return {
     ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),
     ...(pythonEnvironment && !hasOwnEnvironment && { pythonEnvironment }),
-    ...(uploadedEnvironment && { uploadedEnvironment: { ...uploadedEnvironment, owner: user } }),
+    ...(uploadedEnvironment && { uploadedEnvironment: { ...uploadedEnvironment, owner: user.name } }),
   };
 }

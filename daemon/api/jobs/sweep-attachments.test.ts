@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
-import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { createSweep, resubmitSweep, stopSweep } from "./sweep-calls.ts";
 
 const code = { id: "1".repeat(64), bytes: 1, nodes: ["one"] };
@@ -11,7 +11,11 @@ const sweepFile =
 async function storeWithSweep(format: number) {
   const store = await storeOfMesh();
   await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
-  await createSweep(contextOf(store), { requestId: "request-1", secrets: {}, sweepFile, code }, "ann");
+  await createSweep(
+    contextOf(store),
+    { requestId: "request-1", secrets: {}, sweepFile, code },
+    caller("ann"),
+  );
   return store;
 }
 
@@ -23,9 +27,9 @@ it("keeps the code while trials are left, and continues no sweep without it", as
   const store = await storeWithSweep(3);
   const isKept = (): boolean => keepsContent(store.view(), "one", code.id, NOW + 2 * RETENTION_MS);
   expect(isKept()).toBe(true);
-  await stopSweep(contextOf(store), { requestId: "request-2", sweepId: 1 }, "ann");
+  await stopSweep(contextOf(store), { requestId: "request-2", sweepId: 1 }, caller("ann"));
   expect(isKept()).toBe(false);
   await expect(
-    resubmitSweep(contextOf(store), { requestId: "request-3", sweepId: 1 }, "ann"),
+    resubmitSweep(contextOf(store), { requestId: "request-3", sweepId: 1 }, caller("ann")),
   ).rejects.toThrow("the uploaded files of sweep 1 have expired");
 });

@@ -7,6 +7,7 @@ import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { storedContents } from "../../../scheduler/model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { describeExpiredUpload } from "../../../scheduler/state/artifacts/retention.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -19,7 +20,7 @@ export function sweepAttachments(
   context: ApiContext,
   request: CreateSweepRequest__Output,
   sweep: ParsedSweep,
-  user: string,
+  user: Principal,
 ): Sweep["attached"] {
   const first = sweep.trial(0);
   if (first.kind === "faults") return undefined;

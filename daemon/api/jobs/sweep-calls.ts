@@ -11,7 +11,6 @@ import {
 import { isPattern } from "../../../scheduler/model/metrics/output-reader.ts";
 import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { withSealed } from "../../../scheduler/model/secrets/secret.ts";
-import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { indexesOf } from "../../../scheduler/model/index-set.ts";
@@ -23,7 +22,7 @@ import type { ListSweepsReply } from "../../../proto/gen/gpumesh/v1/ListSweepsRe
 import type { ListSweepsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSweepsRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
-import { seenBy, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
@@ -34,6 +33,8 @@ import { checkUploadsKept, sweepAttachments, sweepSecrets } from "./sweep-attach
 import { checkRights, checkFeasibility } from "./submit-calls.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { confinementOf } from "../../../scheduler/model/users/confinement.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
 
 const SWEEPS_LISTED_MAX = 200;
@@ -43,12 +44,12 @@ type StateView = ReturnType<Store["view"]>;
 export async function createSweep(
   context: ApiContext,
   request: CreateSweepRequest__Output,
-  submittedBy: string,
+  submittedBy: Principal,
 ): Promise<SubmitJobReply> {
   const { sweepFile } = request;
   checkRequestId(request.requestId);
   const requestId = ownRequestId(storeOf(context).view(), request.requestId, submittedBy);
-  const kept = fileToKeep(sweepFile, workspaceOf(storeOf(context).view().mesh, submittedBy) ?? undefined);
+  const kept = fileToKeep(sweepFile, submittedBy.workspace);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
   const { file } = kept;
   const parsed = parseSweepFile(file);
@@ -66,7 +67,9 @@ export async function createSweep(
   if (parsed.hasLiterals) needSupport(context, "literalValues", "read literal or lower-case parameters");
   if (isPattern(rules.metric?.name ?? ""))
     needSupport(context, "metricPatterns", "read a metric by a regular expression");
-  const asked = { requestId, submittedBy, sweep: { name, file, trials, atOnce, ...rules, ...attached } };
+  const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
+  const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...rights };
+  const asked = { requestId, submittedBy: submittedBy.name, sweep };
   const result = await resultOf(
     storeOf(context).propose({ kind: "submitSweep", at: context.now(), ...asked }),
   );
@@ -76,10 +79,10 @@ export async function createSweep(
 }
 
 /** The CLI makes the id from the file, so two users may send the same. */
-function ownRequestId(view: StateView, requestId: string, user: string): string {
+function ownRequestId(view: StateView, requestId: string, user: Principal): string {
   const known = view.madeByRequest(requestId);
-  const maker = known === null ? user : view.sweeps.get(known)?.submittedBy;
-  return maker === user ? requestId : hash("sha256", `${user} ${requestId}`);
+  const maker = known === null ? user.name : view.sweeps.get(known)?.submittedBy;
+  return maker === user.name ? requestId : hash("sha256", `${user.name} ${requestId}`);
 }
 
 /**
@@ -93,7 +96,7 @@ async function faultsOfJobs(
     submittedBy,
     attached,
     secrets,
-  }: Pick<SweepRecord, "requestId" | "submittedBy" | "attached" | "secrets">,
+  }: Pick<SweepRecord, "requestId" | "attached" | "secrets"> & { readonly submittedBy: Principal },
   sweep: ParsedSweep,
 ): Promise<readonly Fault[]> {
   for (const index of sweep.trialsToCheck()) {
@@ -128,10 +131,10 @@ export async function getSweep(
 export async function listSweeps(
   context: ApiContext,
   { limit, cursor }: ListSweepsRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListSweepsReply> {
   const view = (await freshStore(context)).view();
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const left = [...view.sweeps.values()].filter(
     ({ id }) => (cursor === 0 || id < cursor) && isSeen(workspaceOfJob(view, id)),
   );
@@ -149,7 +152,7 @@ export async function listSweeps(
 export async function stopSweep(
   context: ApiContext,
   request: ChangeSweepRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<Sweep> {
   const remark = remarkOnLoss(storeOf(context).view(), by, jobId(request.sweepId), context.now());
   return { ...(await change(context, request, "stopSweep", by)), ...remark };
@@ -158,7 +161,7 @@ export async function stopSweep(
 export async function resubmitSweep(
   context: ApiContext,
   request: ChangeSweepRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<Sweep> {
   checkUploadsKept(context, findSweep((await freshStore(context)).view(), request.sweepId));
   return change(context, request, "resubmitSweep", by);
@@ -175,11 +178,11 @@ async function change(
   context: ApiContext,
   { requestId, sweepId }: ChangeSweepRequest__Output,
   kind: "stopSweep" | "resubmitSweep",
-  by: string,
+  by: Principal,
 ): Promise<Sweep> {
   checkRequestId(requestId);
   const sweep = jobId(sweepId);
-  await resultOf(storeOf(context).propose({ kind, at: context.now(), requestId, sweep, by }));
+  await resultOf(storeOf(context).propose({ kind, at: context.now(), requestId, sweep, by: by.name }));
   return getSweep(context, { sweepId });
 }
 

@@ -9,6 +9,7 @@ import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { rankCount, ranksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
+import type { Subject } from "../../../scheduler/model/users/principal.ts";
 import { channelErrorOf } from "../../mesh/tls/channels.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
@@ -35,7 +36,7 @@ export function openTunnel(
   peers: Peers,
   { node, attempt }: TunnelTarget,
   open: TunnelOpen__Output,
-  user: string,
+  user: Subject,
   call: TunnelCall,
 ): void {
   if (open.port !== undefined && (open.port < 1 || open.port > 65_535))
@@ -61,9 +62,9 @@ export function memberNamed(directory: Directory, name: string): string {
 }
 
 /** Throws a CallError unless this user, who is no operator of the mesh, may run commands in the job. */
-export function authorizeCommand({ id, specJson = "", submittedBy, isolated }: Job, user: string): void {
+export function authorizeCommand({ id, specJson = "", submittedBy, isolated }: Job, user: Subject): void {
   const { confined } = JSON.parse(specJson) as Partial<JobSpec>;
-  if (confined === true && (isolated !== true || submittedBy === user)) return;
+  if (confined === true && (isolated !== true || submittedBy === user.name)) return;
   const why =
     confined === true
       ? `job ${Number(id)} belongs to ${submittedBy}`

@@ -6,7 +6,7 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../../scheduler/model/job/job.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
-import { contextOf, JOB_FILE, jobRequest, NOW, propose, storeOfMesh, until } from "../api.fixture.ts";
+import { caller, contextOf, JOB_FILE, jobRequest, NOW, propose, storeOfMesh, until } from "../api.fixture.ts";
 import { submitJob } from "./submit-calls.ts";
 import { watchJob } from "./watch-job.ts";
 
@@ -36,7 +36,7 @@ let call: SlowCall;
 
 beforeEach(async () => {
   store = await storeOfMesh();
-  await submitJob(contextOf(store), jobRequest("request-1", JOB_FILE), "alice");
+  await submitJob(contextOf(store), jobRequest("request-1", JOB_FILE), caller("alice"));
   call = new SlowCall();
   // A watch uses only these parts of a call: the stream, the request and the flag `cancelled`.
   await watchJob(contextOf(store), call as unknown as ServerWritableStream<GetJobRequest__Output, Job>);

@@ -13,7 +13,11 @@ function refusedWith(details: string): Promise<unknown> {
     details,
     metadata,
   });
-  return new Forwarder(peers, () => "n1").unary({ metadata }, "ann", (...sent) => sent[3](error));
+  return new Forwarder(peers, () => "n1").unary(
+    { metadata },
+    { name: "ann", credential: { kind: "user" } },
+    (...sent) => sent[3](error),
+  );
 }
 
 it("a daemon that was removed sends its callers to another one", async () => {

@@ -9,6 +9,7 @@ import type {
 import { RETIRED_KEY } from "../../../runtime/certificate-chain.ts";
 import { pump } from "../../../runtime/streams.ts";
 import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
+import { credentialSchema, type Credential, type Subject } from "../../../scheduler/model/users/principal.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { saysRemoved } from "../../mesh/members/removed.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
@@ -18,6 +19,7 @@ import { CallError, callErrorOf } from "../../mesh/call-error.ts";
  * each other for the leader.
  */
 const FORWARDED_KEY = "gpumesh-forwarded-for";
+const CREDENTIAL_KEY = "gpumesh-forwarded-credential";
 const FORWARD_TIMEOUT_MS = 15_000;
 
 /** Forwards users' calls to the leader and names the user of each. */
@@ -32,7 +34,7 @@ export class Forwarder {
 
   unary<Reply>(
     call: { readonly metadata: Metadata },
-    user: string,
+    user: Subject,
     send: (api: ApiClient, metadata: Metadata, deadline: Date, done: Done<Reply>) => void,
   ): Promise<Reply> {
     const api = this.#leaderApi(call.metadata);
@@ -49,7 +51,7 @@ export class Forwarder {
 
   stream<Request, Reply>(
     call: ServerWritableStream<Request, Reply>,
-    user: string,
+    user: Subject,
     open: (api: ApiClient, metadata: Metadata) => ClientReadableStream<Reply>,
   ): void {
     relay(open(this.#leaderApi(call.metadata), forwardedFor(user)), call, errorOfLeader);
@@ -87,10 +89,17 @@ export function forwardedUser(metadata: Metadata): string | null {
   return typeof value === "string" ? value : null;
 }
 
+/** A daemon before format 6 forwards only the name in a certificate. It has refused the logins that it does not know. */
+export function forwardedCredential(metadata: Metadata): Credential {
+  const [text] = metadata.get(CREDENTIAL_KEY);
+  return text === undefined ? { kind: "admin" } : credentialSchema.parse(JSON.parse(String(text)));
+}
+
 /** The metadata of a call that a daemon makes for a user. */
-export function forwardedFor(user: string): Metadata {
+export function forwardedFor(user: Subject): Metadata {
   const metadata = new Metadata();
-  metadata.set(FORWARDED_KEY, user);
+  metadata.set(FORWARDED_KEY, user.name);
+  metadata.set(CREDENTIAL_KEY, JSON.stringify(user.credential));
   return metadata;
 }
 

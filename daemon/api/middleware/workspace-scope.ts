@@ -7,9 +7,9 @@ import {
   workspaceOfJob,
   type Thing,
 } from "../../../scheduler/admission/workspaces.ts";
-import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -20,14 +20,14 @@ type StateView = ReturnType<Store["view"]>;
 /** Throws a CallError if the request names a thing of another workspace than the user's, or changes a job that it may not. */
 export async function authorizeRequest(
   context: Pick<ApiContext, "store">,
-  user: string,
+  user: Principal,
   call: CallName,
   request: object,
 ): Promise<void> {
   const { scope, changesJobs } = declarationOf(call);
   const { mesh } = storeOf(context).view();
   const checksOwner = changesJobs === true && mesh?.ownJobsOnly === true;
-  if (typeof scope !== "object" || (workspaceOf(mesh, user) === null && !checksOwner)) return;
+  if (typeof scope !== "object" || (user.workspace === undefined && !checksOwner)) return;
   const view = (await freshStore(context)).view();
   const jobs = valuesIn(request, scope, "job").map(Number);
   mustBeOwn(view, user, [
@@ -38,11 +38,11 @@ export async function authorizeRequest(
 }
 
 /** The same for what the job needs. */
-export function authorizeJobNeeds(view: StateView, user: string, spec: JobSpec): void {
+export function authorizeJobNeeds(view: StateView, user: Principal, spec: JobSpec): void {
   mustBeOwn(view, user, thingsOf(view, spec));
 }
 
-export function mustBeOwn(view: StateView, user: string, things: Iterable<Thing>): void {
+export function mustBeOwn(view: StateView, user: Principal, things: Iterable<Thing>): void {
   const [why] = listForeign(view, user, things);
   if (why !== undefined) throw new CallError(status.PERMISSION_DENIED, why);
 }

@@ -4,6 +4,7 @@ import { nodeId } from "../../../scheduler/model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import {
+  caller,
   contextOf,
   JOB_FILE,
   jobRequest,
@@ -34,7 +35,7 @@ const request = {
   deadlineAfterMs: 60_000,
 };
 const drain = (change: Partial<typeof request> = {}) =>
-  drainNodes(contextOf(store), { ...request, ...change }, "alice");
+  drainNodes(contextOf(store), { ...request, ...change }, caller("alice"));
 
 it("drains several nodes in one call and returns their new state; resuming them undoes it", async () => {
   const { nodes } = await drain();
@@ -48,7 +49,7 @@ it("drains several nodes in one call and returns their new state; resuming them 
     { name: "two", ...drained },
     { name: "one", ...drained },
   ]);
-  await submitJob(contextOf(store), jobRequest("submit-1", JOB_FILE), "alice");
+  await submitJob(contextOf(store), jobRequest("submit-1", JOB_FILE), caller("alice"));
   expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({
     state: "queued",
     reason: expect.stringMatching(/one: drained since 2023-.* by alice: new fan; two: drained/) as string,
@@ -87,7 +88,7 @@ it.each([
 
 it("clears nodes for a reason, and shows who cleared them", async () => {
   const clear = (reason: string) =>
-    clearNodes(contextOf(store), { requestId: "request-1", nodes: ["two"], reason }, "alice");
+    clearNodes(contextOf(store), { requestId: "request-1", nodes: ["two"], reason }, caller("alice"));
   for (const reason of [" ", "x".repeat(501)])
     await expect(clear(reason)).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
   expect((await clear("new riser")).nodes).toMatchObject([

@@ -7,6 +7,7 @@ import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/Dr
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { ResumeNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeNodesRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
@@ -21,7 +22,7 @@ const DEADLINE_AFTER_MAX_MS = 30 * 24 * 3_600_000;
 export async function drainNodes(
   context: ApiContext,
   request: DrainNodesRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListNodesReply> {
   const { requestId, reason, deadlineAfterMs } = request;
   checkRequestId(requestId);
@@ -33,7 +34,7 @@ export async function drainNodes(
   const { nodes, ...pool } = nodesMeant(store, request);
   const at = context.now();
   const deadline = deadlineAfterMs === 0 ? null : at + deadlineAfterMs;
-  const asked = { requestId, nodes, by: user, reason, deadline, ...pool };
+  const asked = { requestId, nodes, by: user.name, reason, deadline, ...pool };
   await resultOf(store.propose({ kind: "drainNodes", at, ...asked }));
   return { nodes: asTheyAre(context, store, nodes) };
 }
@@ -53,7 +54,7 @@ export async function resumeNodes(
 export async function clearNodes(
   context: ApiContext,
   request: ClearNodesRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<ListNodesReply> {
   const { requestId, reason } = request;
   checkRequestId(requestId);
@@ -63,7 +64,9 @@ export async function clearNodes(
     );
   const store = await freshStore(context);
   const nodes = knownNodes(store, request.nodes);
-  await resultOf(store.propose({ kind: "clearNodes", at: context.now(), requestId, nodes, by, reason }));
+  await resultOf(
+    store.propose({ kind: "clearNodes", at: context.now(), requestId, nodes, by: by.name, reason }),
+  );
   return { nodes: asTheyAre(context, store, nodes) };
 }
 

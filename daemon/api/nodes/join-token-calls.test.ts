@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
-import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { createJoinToken, listJoinTokens, revokeJoinToken } from "./join-token-calls.ts";
 
 const requestId = "request-1";
@@ -18,7 +18,7 @@ async function newMesh(): ReturnType<typeof storeOfMesh> {
 describe("a join token", () => {
   it("is returned once it is committed, and is valid for the requested time", async () => {
     const store = await storeOfMesh();
-    const hour = await createJoinToken(contextOf(store), request, "alice");
+    const hour = await createJoinToken(contextOf(store), request, caller("alice"));
     const [, id = "", secret = ""] = hour.token?.split("/") ?? [];
     expect(hour.expiresAtMs).toBe(NOW + 3_600_000);
     expect(store.view().tokens.get(id)).toEqual({
@@ -34,7 +34,7 @@ describe("a join token", () => {
       pin: "sha256//x=",
     });
     const context = { ...contextOf(await storeOfMesh()), installer };
-    const { token, joinLine } = await createJoinToken(context, request, "alice");
+    const { token, joinLine } = await createJoinToken(context, request, caller("alice"));
     expect(joinLine).toBe(
       `curl -fsSk --pinnedpubkey 'sha256//x=' https://10.0.0.4:7481/install | sudo sh -s -- join ${token}`,
     );
@@ -46,7 +46,7 @@ describe("a join token", () => {
       createJoinToken(
         contextOf(store, { now: () => now }),
         { ...request, validMs: 60_000, requestId: id },
-        user,
+        caller(user),
       );
     const first = await make("alice", requestId);
     expect(await make("alice", requestId, NOW + 1_000)).toEqual(first);
@@ -65,16 +65,16 @@ describe("a join token", () => {
     { node: "Node_1" },
   ])("is refused for %j", async (change) => {
     const store = await newMesh();
-    await expect(createJoinToken(contextOf(store), { ...request, ...change }, "alice")).rejects.toMatchObject(
-      { code: status.INVALID_ARGUMENT },
-    );
+    await expect(
+      createJoinToken(contextOf(store), { ...request, ...change }, caller("alice")),
+    ).rejects.toMatchObject({ code: status.INVALID_ARGUMENT });
     expect([...store.view().tokens.keys()]).toEqual(["t1"]);
   });
 
   it("is not returned by a daemon that does not lead", async () => {
     const store = await storeOfMesh();
     store.setLeader(2);
-    await expect(createJoinToken(contextOf(store), request, "alice")).rejects.toMatchObject({
+    await expect(createJoinToken(contextOf(store), request, caller("alice"))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
   });
@@ -82,10 +82,12 @@ describe("a join token", () => {
   it("has terms only once all nodes know them", async () => {
     const context = contextOf(await storeOfMesh());
     const wanted = { ...request, uses: 1 };
-    await expect(createJoinToken(context, wanted, "alice")).rejects.toThrow(
+    await expect(createJoinToken(context, wanted, caller("alice"))).rejects.toThrow(
       /until all nodes have this version/,
     );
-    await expect(revokeJoinToken(context, { id: "t1" }, "alice")).rejects.toThrow(/cannot be revoked until/);
+    await expect(revokeJoinToken(context, { id: "t1" }, caller("alice"))).rejects.toThrow(
+      /cannot be revoked until/,
+    );
   });
 
   it("is listed with its terms until it is revoked, has expired or is used up", async () => {
@@ -95,7 +97,7 @@ describe("a join token", () => {
     const listed = async (): Promise<unknown[]> =>
       ((await listJoinTokens(context, {})).tokens ?? []).filter(({ id }) => id !== "t1");
     const terms = { pool: "a100", spot: true, uses: 1, node: "gpu-7" };
-    const { token = "", kept } = await createJoinToken(context, { ...request, ...terms }, "alice");
+    const { token = "", kept } = await createJoinToken(context, { ...request, ...terms }, caller("alice"));
     const [, id = "", secret = ""] = token.split("/");
     expect(kept).toEqual({ id, ...terms, used: 0, madeBy: "alice", expiresAtMs: NOW + 3_600_000 });
     expect(await listed()).toEqual([kept]);
@@ -109,14 +111,14 @@ describe("a join token", () => {
     });
     expect(await listed()).toEqual([]);
 
-    const other = await createJoinToken(context, { ...request, requestId: "request-2" }, "alice");
+    const other = await createJoinToken(context, { ...request, requestId: "request-2" }, caller("alice"));
     expect(await listed()).toEqual([other.kept]);
     now += 3_600_000;
     expect(await listed()).toEqual([]);
     now = NOW;
-    await revokeJoinToken(context, { id: other.kept?.id ?? "" }, "bob");
+    await revokeJoinToken(context, { id: other.kept?.id ?? "" }, caller("bob"));
     expect(await listed()).toEqual([]);
-    await expect(revokeJoinToken(context, { id: "none" }, "bob")).rejects.toMatchObject({
+    await expect(revokeJoinToken(context, { id: "none" }, caller("bob"))).rejects.toMatchObject({
       code: status.NOT_FOUND,
     });
   });

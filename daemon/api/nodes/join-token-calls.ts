@@ -14,6 +14,7 @@ import type { ListJoinTokensReply } from "../../../proto/gen/gpumesh/v1/ListJoin
 import type { ListJoinTokensRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJoinTokensRequest.ts";
 import type { RevokeJoinTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeJoinTokenReply.ts";
 import type { RevokeJoinTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeJoinTokenRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { joinLine } from "../../installer/join-line.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
@@ -29,7 +30,7 @@ const USES_MAX = 10_000;
 export async function createJoinToken(
   context: ApiContext,
   request: CreateJoinTokenRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<CreateJoinTokenReply> {
   const { requestId } = request;
   checkRequestId(requestId);
@@ -41,10 +42,10 @@ export async function createJoinToken(
   const isNew = knowsTerms(store);
   if (!isNew && Object.keys(asked).length > 0)
     throw tooOld("have a pool, a node, a number of uses or --spot");
-  const { id, secret } = tokenOfRequest(authorityKeyOf(store), { user, requestId });
+  const { id, secret } = tokenOfRequest(authorityKeyOf(store), { user: user.name, requestId });
   const at = context.now();
   const expiresAt = at + validMs;
-  const terms = isNew ? { terms: { ...asked, by: user } } : {};
+  const terms = isNew ? { terms: { ...asked, by: user.name } } : {};
   const command = {
     kind: "addJoinToken",
     at,
@@ -81,11 +82,11 @@ export async function listJoinTokens(
 export async function revokeJoinToken(
   context: ApiContext,
   { id }: RevokeJoinTokenRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<RevokeJoinTokenReply> {
   const store = await freshStore(context);
   if (!knowsTerms(store)) throw tooOld("be revoked");
-  await resultOf(store.propose({ kind: "revokeJoinToken", at: context.now(), id, by }));
+  await resultOf(store.propose({ kind: "revokeJoinToken", at: context.now(), id, by: by.name }));
   return {};
 }
 

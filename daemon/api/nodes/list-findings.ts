@@ -14,6 +14,7 @@ import { riskFindings } from "../../../scheduler/explain/findings/risks.ts";
 import { reportStorage, storageFindings } from "../../../scheduler/explain/storage.ts";
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
@@ -51,7 +52,7 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
     async listFindings(
       context: ApiContext,
       request: ListFindingsRequest__Output,
-      user: string,
+      user: Principal,
     ): Promise<ListFindingsReply> {
       const { members = [], doing = "" } = await listVoters(context, request, user);
       const visibility = Visibility.forUser(storeOf(context).view(), user);

@@ -5,6 +5,7 @@ import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
 import { Directory } from "../../mesh/members/directory.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import {
+  caller,
   contextOf,
   JOB_FILE,
   jobRequest,
@@ -27,7 +28,7 @@ describe("the mesh", () => {
       { name: "one", number: 1, address: "one:7480", raftRole: "voter" },
     ]);
     const context = contextOf(store, { directory });
-    expect(await getMesh(context, {}, "alice")).toMatchObject({
+    expect(await getMesh(context, {}, caller("alice"))).toMatchObject({
       id: "mesh-1",
       leader: "one",
       term: 1,
@@ -36,7 +37,7 @@ describe("the mesh", () => {
       slots: 4,
       role: "owner",
     });
-    const { nodes } = await listNodes(context, allNodes, "alice");
+    const { nodes } = await listNodes(context, allNodes, caller("alice"));
     expect(nodes).toMatchObject([{ name: "one", state: "idle", leader: true, raftRole: "voter", slots: 4 }]);
   });
 
@@ -70,8 +71,8 @@ describe("the mesh", () => {
       reason: "no renewal",
     });
     const jobFile = `${JOB_FILE}gpusPerNode: 1\n`;
-    await submitJob(contextOf(store), jobRequest(requestId, jobFile), "alice");
-    await submitJob(contextOf(store), { ...jobRequest("request-2", jobFile), array: "1-3" }, "alice");
+    await submitJob(contextOf(store), jobRequest(requestId, jobFile), caller("alice"));
+    await submitJob(contextOf(store), { ...jobRequest("request-2", jobFile), array: "1-3" }, caller("alice"));
     await propose(store, {
       kind: "placeGang",
       at: NOW,
@@ -80,7 +81,7 @@ describe("the mesh", () => {
       parts: [{ node: two.id, session: two.session, placeable: two.placeable, gpus: ["GPU-1"], slots: 1 }],
       launch: { rendezvousPort: 29_400, token: "secret" },
     });
-    expect(await getMesh(contextOf(store), {}, "alice")).toMatchObject({
+    expect(await getMesh(contextOf(store), {}, caller("alice"))).toMatchObject({
       nodesByState: { busy: 1, idle: 1, joining: 1, lost: 1 },
       jobsByState: { queued: 3, starting: 1 },
       gpus: 2,
@@ -104,23 +105,25 @@ describe("the mesh", () => {
       const { nodes = [], cursor: next } = await listNodes(
         contextOf(store),
         { ...allNodes, cursor },
-        "alice",
+        caller("alice"),
       );
       listed.push(...nodes.map(({ name }) => name));
       cursor = Number(next);
     } while (cursor !== 0);
     expect(listed).toEqual(["one", ...names]);
-    const named = await listNodes(contextOf(store), { ...allNodes, name: "node-7" }, "alice");
+    const named = await listNodes(contextOf(store), { ...allNodes, name: "node-7" }, caller("alice"));
     expect(named).toMatchObject({ nodes: [{ name: "node-7" }], cursor: 0 });
-    const ofPool = await listNodes(contextOf(store), { ...allNodes, pool: "default" }, "alice");
+    const ofPool = await listNodes(contextOf(store), { ...allNodes, pool: "default" }, caller("alice"));
     expect(ofPool).toMatchObject({ nodes: [{ name: "one" }], cursor: 0 });
   });
 
   it("is not shown without a confirmed round", async () => {
     const store = await storeOfMesh();
     store.setLeader(null);
-    await expect(getMesh(contextOf(store), {}, "alice")).rejects.toMatchObject({ code: status.UNAVAILABLE });
-    await expect(listNodes(contextOf(store), allNodes, "alice")).rejects.toMatchObject({
+    await expect(getMesh(contextOf(store), {}, caller("alice"))).rejects.toMatchObject({
+      code: status.UNAVAILABLE,
+    });
+    await expect(listNodes(contextOf(store), allNodes, caller("alice"))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
   });

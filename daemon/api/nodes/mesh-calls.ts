@@ -2,14 +2,14 @@ import type { GetMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/GetMe
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { ListNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListNodesRequest.ts";
 import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
-import { accessOf } from "../../mesh/members/users.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore, storeOf } from "../api-context.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { presentGpuActivity } from "./gpu-activity.ts";
 import { presentRisks } from "./present-risks.ts";
 
@@ -19,7 +19,7 @@ const NODES_LISTED_MAX = 200;
 export async function listNodes(
   context: ApiContext,
   { cursor, name, pool, state = "" }: ListNodesRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListNodesReply> {
   const view = (await freshStore(context)).view();
   const consensus = consensusOf(context);
@@ -45,14 +45,14 @@ export async function listNodes(
 export async function getMesh(
   context: ApiContext,
   _request: GetMeshRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<Mesh> {
   const view = (await freshStore(context)).view();
   return {
     ...presentMesh(view, consensusOf(context), context.version, Visibility.forUser(view, user)),
-    ...accessOf(context.directory.people(), { name: user }),
+    ...defined({ role: user.role, workspace: user.workspace }),
     ...presentRisks(view, context, user),
-    gpuActivity: presentGpuActivity(view.activeJobs(), context, seenBy(view, user)),
+    gpuActivity: presentGpuActivity(view.activeJobs(), context, seenBy(user)),
   };
 }
 

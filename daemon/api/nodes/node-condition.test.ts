@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Command } from "../../../scheduler/model/command.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
-import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { listNodes } from "./mesh-calls.ts";
 
 const one = nodeId("one");
@@ -39,7 +39,7 @@ it("shows the most important state of a node, and the reason", async () => {
   const standingAfter = async (command: Command): Promise<string> => {
     await propose(store, command);
     const [node] =
-      (await listNodes(contextOf(store), { cursor: 0, name: "", pool: "" }, "alice")).nodes ?? [];
+      (await listNodes(contextOf(store), { cursor: 0, name: "", pool: "" }, caller("alice"))).nodes ?? [];
     return `${node?.state}: ${node?.reason}`;
   };
   expect(await standingAfter(registerWith())).toBe("idle: ");

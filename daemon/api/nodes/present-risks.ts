@@ -1,7 +1,7 @@
 import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import type { MeshPicture } from "../../../scheduler/explain/examine-mesh.ts";
 import { countConfined } from "../../../scheduler/model/users/confinement.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 import { idleJobs } from "../jobs/idle-jobs.ts";
@@ -11,9 +11,9 @@ const IDLE_JOBS_MAX = 100;
 export function presentRisks(
   view: StateView,
   context: ApiContext,
-  user: string,
+  user: Principal,
 ): Mesh & MeshPicture["status"] {
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const idle = idleJobs(view.activeJobs(), context.activityOf)
     .filter(({ job }) => isSeen(job.spec.workspace))
     .map(({ job: { id, spec, submittedBy }, gpus, since }) => {

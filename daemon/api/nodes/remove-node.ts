@@ -6,6 +6,7 @@ import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
 import type { RemoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { Verdict } from "../../../scheduler/model/verdict.ts";
 import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
 import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
@@ -24,7 +25,7 @@ import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
 export async function removeNode(
   context: ApiContext,
   { requestId, node: name, atOnce }: RemoveNodeRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<RemoveNodeReply> {
   checkRequestId(requestId);
   const at = await votersAtHand(context);
@@ -52,7 +53,7 @@ export async function removeNode(
       throw refused(
         `cannot remove ${id}: it does not answer, and ${verdict.why}. Start the node, or add --now to accept the loss`,
       );
-    const command = { kind: "removeNode", at: context.now(), requestId, node: id, by } as const;
+    const command = { kind: "removeNode", at: context.now(), requestId, node: id, by: by.name } as const;
     await resultOf(storeOf(context).propose(atOnce ? { ...command, atOnce } : command));
   }
   const record = at.view.nodes.get(id);

@@ -4,6 +4,7 @@ import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import {
+  caller,
   contextOf,
   JOB_FILE,
   jobRequest,
@@ -32,7 +33,7 @@ const request = {
   reason: "paper",
 };
 const reserve = (change: Partial<typeof request> = {}) =>
-  reserveNodes(contextOf(store), { ...request, ...change }, "ada");
+  reserveNodes(contextOf(store), { ...request, ...change }, caller("ada"));
 
 it("reserves nodes from now on and returns their new state; releasing them undoes it", async () => {
   const reservation = {
@@ -58,7 +59,7 @@ it("remarks that a reservation leaves no node for others, and for whom it is", a
 });
 
 it("remarks which names are unknown: those that neither ask now nor have submitted a job", async () => {
-  await submitJob(contextOf(store), jobRequest("request-j", JOB_FILE), "alice");
+  await submitJob(contextOf(store), jobRequest("request-j", JOB_FILE), caller("alice"));
   const known = { forWhom: ["ada", "alice", "workspace:default"] };
   const none = "no unreserved node is left for other users' jobs";
   expect((await reserve(known)).remarks).toEqual([none]);

@@ -5,6 +5,7 @@ import { NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { ReleaseNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReleaseNodesRequest.ts";
 import type { ReserveNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReserveNodesRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -18,7 +19,7 @@ const AHEAD_MAX_MS = 366 * 24 * 3_600_000;
 export async function reserveNodes(
   context: ApiContext,
   request: ReserveNodesRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListNodesReply> {
   const { requestId, reason, fromMs, untilMs: until } = request;
   const at = context.now();
@@ -39,9 +40,9 @@ export async function reserveNodes(
     );
   const store = await freshStore(context);
   const nodes = knownNodes(store, request.nodes);
-  const reservation = { forWhom, from, until, by: user, reason };
+  const reservation = { forWhom, from, until, by: user.name, reason };
   const seen = usersIn(store.view());
-  const strangers = forWhom.filter((name) => name !== user && !seen.has(name));
+  const strangers = forWhom.filter((name) => name !== user.name && !seen.has(name));
   const leavesNone = !hasOpenNode(store.view(), new Set(nodes));
   await resultOf(store.propose({ kind: "reserveNodes", at, requestId, nodes, ...reservation }));
   const remarks = [

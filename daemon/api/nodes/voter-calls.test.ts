@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
-import { contextOf, machine, NOW, propose, SECRET, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, machine, NOW, propose, SECRET, storeOfMesh } from "../api.fixture.ts";
 import { configureMesh, listVoters, setVote, transferLeader } from "./voter-calls.ts";
 
 let store: MemoryStore;
@@ -24,7 +24,7 @@ const vote = (node: string, wish: string, requestId = "request-1") =>
 describe("the voters", () => {
   it("are shown as the leader sees them, with its next step", async () => {
     await store.changeMembers([{ kind: "remove", member: 3 }]);
-    const shown = await listVoters(contextOf(store), {}, "alice");
+    const shown = await listVoters(contextOf(store), {}, caller("alice"));
     expect(shown).toMatchObject({
       members: [
         { name: "one", number: 1, role: "voter", leader: true, behind: 0, silentMs: 0, wish: "automatic" },
@@ -40,7 +40,7 @@ describe("the voters", () => {
 
   it("are not shown without a confirmed round", async () => {
     store.setLeader(null);
-    await expect(listVoters(contextOf(store), {}, "alice")).rejects.toMatchObject({
+    await expect(listVoters(contextOf(store), {}, caller("alice"))).rejects.toMatchObject({
       code: status.UNAVAILABLE,
     });
   });

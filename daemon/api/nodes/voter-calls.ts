@@ -21,6 +21,7 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { NODE_TIMEOUT_SECONDS_MAX } from "../../../scheduler/model/job/pause.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 
 const REPLACE_AFTER_MIN_MS = 1_000;
 const REPLACE_AFTER_MAX_MS = 30 * 24 * 3_600_000;
@@ -29,7 +30,7 @@ const WISHES = ["automatic", "preferred", "barred"] as const;
 export async function listVoters(
   context: ApiContext,
   _request: ListVotersRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListVotersReply> {
   const at = await votersAtHand(context);
   const { view, members, lastIndex, leader } = at;

@@ -4,7 +4,7 @@ import type { PlanScaling } from "../../../scheduler/explain/decision.ts";
 import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
-import { contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { planPoolBy } from "./scaling-plan-calls.ts";
 import { changePool, createPool, deletePool } from "./plan-calls.ts";
 import { drainNodes, resumeNodes } from "../nodes/drain-calls.ts";
@@ -57,7 +57,7 @@ it("makes no pool before all nodes know what it is", async () => {
   await create(shape);
   await expect(create(shape, "create-again")).rejects.toThrow("pool cloud exists");
   await changePool(context, { requestId: "resize-cloud", pool: "cloud", change: { dedicatedMost: 3 } });
-  const { pools = [] } = await listPools(context, {}, "ann");
+  const { pools = [] } = await listPools(context, {}, caller("ann"));
   const plan = { provider: "local", cpus: 4, dedicatedLeast: 0, dedicatedMost: 3, spotMost: 0 };
   expect(pools.find(({ name }) => name === "cloud")).toMatchObject({ nodes: 0, plan, trouble: "" });
   await deletePool(context, { requestId: "delete-cloud", pool: "cloud", atOnce: false });
@@ -108,7 +108,11 @@ it("asks what the pool would make for a job file, and whether the job runs there
       azure: null,
       code: null,
     };
-    return planPoolBy(planScaling)(context, { pool: "cloud", job: job === null ? null : request }, "alice");
+    return planPoolBy(planScaling)(
+      context,
+      { pool: "cloud", job: job === null ? null : request },
+      caller("alice"),
+    );
   };
   const job = { nodeCount: 1, customToolkitSettings: { commandLine: "hostname" } };
   const order = { name: "", spot: true, action: "order", atMs: 0, reason: "needed" };
@@ -125,24 +129,24 @@ it("drains a pool that has no nodes yet, and says so until users resume it", asy
   await useFormat(2);
   await create(shape);
   const drain = { requestId: "drain-cloud", nodes: [], reason: "budget", deadlineAfterMs: 0 };
-  await drainNodes(context, { ...drain, pool: "cloud" }, "alice");
+  await drainNodes(context, { ...drain, pool: "cloud" }, caller("alice"));
   const trouble = async (): Promise<string | undefined> =>
-    (await listPools(context, {}, "ann")).pools?.find(({ name }) => name === "cloud")?.trouble;
+    (await listPools(context, {}, caller("ann"))).pools?.find(({ name }) => name === "cloud")?.trouble;
   expect(await trouble()).toBe(
     "pool cloud was drained by alice: budget; to resume it: gpumesh pool resume cloud",
   );
   await resumeNodes(context, { requestId: "resume-cloud", nodes: [], pool: "cloud" });
   expect(await trouble()).toBe("");
   const unknown = { ...drain, requestId: "drain-clod", pool: "clod" };
-  await expect(drainNodes(context, unknown, "alice")).rejects.toThrow("did you mean cloud?");
+  await expect(drainNodes(context, unknown, caller("alice"))).rejects.toThrow("did you mean cloud?");
   const both = { ...drain, requestId: "drain-both", nodes: ["one"], pool: "cloud" };
-  await expect(drainNodes(context, both, "alice")).rejects.toThrow("give nodes or a pool, not both");
+  await expect(drainNodes(context, both, caller("alice"))).rejects.toThrow("give nodes or a pool, not both");
 });
 
 it("sets the order of a pool's queue once all nodes know what that is", async () => {
   const set = (poolFile: string, requestId: string): Promise<unknown> =>
-    setPool(context, { requestId, pool: "default", poolFile }, "root");
-  const order = async (): Promise<unknown> => (await listPools(context, {}, "ann")).pools?.[0]?.order;
+    setPool(context, { requestId, pool: "default", poolFile }, caller("root"));
+  const order = async (): Promise<unknown> => (await listPools(context, {}, caller("ann"))).pools?.[0]?.order;
   await expect(set("order: need", "too-early")).rejects.toThrow("cannot choose the order of a queue");
   expect(await order()).toBe("arrival");
   await useFormat(2);

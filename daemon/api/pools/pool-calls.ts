@@ -9,9 +9,8 @@ import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsRepl
 import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
 import type { SetPoolReply } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
 import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPoolRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
-import { hasMeshRole } from "../../../scheduler/model/users/confinement.ts";
 import { allowsIdentity, identityFault } from "../../../scheduler/model/pool/cloud-identity.ts";
+import { hasMeshRole, seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { ApiContext } from "../api-context.ts";
 import { presentPlan } from "./plan-calls.ts";
@@ -21,7 +20,7 @@ import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
 export async function setPool(
   context: ApiContext,
   { requestId, pool, poolFile }: SetPoolRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<SetPoolReply> {
   checkRequestId(requestId);
   checkName(pool);
@@ -38,7 +37,7 @@ export async function setPool(
   const hasIdentity = settings.jobSettings?.cloudIdentity === true;
   if (hasIdentity || settings.volumes?.some(({ kind }) => kind === "gcs"))
     needSupport(context, "buckets", "use gs:// or a cloud identity");
-  if (hasIdentity && !allowsIdentity(mesh, pool) && !hasMeshRole(mesh, user, "owner"))
+  if (hasIdentity && !allowsIdentity(mesh, pool) && !hasMeshRole(user, "owner"))
     throw new CallError(status.PERMISSION_DENIED, "only an owner can turn on cloudIdentity");
   if (!hasIdentity && settings.volumes?.some(({ identity }) => identity))
     return { faults: [identityFault(pool)] };
@@ -60,11 +59,11 @@ export async function setPool(
 export async function listPools(
   context: ApiContext,
   _request: ListPoolsRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListPoolsReply> {
   const view = (await freshStore(context)).view();
   const { mesh, nodes, cloud } = view;
-  const isSeen = seenBy({ mesh }, user);
+  const isSeen = seenBy(user);
   const members = new Map<PoolId, NodeRecord[]>();
   for (const name of [...Object.keys(mesh?.pools ?? {}), ...cloud.plans.keys()])
     members.set(poolId(name), []);

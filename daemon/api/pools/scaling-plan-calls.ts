@@ -7,6 +7,7 @@ import { alternativesOf } from "../../../scheduler/model/job/alternatives.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -18,7 +19,7 @@ const MEMBERS_MAX = 1_000;
 
 export const planPoolBy =
   (planScaling: PlanScaling) =>
-  async (context: ApiContext, request: PlanPoolRequest__Output, user: string): Promise<PlanPoolReply> => {
+  async (context: ApiContext, request: PlanPoolRequest__Output, user: Principal): Promise<PlanPoolReply> => {
     const store = await storeWithPlans(context);
     const plan = planNamed(store, request.pool, Visibility.forUser(store.view(), user));
     const now = context.now();
@@ -28,7 +29,7 @@ export const planPoolBy =
     const supposed: JobRecord[] = [];
     if (verdict !== null) {
       const { array, spec } = verdict;
-      const first = asSubmitted(view, spec, user, now);
+      const first = asSubmitted(view, spec, user.name, now);
       if (!alternativesOf(first).some((job) => job.spec.pool === plan.pool))
         throw new CallError(
           status.INVALID_ARGUMENT,

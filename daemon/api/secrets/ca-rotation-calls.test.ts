@@ -7,6 +7,7 @@ import { KEPT_OWNER, ownerOfJob, SUBSCRIPTION_OWNER, unseal, unsealInMesh } from
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { authorityKeyOf, type ApiContext } from "../api-context.ts";
 import {
+  caller,
   contextOf,
   JOB_FILE,
   jobRequest,
@@ -31,8 +32,9 @@ beforeEach(async () => {
   context = contextOf(store);
 });
 
-const begin = (number = 1) => beginCaRotation(context, { number }, "ann");
-const finish = (number = 1, force = false) => finishCaRotation(context, { number, force }, "ann");
+const begin = (number = 1) => beginCaRotation(context, { number }, caller("ann", store));
+const finish = (number = 1, force = false) =>
+  finishCaRotation(context, { number, force }, caller("ann", store));
 const records = (): string => JSON.stringify([...recordsOf(store.view())]);
 
 function certify(number = 1): Promise<void> {
@@ -62,11 +64,15 @@ function addApiToken(name: string): Promise<void> {
 
 it("seals every value again, also more than one command holds, and opens them at each stage", async () => {
   const [own, place] = ["x".repeat(16_000), "https://hooks.example/key"];
-  await setSecret(context, { requestId: "secret-set", name: "team", value: "kept", workspace: "" }, "ann");
+  await setSecret(
+    context,
+    { requestId: "secret-set", name: "team", value: "kept", workspace: "" },
+    caller("ann", store),
+  );
   await setSubscription(
     context,
     { requestId: "subscribe", name: "hook", on: ["job.failed"], user: "", way: "webhook", place },
-    "ann",
+    caller("ann", store),
   );
   const file = `${JOB_FILE}secrets: {TEAM: {secret: team}, OWN: null}\n`;
   for (let nth = 1; nth <= 30; nth += 1) {
@@ -75,7 +81,7 @@ it("seals every value again, also more than one command holds, and opens them at
       secrets: { OWN: own },
       array: nth === 30 ? "0-3" : "",
     };
-    expect((await submitJob(context, request, "ann")).faults).toEqual([]);
+    expect((await submitJob(context, request, caller("ann", store))).faults).toEqual([]);
   }
   for (const job of [jobId(1), jobId(31)])
     await propose(store, { kind: "cancelJob", at: NOW, requestId: `cancel-${job}`, job, by: "ann" });
@@ -120,7 +126,7 @@ it("locks out users and old tokens only by force, and a voter never", async () =
   await addApiToken("old");
   await begin();
   await addApiToken("new");
-  const { pending } = await getCaRotation(context, {}, "ann");
+  const { pending } = await getCaRotation(context, {}, caller("ann", store));
   expect(pending.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
     "node one",
     "user ann",

@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { BeginCaRotationRequest__Output } from "../../../proto/gen/gpumesh/v1/BeginCaRotationRequest.ts";
 import type { CaRotation__Output as CaRotation } from "../../../proto/gen/gpumesh/v1/CaRotation.ts";
 import type { FinishCaRotationRequest__Output } from "../../../proto/gen/gpumesh/v1/FinishCaRotationRequest.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import {
   certifiedUsers,
   pendingInRotation,
@@ -20,7 +21,7 @@ import { resealSecrets } from "./reseal.ts";
 export async function getCaRotation(
   context: ApiContext,
   _request: object,
-  caller: string,
+  caller: Principal,
 ): Promise<CaRotation> {
   const view = (await freshStore(context)).view();
   const { number = 0, stage } = view.mesh?.rotation ?? {};
@@ -30,7 +31,7 @@ export async function getCaRotation(
   const ready = new Set<string>(
     pendingNodes(view).flatMap(({ id, state }) => (state.kind === "ready" ? id : [])),
   );
-  const pending = pendingInRotation(view, caller, context.now()).map(({ kind, name }) => {
+  const pending = pendingInRotation(view, caller.name, context.now()).map(({ kind, name }) => {
     const automatic = kind === "node" && ready.has(name) && !lockedOut.has(name);
     const situation = automatic ? "ready" : lockedOut.has(name) ? "locked-out" : kind;
     return { kind, name, automatic, advice: adviceFor(situation, name) };
@@ -47,7 +48,7 @@ export async function getCaRotation(
 export async function beginCaRotation(
   context: ApiContext,
   { number }: BeginCaRotationRequest__Output,
-  caller: string,
+  caller: Principal,
 ): Promise<CaRotation> {
   const { view, members, progress } = await votersAtHand(context);
   needSupport(context, "caRotation", "replace the CA key");
@@ -67,7 +68,7 @@ export async function beginCaRotation(
 export async function finishCaRotation(
   context: ApiContext,
   { number, force }: FinishCaRotationRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<CaRotation> {
   const { view, members } = await votersAtHand(context);
   needSupport(context, "caRotation", "replace the CA key");
@@ -80,7 +81,9 @@ export async function finishCaRotation(
     }
     await resealSecrets(context);
   }
-  await resultOf(storeOf(context).propose({ kind: "retireCa", at: context.now(), number, by, force }));
+  await resultOf(
+    storeOf(context).propose({ kind: "retireCa", at: context.now(), number, by: by.name, force }),
+  );
   return getCaRotation(context, {}, by);
 }
 

@@ -1,11 +1,10 @@
 import { status } from "@grpc/grpc-js";
-import { workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import { SECRET_NAME_PATTERN } from "../../../scheduler/model/secrets/secret.ts";
 import type { ListSecretsReply } from "../../../proto/gen/gpumesh/v1/ListSecretsReply.ts";
 import type { ListSecretsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSecretsRequest.ts";
 import type { SetSecretReply } from "../../../proto/gen/gpumesh/v1/SetSecretReply.ts";
 import type { SetSecretRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSecretRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { KEPT_OWNER, seal } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
 import {
@@ -23,7 +22,7 @@ import { secretValueSchema } from "../jobs/job-secrets.ts";
 export async function setSecret(
   context: ApiContext,
   { requestId, name, value, workspace: given }: SetSecretRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<SetSecretReply> {
   checkRequestId(requestId);
   const issue = secretValueSchema.safeParse(value ?? "").error?.issues[0];
@@ -34,13 +33,13 @@ export async function setSecret(
   if (given !== "") checkName(given);
   const store = storeOf(context);
   const { mesh } = store.view();
-  const only = workspaceOf(mesh, by);
+  const only = by.workspace;
   const known = mesh?.secrets?.find((secret) => secret.name === name);
   const isOthers = (known !== undefined && known.workspace !== only) || (given !== "" && given !== only);
-  if (only !== null && isOthers)
+  if (only !== undefined && isOthers)
     throw new CallError(
       status.PERMISSION_DENIED,
-      `${by} has access only to workspace ${only}, but secret ${name} does not belong to that workspace`,
+      `${by.name} has access only to workspace ${only}, but secret ${name} does not belong to that workspace`,
     );
   const workspace = given || (only ?? "");
   if (workspace !== "") needSupport(context, "users", "restrict a secret to one workspace");
@@ -53,7 +52,7 @@ export async function setSecret(
     name,
     sealed,
     ...(workspace !== "" && { workspace }),
-    by,
+    by: by.name,
   } as const;
   await resultOf(store.propose(command));
   return {};
@@ -62,10 +61,10 @@ export async function setSecret(
 export async function listSecrets(
   context: ApiContext,
   _request: ListSecretsRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListSecretsReply> {
   const view = (await freshStore(context)).view();
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const secrets = (view.mesh?.secrets ?? []).filter(({ workspace }) => isSeen(workspace));
   return {
     secrets: secrets.map(({ name, workspace = "", setBy, setAt }) => {

@@ -10,10 +10,14 @@ import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/Open
 import type { RevokeApiTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenReply.ts";
 import type { RevokeApiTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenRequest.ts";
 import type { ApiToken } from "../../../scheduler/model/tokens/api-token.ts";
-import { findRole, hasMeshRole, workspaceOf } from "../../../scheduler/model/users/confinement.ts";
 import { mayDo, personalName, USER_ROLES, type UserRole } from "../../../scheduler/model/users/user.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { accessOf, type Access } from "../../mesh/members/users.ts";
+import {
+  findPrincipal,
+  hasMeshRole,
+  subjectOfToken,
+  type Principal,
+} from "../../../scheduler/model/users/principal.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, secretMatches, tokenOfRequest } from "../../security/join-token.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -38,20 +42,20 @@ const FORM = /^gmt_([0-9a-f]{8})_([A-Za-z0-9_-]{22})$/;
 export async function createApiToken(
   context: ApiContext,
   request: CreateApiTokenRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<CreateApiTokenReply> {
   const { requestId, name, validMs, workspace, asLink } = request;
   checkRequestId(requestId);
   if (workspace !== "") checkName(workspace);
   const store = await freshStore(context);
-  const personal = request.personal === true || !hasMeshRole(store.view().mesh, by, "owner");
+  const personal = request.personal === true || !hasMeshRole(by, "owner");
   const isLogin = personal && name === "";
   const named = nodeNameSchema.safeParse(name);
   if (!named.success && !isLogin)
     throw invalid(`${JSON.stringify(name.slice(0, 70))}: ${named.error.issues[0]?.message}`);
   if (validMs < 0 || validMs > VALID_MAX_MS)
     throw invalid(`valid_ms is ${validMs}; it must be 0 to ${VALID_MAX_MS} (366 days)`);
-  const role = personal ? choosePersonalRole(store, request, by) : roleNamed(request.role);
+  const role = personal ? choosePersonalRole(request, by) : roleNamed(request.role);
   if (role === undefined) throw invalid(`give the token a role, one of: ${USER_ROLES.join(", ")}`);
   requireUserSupport(store);
   if (personal) needSupport(context, "personalTokens", "make personal tokens");
@@ -62,7 +66,7 @@ export async function createApiToken(
       "API tokens need an HTTPS port, but the leader has none: set up the leader node again with --http-port 7481",
     );
   const derive = (purpose: string) =>
-    tokenOfRequest(authorityKeyOf(store), { user: by, requestId: `api token ${purpose}` });
+    tokenOfRequest(authorityKeyOf(store), { user: by.name, requestId: `api token ${purpose}` });
   const reply = ({ id, secret }: ReturnType<typeof derive>): CreateApiTokenReply => {
     const kept = store.view().mesh?.apiTokens?.find((one) => one.id === id);
     return { kept: kept === undefined ? null : presentToken(kept), token: `gmt_${id}_${secret}`, url };
@@ -71,7 +75,7 @@ export async function createApiToken(
   // A login token follows from the time at which it was made, so the leader can give it out again.
   const findLogin = () =>
     (store.view().mesh?.apiTokens ?? [])
-      .filter((one) => one.by === by && one.role === role && one.expiresAt > at + LOGIN_RENEWAL_MS)
+      .filter((one) => one.by === by.name && one.role === role && one.expiresAt > at + LOGIN_RENEWAL_MS)
       .flatMap((one) =>
         [derive(`login ${one.at}`)].filter(({ secret }) => secretMatches(secret, one.secretHash)),
       )[0];
@@ -80,12 +84,12 @@ export async function createApiToken(
   const made = derive(isLogin ? `login ${at}` : requestId);
   const token = {
     id: made.id,
-    name: personal ? personalName(by, name || nameLoginToken(store, by)) : name,
+    name: personal ? personalName(by.name, name || nameLoginToken(store, by)) : name,
     secretHash: hashSecret(made.secret),
     role,
     ...(personal ? { personal } : workspace !== "" && { workspace }),
     expiresAt: at + (validMs || VALID_DEFAULT_MS),
-    by,
+    by: by.name,
     ...(asLink && { linkUntil: at + DAY_MS }),
   };
   const result = await store.propose({ kind: "createApiToken", at, requestId, token });
@@ -95,23 +99,22 @@ export async function createApiToken(
   return reply(winner ?? made);
 }
 
-function nameLoginToken(store: Store, user: string): string {
+function nameLoginToken(store: Store, user: Principal): string {
   const taken = new Set(store.view().mesh?.apiTokens?.map(({ name }) => name));
   let number = 1;
-  while (taken.has(`${user}/login-${number}`)) number++;
+  while (taken.has(`${user.name}/login-${number}`)) number++;
   return `login-${number}`;
 }
 
-function choosePersonalRole(store: Store, request: CreateApiTokenRequest__Output, user: string): UserRole {
-  const { mesh } = store.view();
-  const own = findRole(mesh, user);
+function choosePersonalRole(request: CreateApiTokenRequest__Output, user: Principal): UserRole {
+  const own = user.role;
   const role = roleNamed(request.role) ?? own;
   if (!mayDo(own, role))
     throw new CallError(
       status.PERMISSION_DENIED,
-      `${user} has the role ${own}, so a token cannot have the role ${role}: leave out --role`,
+      `${user.name} has the role ${own}, so a token cannot have the role ${role}: leave out --role`,
     );
-  if (request.workspace !== "" && request.workspace !== workspaceOf(mesh, user))
+  if (request.workspace !== "" && request.workspace !== user.workspace)
     throw new CallError(
       status.PERMISSION_DENIED,
       `a personal token has the workspaces of its user: leave out --workspace`,
@@ -120,10 +123,10 @@ function choosePersonalRole(store: Store, request: CreateApiTokenRequest__Output
 }
 
 /** Owners manage all tokens, and other users their personal ones. */
-function listManaged(store: Store, user: string): readonly ApiToken[] {
+function listManaged(store: Store, user: Principal): readonly ApiToken[] {
   const { mesh } = store.view();
-  const isOwner = hasMeshRole(mesh, user, "owner");
-  return mesh?.apiTokens?.filter(({ personal, by }) => isOwner || (personal && by === user)) ?? [];
+  const isOwner = hasMeshRole(user, "owner");
+  return mesh?.apiTokens?.filter(({ personal, by }) => isOwner || (personal && by === user.name)) ?? [];
 }
 
 export async function openLink(
@@ -150,7 +153,7 @@ function tokenWith(store: Store, text: string): ApiToken | undefined {
 export async function listApiTokens(
   context: ApiContext,
   _request: ListApiTokensRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListApiTokensReply> {
   const tokens = listManaged(await freshStore(context), user);
   return { tokens: tokens.filter(({ expiresAt }) => expiresAt > context.now()).map(presentToken) };
@@ -159,48 +162,36 @@ export async function listApiTokens(
 export async function revokeApiToken(
   context: ApiContext,
   { requestId, name: typed }: RevokeApiTokenRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<RevokeApiTokenReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
   requireUserSupport(store);
-  const name = listManaged(store, user).some((one) => one.name === typed) ? typed : personalName(user, typed);
+  const name = listManaged(store, user).some((one) => one.name === typed)
+    ? typed
+    : personalName(user.name, typed);
   await resultOf(store.propose({ kind: "revokeApiToken", at: context.now(), requestId, name }));
   return {};
 }
 
-/** The user or script behind a request of the HTTPS port. */
-export interface TokenHolder extends Access {
-  readonly name: string;
-}
-
 /** The holder of the token in an `Authorization` header. Throws a CallError if it is none that is valid. */
-export function holderOf(store: Store, authorization: string | undefined, now: number): TokenHolder {
+export function holderOf(store: Store, authorization: string | undefined, now: number): Principal {
   const how = "send the header Authorization: Bearer TOKEN, with a token from gpumesh api-token create";
   const [scheme = "", text = ""] = authorization?.trim().split(/\s+/, 2) ?? [];
   if (scheme.toLowerCase() !== "bearer") throw unknown(`the request has no token: ${how}`);
   const token = tokenWith(store, text);
   if (token === undefined || token.linkUntil !== undefined)
     throw unknown(`the mesh does not know this token: ${how}`);
-  const { name, role, expiresAt, by } = token;
+  const { name, expiresAt, by } = token;
   const { mesh } = store.view();
   const renew = "create a new token: gpumesh api-token create";
   if (now >= expiresAt)
     throw unknown(`token ${name} has expired (${formatInstant(expiresAt)}); ${renew} ${name}`);
-  const users = (mesh?.people ?? []).map((user) => ({
-    ...user,
-    role: user.removed === undefined ? user.role : null,
-  }));
-  // A token never allows more than the user who made it may do today.
-  const maker = accessOf(users, { name: by }) ?? null;
-  if (maker === null)
-    throw unknown(
-      `token ${name} is no longer valid, because its creator ${by} has lost access; ${renew} ${name}`,
-    );
-  const lesser = mayDo(maker.role, role) ? role : maker.role;
-  const holder = token.personal ? by : name;
-  const workspace = workspaceOf(mesh, holder);
-  return { name: holder, role: lesser, ...(workspace !== null && { workspace }) };
+  const holder = findPrincipal(mesh, subjectOfToken(mesh, token), now);
+  if (holder !== null) return holder;
+  throw unknown(
+    `token ${name} is no longer valid, because its creator ${by} has lost access; ${renew} ${name}`,
+  );
 }
 
 function presentToken({ name, role, workspace = "", at, expiresAt, by }: ApiToken): PresentedToken {

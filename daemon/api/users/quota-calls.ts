@@ -9,7 +9,7 @@ import type { ListSharesReply } from "../../../proto/gen/gpumesh/v1/ListSharesRe
 import type { ListSharesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSharesRequest.ts";
 import type { SetQuotaReply } from "../../../proto/gen/gpumesh/v1/SetQuotaReply.ts";
 import type { SetQuotaRequest__Output } from "../../../proto/gen/gpumesh/v1/SetQuotaRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
@@ -54,10 +54,10 @@ function limit(what: "gpus" | "jobs", most: number | undefined): Partial<Pick<Qu
 export async function listQuotas(
   context: ApiContext,
   _request: ListQuotasRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListQuotasReply> {
   const view = (await freshStore(context)).view();
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const visibility = Visibility.forUser(view, user);
   const seen = [...view.quotas].filter(
     ([, quota]) =>
@@ -77,10 +77,10 @@ export async function listQuotas(
 export async function listShares(
   context: ApiContext,
   _request: ListSharesRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListSharesReply> {
   const view = (await freshStore(context)).view();
-  const isSeen = seenBy(view, user);
+  const isSeen = seenBy(user);
   const visibility = Visibility.forUser(view, user);
   const shares = sharesOf(view, context.now()).filter(
     ({ pool, kind, name }) =>

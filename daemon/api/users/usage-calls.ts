@@ -1,12 +1,12 @@
 import { status } from "@grpc/grpc-js";
 import type { GetUsageReply } from "../../../proto/gen/gpumesh/v1/GetUsageReply.ts";
 import type { GetUsageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetUsageRequest.ts";
-import { seenBy } from "../../../scheduler/admission/workspaces.ts";
 import { usageBy, USAGE_WORDS, type UsageWord } from "../../../scheduler/explain/usage.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { GpuTime } from "../../../scheduler/model/job/gpu-time.ts";
 import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";
 
 const LINES_MAX = 10_000;
@@ -14,7 +14,7 @@ const LINES_MAX = 10_000;
 export async function getUsage(
   context: ApiContext,
   { by, sinceMs }: GetUsageRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<GetUsageReply> {
   const words = by.map(wordOf);
   const view = (await freshStore(context)).view();
@@ -25,7 +25,7 @@ export async function getUsage(
   const lines = usageBy(view, words, {
     since: sinceMs,
     now: context.now(),
-    counts: seenBy(view, user),
+    counts: seenBy(user),
     sampled,
   });
   if (lines.length > LINES_MAX)

@@ -25,7 +25,7 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { NodeAccount } from "../../../scheduler/model/users/account.ts";
-import { accountOf } from "../../../scheduler/model/users/confinement.ts";
+import { accountOfUser, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 const DAY_MS = 86_400_000;
@@ -34,7 +34,7 @@ const VALID_MAX_MS = 7 * DAY_MS;
 export async function setPerson(
   context: ApiContext,
   request: SetPersonRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<SetPersonReply> {
   const { requestId, name, workspace, login, validMs } = request;
   checkRequestId(requestId);
@@ -51,7 +51,7 @@ export async function setPerson(
   const account = parseAccount(request);
   if (account !== undefined) needSupport(context, "userIsolation", "map users to accounts");
   const at = context.now();
-  const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by, requestId }) : null;
+  const made = login ? tokenOfRequest(authorityKeyOf(store), { user: by.name, requestId }) : null;
   const role = roleNamed(request.role);
   await resultOf(
     store.propose({
@@ -59,7 +59,7 @@ export async function setPerson(
       at,
       requestId,
       name,
-      by,
+      by: by.name,
       ...(role !== undefined && { role }),
       ...(workspace !== undefined && { workspace: workspace || null }),
       ...(account !== undefined && { account }),
@@ -81,7 +81,7 @@ export async function setPerson(
 export async function listPeople(
   context: ApiContext,
   _request: ListPeopleRequest__Output,
-  user: string,
+  user: Principal,
 ): Promise<ListPeopleReply> {
   const store = await freshStore(context);
   const visibility = Visibility.forUser(store.view(), user);
@@ -96,12 +96,12 @@ export async function listPeople(
 export async function removePerson(
   context: ApiContext,
   { requestId, name }: RemovePersonRequest__Output,
-  by: string,
+  by: Principal,
 ): Promise<RemovePersonReply> {
   checkRequestId(requestId);
   const store = storeOf(context);
   requireUserSupport(store);
-  await resultOf(store.propose({ kind: "removePerson", at: context.now(), requestId, name, by }));
+  await resultOf(store.propose({ kind: "removePerson", at: context.now(), requestId, name, by: by.name }));
   return {};
 }
 
@@ -126,8 +126,9 @@ function parseAccount({
   return { kind: "node", name };
 }
 
-function presentUser(store: Store, { name, role, workspace = "", at, by }: UserRecord): PresentedUser {
-  const account = accountOf(store.view().mesh, name);
+function presentUser(store: Store, user: UserRecord): PresentedUser {
+  const { name, role, workspace = "", at, by } = user;
+  const account = accountOfUser(store.view().mesh, user);
   const shown = account && (account.kind === "mesh" ? { uid: account.uid } : { account: account.name });
   return { name, role, workspace, sinceMs: at, addedBy: by, ...shown };
 }

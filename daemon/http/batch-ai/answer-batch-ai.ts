@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import findMyWay from "find-my-way";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
-import { holderOf, type TokenHolder } from "../../api/users/api-token-calls.ts";
+import { holderOf } from "../../api/users/api-token-calls.ts";
 import { whyNotEnough } from "../../api/middleware/roles.ts";
 import { readJson } from "../../api/read-json.ts";
 import { textResponse, type PortResponse, type PortRequest } from "../port-request.ts";
@@ -91,7 +92,7 @@ export async function answerBatchAi(
   }
 }
 
-function whyNotThere({ workspace: only }: TokenHolder, workspace = only): string | null {
+function whyNotThere({ workspace: only }: Principal, workspace = only): string | null {
   if (only === undefined || only.toLowerCase() === workspace?.toLowerCase()) return null;
   return `has access only to workspace ${only}, but this resource belongs to workspace ${workspace}`;
 }

@@ -37,9 +37,9 @@ export async function setUp(
   const workspace = params["workspace"] ?? "";
   for (const [name, value] of secrets) {
     const request = { requestId: `${name}-${requestId.slice(-30)}`, name, value, workspace };
-    await setSecret(context, request, holder.name);
+    await setSecret(context, request, holder);
   }
-  await setPool(context, { requestId: `${requestId}-setup`, pool, poolFile }, holder.name);
+  await setPool(context, { requestId: `${requestId}-setup`, pool, poolFile }, holder);
 }
 
 /** @param keep takes the value of a secret, and returns the name under which the mesh has it */

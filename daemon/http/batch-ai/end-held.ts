@@ -19,7 +19,7 @@ export async function endHeld(asked: AuthorizedRequest, { key }: Pick<ResourceId
   const held = [own, ...resources.below(`${key}/`)];
   authorizeChange(
     store.view(),
-    asked.holder.name,
+    asked.holder,
     held.flatMap(({ job }) => job ?? []),
   );
   for (let at = 0; at < held.length; at += AT_ONCE_MAX)
@@ -65,7 +65,7 @@ export async function endJob(
 ): Promise<void> {
   const record = job === undefined ? undefined : store.view().job(job);
   if (record === undefined || isTerminal(record.state)) return;
-  authorizeChange(store.view(), holder.name, [record.id]);
+  authorizeChange(store.view(), holder, [record.id]);
   const requestId = `${uid.slice(-32)}-cancel`;
   await store.propose({ kind: "cancelJob", at: context.now(), requestId, job: record.id, by: holder.name });
 }

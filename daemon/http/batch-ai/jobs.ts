@@ -91,7 +91,7 @@ async function put(asked: AuthorizedRequest): Promise<Reply> {
     pool: cluster.pool,
   });
   const resource = { id, key, uid: requestId, body };
-  const faults = await submitNamed(context, { requestId, jobFile, resource, place }, holder.name);
+  const faults = await submitNamed(context, { requestId, jobFile, resource, place }, holder);
   if (faults.length > 0)
     throw faultOf(faults.map((fault) => describe(fault, nameOf(cluster.id), properties["nodeCount"])));
   return found(presentJob(asked, resourceOf(asked)));
@@ -164,7 +164,7 @@ async function remove(asked: AuthorizedRequest): Promise<Reply> {
   if (other?.job === undefined) return endHeld(asked, { key });
   const ended = await terminate(asked);
   if (ended.status === 200)
-    await removeJobs(context, { requestId, jobIds: [other.job], onlyCount: false }, holder.name);
+    await removeJobs(context, { requestId, jobIds: [other.job], onlyCount: false }, holder);
   return ended;
 }
 

@@ -1,5 +1,5 @@
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../../api/api-context.ts";
-import type { TokenHolder } from "../../api/users/api-token-calls.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ActionName } from "./actions.ts";
 
@@ -10,7 +10,7 @@ export interface AuthorizedRequest {
   readonly store: Store;
   /** The name of this daemon. */
   readonly self: string;
-  readonly holder: TokenHolder;
+  readonly holder: Principal;
   /** The parts of the path, by the names in the route. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;

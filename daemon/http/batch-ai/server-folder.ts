@@ -24,7 +24,7 @@ echo "neither ${USUAL} nor $HOME can be written to" >&2; exit 1`;
   const id = crypto.randomUUID().replaceAll("-", "");
   const call = context.peers
     .connection(node)
-    ?.peer.tunnel(forwardedFor(holder.name), { deadline: Date.now() + MAKING_MS_MAX });
+    ?.peer.tunnel(forwardedFor(holder), { deadline: Date.now() + MAKING_MS_MAX });
   call?.write({ open: { node, command: { id, commandLine } } });
   const said = { stdout: "", stderr: "" };
   try {

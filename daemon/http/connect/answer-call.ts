@@ -8,13 +8,14 @@ import { fromJson, JsonFault, toJson } from "../../../proto/json.ts";
 import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import { errorMessage } from "../../../runtime/errors.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { askLeader } from "../../api/middleware/ask-leader.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { noteCall, subjectOf } from "../../api/middleware/audit-entry.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
-import type { LeaderCalls } from "../../api/leader-calls.ts";
-import { holderOf, openLink, type TokenHolder } from "../../api/users/api-token-calls.ts";
+import type { Handler, LeaderCalls } from "../../api/leader-calls.ts";
+import { holderOf, openLink } from "../../api/users/api-token-calls.ts";
 import { needOf, whyNotEnough } from "../../api/middleware/roles.ts";
 import { authorizeRequest } from "../../api/middleware/workspace-scope.ts";
 import { readJson } from "../../api/read-json.ts";
@@ -79,7 +80,7 @@ export async function answerCall(
     const body = method.responseStream === true ? bodyOf(portRequest.body) : portRequest.body;
     const request = readRequest(method.requestType, body);
     subject = subjectOf(request);
-    if (method.responseStream === true) await authorizeRequest(context, holder.name, method.name, request);
+    if (method.responseStream === true) await authorizeRequest(context, holder, method.name, request);
     if (method.responseStream === true) return stream(streamed(sources, method, request, signal));
     const answer = await reply(sources, call, request, holder);
     noteCall(trail, { caller, call, subject: subjectOf(request, answer), error: null });
@@ -118,7 +119,7 @@ function methodOf({ method: verb }: PortRequest, name: string): Method {
   return known;
 }
 
-function mustBeAllowed(holder: TokenHolder, call: string): void {
+function mustBeAllowed(holder: Principal, call: string): void {
   const why = whyNotEnough(holder, needOf(call));
   if (why !== null) throw new CallError(status.PERMISSION_DENIED, `token ${holder.name} ${why}`);
 }
@@ -137,7 +138,7 @@ async function putContent(
   { takeContent }: CallSources,
   { requestType, responseType }: Method,
   body: Uint8Array,
-  { workspace }: TokenHolder,
+  { workspace }: Principal,
 ): Promise<object> {
   const messages = Buffer.from(body)
     .toString()
@@ -156,17 +157,13 @@ async function reply(
   { context, self, calls }: CallSources,
   name: string,
   request: object,
-  { name: user, ...access }: TokenHolder,
+  holder: Principal,
 ): Promise<object> {
   const own = calls();
   if (own === null) throw new CallError(status.UNAVAILABLE, "this daemon is no longer the leader");
-  type Unary = (context: ApiContext, request: object, user: string) => Promise<object>;
-  const known = own as unknown as Readonly<Record<string, Unary | undefined>>;
+  const known = own as unknown as Readonly<Record<string, Handler | undefined>>;
   const call = known[methodName(name)];
-  if (call !== undefined) {
-    const answer = await call(context, request, user);
-    return name === "GetMesh" ? { ...answer, ...access } : answer;
-  }
+  if (call !== undefined) return call(context, request, holder);
   // A call that any daemon answers by itself, such as the audit.
   return askLeader(context, self, `api.${methodName(name as CallName)}`, request) as Promise<object>;
 }

@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
@@ -21,9 +22,9 @@ export async function answerMetrics(
 ): Promise<PortResponse> {
   if (method !== "GET") return textResponse(405, "/metrics can only be read with GET");
   const store = await freshStore(context);
-  let user: string;
+  let user: Principal;
   try {
-    user = holderOf(store, headers["authorization"], context.now()).name;
+    user = holderOf(store, headers["authorization"], context.now());
   } catch (error) {
     const { code, details } = callErrorOf(error);
     if (code !== status.UNAUTHENTICATED) throw error;

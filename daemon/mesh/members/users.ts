@@ -1,12 +1,6 @@
+import type { Access } from "../../../scheduler/model/users/principal.ts";
 import type { UserRole } from "../../../scheduler/model/users/user.ts";
 import type { Identity } from "../../security/identity.ts";
-
-/** The rights of a user or token. */
-export interface Access {
-  readonly role: UserRole;
-  /** The only workspace that the role is for; absent for all. */
-  readonly workspace?: string;
-}
 
 /** Somebody who was given access, as every daemon knows it. */
 export interface PersonOfMesh extends Pick<Access, "workspace"> {
@@ -21,14 +15,14 @@ export interface PersonOfMesh extends Pick<Access, "workspace"> {
 export const unknownUsers: readonly PersonOfMesh[] = [];
 
 /** The caller's name, and the number of the user if the certificate has one. */
-export type Caller = Pick<Identity, "name" | "person">;
+type Caller = Pick<Identity, "name" | "person">;
 
 /**
- * The caller's access; null if it has ended, undefined while this daemon has not heard of the user yet. Names that
- * never got a role belong to users who have set up machines of the mesh, and may do everything.
+ * The caller's access; null if it has ended, undefined while this daemon has not heard of the user yet. A
+ * certificate without a user's number is an admin's: see `Credential`.
  */
 export function accessOf(
-  users: readonly Omit<PersonOfMesh, "account">[],
+  users: readonly PersonOfMesh[],
   { name, person: userNumber }: Caller,
 ): Access | null | undefined {
   const known = users.find((one) => one.name === name);

@@ -4,6 +4,9 @@ import type { LookForFolderRequest } from "../../../proto/gen/gpumesh/v1/LookFor
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { callUnary } from "../../../proto/unary.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
+import { given } from "../../../scheduler/model/defined.ts";
+import { formatAccount } from "../../../scheduler/model/users/account.ts";
+import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";
 import { makeSecondCopy, takesBlake3 } from "../../artifacts/second-copy.ts";
@@ -29,12 +32,7 @@ const NODES_ASKED_MAX = 64;
 export function contentCalls(
   { blobStore, transfers, receiptsRoot, mesh }: NodeStorage,
   peers: Peers,
-  confinementOf: (call: Parameters<ApiHandlers["FindFolder" | "PutTree" | "PutContent"]>[0]) => {
-    readonly confined: boolean;
-    readonly account: string | undefined;
-    /** The only one for which the caller has a role. */
-    readonly workspace: string | undefined;
-  },
+  authenticate: (call: Parameters<ApiHandlers["FindFolder" | "PutTree" | "PutContent"]>[0]) => Principal,
 ): Pick<ApiHandlers, "PutContent" | "PutTree" | "FindFolder"> {
   return {
     PutTree: (call) => {
@@ -43,7 +41,7 @@ export function contentCalls(
         const sender = {
           publicKey: peerKey(call),
           owner,
-          receipts: receiptsFolder(receiptsRoot, confinementOf(call).workspace),
+          receipts: receiptsFolder(receiptsRoot, authenticate(call).workspace),
         };
         const blake3 = await takesBlake3(mesh);
         const { id, bytes } = await transfers.receive(
@@ -58,7 +56,7 @@ export function contentCalls(
     },
     PutContent: (call) => {
       answer(call, async () => {
-        const receipts = new Receipts(receiptsFolder(receiptsRoot, confinementOf(call).workspace));
+        const receipts = new Receipts(receiptsFolder(receiptsRoot, authenticate(call).workspace));
         for await (const message of blobStore.take(call.iterator({ destroyOnReturn: false }), receipts))
           call.write(message);
         call.end();
@@ -71,7 +69,9 @@ export function contentCalls(
         callback(new CallError(status.INVALID_ARGUMENT, limit));
         return;
       }
-      const { confined, account = "" } = confinementOf(call);
+      const caller = authenticate(call);
+      const confined = isConfined(caller);
+      const account = given(caller.account, formatAccount) ?? "";
       const request = { path, runAs: runAs || account, confined };
       void Promise.all(nodes.map((name) => isThere(peers, name, request))).then((answers) => {
         const silent = nodes.filter((_, nth) => call.request.listsSilent && answers[nth] === undefined);

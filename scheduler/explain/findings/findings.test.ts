@@ -22,7 +22,7 @@ function makeMesh(nodes: Record<string, Partial<NodeFacts>>) {
   const findings = () => {
     const mesh = {
       view: cluster.state,
-      visibility: Visibility.forUser(cluster.state, "root"),
+      visibility: Visibility.forUser(cluster.state, { role: "owner" }),
       now: cluster.now,
     };
     return [...outcomeFindings(mesh, []), ...riskFindings(mesh, ["a"])]

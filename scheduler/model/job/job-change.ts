@@ -1,5 +1,7 @@
 import { defined, given } from "../defined.ts";
 import type { JobId, PoolId } from "../ids.ts";
+import { isConfinedName } from "../users/legacy-confinement.ts";
+import type { KnownUsers } from "../users/principal.ts";
 import type { JobRecord, JobSpec, Priority } from "./job.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
@@ -76,6 +78,12 @@ export interface ChangeJob {
   readonly job: JobId;
   readonly change: JobChange;
   readonly by: string;
+  /** Whether the caller has the role operator for the whole mesh. Only from format 6 on. */
+  readonly byOperator?: boolean;
+}
+
+export function isByOperator(mesh: KnownUsers | null, { by, byOperator }: ChangeJob): boolean {
+  return byOperator ?? !isConfinedName(mesh, by);
 }
 
 /** Lets the jobs and arrays whose begin time has come be placed. Only from format 3 on. */

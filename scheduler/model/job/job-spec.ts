@@ -33,6 +33,7 @@ import { CHECKPOINT_SAVERS } from "./checkpoint.ts";
 import { CLUSTER_FRAMEWORKS, FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type Toolkit } from "./toolkit.ts";
 import type { Account } from "../users/account.ts";
 import { earlyStopping, metric } from "../metrics/metric.ts";
+import { credentialSchema } from "../users/principal.ts";
 import { ITEMS_MAX } from "./items.ts";
 
 const jobNumber = z.int().min(1).transform(jobId);
@@ -261,6 +262,8 @@ export const jobSpec = z.object({
   confined: z.literal(true).exactOptional(),
   /** The submitter's account, for a job without `runAs`; absent if each node decides. */
   account: account.exactOptional(),
+  /** The submitter's, by which admission has set `confined` and `account`. Only from format 6 on. */
+  credential: credentialSchema.exactOptional(),
   container: container.exactOptional(),
   /** A command line that sets up what the code needs, once for all jobs of a node that need the same. */
   setup: text.exactOptional(),

@@ -2,6 +2,7 @@ import type { JobId } from "../ids.ts";
 import type { JobSpec } from "./job.ts";
 import type { Sweep, SweepRules } from "./sweep.ts";
 import type { MetricReading } from "../metrics/metric.ts";
+import type { Confinement } from "../users/confinement.ts";
 
 /* The commands about sweeps; see Command. */
 
@@ -10,7 +11,7 @@ export interface SubmitSweep {
   readonly at: number;
   readonly requestId: string;
   readonly submittedBy: string;
-  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached"> & SweepRules;
+  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached"> & SweepRules & Confinement;
 }
 
 /** The next trial of a sweep becomes a job. */

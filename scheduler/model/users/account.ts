@@ -44,6 +44,11 @@ export function formatAccount(account: Account): string {
   return account.kind === "mesh" ? `${account.name}:${account.uid}` : account.name;
 }
 
+/** Reads the text of `formatAccount`. */
+export function parseAccount(text: string): Account {
+  return parseMeshAccount(text) ?? { kind: "node", name: text };
+}
+
 /** Undefined for the name of a node's account. */
 export function parseMeshAccount(text: string): MeshAccount | undefined {
   const [, name, uid] = /^([\w-]+):(\d+)$/.exec(text) ?? [];

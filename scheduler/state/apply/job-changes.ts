@@ -2,9 +2,8 @@ import type { ApplyResult } from "../../model/command.ts";
 import { indexesOf, indexSet } from "../../model/index-set.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import { holdsWithout, withHolds, type JobArray } from "../../model/job/job-array.ts";
-import type { ChangeJob, JobHold } from "../../model/job/job-change.ts";
+import { isByOperator, type ChangeJob, type JobHold } from "../../model/job/job-change.ts";
 import { isTerminal, type JobRecord } from "../../model/job/job.ts";
-import { isConfined } from "../../model/users/confinement.ts";
 import { findTarget, hasWaitingTasks, holdBy, isOpen, type Target } from "../change-target.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -48,22 +47,25 @@ export function holdEverything(state: State, held: JobHold): void {
 
 /** Running tasks of an array or a sweep go on, and wait if they are requeued. */
 function hold(state: State, command: ChangeJob, target: Target): ApplyResult {
-  const { job: id, by } = command;
+  const { job: id } = command;
   const kind = state.job(id)?.state.kind;
   if (kind === "starting" || kind === "running")
     return refused("impossible", `job ${id} is already ${kind}; to cancel it: gpumesh job cancel ${id}`);
-  return replaceHolds(state, command, target, holdBy(state, by, target));
+  return replaceHolds(state, command, target, holdBy(state, command, target));
 }
 
 function replaceHolds(
   state: State,
-  { job: id, by }: ChangeJob,
+  command: ChangeJob,
   { jobs, array, sweep }: Target,
   held: JobHold | null,
 ): ApplyResult {
   const locked = [...jobs, ...(array?.holds ?? []), sweep].find((one) => one?.held?.byOperator)?.held;
-  if (locked !== undefined && isConfined(state.mesh, by))
-    return refused("not-permitted", `job ${id} is held by ${locked.by}; ask an operator to release it`);
+  if (locked !== undefined && !isByOperator(state.mesh, command))
+    return refused(
+      "not-permitted",
+      `job ${command.job} is held by ${locked.by}; ask an operator to release it`,
+    );
   for (const job of jobs) setJobHold(state, job, held);
   if (array !== undefined) state.putArray(withHolds(array, held ? [{ held, indexes: array.together }] : []));
   if (sweep !== undefined) {

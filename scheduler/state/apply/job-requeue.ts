@@ -1,10 +1,10 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { specBy } from "../../model/job/alternatives.ts";
-import type { ChangeJob, Requeue } from "../../model/job/job-change.ts";
+import { isByOperator, type ChangeJob, type Requeue } from "../../model/job/job-change.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { confine, confinementOf, isConfined } from "../../model/users/confinement.ts";
+import { confineByName } from "../../model/users/legacy-confinement.ts";
 import { describeExpiredUpload, retainedUntil } from "../artifacts/retention.ts";
 import { holdBy, type Target } from "../change-target.ts";
 import { brokenDependency, openDependencies } from "../dependencies.ts";
@@ -26,7 +26,7 @@ export function requeue(
 ): ApplyResult {
   const { job: id, at, by } = command;
   const withHold = (job: JobRecord): JobRecord =>
-    hold ? { ...job, held: job.held ?? holdBy(state, by, job) } : job;
+    hold ? { ...job, held: job.held ?? holdBy(state, command, job) } : job;
   const single = state.job(id);
   if (single !== undefined && "endedAt" in single.state) {
     if (ended?.endedAt !== single.state.endedAt || ended.attempts !== single.attempts)
@@ -63,9 +63,10 @@ function whyNothingRuns(state: State, { job: id }: ChangeJob): string {
     : `job ${id} is being cancelled; requeue it once it has ended`;
 }
 
-function reopen(state: State, { at, by }: ChangeJob, job: JobRecord): ApplyResult {
+function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
+  const { at, by } = command;
   const { id, submittedBy } = job;
-  if (by !== submittedBy && isConfined(state.mesh, by))
+  if (by !== submittedBy && !isByOperator(state.mesh, command))
     return refused(
       "not-permitted",
       `job ${id} has ended, and requeueing would run it as ${submittedBy}; to run it as yourself: gpumesh job rerun ${id}`,
@@ -78,8 +79,7 @@ function reopen(state: State, { at, by }: ChangeJob, job: JobRecord): ApplyResul
   const waitsFor = openDependencies(state, spec.after);
   reopenJob(state, {
     ...untallyItems(state, job),
-    // Its user may have lost rights since the submit.
-    spec: confine(specBy(spec), confinementOf(state.mesh, submittedBy)),
+    spec: confineByName(state.mesh, specBy(spec), submittedBy),
     state: {
       kind: "queued",
       since: at,

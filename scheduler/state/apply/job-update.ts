@@ -2,11 +2,10 @@ import type { ApplyResult } from "../../model/command.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { updatedSpec, type ChangeJob, type JobUpdate } from "../../model/job/job-change.ts";
+import { isByOperator, updatedSpec, type ChangeJob, type JobUpdate } from "../../model/job/job-change.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { isConfined } from "../../model/users/confinement.ts";
 import { isHeldBack } from "../array-limit.ts";
 import type { Target } from "../change-target.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -14,12 +13,8 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 
 /** The caller has checked that a new pool could run the jobs. */
-export function updateJobs(
-  state: State,
-  { job: id, at, by }: ChangeJob,
-  target: Target,
-  update: JobUpdate,
-): ApplyResult {
+export function updateJobs(state: State, command: ChangeJob, target: Target, update: JobUpdate): ApplyResult {
+  const { job: id, at, by } = command;
   const obstacle = whyFixed(state, id, target, update);
   if (obstacle !== null) return refused("impossible", obstacle);
 
@@ -34,7 +29,7 @@ export function updateJobs(
       (one) => whyOutOfTime(one, at) ?? [],
     );
     if (late !== undefined) return refused("impossible", late);
-    const delay = isConfined(state.mesh, by) ? whyDelaysOthers(state, jobs, by) : null;
+    const delay = isByOperator(state.mesh, command) ? null : whyDelaysOthers(state, jobs, by);
     if (delay !== null) return refused("not-permitted", delay);
   }
 

@@ -1,7 +1,7 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
 import { withSealed } from "../../model/secrets/secret.ts";
-import { confine, confinementOf } from "../../model/users/confinement.ts";
+import { confine } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
 import { indexesOf, indexSet, without } from "../../model/index-set.ts";
 import { defined } from "../../model/defined.ts";
@@ -16,6 +16,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
 import { updatedSpec } from "../../model/job/job-change.ts";
+import { confinementByName } from "../../model/users/legacy-confinement.ts";
 
 /** The same request id always names the same sweep. */
 export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
@@ -25,7 +26,8 @@ export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
   const id = nextJob(state);
   const queuedFrom = Math.max(at, state.newestQueuedFrom);
   const asked = { id, requestId, submittedAt: at, queuedFrom, submittedBy };
-  const confinement = confinementOf(state.mesh, submittedBy);
+  const isAdmitted = supports(state, "principals") && sweep.credential !== undefined;
+  const confinement = isAdmitted ? {} : confinementByName(state.mesh, submittedBy);
   const naming = supports(state, "sweepRules") && { readableNames: true as const };
   state.putSweep({ ...asked, ...sweep, ...naming, ...confinement, next: 0, again: [], stopped: null });
   return { kind: "job", job: id };
@@ -48,7 +50,8 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const requestId = `${sweep.requestId}/${trial.index}/${earlier?.id ?? 0}`;
   const { submittedBy, queuedFrom } = sweep;
   const updated = updatedSpec(withSealed(spec, sweep.secrets), sweep.update);
-  const whole = confine(withVersions(state, withPinnedData(updated, sweep)), sweep);
+  const versioned = withVersions(state, withPinnedData(updated, sweep));
+  const whole = spec.credential === undefined ? confine(versioned, sweep) : versioned;
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
   // A trial enters each rung once, however often it is submitted.
