@@ -247,6 +247,50 @@ it("keeps a stopped machine only if it has the last copy of a data set", () => {
   expect(areGivenUp).toEqual([false, true]);
 });
 
+/** Two machines have the only copies of a data set. */
+function meshWithPair(format: number) {
+  const cluster = meshWithOrder("gpus", format);
+  const { now: at, state } = cluster;
+  const pool = poolId("gpus");
+  cluster.must({ kind: "askMachine", at, pool, spot: false });
+  const nodes = [...state.cloud.machines.keys()];
+  for (const machine of nodes) {
+    cluster.register(machine, { format, pool });
+    cluster.must({ kind: "noteMachine", at, machine, is: "joined" });
+  }
+  const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes };
+  cluster.must({ kind: "setDataSet", at, requestId: "put", name: "set", content, by: "ann" });
+  const proposeFor = (...states: readonly (ListedMachine["state"] | "missing")[]) => {
+    const listed = states.flatMap((one, index) =>
+      one === "missing" ? [] : { name: nodes[index]!, state: one },
+    );
+    const look = { view: state, provider: "test", listed, listedAt: cluster.now, settleMs: 0 };
+    const steps = machineSteps({ ...look, changing: new Set(), missed: new Map() });
+    return steps.flatMap((step) => (step.kind === "propose" ? step.command : []));
+  };
+  return { cluster, first: nodes[0], proposeFor };
+}
+
+it.each([
+  ["running", true],
+  ["starting", false],
+  ["stopped", false],
+  ["deleting", false],
+  ["missing", false],
+] as const)("a stopped machine counts on the copy of one that is %s: %s", (other, isGivenUp) => {
+  const { first, proposeFor } = meshWithPair(5);
+  expect(proposeFor("stopped", other).some(({ machine }) => machine === first)).toBe(isGivenUp);
+});
+
+it.each([
+  [5, "applied"],
+  [6, "refused"],
+])("in format %i, a plan that counts on a holder which has gone since is %s", (format, outcome) => {
+  const { cluster, proposeFor } = meshWithPair(format);
+  const commands = [...proposeFor("stopped", "running"), ...proposeFor("running", "stopped")];
+  expect(commands.map((command) => cluster.apply(command).kind)).toEqual(["applied", outcome]);
+});
+
 it("leaves the verdict to a creation that still runs", () => {
   const cluster = meshWithOrder("gpus");
   listAsStopped(cluster, true);

@@ -1,3 +1,5 @@
+import { supports } from "../../scheduler/model/format.ts";
+import type { NodeId } from "../../scheduler/model/ids.ts";
 import { isShortage } from "../../scheduler/model/pool/choice.ts";
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
@@ -40,15 +42,19 @@ export function machineSteps(look: Look): readonly MachineStep[] {
   const { view, provider, listed, missed, changing } = look;
   const { machines, plans } = view.cloud;
   const found = new Map(listed.map((machine) => [machine.name, machine]));
+  const own = [...machines.values()].filter(({ pool }) => plans.get(pool)?.provider === provider);
+  // The list can show that a machine is down long before the state does.
+  const down = new Set(own.map(({ name }) => name).filter((name) => found.get(name)?.state !== "running"));
   const steps: MachineStep[] = [];
-  for (const machine of machines.values()) {
-    const plan = plans.get(machine.pool);
-    if (plan?.provider !== provider || plan.paused === true) continue;
+  for (const machine of own) {
+    if (plans.get(machine.pool)?.paused === true) continue;
     const there = found.get(machine.name);
     if (there !== undefined) missed.set(machine.name, 0);
     // A list can show a failure a minute before `create` reports its reason.
     if (machine.state.kind === "asked" && changing.has(machine.name)) continue;
-    steps.push(...(there === undefined ? withoutMachine(look, machine) : withMachine(look, machine, there)));
+    steps.push(
+      ...(there === undefined ? withoutMachine(look, machine) : withMachine(look, machine, there, down)),
+    );
   }
   const { id = "", newestMachine = 0 } = view.mesh ?? {};
   // A machine without a record may belong to any pool.
@@ -70,6 +76,7 @@ function withMachine(
   { view, listedAt: at }: Look,
   machine: Machine,
   there: ListedMachine,
+  down: ReadonlySet<NodeId>,
 ): readonly MachineStep[] {
   const { name, state } = machine;
   const propose = (command: NoteMachine | GiveUpMachine): readonly MachineStep[] => [
@@ -86,7 +93,7 @@ function withMachine(
   // Its disk is intact, and it may be started again. The autoscaler gives it up once it has no last copy.
   if (
     there.state === "stopped" &&
-    decideDeletion(new CatalogueLookup(view, at), name, { kind: "eviction" }).kind === "keep"
+    decideDeletion(new CatalogueLookup(view, at), name, { kind: "eviction", goesWith: down }).kind === "keep"
   )
     return [];
   const { problem } = there;
@@ -98,6 +105,7 @@ function withMachine(
     reason: `its provider has stopped it${problem === undefined ? "" : `: ${problem.message}`}`,
     ...(problem && isShortage(problem) ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
+    ...(supports(view, "gateAtCommit") && { evicted: true }),
   });
 }
 

@@ -25,6 +25,8 @@ export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
 interface Stored {
   readonly holders: ReadonlyMap<NodeId, JobId>;
   readonly lookup: CatalogueLookup;
+  /** The machines of all pools that this call has retired so far. */
+  readonly retired: Set<NodeId>;
 }
 
 /**
@@ -47,6 +49,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   const demand = known ?? demandOf(view, now);
   const holders = lastHolders(view);
   const lookup = new CatalogueLookup(view.committed, now);
+  const retired = new Set<NodeId>();
   const asks = demand.missing.map((order): AskMachine => ({ kind: "askMachine", at: now, ...order }));
   const commands: AutoscaleCommand[] = [...asks];
   for (const plan of plans.values()) {
@@ -59,7 +62,7 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
       const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot);
       commands.push(
         ...fewest(view, plan, spot, [...kind, ...coming], now),
-        ...commandsForKind(view, plan, kind, { ...demand, holders, lookup }, now),
+        ...commandsForKind(view, plan, kind, { ...demand, holders, lookup, retired }, now),
       );
     }
   }
@@ -129,7 +132,7 @@ function commandsForKind(
   demand: Demand & Stored,
   now: number,
 ): readonly AutoscaleCommand[] {
-  const { needed, holders, lookup } = demand;
+  const { needed, holders, retired } = demand;
   const commands: AutoscaleCommand[] = [];
   const { least, most } = machines[0]?.spot === true ? plan.spot : plan.dedicated;
   let left = machines.length;
@@ -147,7 +150,8 @@ function commandsForKind(
     const note = (is: NoteMachine["is"]): number =>
       commands.push({ kind: "noteMachine", at: now, machine: name, is });
     const retire = (reason: string, more?: Partial<GiveUpMachine>): void => {
-      if (!mustEvacuate(lookup, machine)) return giveUp(machine, reason, more);
+      retired.add(name);
+      if (!mustEvacuate(demand, machine)) return giveUp(machine, reason, more);
       left -= 1;
       if (evacuatingSince === undefined) note("evacuating");
     };
@@ -160,8 +164,7 @@ function commandsForKind(
     else if (state.kind === "joined" && node === undefined) giveUp(machine, "its node has left the mesh");
     else if (state.kind === "made" && now - state.since >= JOIN_MS_MAX) {
       const message = `machine ${name} was created, but did not join within ${JOIN_MS_MAX / 60_000} min`;
-      giveUp(
-        machine,
+      retire(
         "it did not join",
         machine.probation ? { failed: true } : { problem: { kind: "passing", message } },
       );
@@ -203,10 +206,11 @@ function idleExpiry(
 }
 
 /** A machine stays until its last copies have moved. Before format 4, only results move, and for a limited time. */
-function mustEvacuate(lookup: CatalogueLookup, { name, pool, evacuatingSince }: Machine): boolean {
+function mustEvacuate({ lookup, retired }: Stored, { name, pool, evacuatingSince }: Machine): boolean {
   const { view, now } = lookup;
   if (view.cloud.plans.get(pool)?.leaving?.atOnce === true) return false;
-  if (supports(view, "artifacts")) return decideDeletion(lookup, name, { kind: "scaleDown" }).kind === "keep";
+  if (supports(view, "artifacts"))
+    return decideDeletion(lookup, name, { kind: "scaleDown", goesWith: retired }).kind === "keep";
   const mayWait = now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
   return mayWait && view.nodes.get(name)?.state.kind === "ready" && view.files.atRisk.has(name);
 }

@@ -115,3 +115,16 @@ it("keeps a lost machine only if it has the last copy of a data set", () => {
   for (const name of [first, second]) cluster.expire(name);
   expect(survivors()).toEqual([first]);
 });
+
+it.each([false, true])(
+  "lets no lost machine count on one that goes with it, unless told so: %s",
+  (atOnce) => {
+    cluster.register("n1", { format: 6 });
+    for (const name of [first, second]) cluster.register(name, { format: 6, pool });
+    const content = { id: "0".repeat(64), bytes: 1, files: 1, nodes: [first, second] };
+    cluster.must({ kind: "setDataSet", at: cluster.now, requestId: "put", name: "set", content, by: "ann" });
+    cluster.expire(second);
+    cluster.must({ kind: "deletePool", at: cluster.now, requestId: "delete", pool, atOnce });
+    expect(survivors()).toEqual(atOnce ? [] : [first, second]);
+  },
+);

@@ -108,7 +108,7 @@ function stateOf(
   const holders = holdersOf(view, artifact);
   const waitsSince = holders.map((node) => view.cloud.machines.get(node)?.evacuatingSince ?? now);
   // An eviction takes these by design.
-  const isExpendable = !isWorthKeeping(artifact, false, true);
+  const isExpendable = !isWorthKeeping(artifact, "finalWork");
   const isEvicted = (node: NodeId): boolean =>
     view.nodes.get(node)?.facts?.spot === true && !isServing(view.nodes.get(node));
   if (isExpendable && (holders.length > 0 || encoding.kind === "folders") && holders.every(isEvicted))

@@ -77,7 +77,10 @@ export interface NoteMachine {
   readonly cause?: string;
 }
 
-/** The machine is no longer wanted. From then on it may be deleted, and this is never taken back. */
+/**
+ * The machine is no longer wanted. From then on it may be deleted, and this is never taken back. From format 6 on it is
+ * refused while the deletion gate keeps the machine, unless its pool is deleted at once.
+ */
 export interface GiveUpMachine {
   readonly kind: "giveUpMachine";
   readonly at: number;
@@ -85,6 +88,8 @@ export interface GiveUpMachine {
   readonly reason: string;
   /** Jobs that run there are queued again; without it, the command is refused if there are any. */
   readonly atOnce?: true;
+  /** Its provider has stopped it, so the gate decides on an eviction instead of a scale-down. Format 6. */
+  readonly evicted?: true;
   /** Why the provider did not make it. */
   readonly problem?: Problem;
   /** It is a part of a gang that the provider could not complete. Format 5. */

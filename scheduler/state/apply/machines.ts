@@ -16,6 +16,8 @@ import {
 } from "../../model/pool/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import { poolId, type NodeId } from "../../model/ids.ts";
+import { decideDeletion } from "../artifacts/gate.ts";
+import { CatalogueLookup } from "../artifacts/lookup.ts";
 import { shapeSeen } from "../cloud/expected-node.ts";
 import { endIdleTime } from "../cloud/idle-cost.ts";
 import { APPLIED, stale } from "../refusal.ts";
@@ -120,6 +122,8 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
   if (node !== undefined && node.vote !== "barred") return stale(`node ${name} may vote`);
   const [held] = state.allocationsOf(name);
   if (held !== undefined && atOnce !== true) return stale(`job ${held.job} runs on ${name}`);
+  // The gate's own reason names one of an artifact's owners, whose order differs between voters.
+  if (isKeptByGate(state, machine, command)) return stale(`${name} may have the last copy of stored files`);
   if (command.failed === true) failMachine(state, machine, reason, at);
   const hasChoices = supports(state, "poolChoices");
   const refused = hasChoices && machine.state.kind === "asked" && isShortage(problem);
@@ -150,6 +154,14 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
       : troubled(chosen, problem, at, machine.spot);
   state.cloud.put({ kind: "plan", plan: updateChoice(plan, machine.choice, withTrouble) });
   return APPLIED;
+}
+
+/** Another holder may have gone since the leader asked. */
+function isKeptByGate(state: State, { name, pool }: Machine, { at, evicted }: GiveUpMachine): boolean {
+  const isLossAccepted = state.cloud.plans.get(pool)?.leaving?.atOnce === true;
+  if (isLossAccepted || !supports(state, "gateAtCommit")) return false;
+  const kind = evicted ? "eviction" : "scaleDown";
+  return decideDeletion(new CatalogueLookup(state, at), name, { kind }).kind === "keep";
 }
 
 /** Refused while the node answers: then the provider's list is wrong, and jobs may run there. */

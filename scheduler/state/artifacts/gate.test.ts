@@ -116,6 +116,44 @@ it("supersedes a checkpoint directory once the next attempt's save is safe", () 
   expect(decide()).toEqual({ kind: "superseded", generation: 2 });
 });
 
+it.each(["scaleDown", "removal", "eviction"] as const)("counts no silent or departing holder: %s", (kind) => {
+  const cluster = meshOf(5, "a", "b", "c");
+  const set = { ...content("e", "a", "b"), files: 1 };
+  cluster.must({
+    kind: "setDataSet",
+    at: cluster.now,
+    requestId: "put",
+    name: "set",
+    content: set,
+    by: "ann",
+  });
+  const decide = (...others: string[]) => {
+    const lookup = new CatalogueLookup(cluster.state, cluster.now);
+    return decideDeletion(lookup, nodeId("a"), { kind, goesWith: new Set(others.map(nodeId)) }).kind;
+  };
+  const { id: node, session } = cluster.node("b");
+  const check = () => {
+    expect([decide("c"), decide("b")]).toEqual(["delete", "keep"]);
+    cluster.must({ kind: "noteSilence", at: cluster.now, node, session, reason: "no heartbeat" });
+    expect(decide()).toBe("keep");
+    cluster.must({ kind: "noteSilence", at: cluster.now, node, session, reason: null });
+  };
+  check();
+  cluster.expire("a");
+  check();
+  cluster.skip(DAY_MS);
+  check();
+});
+
+it("keeps a copy that is not on record while the holder is silent", () => {
+  const cluster = meshOf(5, "a", "b");
+  save(cluster, savingJob(cluster, "a"), "2", "a");
+  expect(kept(cluster, "b", "2")).toBe("");
+  const { id: node, session } = cluster.node("a");
+  cluster.must({ kind: "noteSilence", at: cluster.now, node, session, reason: "no heartbeat" });
+  expect(kept(cluster, "b", "2")).toBe("2");
+});
+
 it("uses no retry for a job that fails on a disk which another has filled", () => {
   const cluster = meshOf(5, "a", "b");
   const job = savingJob(cluster, "a");

@@ -15,7 +15,38 @@ import { canHold, stays } from "./placement.ts";
 /** A whole node goes: its pool deletes the machine, an operator removes it, or its cloud has taken it away. */
 export interface WholeNode {
   readonly kind: "scaleDown" | "removal" | "eviction";
+  /** Other nodes that go too, although the state does not say so yet. Their copies do not count. */
+  readonly goesWith?: ReadonlySet<NodeId>;
 }
+
+/** A lost node is `awaited` until `silenceEndsAt`, unless an operator has chosen to remove it since. Then it is `absent`. */
+type Presence = "ready" | "awaited" | "absent";
+
+interface Rule {
+  /** `work` leaves out logs and expendable results. `finalWork` also leaves out the files of attempts that were retried. */
+  readonly keeps: "all" | "work" | "finalWork";
+  /** Whether another node's copy lets this one go. */
+  readonly countsOn: (view: StateView, holder: NodeId) => boolean;
+}
+
+/** Which last copies keep a node. `giveUpMachine` applies the rows of pools, so a change to their verdicts needs a new format. */
+const RULES: Record<WholeNode["kind"], Record<Presence, Rule>> = {
+  scaleDown: {
+    ready: { keeps: "all", countsOn: answersAndStays },
+    awaited: { keeps: "all", countsOn: answers },
+    absent: { keeps: "work", countsOn: answers },
+  },
+  removal: {
+    ready: { keeps: "all", countsOn: answers },
+    awaited: { keeps: "all", countsOn: answers },
+    absent: { keeps: "work", countsOn: answers },
+  },
+  eviction: {
+    ready: { keeps: "all", countsOn: answers },
+    awaited: { keeps: "finalWork", countsOn: answers },
+    absent: { keeps: "finalWork", countsOn: answers },
+  },
+};
 
 /** For so long even logs keep a machine that has fallen silent. */
 const SILENCE_MS_MIN = 300_000;
@@ -75,8 +106,18 @@ function isUsedOn(view: StateView, node: NodeId, digest: string): boolean {
 }
 
 function isSafe(view: StateView, artifact: Artifact): boolean {
-  const holders = holdersOf(view, artifact).filter((node) => canHold(view, node));
+  const holders = holdersOf(view, artifact).filter((node) => answers(view, node));
   return holders.length >= COPIES || holders.some((node) => stays(view, node));
+}
+
+/** A silent node stays `ready` until witnesses confirm its loss, and they may be off too. */
+function answers(view: StateView, holder: NodeId): boolean {
+  const state = view.nodes.get(holder)?.state;
+  return state?.kind === "ready" && state.silence === null && canHold(view, holder);
+}
+
+function answersAndStays(view: StateView, holder: NodeId): boolean {
+  return answers(view, holder) && stays(view, holder);
 }
 
 /** Nodes delete no unknown artifact that is older than this time (Unix ms); undefined if there is no such hold. */
@@ -114,29 +155,32 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
     : keep("the newest checkpoint is not replicated");
 }
 
-function forNode(lookup: CatalogueLookup, name: NodeId, { kind }: WholeNode): Verdict {
-  const { view, now } = lookup;
+function forNode(lookup: CatalogueLookup, name: NodeId, { kind, goesWith }: WholeNode): Verdict {
+  const { view } = lookup;
   const node = view.nodes.get(name);
   if (node === undefined || !supports(view, "artifacts")) return DELETE;
   const unknown = describeUnknownFiles(view, name);
   if (unknown !== null) return keep(unknown);
-  const isReady = node.state.kind === "ready";
-  const wasLostBefore = kind === "removal" && (node.leaving?.since ?? Infinity) >= node.state.since;
-  const keepsAll = isReady || (kind !== "eviction" && !wasLostBefore && now < silenceEndsAt(view, node));
-  // Machines that a pool deletes together must not count on each other.
-  const isOtherHolder = (other: NodeId): boolean =>
-    other !== name && canHold(view, other) && (kind !== "scaleDown" || !isReady || stays(view, other));
+  const { keeps, countsOn } = RULES[kind][decidePresence(lookup, node, kind)];
+  const remains = (holder: NodeId): boolean =>
+    holder !== name && !goesWith?.has(holder) && countsOn(view, holder);
   const [first, ...others] = lookup
     .heldBy(name, kind === "removal")
-    .filter(
-      (artifact) =>
-        isWorthKeeping(artifact, keepsAll, kind === "eviction") &&
-        !holdersOf(view, artifact).some(isOtherHolder),
-    );
+    .filter((artifact) => isWorthKeeping(artifact, keeps) && !holdersOf(view, artifact).some(remains));
   if (first === undefined) return DELETE;
   return keep(
     `has the last copy of ${first.title}${others.length === 0 ? "" : `, and ${others.length} more`}`,
   );
+}
+
+function decidePresence(
+  { view, now }: CatalogueLookup,
+  node: NodeRecord,
+  cause: WholeNode["kind"],
+): Presence {
+  if (node.state.kind === "ready") return "ready";
+  const isRemovedAfterLoss = cause === "removal" && (node.leaving?.since ?? Infinity) >= node.state.since;
+  return isRemovedAfterLoss || now >= silenceEndsAt(view, node) ? "absent" : "awaited";
 }
 
 /** From then on (Unix ms), only a user's work keeps a lost node. */
@@ -144,21 +188,15 @@ export function silenceEndsAt(view: Pick<StateView, "mesh">, { state }: NodeReco
   return instantAfter(view, state.since, Math.max(SILENCE_MS_MIN, view.mesh?.nodeTimeoutMs ?? 0));
 }
 
-/** @param isEvicted an eviction takes the files of attempts that were retried anyway */
-export function isWorthKeeping(
-  { copies, encoding }: Artifact,
-  keepsAll: boolean,
-  isEvicted: boolean,
-): boolean {
+export function isWorthKeeping({ copies, encoding }: Artifact, keeps: Rule["keeps"]): boolean {
   if (copies === 0) return false;
-  if (encoding.kind !== "folders") return keepsAll || encoding.kind !== "logs";
-  const {
-    lost,
-    atRisk,
-    notCopied,
-    isExpendable = isEvicted && atRisk === "limited" && !notCopied,
-  } = encoding.part;
-  return lost === undefined && (keepsAll || encoding.isInput || !isExpendable);
+  if (encoding.kind !== "folders") return keeps === "all" || encoding.kind !== "logs";
+  const { lost, atRisk, notCopied, isExpendable } = encoding.part;
+  if (lost !== undefined) return false;
+  if (keeps === "all" || encoding.isInput) return true;
+  if (isExpendable) return false;
+  const wasRetried = atRisk === "limited" && !notCopied;
+  return keeps === "work" || !wasRetried;
 }
 
 /** Whether the node is a pool's machine from before a restore, and may have files of which the backup knows nothing. */

@@ -6,7 +6,7 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
     "a lost lease lets the pool delete a machine with the only copy of results",
     "scheduler/state/artifacts/gate.ts",
     "if (copies === 0) return false;",
-    "if (copies < (keepsAll ? 1 : 2)) return false;",
+    'if (copies < (keeps === "all" ? 1 : 2)) return false;',
   ],
   [
     "spot-counts-as-permanent",
@@ -115,10 +115,22 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
   ],
 ];
 
+/** Either guard alone saves one copy, so both go. */
+const STOPPED_PAIR: Mutant = {
+  bug: "stopped-pair-deleted",
+  what: "a pool deletes both stopped holders of a checkpoint, because each counts on the other",
+  edits: [
+    { file: "daemon/leader/machine-steps.ts", find: ", goesWith: down", put: "" },
+    {
+      file: "scheduler/state/apply/machines.ts",
+      find: "isKeptByGate(state, machine, command)",
+      put: "false",
+    },
+  ],
+};
+
 /** The faults of an ageing mesh. The short version of the year finds them. */
-export const YEAR_MUTANTS: readonly Mutant[] = BUGS.map(([bug, what, file, find, put]) => ({
-  bug,
-  what,
-  unitTests: "test/sim/year/year.test.ts",
-  edits: [{ file, find, put }],
-}));
+export const YEAR_MUTANTS: readonly Mutant[] = [
+  ...BUGS.map(([bug, what, file, find, put]) => ({ bug, what, edits: [{ file, find, put }] })),
+  STOPPED_PAIR,
+].map((mutant) => ({ ...mutant, unitTests: "test/sim/year/year.test.ts" }));

@@ -92,7 +92,9 @@ export class Daemons {
     for (const command of this.#measured(() => autoscale(state, now))) world.propose(command);
     for (const { id, leaving } of state.nodes.values())
       if (leaving && !leaving.holdsArtifacts) world.propose({ kind: "forgetNode", node: id });
-    const listed = [...world.disks.keys()].map((name) => ({ name, state: "running" as const }));
+    const listed = [...world.disks.keys()].map(
+      (name) => ({ name, state: world.stopped.has(name) ? "stopped" : "running" }) as const,
+    );
     const missed = new Map(state.cloud.machines.keys().map((name) => [name as string, 1]));
     for (const step of machineSteps({
       view: state,

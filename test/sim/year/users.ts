@@ -69,7 +69,8 @@ export class Users {
     const { id, state } = job;
     const [kind, node] = [this.jobs.get(id)?.kind, activeAttempt(job)?.parts[0]?.node];
     if (state.kind !== "running" || node === undefined || !world.answers(node)) return;
-    if (kind !== "small") this.#save(job, node);
+    // Sometimes no second node takes the checkpoint.
+    if (kind !== "small") this.save(job, this.#pickHolders(node, world.random.chance(0.1) ? 1 : 2));
     if (kind === "long") return;
     this.#daemons.endedAtMs.set(id, world.realMs);
     if (kind === "stopped") {
@@ -108,11 +109,10 @@ export class Users {
     return dice < 0.85 ? "small" : dice < 0.95 ? "model" : "stopped";
   }
 
-  /** Sometimes no second node takes it. */
-  #save(job: JobRecord, node: NodeId): void {
+  save(job: JobRecord, holders: readonly NodeId[]): void {
     const world = this.#world;
     const generation = (this.#digests += 1);
-    const content = this.#upload(generation, node, world.random.chance(0.1) ? 1 : 2);
+    const content = this.#upload(generation, holders);
     const step = {
       name: String(generation),
       at: world.now,
@@ -124,12 +124,15 @@ export class Users {
     this.#want(job.id, "checkpoint", content.id);
   }
 
-  #upload(number: number, through?: NodeId, copies = 2): Code {
+  #pickHolders(through?: NodeId, copies = 2): readonly NodeId[] {
     const world = this.#world;
     const first = through ?? world.random.pick([...world.disks.keys()].filter((node) => world.answers(node)));
-    const nodes = [first, ...replicaCandidates(world.state, undefined, [first])].slice(0, copies);
+    return [first, ...replicaCandidates(world.state, undefined, [first])].slice(0, copies);
+  }
+
+  #upload(number: number, nodes = this.#pickHolders()): Code {
     const id = number.toString(16).padStart(64, "0");
-    for (const node of nodes) world.write(node, id);
+    for (const node of nodes) this.#world.write(node, id);
     return { id, bytes: 1e9, nodes };
   }
 

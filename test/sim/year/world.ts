@@ -27,6 +27,8 @@ export class World {
   });
   /** The machines that exist, each with the ids of its files and the time (Unix ms) at which it got them. */
   readonly disks = new Map<NodeId, Map<string, number>>();
+  /** The machines that their provider has stopped, with intact disks. */
+  readonly stopped = new Set<NodeId>();
   /** The users' work, each id with the jobs or data sets for which it must stay. */
   readonly needed = new Map<string, Set<number | string>>();
   /** The permanent nodes have no space for results, and no node has for every second one. */
@@ -87,7 +89,9 @@ export class World {
   }
 
   answers(node: NodeId): boolean {
-    return this.disks.has(node) && this.state.nodes.get(node)?.state.kind === "ready";
+    return (
+      this.disks.has(node) && !this.stopped.has(node) && this.state.nodes.get(node)?.state.kind === "ready"
+    );
   }
 
   holders(id: string): readonly NodeId[] {

@@ -93,6 +93,7 @@ export class Year {
     if (random.chance(0.2)) users.replaceDataSet();
     daemons.settle();
     if (hour % 28 === 27 && this.#unknownJob === null) this.#evictLongJob();
+    if (hour % MONTH_HOURS === 400) this.#stopBothHolders();
     if (hour % 28 === 13) users.requeue(this.#longJob);
     if (hour % 48 === 0) world.join(nodeId(`own-${hour}`), { pool: POOL, spot: true });
     if (hour % 48 === 20) this.#evict(nodeId(`own-${hour - 20}`));
@@ -166,6 +167,21 @@ export class Year {
     this.#world.register(nodeId("store"));
   }
 
+  /** Two of the pool's machines have a checkpoint between them, as in a gang. Their provider stops both for a while. */
+  #stopBothHolders(): void {
+    const world = this.#world;
+    this.#growPool(2);
+    const holders = [...world.state.cloud.machines.keys()].slice(-2);
+    this.#users.save(this.#long, holders);
+    for (const node of holders) world.stopped.add(node);
+    this.#daemons.scale();
+    for (const node of holders) world.loseLease(node);
+    this.#daemons.scale();
+    world.stopped.clear();
+    for (const node of holders) world.register(node);
+    this.#daemons.settle();
+  }
+
   #evictLongJob(): void {
     for (const { node } of activeAttempt(this.#long)?.parts ?? []) {
       this.#evictions += 1;
@@ -200,12 +216,17 @@ export class Year {
     if (!isEverywhere) world.clockErrorMs -= byMs;
   }
 
+  /** The new machines stay for the pool's idle time. */
+  #growPool(least: number): void {
+    this.#world.propose({ kind: "changePool", pool: POOL, change: { spot: { least, most: 16 } } });
+    this.#daemons.settle();
+    this.#world.propose({ kind: "changePool", pool: POOL, change: { spot: { least: 0, most: 16 } } });
+  }
+
   #restore(): void {
     const [world, daemons, users] = [this.#world, this.#daemons, this.#users];
     for (const job of Array.from(world.state.activeJobs())) users.run(job);
-    world.propose({ kind: "changePool", pool: POOL, change: { spot: { least: 8, most: 16 } } });
-    daemons.settle();
-    world.propose({ kind: "changePool", pool: POOL, change: { spot: { least: 0, most: 16 } } });
+    this.#growPool(8);
     const backup = structuredClone([...recordsOf(world.state)]);
 
     const busy = [...world.state.nodes.keys()].filter(
