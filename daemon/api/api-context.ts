@@ -7,7 +7,7 @@ import type { InstallerEndpoint } from "../installer/join-line.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
-import type { Store } from "../state-store/store.ts";
+import type { AdmittingStore, Store } from "../state-store/store.ts";
 import { StoreError } from "../state-store/store.ts";
 import { CallError } from "../mesh/call-error.ts";
 import type { GpuReading__Output as GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
@@ -16,7 +16,7 @@ import type { GpuTime } from "../../scheduler/model/job/gpu-time.ts";
 /** What the handlers of users' calls need from their daemon. */
 export interface ApiContext {
   /** The replicated state; null on a daemon that is not a member of raft. */
-  readonly store: () => Store | null;
+  readonly store: () => AdmittingStore | null;
   readonly directory: Directory;
   readonly peers: Peers;
   readonly now: () => number;
@@ -67,7 +67,7 @@ export function checkName(name: string): void {
   throw new CallError(status.INVALID_ARGUMENT, `${shown} is not a valid name: give ${NAME_ALLOWED}`);
 }
 
-export function storeOf(context: Pick<ApiContext, "store">): Store {
+export function storeOf(context: Pick<ApiContext, "store">): AdmittingStore {
   const store = context.store();
   if (store === null)
     throw new CallError(status.UNAVAILABLE, "this daemon has no copy of the mesh state; try another daemon");
@@ -91,7 +91,7 @@ export function needSupport(context: Pick<ApiContext, "store">, feature: Feature
 }
 
 /** The store after a confirmed raft round: its view shows everything that was acknowledged before the call. */
-export async function freshStore(context: Pick<ApiContext, "store">): Promise<Store> {
+export async function freshStore(context: Pick<ApiContext, "store">): Promise<AdmittingStore> {
   const store = storeOf(context);
   await settled(store.readBarrier());
   return store;

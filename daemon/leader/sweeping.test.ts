@@ -36,7 +36,7 @@ describe("sweeping", () => {
     stop = startSweeping({ store, now: () => NOW, log: () => {} });
     await until(() => store.view().sweeps.get(late.id)?.stopped !== null);
     expect(store.view().sweeps.get(late.id)?.stopped).toMatch(
-      /^trial 0: deadline: found 2023-11-14T22:00:00Z/,
+      /^trial 0: job.deadline: found 2023-11-14T22:00:00Z/,
     );
     expect(store.view().jobs.size).toBe(0);
   });

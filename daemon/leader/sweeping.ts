@@ -1,21 +1,14 @@
 import { randomUUID } from "node:crypto";
 import type { Logger } from "../../runtime/logger.ts";
-import { listForeign, thingsOf } from "../../scheduler/admission/workspaces.ts";
-import { missingDataSets } from "../../scheduler/explain/data-sets.ts";
-import { missingFileServers } from "../../scheduler/explain/file-servers.ts";
-import { deadlineFaults } from "../../scheduler/explain/feasibility.ts";
+import { Admission, describeLostAccess, type Verdict } from "../../scheduler/admission/admission.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
-import { updatedSpec } from "../../scheduler/model/job/job-change.ts";
 import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
-import { lookUpDefaults, priorityFaults, timeLimitFaults } from "../../scheduler/model/pool/pool-rules.ts";
-import { StoreError, type Store } from "../state-store/store.ts";
+import { StoreError, type AdmittingStore, type Store } from "../state-store/store.ts";
 import { SweepFiles } from "./sweep-files.ts";
-import { rulesOfTrial } from "../../scheduler/jobfile/sweep/sweep-file.ts";
-import { withSealed } from "../../scheduler/model/secrets/secret.ts";
-import { findSubmitterRights, whyNotAs } from "../../scheduler/model/users/confinement.ts";
+import { findSubmitterRights } from "../../scheduler/model/users/confinement.ts";
 
 export interface SweepingOptions {
-  readonly store: Store;
+  readonly store: AdmittingStore;
   readonly now: () => number;
   readonly log: Logger;
 }
@@ -33,48 +26,27 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
   let running = false;
   let timer: NodeJS.Timeout | undefined;
 
+  /** A trial gets the rights that its user has now. */
+  const admitTrial = (sweep: Sweep, index: number): Verdict => {
+    const view = store.view();
+    const user = findSubmitterRights(view.mesh, sweep.submittedBy, sweep, now());
+    if (user === null) return { kind: "denied", reason: describeLostAccess(sweep.submittedBy) };
+    const file = files.of(sweep);
+    // A newer version may find faults in a file that an older one accepted.
+    return file.kind === "faults" ? file : new Admission(view, user, now()).trial(sweep, file, index);
+  };
+
   /** Returns whether a trial was submitted. */
   const submitNext = async (sweep: Sweep): Promise<boolean> => {
     const index = sweep.again[0]?.first ?? sweep.next;
-    const file = files.of(sweep);
-    const { mesh } = store.view();
-    // A newer version may find faults in a file that an older one accepted.
-    const trial = file.kind === "faults" ? file : file.trial(index, lookUpDefaults(mesh));
-    const [fault] =
-      trial.kind === "faults"
-        ? trial.faults
-        : [
-            ...deadlineFaults(trial.spec, now()),
-            ...timeLimitFaults(mesh, updatedSpec(trial.spec, sweep.update)),
-            // An operator may have given the sweep's present priority.
-            ...(sweep.confined && sweep.update?.priority === undefined
-              ? priorityFaults(mesh, updatedSpec(trial.spec, sweep.update))
-              : []),
-            ...missingDataSets(store.view(), trial.spec),
-            ...missingFileServers(store.view(), trial.spec),
-          ];
-    if (trial.kind === "faults" || fault !== undefined) {
-      await halt(sweep, `trial ${index}: ${fault === undefined ? "a fault" : describeFault(fault)}`);
+    const verdict = admitTrial(sweep, index);
+    if (verdict.kind !== "admitted") {
+      const reasons = verdict.kind === "denied" ? [verdict.reason] : verdict.faults.map(describeFault);
+      await halt(sweep, `trial ${index}: ${reasons[0]}`);
       return false;
     }
-    const { parameters, spec } = trial;
-    const final = updatedSpec(withSealed(spec, sweep.secrets), sweep.update);
-    const user = findSubmitterRights(mesh, sweep.submittedBy, sweep, now());
-    const denial =
-      user === null
-        ? `${sweep.submittedBy} has no access any more`
-        : (whyNotAs(mesh, user, final) ?? listForeign(store.view(), user, thingsOf(store.view(), final))[0]);
-    if (denial !== undefined) {
-      await halt(sweep, `trial ${index}: ${denial}`);
-      return false;
-    }
-    const numbered = {
-      ...spec,
-      ...sweep.attached,
-      trial: { sweep: sweep.id, index, parameters, ...rulesOfTrial(sweep, parameters) },
-    };
     const result = await store
-      .propose({ kind: "submitTrial", at: now(), spec: numbered })
+      .propose({ kind: "submitTrial", at: now(), spec: verdict.value })
       .catch(async (error: unknown) => {
         if (!(error instanceof StoreError) || error.code !== "too-large") throw error;
         await halt(sweep, `trial ${index} is too large: ${error.message}`);

@@ -1,3 +1,4 @@
+import type { Proposal } from "../../scheduler/model/admitted.ts";
 import type { ApplyResult, Command } from "../../scheduler/model/command.ts";
 import type { JobRecord } from "../../scheduler/model/job/job.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -52,6 +53,11 @@ export interface Store {
   memberProgress(): ReadonlyMap<number, MemberProgress>;
   /** The index of the last entry in this daemon's log. */
   lastIndex(): number;
+}
+
+/** The store for code that acts for users. It takes only those jobs and changes that have passed admission. */
+export interface AdmittingStore extends Store {
+  propose(command: Proposal, options?: { readonly timeoutMs?: number }): Promise<ApplyResult>;
 }
 
 export interface Leadership {

@@ -24,7 +24,10 @@ export function* thingsOf(view: StateView, spec: JobSpec): Iterable<Thing> {
   yield ["the job", spec.workspace];
   yield thingOfPool(view, spec.pool);
   for (const { pool } of spec.alternatives ?? []) if (pool !== undefined) yield thingOfPool(view, pool);
-  for (const { job } of spec.after ?? []) yield [`job ${job}`, workspaceOfJob(view, job)];
+  const awaited = spec.after?.map(({ job }) => job) ?? [];
+  const resumed = spec.resumes === undefined ? [] : [spec.resumes.job];
+  for (const job of [...awaited, ...(spec.inputsFrom ?? []), ...resumed])
+    yield [`job ${job}`, workspaceOfJob(view, job)];
   const kept = new Map(view.mesh?.secrets?.map(({ name, workspace }) => [name, workspace]));
   for (const secret of secretsIn(spec))
     if ("kept" in secret) yield [`secret ${secret.kept}`, kept.get(secret.kept)];

@@ -5,7 +5,14 @@ import type { StateView } from "../state/state-view.ts";
 
 /** A fault for each field of the job that older daemons would ignore, while the mesh has such daemons. */
 export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): readonly Fault[] {
+  const fraction = [spec, ...(spec.alternatives ?? [])].find(
+    ({ shape }) => shape.kind === "share" && shape.slots % 1 > 0,
+  );
   const fields: readonly (readonly [Feature, path: string, value: unknown, what: string])[] = [
+    ["uploads", "setup", spec.setup, "a setup command"],
+    ["volumes", "volumes", spec.volumes, "volumes"],
+    ["slotShares", "slotsPerNode", fraction, "fractional slots"],
+    ["autoscaling", "spot", spec.spot, "a choice between spot and dedicated machines"],
     ["trees", "checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
     ["environments", "containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
     ["buckets", "export", spec.export, "an export"],

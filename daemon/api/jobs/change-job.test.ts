@@ -38,7 +38,7 @@ it.each([
   [{ time: "0s" }, "more than 0 s"],
   [{ name: "my job" }, 'name "my job": give 1 to 64'],
   [{ begin: "2030-01-01 10:00" }, "a time with a time zone"],
-  [{ pool: "nowhere", priority: "high" }, "could never start: pool"],
+  [{ pool: "nowhere", priority: "high" }, "was not updated: pool"],
   [{ action: "hold", time: "1h" }, "action must be update"],
   [{ jobId: 9, time: "1h" }, "there is no job 9"],
 ])("refuses %j with the cause, and changes nothing", async (values, cause) => {

@@ -3,6 +3,8 @@ import { status } from "@grpc/grpc-js";
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import type { Admitted, AdmittedChange } from "../../../scheduler/model/admitted.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
@@ -10,17 +12,11 @@ import {
   requeueOf,
   updatedSpec,
   type ChangeJob,
-  type JobChange,
+  type JobUpdate,
 } from "../../../scheduler/model/job/job-change.ts";
-import { isTerminal, type JobSpec } from "../../../scheduler/model/job/job.ts";
+import { type JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
-import {
-  lookUpDefaults,
-  priorityFaults,
-  timeLimitFaults,
-  type DefaultsLookup,
-} from "../../../scheduler/model/pool/pool-rules.ts";
-import { confine, confinementOf, findSubmitterRights } from "../../../scheduler/model/users/confinement.ts";
+import { lookUpDefaults, type DefaultsLookup } from "../../../scheduler/model/pool/pool-rules.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { findTarget } from "../../../scheduler/state/change-target.ts";
 import {
@@ -34,7 +30,7 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { parseUpdate } from "./parse-update.ts";
-import { checkFeasibility, checkRights } from "./submit-calls.ts";
+import { Admitter, type Outcome } from "./admit.ts";
 
 type Request = ChangeJobRequest__Output;
 
@@ -47,6 +43,7 @@ export async function changeJob(
   checkRequestId(requestId);
   needSupport(context, "jobChanges", "hold, release, update or requeue jobs");
   const store = await freshStore(context);
+  if (store.view().answerTo(requestId)?.kind === "applied") return {};
   const change = await admitChange(context, request, by);
   const job = jobId(request.jobId);
   const reply = change.kind === "requeue" ? remarkOnLoss(store.view(), by, job, context.now()) : {};
@@ -70,7 +67,7 @@ function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "
   return supports(storeOf(context).view(), "principals") ? { byOperator: !isConfined(caller) } : {};
 }
 
-async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<JobChange> {
+async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
   const { action, priority, time, name, pool, begin } = request;
   if (action === "update") return admitUpdate(context, request, by);
   if ((priority ?? time ?? name ?? pool ?? begin) !== undefined)
@@ -86,85 +83,66 @@ async function admitChange(context: ApiContext, request: Request, by: Principal)
   );
 }
 
-async function admitUpdate(context: ApiContext, request: Request, by: Principal): Promise<JobChange> {
+async function admitUpdate(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
   const target = findTarget(storeOf(context).view(), jobId(request.jobId));
   if (target === null) throw new CallError(status.NOT_FOUND, `there is no job ${request.jobId}`);
-  const { jobs, array, sweep } = target;
-  const { mesh } = storeOf(context).view();
-  const specs = [
-    ...jobs.map(({ spec }) => spec),
-    ...(array ? [array.spec] : []),
-    ...(sweep ? await sampleTrials(sweep, lookUpDefaults(mesh)) : []),
+  const { jobs, array, sweep, submittedBy } = target;
+  const trials = sweep ? await sampleTrials(sweep, lookUpDefaults(storeOf(context).view().mesh)) : [];
+  const waiting = array ? [array.spec] : trials;
+  const affected = [
+    ...jobs.map(({ spec, state }) => ({ submittedBy, spec, hasStarted: state.kind !== "queued" })),
+    ...waiting.map((spec) => ({ submittedBy, spec, hasStarted: false })),
   ];
-  const update = parseUpdate(request, specs, context.now());
-  const updated = specs.map((spec) => updatedSpec(spec, update));
-  // Running tasks stay in their pool. A value that the update leaves alone may be older than the limit, or an operator's.
-  const { pool: _, ...inPlace } = update;
-  const started = jobs
-    .filter(({ state }) => state.kind !== "queued")
-    .map(({ spec }) => updatedSpec(spec, inPlace));
-  const [excess] = [...updated, ...started].flatMap((spec) => [
-    ...(update.maxRunSeconds === undefined ? [] : timeLimitFaults(mesh, spec)),
-    ...(update.priority === undefined || !isConfined(by) ? [] : priorityFaults(mesh, spec)),
-  ]);
-  if (excess !== undefined)
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `job ${request.jobId} was not updated: ${describeFault(excess)}`,
-    );
-  if (update.pool !== undefined) await checkPlaceable(context, request, updated, by);
+  const asked = parseUpdate(
+    request,
+    affected.map(({ spec }) => spec),
+    context.now(),
+  );
+  const admitter = new Admitter(context, by);
+  let update: Admitted<JobUpdate> | undefined;
+  for (const job of affected) {
+    const outcome = await admitter.ask((admission) => admission.update(job, asked));
+    update = unwrap(outcome, `job ${request.jobId} was not updated`);
+  }
+  if (update === undefined) throw new CallError(status.FAILED_PRECONDITION, `job ${request.jobId} has ended`);
   return { kind: "update", update };
 }
 
-async function admitRequeue(context: ApiContext, request: Request, by: Principal): Promise<JobChange> {
+/** A job that has not ended keeps its admission, as it does for a retry. */
+async function admitRequeue(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
   const store = storeOf(context);
   const found = store.view().job(jobId(request.jobId));
   const job = found && (await store.wholeJob(found));
-  if (job !== undefined && isTerminal(job.state) && job.removed === undefined) {
-    const stored = findSubmitterRights(store.view().mesh, job.submittedBy, job.spec, context.now());
-    const submitter = by.name === job.submittedBy ? by : stored;
-    if (submitter === null)
-      throw new CallError(status.PERMISSION_DENIED, `${job.submittedBy} has no access any more`);
-    checkRights(context, job.spec, submitter);
-    await checkPlaceable(context, request, [job.spec], submitter);
-    return requeueOf(
-      { ...job, spec: confine(job.spec, confinementOf(submitter)) },
-      request.action === "requeueHold",
-    );
-  }
-  return requeueOf(job, request.action === "requeueHold");
+  const { ended, ...requeue } = requeueOf(job, request.action === "requeueHold");
+  if (job === undefined || ended === undefined) return requeue;
+  const refusal = `job ${job.id} cannot be requeued`;
+  if (job.removed !== undefined)
+    throw new CallError(status.FAILED_PRECONDITION, `${refusal}: it was removed; submit it again`);
+  const outcome = await new Admitter(context, by).ask((admission) => admission.requeue(job));
+  return { ...requeue, ended: { ...ended, spec: unwrap(outcome, refusal) } };
+}
+
+function unwrap<Value>(outcome: Outcome<Value>, refusal: string): Admitted<Value> {
+  if (outcome.kind === "admitted") return outcome.value;
+  throw new CallError(
+    status.FAILED_PRECONDITION,
+    `${refusal}: ${outcome.faults.map(describeFault).join("; ")}`,
+  );
 }
 
 /** The trials that were checked when the sweep was created. */
-async function sampleTrials({ file, update }: Sweep, defaults: DefaultsLookup): Promise<readonly JobSpec[]> {
+async function sampleTrials(
+  { file, update, attached, confined, credential }: Sweep,
+  defaults: DefaultsLookup,
+): Promise<readonly JobSpec[]> {
   const parsed = parseSweepFile(file);
   if (parsed.kind === "faults") return [];
   const specs: JobSpec[] = [];
   for (const index of parsed.trialsToCheck()) {
     const trial = parsed.trial(index, defaults);
-    if (trial.kind !== "faults") specs.push(updatedSpec(trial.spec, update));
+    if (trial.kind !== "faults")
+      specs.push({ ...updatedSpec(trial.spec, update), ...attached, ...defined({ confined, credential }) });
     await nextTurn();
   }
   return specs;
-}
-
-/** Throws a CallError if a submit of these specs would be refused. `apply` checks dependencies and deadlines. */
-async function checkPlaceable(
-  context: ApiContext,
-  request: Request,
-  specs: readonly JobSpec[],
-  owner: Principal,
-): Promise<void> {
-  // No request has an empty id, so admission skips none of these as known.
-  const jobs = specs.map((whole) => {
-    const { after: _, inputsFrom: __, deadline: ___, ...spec } = whole;
-    return { kind: "job", requestId: "", spec, array: null } as const;
-  });
-  const refusal = (await checkFeasibility(context, jobs, owner)).find((verdict) => verdict.kind === "faults");
-  if (refusal === undefined) return;
-  const causes = refusal.faults.map(describeFault).join("; ");
-  throw new CallError(
-    status.FAILED_PRECONDITION,
-    `job ${request.jobId} was not updated, because with this change it could never start: ${causes}`,
-  );
 }

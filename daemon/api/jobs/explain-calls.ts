@@ -8,20 +8,20 @@ import type { Explanation } from "../../../proto/gen/gpumesh/v1/Explanation.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
+import { Admission } from "../../../scheduler/admission/admission.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
-import { priorityFaults, timeLimitFaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import { isDeferred, updatedSpec } from "../../../scheduler/model/job/job-change.ts";
-import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
-import { isConfined, mayChange, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { isDeferred, type JobUpdate } from "../../../scheduler/model/job/job-change.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { whyNotOwn, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
 import { presentAdvice } from "./present-advice.ts";
 import { nextOf } from "./present-array.ts";
 import { presentWait } from "./present-job.ts";
-import { checkRights, validateJob } from "./submit-calls.ts";
+import { validateJob } from "./submit-calls.ts";
 
 /** The calls that ask the scheduler what it would do. */
 export function explainCalls(decide: Decide) {
@@ -59,7 +59,6 @@ export function explainCalls(decide: Decide) {
   ): Promise<Explanation> => {
     const verdict = await validateJob(context, request, user);
     if (verdict.kind === "faults") return { faults: [...verdict.faults] };
-    checkRights(context, verdict.spec, user);
     const view = (await freshStore(context)).view();
     const now = context.now();
     const job = asSubmitted(view, verdict.spec, user.name, now);
@@ -98,7 +97,7 @@ function suggestChanges(
   submitted?: number,
 ): JobChange[] {
   return changesThatStart(forecast, job)
-    .filter((change) => isAllowed(viewpoint, job.spec, change))
+    .filter((change) => isAllowed(viewpoint, job, change))
     .map((change) => ({
       ...presentAdvice(change, submitted),
       ...(change.kind === "priority" && presentLosses(viewpoint, change.preempts)),
@@ -106,18 +105,14 @@ function suggestChanges(
     }));
 }
 
-function isAllowed({ view, user }: Viewpoint, spec: JobSpec, change: Change): boolean {
-  const { mesh } = view;
-  const isModest = (next: JobSpec): boolean => !isConfined(user) || priorityFaults(mesh, next).length === 0;
-  if (change.kind === "end") return mayChange(mesh, user, view.job(change.job)?.submittedBy);
-  if (change.kind === "priority") return isModest({ ...spec, priority: change.to });
+function isAllowed({ view, user, now }: Viewpoint, job: JobRecord, change: Change): boolean {
+  const admits = (update: JobUpdate): boolean =>
+    new Admission(view, user, now).update({ ...job, hasStarted: false }, update).kind === "admitted";
+  if (change.kind === "end")
+    return whyNotOwn(view.mesh, user, "it", view.job(change.job)?.submittedBy) === null;
+  if (change.kind === "priority") return admits({ priority: change.to });
   if (change.kind !== "pool") return true;
-  const moved = updatedSpec(spec, { pool: change.to });
-  return (
-    Visibility.forUser(view, user).showsPool(change.to) &&
-    isModest(moved) &&
-    timeLimitFaults(mesh, moved).length === 0
-  );
+  return Visibility.forUser(view, user).showsPool(change.to) && admits({ pool: change.to });
 }
 
 function presentLosses({ view, user, now }: Viewpoint, jobs: readonly JobId[]): Pick<Explanation, "losses"> {

@@ -1,9 +1,8 @@
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { placeOfSecret, secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
+import { placeOfSecret, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
-import type { Store } from "../../state-store/store.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
 
 export const secretValueSchema = text("a value");
@@ -42,15 +41,4 @@ export function withSecrets(
     return secret;
   });
   return faults.length > 0 ? faults : sealed;
-}
-
-/** A fault for each secret of the job that neither the user nor the mesh has. */
-export function missingSecrets({ mesh }: ReturnType<Store["view"]>, spec: JobSpec): readonly Fault[] {
-  const known = new Set(mesh?.secrets?.map(({ name }) => name));
-  return secretsIn(spec).flatMap((secret) => {
-    if (!("kept" in secret) || known.has(secret.kept)) return [];
-    const { name, kept } = secret;
-    const allowed = `a secret that is set. Export ${kept} in your shell, or store it in the mesh: gpumesh secret set ${kept}`;
-    return [{ path: placeOfSecret(name), found: `no secret ${kept}`, allowed }];
-  });
 }

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import type { ControlOwnJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ControlOwnJobRequest.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
-import type { Command } from "../../../scheduler/model/command.ts";
+import type { Proposal } from "../../../scheduler/model/admitted.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { activeAttempt, type Attempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
@@ -47,7 +47,11 @@ export function findOwnAttempt(
 }
 
 /** Null if there is nothing to do. An attempt that is already ending with a retry keeps its cause and grace period. */
-function commandFor(action: string, { id, state, submittedBy, held }: JobRecord, at: number): Command | null {
+function commandFor(
+  action: string,
+  { id, state, submittedBy, held }: JobRecord,
+  at: number,
+): Proposal | null {
   const ending = state.kind === "terminating" ? state.outcome.kind : null;
   const request = { at, requestId: randomUUID(), job: id, by: submittedBy };
   switch (action) {

@@ -8,7 +8,6 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
 import { memberId } from "../../../scheduler/model/job/job-array.ts";
 import type { ArrayShape, JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
-import { withLongestTime } from "../../../scheduler/model/pool/pool-rules.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
@@ -17,8 +16,9 @@ import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
 import type { Store } from "../../state-store/store.ts";
 import { authorityKeyOf, checkRequestId, freshStore, needSupport, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
+import { Admitter, loadInputs } from "./admit.ts";
 import { findAny } from "./job-calls.ts";
-import { checkFeasibility, queue } from "./submit-calls.ts";
+import { queue } from "./submit-calls.ts";
 
 /** Queues a new job like an earlier one, which starts from scratch. */
 export function resubmitJob(
@@ -83,10 +83,12 @@ async function rerun(
   const expired = describeExpiredUpload(store.view(), earlier, context.now());
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
   const same = locatedSpec(store.view(), standalone(reseal(store, earlier, requestId)));
-  const spec = adapt(withLongestTime(store.view().mesh, same), earlier);
-  const [verdict] = await checkFeasibility(context, [{ kind: "job", requestId, spec, array }], user);
-  if (verdict?.kind !== "job") return { jobId: 0, faults: [...(verdict?.faults ?? [])] };
-  return { jobId: await queue(context, verdict, user), faults: [] };
+  const spec = adapt(same, earlier);
+  const inputs = await loadInputs(store, spec);
+  const outcome = await new Admitter(context, user).ask((admission) => admission.rerun(spec, inputs));
+  if (outcome.kind === "faults") return { jobId: 0, faults: [...outcome.faults] };
+  const job = { kind: "job", requestId, spec: outcome.value, array } as const;
+  return { jobId: await queue(context, job, user), faults: [] };
 }
 
 interface Original {

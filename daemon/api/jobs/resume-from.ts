@@ -6,13 +6,12 @@ import { listExporters } from "../../../scheduler/state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { freshStore, needSupport, type ApiContext } from "../api-context.ts";
-import { authorizeJobNeeds, mustBeOwn } from "../middleware/workspace-scope.ts";
+import { Admitter, type Outcome } from "./admit.ts";
 
 /** Gives a job with `resumeFrom` the paths of the run that it continues. Throws a CallError if it cannot continue that. */
 export async function resolveResumeFrom(
   context: ApiContext,
   { resumes }: JobSpec,
-  user: Principal,
   isArray: boolean,
 ): Promise<Pick<JobSpec, "resumes">> {
   if (resumes === undefined) return {};
@@ -23,7 +22,6 @@ export async function resolveResumeFrom(
       status.NOT_FOUND,
       `resumeFrom: job ${resumes.job} does not exist, or is an array or a sweep`,
     );
-  mustBeOwn(store.view(), user, [[`job ${found.id}`, found.spec.workspace]]);
   if (isArray)
     throw new CallError(
       status.INVALID_ARGUMENT,
@@ -38,13 +36,15 @@ export async function pinExportedCheckpoint(
   context: ApiContext,
   job: Pick<JobRecord, "requestId" | "spec">,
   user: Principal,
-): Promise<Pick<JobSpec, "resumeBucket">> {
+): Promise<Pick<JobSpec, "resumeBucket"> | Extract<Outcome, { kind: "faults" }>> {
   const { resumeBucket: bucket } = job.spec;
   if (bucket === undefined) return {};
   needSupport(context, "buckets", "resume from a bucket");
   const view = (await freshStore(context)).view();
-  // The search uses the job's secrets.
-  authorizeJobNeeds(view, user, job.spec);
+  // The search uses the job's secrets, so it needs the right to run the job. A reader can only ask for a plan.
+  if (user.role === "reader" || view.madeByRequest(job.requestId) !== null) return {};
+  const outcome = await new Admitter(context, user).ask((admission) => admission.submit(job.spec, []));
+  if (outcome.kind === "faults") return outcome;
   const { found, failure } = await orderBucketTask(
     { view, peers: context.peers, signal: AbortSignal.timeout(FIND_MS_MAX) },
     { ...job, id: 0 },

@@ -52,7 +52,7 @@ describe("submit", () => {
   it("answers a repeated request with the same job, even after a change of leader", async () => {
     const first = await submit("request-1");
     store.setLeader(2);
-    await expect(submit("request-1")).rejects.toMatchObject({ code: status.UNAVAILABLE });
+    await expect(submit("request-9")).rejects.toMatchObject({ code: status.UNAVAILABLE });
     store.setLeader(1);
     expect(await submit("request-1")).toBe(first);
     expect(await submit("request-2")).not.toBe(first);

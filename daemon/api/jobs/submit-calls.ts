@@ -1,20 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { jobFileJsonSchema } from "../../../scheduler/jobfile/schema/job-file-schema.ts";
-import { missingDataSets } from "../../../scheduler/explain/data-sets.ts";
-import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
-import { deadlineFaults, feasibility } from "../../../scheduler/explain/feasibility.ts";
-import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
-import { environmentFaults } from "../../../scheduler/explain/environment-faults.ts";
 import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
 import {
   faultOfUnsupported,
   needsNumber,
   notSupportedYet,
 } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
-import { DEFAULT_WORKSPACE } from "../../../scheduler/jobfile/normalise.ts";
-import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
-import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import {
   findReferences,
   resolvePipeline,
@@ -22,31 +14,26 @@ import {
   type Reference,
 } from "../../../scheduler/jobfile/pipeline.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
-import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
-import { lookUpDefaults, priorityFaults, timeLimitFaults } from "../../../scheduler/model/pool/pool-rules.ts";
-import { confine, confinementOf, whyNotAs } from "../../../scheduler/model/users/confinement.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { PutOfResource } from "../../../scheduler/model/resource.ts";
 import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
 import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
-import { listInputs, type Link } from "../../../scheduler/model/job/link.ts";
+import { type Link } from "../../../scheduler/model/job/link.ts";
 import type { JobSchema } from "../../../proto/gen/gpumesh/v1/JobSchema.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
 import type { SubmitJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobsRequest.ts";
-import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
-import { bucketFaults } from "../../../scheduler/state/files/exports.ts";
-import type { Store } from "../../state-store/store.ts";
+import { type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
-import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
+import { checkRequestId, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
-import { authorizeChange } from "../middleware/ownership.ts";
-import { authorizeJobNeeds } from "../middleware/workspace-scope.ts";
-import { inputFaults } from "./input-faults.ts";
-import { missingSecrets, withSecrets } from "./job-secrets.ts";
+import { readJob, type Place } from "../../../scheduler/admission/read-job.ts";
+import type { Admitted } from "../../../scheduler/model/admitted.ts";
+import { Admitter, loadInputs } from "./admit.ts";
+import { withSecrets } from "./job-secrets.ts";
 import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
@@ -60,8 +47,6 @@ const BATCH_JOBS_MAX = 1_000;
 const BATCH_BYTES_MAX = 3 * 1024 * 1024;
 /** So much text is parsed in a few milliseconds. Then the daemon's other work has a turn. */
 const PARSED_BYTES_PER_TURN = 8 * 1024;
-/** A node that was admitted less than this ago may still register, and may have what a job needs. */
-const REGISTRATION_MS_MAX = 60_000;
 
 export async function submitJob(
   context: ApiContext,
@@ -69,9 +54,8 @@ export async function submitJob(
   user: Principal,
 ): Promise<SubmitJobReply> {
   checkRequestId(request.requestId);
-  const verdict = await validateJob(context, request, user);
-  if (verdict.kind !== "job") return { jobId: 0, faults: [...verdict.faults] };
-  return { jobId: await queue(context, verdict, user), faults: [] };
+  const [reply = {}] = await submitAll(context, [await parse(context, request, user)], user);
+  return reply;
 }
 
 /**
@@ -85,25 +69,8 @@ export async function submitJobs(
   user: Principal,
 ): Promise<SubmitJobsReply> {
   checkBatch(request.jobs);
-  const verdicts = await checkFeasibility(context, await parseAll(context, request.jobs, user), user);
-  if (verdicts.every((one) => one.kind === "job")) {
-    for (const { spec } of verdicts) checkRights(context, spec, user);
-    const sourcesFirst = [...resolveNames(verdicts).keys()];
-    const queued = new Map(sourcesFirst.map((job) => [job, queue(context, job, user)]));
-    const ids = await Promise.all(verdicts.flatMap((job) => queued.get(job) ?? []));
-    return { jobs: ids.map((id) => ({ jobId: id, faults: [] })) };
-  }
-  const view = storeOf(context).view();
-  return {
-    jobs: verdicts.map((one) =>
-      one.kind === "faults"
-        ? { jobId: 0, faults: [...one.faults] }
-        : { jobId: view.madeByRequest(one.requestId) ?? 0, faults: [] },
-    ),
-  };
+  return { jobs: await submitAll(context, await parseAll(context, request.jobs, user), user) };
 }
-
-type Place = Partial<Pick<NormalisedJob, "workspace" | "experiment" | "pool">>;
 
 /** A job of Batch AI's API, which has a name there. */
 export interface NamedJob {
@@ -121,10 +88,8 @@ export async function submitNamed(
   user: Principal,
 ): Promise<readonly Fault[]> {
   const request = { ...asked, array: "", secrets: {}, code: null };
-  const [verdict] = await checkFeasibility(context, [await parse(context, request, user, place)], user);
-  if (verdict?.kind !== "job") return verdict?.faults ?? [];
-  await queue(context, verdict, user, resource);
-  return [];
+  const [reply] = await submitAll(context, [await parse(context, request, user, place)], user, resource);
+  return reply?.faults ?? [];
 }
 
 interface ParsedJob {
@@ -138,7 +103,9 @@ interface ParsedJob {
   /** The jobs of the same call that have those names. */
   readonly links?: readonly Link<ParsedJob>[];
 }
-type Verdict = ParsedJob | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+type AdmittedJob = ParsedJob & { readonly spec: Admitted<JobSpec> };
+type Faults = { readonly kind: "faults"; readonly faults: readonly Fault[] };
+type Verdict = ParsedJob | Faults;
 
 function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
   const refused = (why: string): CallError => new CallError(status.INVALID_ARGUMENT, why);
@@ -153,15 +120,55 @@ function checkBatch(jobs: readonly SubmitJobRequest__Output[]): void {
     throw refused("two jobs in the call have the same request_id; each must be unique");
 }
 
-/** The job as it would be queued, or all its faults. This queues nothing. */
+/** The job as it would be queued, or all its faults. This queues nothing, so readers may ask too. */
 export async function validateJob(
   context: ApiContext,
   request: SubmitJobRequest__Output,
   user: Principal,
 ): Promise<Verdict> {
-  const [verdict] = await checkFeasibility(context, [await parse(context, request, user)], user);
-  if (verdict === undefined) throw new Error("admission returned no result for a job");
-  return verdict;
+  const [job] = linkJobs(context, [await parse(context, request, user)]);
+  if (job === undefined) throw new Error("linking returned no result for a job");
+  if (job.kind === "faults") return job;
+  const submitter: Principal = user.role === "reader" ? { ...user, role: "contributor" } : user;
+  return admit(context, new Admitter(context, submitter), job);
+}
+
+/** Queues all jobs or none. A job that was accepted before is not checked again. */
+async function submitAll(
+  context: ApiContext,
+  parsed: readonly Verdict[],
+  user: Principal,
+  resource?: PutOfResource,
+) {
+  const findKnown = (job: Verdict) =>
+    job.kind === "job" ? storeOf(context).view().madeByRequest(job.requestId) : null;
+  const admitter = new Admitter(context, user);
+  const jobs = linkJobs(context, parsed);
+  const admitted = new Map<Verdict, AdmittedJob>();
+  const faults = new Map<Verdict, Fault[]>();
+  for (const job of jobs) {
+    if (findKnown(job) !== null) continue;
+    const verdict = job.kind === "job" ? await admit(context, admitter, job) : job;
+    if (verdict.kind === "job") admitted.set(job, verdict);
+    else faults.set(job, [...verdict.faults]);
+  }
+  const ids = new Map<Verdict, JobId>();
+  if (faults.size === 0) {
+    const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
+    await Promise.all(
+      sourcesFirst.map(async (job) => {
+        const final = admitted.get(job);
+        if (final !== undefined) ids.set(job, await queue(context, final, user, resource));
+      }),
+    );
+  }
+  return jobs.map((job) => ({ jobId: ids.get(job) ?? findKnown(job) ?? 0, faults: faults.get(job) ?? [] }));
+}
+
+async function admit(context: ApiContext, admitter: Admitter, job: ParsedJob): Promise<AdmittedJob | Faults> {
+  const inputs = await loadInputs(storeOf(context), job.spec, job.links);
+  const outcome = await admitter.ask((admission) => admission.submit(job.spec, inputs));
+  return outcome.kind === "faults" ? outcome : { ...job, spec: outcome.value };
 }
 
 async function parseAll(
@@ -189,57 +196,41 @@ async function parse(
 ): Promise<Verdict> {
   const { requestId, jobFile } = request;
   const asked = requestedArray(request);
-  const { mesh } = storeOf(context).view();
-  const parsed = await inTurns(
-    parseJobFileInSteps(jobFile, (pool) => lookUpDefaults(mesh)(place.pool ?? pool)),
-  );
+  const parsed = await inTurns(readJob(storeOf(context).view(), user, jobFile, place));
   if (parsed.kind === "faults") return parsed;
-  // Jobs of a user with a role for one workspace belong there, unless they name another one.
-  const workspace = parsed.job.workspace === DEFAULT_WORKSPACE ? user.workspace : undefined;
-  const job = { ...withoutReferences(parsed.job), ...(workspace !== undefined && { workspace }), ...place };
+  const job = withoutReferences(parsed.job);
   const unsupported = notSupportedYet(job);
-  if (unsupported.length === 0) {
-    const text = asked === "" ? (parsed.job.array ?? null) : asked;
-    const array = text === null ? null : parseArray(text);
-    if (array?.kind === "fault")
-      return {
-        kind: "faults",
-        faults: [{ path: "array", found: JSON.stringify(text), allowed: array.allowed }],
-      };
-    const { secretValues } = parsed;
-    const ofUser = new Map(Object.entries(request.secrets));
-    const spec = withSecrets(context, toJobSpec(job), secretValues, ofUser, requestId);
-    if ("length" in spec) return { kind: "faults", faults: spec };
-    const code = codeOf(context, request);
-    if (spec.setup !== undefined) needSupport(context, "uploads", "run a job's setup");
-    if (spec.volumes !== undefined) needSupport(context, "volumes", "mount volumes");
-    if (
-      [spec, ...(spec.alternatives ?? [])].some(({ shape }) => shape.kind === "share" && shape.slots % 1 > 0)
-    )
-      needSupport(context, "slotShares", "allocate fractional slots");
-    if (spec.spot !== undefined)
-      needSupport(context, "autoscaling", "choose between spot and dedicated machines");
-    const map = requestedItems(context, request, spec);
-    await authorizeUploads(context, user, [code.code, map.items?.content]);
-    const resumes = await resolveResumeFrom(context, spec, user, array !== null);
-    const pinned = await pinExportedCheckpoint(context, { requestId, spec }, user);
-    const whole = {
+  if (unsupported.length > 0) return { kind: "faults", faults: unsupported.map(faultOfUnsupported) };
+  const text = asked === "" ? (parsed.job.array ?? null) : asked;
+  const array = text === null ? null : parseArray(text);
+  if (array?.kind === "fault")
+    return {
+      kind: "faults",
+      faults: [{ path: "array", found: JSON.stringify(text), allowed: array.allowed }],
+    };
+  const ofUser = new Map(Object.entries(request.secrets));
+  const spec = withSecrets(context, toJobSpec(job), parsed.secretValues, ofUser, requestId);
+  if ("length" in spec) return { kind: "faults", faults: spec };
+  const code = codeOf(context, request);
+  const map = requestedItems(context, request, spec);
+  await authorizeUploads(context, user, [code.code, map.items?.content]);
+  const resumes = await resolveResumeFrom(context, spec, array !== null);
+  const pinned = await pinExportedCheckpoint(context, { requestId, spec }, user);
+  if ("faults" in pinned) return pinned;
+  return {
+    kind: "job",
+    requestId,
+    spec: {
       ...spec,
       ...resumes,
       ...pinned,
       ...map,
       ...code,
       ...submitterFacts(context, request, spec, user),
-    };
-    return {
-      kind: "job",
-      requestId,
-      spec: whole,
-      array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
-      references: findReferences(parsed.job),
-    };
-  }
-  return { kind: "faults", faults: unsupported.map(faultOfUnsupported) };
+    },
+    array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
+    references: findReferences(parsed.job),
+  };
 }
 
 /** The job's uploaded code. */
@@ -256,19 +247,6 @@ export function codeOf(
     );
   needSupport(context, "uploads", "upload a folder with a job");
   return { code: parsed.data };
-}
-
-/** Replaces each job that could never run by its faults. */
-export async function checkFeasibility(
-  context: ApiContext,
-  parsed: readonly Verdict[],
-  user: Principal,
-): Promise<readonly Verdict[]> {
-  const jobs = linkJobs(context, parsed);
-  const first = await admitJobs(context, storeOf(context), jobs, user);
-  // A refusal is a read, so it must use the newest state. An accepted job is checked again when it is applied.
-  const refuses = first.some((verdict, nth) => verdict !== jobs[nth]);
-  return refuses ? admitJobs(context, await freshStore(context), jobs, user) : first;
 }
 
 function resolveNames(jobs: readonly ParsedJob[]) {
@@ -291,96 +269,16 @@ function linkJobs(context: ApiContext, verdicts: readonly Verdict[]): readonly V
   });
 }
 
-/** Checks the jobs against the state of this store. A job that was accepted before is not checked again. */
-async function admitJobs(
-  context: ApiContext,
-  store: Store,
-  jobs: readonly Verdict[],
-  user: Principal,
-): Promise<readonly Verdict[]> {
-  const view = store.view();
-  if (view.mesh === null)
-    throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
-  const now = context.now();
-  const joinedAfter = now - REGISTRATION_MS_MAX;
-  // `feasibility` already counts the machines that the mesh makes, by their pool's size.
-  const growing = [...view.nodes.values()].some(
-    ({ id, state }) => state.kind === "joining" && state.since > joinedAfter && !view.cloud.machines.has(id),
-  );
-  // Each check goes through all nodes, and most jobs of one call ask for the same. So equal demands are checked once.
-  const known = new Map<string, readonly Fault[]>();
-  const faultsOf = async (spec: JobSpec): Promise<readonly Fault[]> => {
-    if (growing) return [];
-    const { workspace, pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, after } = spec;
-    const others = spec.alternatives?.map((one) => ({ ...one, toolkit: null }));
-    const asked = [
-      workspace,
-      pool,
-      nodeCount,
-      shape,
-      gpu,
-      spot,
-      nodeLabels,
-      nodeNames,
-      sameLabel,
-      after,
-      others,
-    ];
-    const demand = JSON.stringify(asked);
-    const before = known.get(demand);
-    if (before !== undefined) return before;
-    if (known.size > 0) await nextTurn();
-    const faults = feasibility(view, spec, user.name);
-    known.set(demand, faults);
-    return faults;
-  };
-  const verdicts: Verdict[] = [];
-  for (const job of jobs) {
-    const isNew = job.kind === "job" && view.madeByRequest(job.requestId) === null;
-    // The faults would describe the pools, quotas and data sets of another workspace.
-    if (isNew) authorizeJobNeeds(view, user, job.spec);
-    const faults = isNew
-      ? [
-          ...formatFaults(view, job.spec),
-          ...(await inputFaults(store, listInputs(job.spec, job.links ?? []), user)),
-          ...deadlineFaults(job.spec, now),
-          ...timeLimitFaults(view.mesh, job.spec),
-          ...(isConfined(user) ? priorityFaults(view.mesh, job.spec) : []),
-          ...bucketFaults(view, job.spec),
-          ...missingSecrets(view, job.spec),
-          ...missingDataSets(view, job.spec),
-          ...missingFileServers(view, job.spec),
-          ...environmentFaults(view, job.spec),
-          ...faultsOfCopies(view, job.spec),
-          ...(await faultsOf(job.spec)),
-        ]
-      : [];
-    verdicts.push(faults.length === 0 ? job : { kind: "faults", faults });
-  }
-  return verdicts;
-}
-
-/** Throws a CallError if the user may not run the job as the user that it names, or where it belongs. */
-export function checkRights(context: ApiContext, spec: JobSpec, user: Principal): void {
-  const view = storeOf(context).view();
-  const why = whyNotAs(view.mesh, user, spec);
-  if (why !== null) throw new CallError(status.PERMISSION_DENIED, why);
-  authorizeJobNeeds(view, user, spec);
-  // The new job takes over the run, and its checkpoints supersede those of the old one.
-  if (spec.resumes !== undefined) authorizeChange(view, user, [spec.resumes.job]);
-}
-
 export async function queue(
   context: ApiContext,
-  job: ParsedJob,
+  job: AdmittedJob,
   user: Principal,
   resource?: PutOfResource,
 ): Promise<JobId> {
   const { requestId, spec, array, links } = job;
-  checkRights(context, spec, user);
   const asked = {
     requestId,
-    spec: confine(spec, confinementOf(user)),
+    spec,
     ...(array === null ? {} : { array }),
     submittedBy: user.name,
     ...(resource && { resource }),

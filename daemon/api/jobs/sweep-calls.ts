@@ -2,15 +2,8 @@ import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { WALL_CLOCK_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
-import {
-  faultsOfTrial,
-  fileToKeep,
-  parseSweepFile,
-  type ParsedSweep,
-} from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { fileToKeep, parseSweepFile, type ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { isPattern } from "../../../scheduler/model/metrics/output-reader.ts";
-import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
-import { withSealed } from "../../../scheduler/model/secrets/secret.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { indexesOf } from "../../../scheduler/model/index-set.ts";
@@ -22,6 +15,7 @@ import type { ListSweepsReply } from "../../../proto/gen/gpumesh/v1/ListSweepsRe
 import type { ListSweepsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSweepsRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
+import { describeLostAccess, type TrialSource } from "../../../scheduler/admission/admission.ts";
 import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -30,12 +24,12 @@ import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { checkUploadsKept, sweepAttachments, sweepSecrets } from "./sweep-attachments.ts";
-import { checkRights, checkFeasibility } from "./submit-calls.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { confinementOf } from "../../../scheduler/model/users/confinement.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { confinementOf, findSubmitterRights } from "../../../scheduler/model/users/confinement.ts";
+import { isConfined, seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
+import { Admitter } from "./admit.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -59,7 +53,10 @@ export async function createSweep(
     secrets: sweepSecrets(context, request, parsed),
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
-  const faults = await faultsOfJobs(context, { requestId, submittedBy, ...attached }, parsed);
+  const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
+  const faults = isKnown
+    ? []
+    : await checkSample(context, submittedBy, { id: jobId(0), ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
   if (Object.keys(rules).length > 0)
@@ -86,35 +83,24 @@ function ownRequestId(view: StateView, requestId: string, user: Principal): stri
 }
 
 /**
- * The faults of the first trial that is not a valid job or could never run. It checks one trial a turn, so that the
- * daemon can do other work.
+ * The faults of the first sampled trial that would be refused today. This is only for an early message: each trial is
+ * admitted when it is made. It checks one trial a turn, so that the daemon can do other work.
  */
-async function faultsOfJobs(
+async function checkSample(
   context: ApiContext,
-  {
-    requestId,
-    submittedBy,
-    attached,
-    secrets,
-  }: Pick<SweepRecord, "requestId" | "attached" | "secrets"> & { readonly submittedBy: Principal },
-  sweep: ParsedSweep,
+  user: Principal,
+  sweep: TrialSource,
+  file: ParsedSweep,
 ): Promise<readonly Fault[]> {
-  for (const index of sweep.trialsToCheck()) {
-    const trial = sweep.trial(index, lookUpDefaults(storeOf(context).view().mesh));
-    if (trial.kind === "faults") return trial.faults;
-    const spec = { ...withSealed(trial.spec, secrets), ...attached };
-    // Each later leader reads the sweep's file again.
-    if (sweep.hasShorthands)
-      needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
-    if ((spec.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
+  // Each later leader reads the sweep's file again.
+  if (file.hasShorthands)
+    needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
+  const admitter = new Admitter(context, user);
+  for (const index of file.trialsToCheck()) {
+    const outcome = await admitter.ask((admission) => admission.trial(sweep, file, index));
+    if (outcome.kind === "faults") return outcome.faults;
+    if ((outcome.value.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
       needSupport(context, "sweepRules", "give trials a time limit above 7 days");
-    checkRights(context, spec, submittedBy);
-    const [verdict] = await checkFeasibility(
-      context,
-      [{ kind: "job", requestId, spec, array: null }],
-      submittedBy,
-    );
-    if (verdict?.kind === "faults") return faultsOfTrial(trial.parameters, verdict.faults);
     await nextTurn();
   }
   return [];
@@ -163,8 +149,26 @@ export async function resubmitSweep(
   request: ChangeSweepRequest__Output,
   by: Principal,
 ): Promise<Sweep> {
-  checkUploadsKept(context, findSweep((await freshStore(context)).view(), request.sweepId));
+  const view = (await freshStore(context)).view();
+  const sweep = findSweep(view, request.sweepId);
+  const why = whyNotResubmit(view, sweep, by, context.now());
+  if (why !== null)
+    throw new CallError(status.PERMISSION_DENIED, `sweep ${sweep.id} cannot be resubmitted: ${why}`);
+  checkUploadsKept(context, sweep);
   return change(context, request, "resubmitSweep", by);
+}
+
+/** The trials get the rights of the sweep's submitter, not the caller's. */
+function whyNotResubmit(
+  { mesh }: StateView,
+  sweep: SweepRecord,
+  caller: Principal,
+  now: number,
+): string | null {
+  const submitter = findSubmitterRights(mesh, sweep.submittedBy, sweep, now);
+  if (submitter === null) return describeLostAccess(sweep.submittedBy);
+  if (sweep.confined || isConfined(submitter) || !isConfined(caller)) return null;
+  return "its trials may have root privileges; ask an operator, or create the sweep again as yourself";
 }
 
 /** Throws a CallError if there is no such sweep. */

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
-import { mayChange, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { whyNotOwn, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { findSubmitter } from "../../../scheduler/state/change-target.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -17,11 +17,8 @@ export function authorizeOwned(
   thing: string,
   owner: string | undefined,
 ): void {
-  if (!mayChange(mesh, user, owner))
-    throw new CallError(
-      status.PERMISSION_DENIED,
-      `${thing} belongs to ${owner}, and in this mesh contributors change only their own work (own-jobs-only); ask ${owner} or an operator`,
-    );
+  const why = whyNotOwn(mesh, user, thing, owner);
+  if (why !== null) throw new CallError(status.PERMISSION_DENIED, why);
 }
 
 /** For the reply to a call that ends this job, array or sweep; empty for the user's own. */

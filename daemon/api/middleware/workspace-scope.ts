@@ -3,12 +3,10 @@ import { declarationOf, type CallName, type ScopeFields } from "../../../proto/a
 import {
   listForeign,
   thingOfPool,
-  thingsOf,
   workspaceOfJob,
   type Thing,
 } from "../../../scheduler/admission/workspaces.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
@@ -35,11 +33,6 @@ export async function authorizeRequest(
     ...valuesIn(request, scope, "pool").map((name) => thingOfPool(view, String(name))),
   ]);
   if (checksOwner) authorizeChange(view, user, jobs);
-}
-
-/** The same for what the job needs. */
-export function authorizeJobNeeds(view: StateView, user: Principal, spec: JobSpec): void {
-  mustBeOwn(view, user, thingsOf(view, spec));
 }
 
 export function mustBeOwn(view: StateView, user: Principal, things: Iterable<Thing>): void {

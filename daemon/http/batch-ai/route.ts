@@ -1,13 +1,13 @@
 import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../../api/api-context.ts";
-import type { Store } from "../../state-store/store.ts";
+import type { AdmittingStore } from "../../state-store/store.ts";
 import type { ActionName } from "./actions.ts";
 
 /** A request whose caller may do what it asks. */
 export interface AuthorizedRequest {
   readonly context: ApiContext;
   /** Shows everything that was acknowledged before the request. */
-  readonly store: Store;
+  readonly store: AdmittingStore;
   /** The name of this daemon. */
   readonly self: string;
   readonly holder: Principal;

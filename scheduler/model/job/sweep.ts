@@ -56,6 +56,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly secrets?: readonly SealedSecret[];
   /** Applies to each further trial. Only from format 3 on. */
   readonly update?: JobUpdate;
+  /** The priority in `update` is not an operator's, so the limit of each trial's pool holds. Only from format 6 on. */
+  readonly hasOwnPriority?: boolean;
 }
 
 /** Whether some trials have not been submitted yet. */

@@ -83,9 +83,15 @@ export function seenBy({ workspace: only }: Access): (workspace: string | undefi
   return (workspace) => only === undefined || workspace === undefined || workspace === only;
 }
 
-/** Whether `ownJobsOnly` lets the principal change the work of `owner`. */
-export function mayChange(mesh: KnownUsers | null, { name, role }: Principal, owner = name): boolean {
-  return mesh?.ownJobsOnly !== true || owner === name || mayDo(role, "operator");
+/** Why `ownJobsOnly` keeps the principal from changing this thing of `owner`; null if it does not. */
+export function whyNotOwn(
+  mesh: KnownUsers | null,
+  { name, role }: Principal,
+  thing: string,
+  owner = name,
+): string | null {
+  if (mesh?.ownJobsOnly !== true || owner === name || mayDo(role, "operator")) return null;
+  return `${thing} belongs to ${owner}, and in this mesh contributors change only their own work (own-jobs-only); ask ${owner} or an operator`;
 }
 
 /** The account of a user's jobs; undefined if each node decides. */

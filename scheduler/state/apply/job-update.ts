@@ -34,7 +34,16 @@ export function updateJobs(state: State, command: ChangeJob, target: Target, upd
   }
 
   if (array) state.putArray(array);
-  if (sweep) state.putSweep({ ...sweep, name: name ?? sweep.name, update: { ...sweep.update, ...ofTrials } });
+  if (sweep) {
+    const isNoted = command.byOperator !== undefined && update.priority !== undefined;
+    const origin = isNoted && { hasOwnPriority: !command.byOperator };
+    state.putSweep({
+      ...sweep,
+      ...origin,
+      name: name ?? sweep.name,
+      update: { ...sweep.update, ...ofTrials },
+    });
+  }
   for (const job of jobs) moveJob(state, job);
   return APPLIED;
 }

@@ -1,46 +1,43 @@
-import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
-import { countIndexes } from "../../../scheduler/model/index-set.ts";
-import type { ArrayShape, JobSpec } from "../../../scheduler/model/job/job.ts";
-import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
-import { bestTrial } from "../../../scheduler/model/job/trial-ranking.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
-import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
-import type { Store } from "../../state-store/store.ts";
-import { mustBeOwn } from "../middleware/workspace-scope.ts";
+import type { Fault } from "../model/fault.ts";
+import type { JobId } from "../model/ids.ts";
+import { countIndexes } from "../model/index-set.ts";
+import type { ArrayShape, JobSpec } from "../model/job/job.ts";
+import type { Sweep } from "../model/job/sweep.ts";
+import { bestTrial } from "../model/job/trial-ranking.ts";
+import type { StateView } from "../state/state-view.ts";
+import { isOver } from "../state/sweep-outcome.ts";
 
 /** Every node of the dependent job fetches the files of each task. */
 const ARRAY_TASKS_MAX = 1_000;
 
-interface Source {
+export interface Source {
   readonly spec: JobSpec;
   readonly array: ArrayShape | null;
 }
 
-/** A fault for each job of `inputsFrom` that has no files to give. Throws a CallError if the user may not read one. */
-export async function inputFaults(
-  store: Store,
-  sources: readonly (JobId | Source)[],
-  user: Principal,
-): Promise<readonly Fault[]> {
-  const faults: Fault[] = [];
-  for (const [nth, source] of sources.entries()) {
+/** A job by its number, with the spec of its `findSample`, or a job of the same submit. */
+export type Input = { readonly id: JobId; readonly sample: JobSpec | undefined } | Source;
+
+/** The job whose spec shows where the files of this job or sweep are. Of an ended job, that spec is only on the disk. */
+export function findSample(view: StateView, id: JobId) {
+  if (!view.sweeps.has(id)) return view.job(id);
+  const trials = [...view.trialsOf(id).values()];
+  return bestTrial(trials) ?? trials.find(({ removed }) => removed === undefined);
+}
+
+/** A fault for each job of `inputsFrom` that has no files to give. */
+export function inputFaults(view: StateView, inputs: readonly Input[]): readonly Fault[] {
+  return inputs.flatMap((input, nth) => {
     const fault =
-      typeof source === "number"
-        ? await sourceFault(store, source, user)
-        : filesFault(source.spec.name, source);
-    if (fault !== null) faults.push({ path: `inputsFrom[${nth}]`, ...fault });
-  }
-  return faults;
+      "id" in input ? sourceFault(view, input.id, input.sample) : filesFault(input.spec.name, input);
+    return fault === null ? [] : { path: `inputsFrom[${nth}]`, ...fault };
+  });
 }
 
 /** A job that does not exist is a fault of `after`, which names all sources too. */
-async function sourceFault(store: Store, id: JobId, user: Principal): Promise<Omit<Fault, "path"> | null> {
-  const view = store.view();
-  mustBeOwn(view, user, [[`job ${id}`, workspaceOfJob(view, id)]]);
+function sourceFault(view: StateView, id: JobId, spec: JobSpec | undefined): Omit<Fault, "path"> | null {
   const sweep = view.sweeps.get(id);
-  if (sweep !== undefined) return sweepFault(store, sweep, user);
+  if (sweep !== undefined) return sweepFault(view, sweep, spec);
   const source = view.job(id) ?? view.array(id);
   if (source === undefined) return null;
   if (source.removed !== undefined)
@@ -49,12 +46,11 @@ async function sourceFault(store: Store, id: JobId, user: Principal): Promise<Om
       allowed: `a job that still has its files; submit job ${id} again`,
     };
   if ("together" in source) return filesFault(id, { spec: source.spec, array: source });
-  return filesFault(id, { spec: (await store.wholeJob(source)).spec, array: null });
+  return spec === undefined ? null : filesFault(id, { spec, array: null });
 }
 
-async function sweepFault(store: Store, sweep: Sweep, user: Principal): Promise<Omit<Fault, "path"> | null> {
+function sweepFault(view: StateView, sweep: Sweep, spec: JobSpec | undefined): Omit<Fault, "path"> | null {
   const { id, metric, stopped } = sweep;
-  const view = store.view();
   const allowed = `the job ID of one of its trials; to list them: gpumesh sweep show ${id}`;
   if (metric === undefined)
     return { found: `sweep ${id}, which has no metric to rank its trials by`, allowed };
@@ -67,9 +63,8 @@ async function sweepFault(store: Store, sweep: Sweep, user: Principal): Promise<
       found: `sweep ${id}, which was stopped`,
       allowed: `its best trial so far: --inputs-from ${best.id}`,
     };
-  // Any trial shows whether they run in place.
-  const sample = best ?? trials.find(({ removed }) => removed === undefined);
-  const fault = sample && (await sourceFault(store, sample.id, user));
+  const sample = findSample(view, id);
+  const fault = sample && sourceFault(view, sample.id, spec);
   if (!fault) return null;
   return {
     found: `sweep ${id} with ${fault.found}`,

@@ -1,0 +1,165 @@
+import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../jobfile/sweep/sweep-file.ts";
+import type { Admitted } from "../model/admitted.ts";
+import { defined } from "../model/defined.ts";
+import type { Fault } from "../model/fault.ts";
+import { supports } from "../model/format.ts";
+import { updatedSpec, type JobUpdate } from "../model/job/job-change.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import type { Sweep, SweepRules } from "../model/job/sweep.ts";
+import { lookUpDefaults, withLongestTime } from "../model/pool/pool-rules.ts";
+import { withSealed } from "../model/secrets/secret.ts";
+import { confine, confinementOf, findSubmitterRights, type Confinement } from "../model/users/confinement.ts";
+import { isConfined, type Principal } from "../model/users/principal.ts";
+import type { StateView } from "../state/state-view.ts";
+import { Demands } from "./demands.ts";
+import type { Input } from "./input-faults.ts";
+import { RIGHTS, RULES, type Review } from "./rules.ts";
+
+export type Verdict<Value = JobSpec> =
+  | { readonly kind: "admitted"; readonly value: Admitted<Value> }
+  | { readonly kind: "denied"; readonly reason: string }
+  | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+
+/** The parts of a sweep that shape its trials. */
+export type TrialSource = Pick<Sweep, "id" | "attached" | "secrets" | "update" | "hasOwnPriority"> &
+  Confinement &
+  SweepRules;
+
+interface StoredJob {
+  readonly submittedBy: string;
+  readonly spec: JobSpec;
+}
+
+type Details = Partial<Pick<Review, "inputs" | "isPriorityGranted">>;
+
+/**
+ * Decides whether a caller may make or change jobs, at one moment. Each method completes the job of one way, and then
+ * checks the final job by all `RIGHTS` and `RULES`.
+ */
+export class Admission {
+  readonly #view: StateView;
+  readonly #caller: Principal;
+  readonly #now: number;
+  readonly #demands: Demands;
+
+  constructor(view: StateView, caller: Principal, now: number) {
+    this.#view = view;
+    this.#caller = caller;
+    this.#now = now;
+    this.#demands = new Demands(view, now);
+  }
+
+  /** Rises with each check that has gone through all nodes. */
+  get effort(): number {
+    return this.#demands.size;
+  }
+
+  /** @param spec from `readJob`, with the uploads and secrets of its request */
+  submit(spec: JobSpec, inputs: readonly Input[]): Verdict {
+    return this.#admit(spec, { inputs });
+  }
+
+  /** @param spec that of the earlier job, which has its pool's defaults of that time */
+  rerun(spec: JobSpec, inputs: readonly Input[]): Verdict {
+    return this.submit(withLongestTime(this.#view.mesh, spec), inputs);
+  }
+
+  /** The caller is the sweep's submitter. Faults have their paths in the sweep's file. */
+  trial(sweep: TrialSource, file: ParsedSweep, index: number): Verdict {
+    const made = file.trial(index, lookUpDefaults(this.#view.mesh));
+    if (made.kind === "faults") return made;
+    const { parameters } = made;
+    const { id, attached, secrets, update, confined, account } = sweep;
+    const trial = { sweep: id, index, parameters, ...rulesOfTrial(sweep, parameters) };
+    const updated = updatedSpec(withSealed(made.spec, secrets), update);
+    const spec = { ...updated, ...attached, ...defined({ confined, account }), trial };
+    const isPriorityGranted = update?.priority !== undefined && sweep.hasOwnPriority !== true;
+    const verdict = this.#admit(spec, { isPriorityGranted });
+    return verdict.kind === "faults"
+      ? { ...verdict, faults: faultsOfTrial(parameters, verdict.faults) }
+      : verdict;
+  }
+
+  /** An ended job runs again for its submitter, who may have lost rights since. */
+  requeue(job: StoredJob): Verdict {
+    const submitter = this.#findSubmitter(job);
+    if (submitter === null) return { kind: "denied", reason: describeLostAccess(job.submittedBy) };
+    const spec = this.#confine(withLongestTime(this.#view.mesh, job.spec), submitter);
+    return decide(spec, this.#listDenials(spec, submitter), () =>
+      this.#listFaults(withoutSchedule(spec), submitter.name),
+    );
+  }
+
+  /** Only what the update brings about counts: another value may be older than its limit, or an operator's. */
+  update(job: StoredJob & { readonly hasStarted: boolean }, update: JobUpdate): Verdict<JobUpdate> {
+    const before = withoutSchedule(job.spec);
+    const { pool: _, ...inPlace } = update;
+    const after = updatedSpec(before, job.hasStarted ? inPlace : update);
+    const listNew = <Item>(list: (spec: JobSpec) => readonly Item[]): readonly Item[] => {
+      const old = new Set(list(before).map((item) => JSON.stringify(item)));
+      return list(after).filter((item) => !old.has(JSON.stringify(item)));
+    };
+    // The jobs of a former user remain for others to tend.
+    const submitter = this.#findSubmitter(job) ?? this.#caller;
+    const denials = listNew((spec) => this.#listDenials(spec, submitter));
+    return decide(update, denials, () => listNew((spec) => this.#listFaults(spec, job.submittedBy)));
+  }
+
+  #admit(asked: JobSpec, details: Details): Verdict {
+    const submitter = this.#caller;
+    const spec = this.#confine(asked, submitter);
+    return decide(spec, this.#listDenials(spec, submitter), () =>
+      this.#listFaults(spec, submitter.name, details),
+    );
+  }
+
+  #findSubmitter({ submittedBy, spec }: StoredJob): Principal | null {
+    if (submittedBy === this.#caller.name) return this.#caller;
+    return findSubmitterRights(this.#view.mesh, submittedBy, spec, this.#now);
+  }
+
+  #confine(spec: JobSpec, submitter: Principal): JobSpec {
+    const { credential: _, ...confined } = confine(spec, confinementOf(submitter));
+    return supports(this.#view, "principals") ? { ...confined, credential: submitter.credential } : confined;
+  }
+
+  #listDenials(spec: JobSpec, submitter: Principal): readonly string[] {
+    return Object.values(RIGHTS).flatMap((check) => check({ view: this.#view, spec, submitter }) ?? []);
+  }
+
+  #listFaults(spec: JobSpec, submittedBy: string, details: Details = {}): readonly Fault[] {
+    const review = {
+      view: this.#view,
+      now: this.#now,
+      demands: this.#demands,
+      spec,
+      submittedBy,
+      inputs: details.inputs ?? [],
+      isPriorityGranted: details.isPriorityGranted === true || !isConfined(this.#caller),
+    };
+    return Object.values(RULES).flatMap((check) => check(review));
+  }
+}
+
+export function describeLostAccess(submittedBy: string): string {
+  return `its submitter ${submittedBy} has no access to this mesh any more; submit it again as yourself`;
+}
+
+/** Rights come first, because faults would describe the pools, quotas and data sets of another workspace. */
+function decide<Value>(
+  value: Value,
+  [reason]: readonly string[],
+  listFaults: () => readonly Fault[],
+): Verdict<Value> {
+  if (reason !== undefined) return { kind: "denied", reason };
+  const faults = listFaults();
+  return faults.length > 0
+    ? { kind: "faults", faults }
+    : { kind: "admitted", value: value as Admitted<Value> };
+}
+
+/** The dependencies and the deadline of a stored job depend on its progress, so `apply` checks them. */
+function withoutSchedule(whole: JobSpec): JobSpec {
+  const { after: _, inputsFrom: __, deadline: ___, ...spec } = whole;
+  return spec;
+}

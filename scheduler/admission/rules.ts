@@ -1,0 +1,73 @@
+import { missingDataSets } from "../explain/data-sets.ts";
+import { environmentFaults } from "../explain/environment-faults.ts";
+import { deadlineFaults } from "../explain/feasibility.ts";
+import { missingFileServers } from "../explain/file-servers.ts";
+import { formatFaults } from "../explain/format-faults.ts";
+import { faultsOfCopies } from "../explain/results.ts";
+import type { Fault } from "../model/fault.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { priorityFaults, timeLimitFaults } from "../model/pool/pool-rules.ts";
+import { placeOfSecret, secretsIn } from "../model/secrets/secret.ts";
+import { whyNotAs } from "../model/users/confinement.ts";
+import { whyNotOwn, type Principal } from "../model/users/principal.ts";
+import { mayDo } from "../model/users/user.ts";
+import { findSubmitter } from "../state/change-target.ts";
+import { bucketFaults } from "../state/files/exports.ts";
+import type { StateView } from "../state/state-view.ts";
+import type { Demands } from "./demands.ts";
+import { inputFaults, type Input } from "./input-faults.ts";
+import { listForeign, thingsOf } from "./workspaces.ts";
+
+/** A job in its final form, with all that the rules may read. */
+export interface Review {
+  readonly view: StateView;
+  readonly now: number;
+  readonly spec: JobSpec;
+  readonly submittedBy: string;
+  /** An operator has chosen the job's priority, or lets it stand. */
+  readonly isPriorityGranted: boolean;
+  readonly inputs: readonly Input[];
+  readonly demands: Demands;
+}
+
+interface Claim extends Pick<Review, "view" | "spec"> {
+  readonly submitter: Principal;
+}
+
+/** Each gives the reasons for which the submitter may not run the job. */
+export const RIGHTS = {
+  role: ({ submitter: { name, role } }) =>
+    mayDo(role, "contributor") ? null : `${name} has the role ${role}, but a job needs the role contributor`,
+  workspace: ({ view, submitter, spec }) => listForeign(view, submitter, thingsOf(view, spec)),
+  runAs: ({ view, submitter, spec }) => whyNotAs(view.mesh, submitter, spec),
+  // The new job takes over the run, and its checkpoints supersede those of the old one.
+  ownRun: ({ view, submitter, spec: { resumes } }) =>
+    resumes ? whyNotOwn(view.mesh, submitter, `job ${resumes.job}`, findSubmitter(view, resumes.job)) : null,
+} satisfies Record<string, (claim: Claim) => readonly string[] | string | null>;
+
+/** Each gives the faults that keep the job from running. */
+export const RULES = {
+  format: ({ view, spec }) => formatFaults(view, spec),
+  inputs: ({ view, inputs }) => inputFaults(view, inputs),
+  deadline: ({ spec, now }) => deadlineFaults(spec, now),
+  timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
+  priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
+  buckets: ({ view, spec }) => bucketFaults(view, spec),
+  secrets: ({ view, spec }) => missingSecrets(view, spec),
+  dataSets: ({ view, spec }) => missingDataSets(view, spec),
+  fileServers: ({ view, spec }) => missingFileServers(view, spec),
+  environment: ({ view, spec }) => environmentFaults(view, spec),
+  copies: ({ view, spec }) => faultsOfCopies(view, spec),
+  feasibility: ({ demands, spec, submittedBy }) => demands.check(spec, submittedBy),
+} satisfies Record<string, (review: Review) => readonly Fault[]>;
+
+/** A fault for each secret of the job that neither the user nor the mesh has. */
+function missingSecrets({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
+  const known = new Set(mesh?.secrets?.map(({ name }) => name));
+  return secretsIn(spec).flatMap((secret) => {
+    if (!("kept" in secret) || known.has(secret.kept)) return [];
+    const { name, kept } = secret;
+    const allowed = `a secret that is set. Export ${kept} in your shell, or store it in the mesh: gpumesh secret set ${kept}`;
+    return [{ path: placeOfSecret(name), found: `no secret ${kept}`, allowed }];
+  });
+}
