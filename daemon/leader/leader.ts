@@ -11,7 +11,7 @@ import { startClockJumps } from "./clock-jumps.ts";
 import { startEvictions } from "./evictions.ts";
 import { startBootstrap } from "./bootstrap.ts";
 import { startExports } from "./exports.ts";
-import { startIdleLimit } from "./idle-limit.ts";
+import { startPoolLimits } from "./pool-limits.ts";
 import type { Answers } from "./inquiry.ts";
 import { Leases } from "./leases.ts";
 import { startMachines, type MachineMaker } from "./machines.ts";
@@ -134,7 +134,7 @@ export class Leader {
       startBackups({ store, now, log }),
       startEvictions({ store, now, log }),
       startHangs({ store, sessions, now, log }),
-      startIdleLimit({ store, sessions, now, log }),
+      startPoolLimits({ store, sessions, now, log }),
       ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),
       ...(peers === undefined ? [] : [Replication.start({ store, directory, peers, now, log })]),

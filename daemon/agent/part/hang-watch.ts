@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
+import { measureWork } from "./command-work.ts";
 import { FailedRank } from "./failed-rank.ts";
 import type { AssignedEntry } from "../ledger.ts";
-import { fileSize, type CommandLog } from "../../artifacts/logs/output-file.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
 import { RankMark } from "./rank-mark.ts";
 import { IdleDetector, type GpuActivity, type PartIdleness, type Work } from "./idle-detector.ts";
@@ -155,13 +156,8 @@ export class HangWatch {
     for (const command of commands) {
       const log = isUserCommand(command) ? null : logOf(command);
       if (log === null || log.ended) continue;
-      found.set(command, await this.#workOf(command, log).catch(() => null));
+      found.set(command, await measureWork(this.#executor, this.#part, command, log).catch(() => null));
     }
     return found;
-  }
-
-  async #workOf(command: string, { stdoutPath, stderrPath }: CommandLog): Promise<Work> {
-    const outputBytes = (await fileSize(stdoutPath)) + (await fileSize(stderrPath));
-    return { outputBytes, cpuMs: await this.#executor.cpuMs(this.#part, command) };
   }
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { gpuPartOf, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
@@ -131,12 +132,14 @@ export class PartRunner implements GpuHolder {
   }
 
   /** What takes long before the start, or has done nothing for long after it; null if nothing does. */
-  get activity(): HangWatch["activity"] {
+  get activity(): PartActivity | null {
     const warning =
       this.isEnding || this.#hangs.activity !== null
         ? null
         : (this.#preparation.warning ?? this.#tcp.warning);
     const text = this.#preparation.activity ?? warning;
+    const preparationIdleMs = this.#preparation.idleMs;
+    if (preparationIdleMs > 0) return { text: text ?? "is checking the job's programs", preparationIdleMs };
     return text === null ? this.#hangs.activity : { text, stillSinceMs: 0 };
   }
 

@@ -85,6 +85,11 @@ export class Preparation {
     return null;
   }
 
+  /** As `JobCommands.idleMs`, since the last pause. The node's own steps are never idle: they have timeouts. */
+  get idleMs(): number {
+    return Math.floor(Math.min(this.#commands?.idleMs ?? 0, this.#context.runningMs()));
+  }
+
   /** Says that the part runs without something that the job has asked for; null if it has all. */
   get warning(): string | null {
     return this.#volumes.whyNotShared;

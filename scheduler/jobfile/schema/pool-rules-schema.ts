@@ -38,11 +38,13 @@ export const jobDefaults = record({
 }).describe("Properties for jobs that do not set them. See docs/operating/team.md.");
 
 export const poolLimits = record({
-  time: period.describe("The longest time limit of any job, such as 48h.").optional(),
+  time: period
+    .describe("The longest time limit of any job, such as 48h. A job's preparation may take as long again.")
+    .optional(),
   priority: priority.describe("The highest priority that contributors may give.").optional(),
   idle: period
     .describe(
-      "A job is cancelled when all its GPUs have been idle for this time. Its user is warned at half of it.",
+      "A job is cancelled when all its GPUs have been idle for this time. Its user is warned at half of it. A preparation with output or CPU time is not idle.",
     )
     .optional(),
 }).describe("Limits for every way to submit or change a job. See docs/operating/team.md.");

@@ -1,6 +1,7 @@
+import { supports } from "../format.ts";
 import type { JobId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
-import type { JobRecord } from "./job.ts";
+import type { JobRecord, JobState } from "./job.ts";
 
 /** All GPUs of an attempt have been idle for half of its pool's limit. Instants are Unix ms. Format 5. */
 export interface IdleWarning {
@@ -20,9 +21,18 @@ export interface NoteIdle {
   readonly warning: Omit<IdleWarning, "attempt"> | null;
 }
 
-/** The warning of the job's running attempt. */
+/** Whether the idle limit applies to a job in this state. */
+export function canBeIdle(
+  view: Parameters<typeof supports>[0],
+  state: JobState,
+): state is Extract<JobState, { readonly kind: "starting" | "running" }> {
+  return state.kind === "running" || (state.kind === "starting" && supports(view, "preparationLimits"));
+}
+
+/** The warning of the job's starting or running attempt. */
 export function findIdleWarning({ idle, state }: JobRecord): IdleWarning | undefined {
-  return state.kind === "running" && idle?.attempt === state.attempt.number ? idle : undefined;
+  if (state.kind !== "starting" && state.kind !== "running") return undefined;
+  return idle?.attempt === state.attempt.number ? idle : undefined;
 }
 
 export function describeIdleWarning({ since, endsAt }: IdleWarning, pool: string): string {

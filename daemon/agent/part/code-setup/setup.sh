@@ -270,6 +270,14 @@ run_from_scratch() {
   return "$code"
 }
 
+# The loop uses a little CPU time, so that a pool's idle limit can end only the job that has the lock.
+wait_for_lock() (
+  echo "waits for another job that sets up the same on this node" >&2
+  while sleep 1; do :; done >/dev/null 2>&1 9>&- &
+  trap 'kill $!' EXIT
+  flock 9
+)
+
 note_inputs
 python=$(python3 -I -c 'import sys; print(sys.version, sys.prefix)' 2>/dev/null)
 key=$({ printf '%s\n' "$results" "$image" "$text" "$python" "${here#"$attempt"}" && sorted "$work/key"; } | digest)
@@ -279,7 +287,7 @@ printf '%s\n' "gpumesh: the setup's cache key covers: the command${image:+, the 
 folder=$results/$key
 mkdir -p "$folder" || exit
 exec 9>"$folder/lock"
-flock -n 9 || { echo "waits for another job that sets up the same on this node" >&2 && flock 9; } || exit
+flock -n 9 || wait_for_lock || exit
 
 # The tasks of an array and the attempts of a job have the same value, and refresh once.
 refreshed=$folder/refreshed.$(printf %s "${SETUP_REFRESH-}" | digest)

@@ -5,6 +5,7 @@ import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
 import { ExecutorError, noDeadlineAhead } from "../../../executor/executor.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { reportedExit } from "../command-exit.ts";
+import { measureWork, watchWork, type WorkWatch } from "../command-work.ts";
 import type { PartContext } from "../part-context.ts";
 import { outputFilesOf, type PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
@@ -38,6 +39,7 @@ export class JobCommands implements PreparationHook {
   #isRunning = false;
   #activity: string | null = null;
   #wereBegun = false;
+  #work: WorkWatch | null = null;
 
   constructor(
     context: Pick<PartContext, "executor" | "deadlineMs">,
@@ -55,6 +57,11 @@ export class JobCommands implements PreparationHook {
   /** An earlier daemon has begun them. */
   get wereBegun(): boolean {
     return this.#wereBegun;
+  }
+
+  /** For how long the command that runs now has done nothing; 0 if none runs. */
+  get idleMs(): number {
+    return this.#work?.idleMs() ?? 0;
   }
 
   /** True if the command of this name, which an earlier daemon has begun, is one of these. */
@@ -146,7 +153,8 @@ export class JobCommands implements PreparationHook {
     this.#isRunning = true;
     await executor.setDeadline(handle, untilMs);
     await executor.start(handle, await toCommandSpec(command, launch, this.#plan, this.#secrets));
-    const exit = await executor.wait(handle, name, signal);
+    this.#work = watchWork(() => measureWork(executor, handle, name, output));
+    const exit = await executor.wait(handle, name, signal).finally(this.#work.stop);
     if (exit.endedBy === "deadline")
       throw new Error("this node lost contact with the mesh while preparing the job, and its lease expired");
     return reportedExit(name, exit, { ...output, owner }, true);

@@ -28,7 +28,12 @@ export interface PartActivity {
    * A MetricReading, from the first node of a trial that has reported its sweep's metric.
    */
   'readingJson'?: (string);
+  /**
+   * For how long the job's command that prepares the attempt has written no output and used no CPU time.
+   */
+  'preparationIdleMs'?: (number | string | Long);
   '_readingJson'?: "readingJson";
+  '_preparationIdleMs'?: "preparationIdleMs";
 }
 
 export interface PartActivity__Output {
@@ -57,5 +62,10 @@ export interface PartActivity__Output {
    * A MetricReading, from the first node of a trial that has reported its sweep's metric.
    */
   'readingJson'?: (string);
+  /**
+   * For how long the job's command that prepares the attempt has written no output and used no CPU time.
+   */
+  'preparationIdleMs'?: (number);
   '_readingJson'?: "readingJson";
+  '_preparationIdleMs'?: "preparationIdleMs";
 }

@@ -1,31 +1,46 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import { findIdleWarning, type IdleWarning, type NoteIdle } from "../../scheduler/model/job/idle-limit.ts";
+import type { EndOverdue } from "../../scheduler/model/command.ts";
+import type { JobId } from "../../scheduler/model/ids.ts";
+import {
+  canBeIdle,
+  findIdleWarning,
+  type IdleWarning,
+  type NoteIdle,
+} from "../../scheduler/model/job/idle-limit.ts";
 import type { Attempt } from "../../scheduler/model/job/job.ts";
 import { poolRules } from "../../scheduler/model/pool/pool-rules.ts";
+import { whyPreparationIsOverdue } from "../../scheduler/state/overdue.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
 
 const CHECK_INTERVAL_MS = 2_000;
 
-interface IdleLimitOptions {
+interface PoolLimitsOptions {
   readonly store: Store;
-  readonly sessions: Pick<Sessions, "gpuMeterOf">;
+  readonly sessions: Pick<Sessions, "gpuMeterOf" | "activityOf">;
   readonly now: () => number;
   readonly log: Logger;
 }
 
-/** Enforces `limits.idle` while this daemon leads. Returns the stop function. */
-export function startIdleLimit({ store, sessions, now, log }: IdleLimitOptions): () => void {
+/** Enforces `limits.idle`, and `limits.time` for preparations, while this daemon leads. Returns the stop function. */
+export function startPoolLimits({ store, sessions, now, log }: PoolLimitsOptions): () => void {
   const watch = new IdleWatch(sessions);
   const check = async (): Promise<void> => {
     if (!store.leadership().leads) return;
+    for (const command of findOverduePreparations(store.view(), now())) await store.propose(command);
     for (const command of watch.check(store.view(), now(), performance.now())) await store.propose(command);
   };
   return every(CHECK_INTERVAL_MS, check, {
-    onError: (error) => log(`cannot record an idle job: ${String(error)}`, "warn"),
+    onError: (error) => log(`cannot enforce a pool's limits: ${String(error)}`, "warn"),
   });
+}
+
+export function findOverduePreparations(view: StateView, at: number): readonly EndOverdue[] {
+  return [...view.activeJobs()]
+    .filter((job) => whyPreparationIsOverdue(view, job, at) !== null)
+    .map(({ id, attempts }) => ({ kind: "endOverdue", at, job: id, attempt: attempts, withNotice: true }));
 }
 
 /**
@@ -33,11 +48,11 @@ export function startIdleLimit({ store, sessions, now, log }: IdleLimitOptions):
  * without readings and a new leader all begin the count anew, and a jump of the wall clock ends no job.
  */
 export class IdleWatch {
-  readonly #sessions: IdleLimitOptions["sessions"];
+  readonly #sessions: PoolLimitsOptions["sessions"];
   /** Since when all GPUs of each attempt have had readings, by the monotonic clock. */
   #measuredSince: ReadonlyMap<string, number> = new Map();
 
-  constructor(sessions: IdleLimitOptions["sessions"]) {
+  constructor(sessions: PoolLimitsOptions["sessions"]) {
     this.#sessions = sessions;
   }
 
@@ -45,20 +60,29 @@ export class IdleWatch {
     const measuredSince = new Map<string, number>();
     const commands: NoteIdle[] = [];
     for (const job of view.activeJobs()) {
-      if (job.state.kind !== "running") continue;
-      const { attempt } = job.state;
+      if (!canBeIdle(view, job.state)) continue;
+      const { kind, attempt } = job.state;
       const limitMs = (poolRules(view.mesh, job.spec.pool).limits.idleSeconds ?? Infinity) * 1_000;
       const reportedMs = limitMs === Infinity ? null : this.#reportedIdleMs(attempt);
-      const key = `${job.id} ${attempt.number} ${attempt.absences?.resumedAt} ${limitMs}`;
+      const key = `${job.id} ${attempt.number} ${kind} ${attempt.absences?.resumedAt} ${limitMs}`;
       const from = this.#measuredSince.get(key) ?? monotonicMs;
       if (reportedMs !== null) measuredSince.set(key, from);
-      const idleMs = Math.round(Math.min(reportedMs ?? 0, monotonicMs - from));
+      const preparationMs = kind === "starting" ? this.#preparationIdleMs(job.id, attempt) : Infinity;
+      const idleMs = Math.round(Math.min(reportedMs ?? 0, preparationMs, monotonicMs - from));
       const warning = nextWarning(findIdleWarning(job), idleMs, limitMs, at);
       if (warning !== undefined)
         commands.push({ kind: "noteIdle", at, job: job.id, attempt: attempt.number, warning });
     }
     this.#measuredSince = measuredSince;
     return commands;
+  }
+
+  /** An installation needs no GPU. It is idle only while no node that the gang waits for works on it. */
+  #preparationIdleMs(job: JobId, { number, parts }: Attempt): number {
+    const times = parts
+      .filter(({ progress }) => progress.kind === "assigned")
+      .map(({ node }) => this.#sessions.activityOf(node, job, number)?.preparationIdleMs ?? 0);
+    return times.length === 0 ? 0 : Math.min(...times);
   }
 
   /** Null if the attempt is paused, has no GPU, or has one that cannot be measured. */

@@ -1,0 +1,145 @@
+import { expect, it } from "vitest";
+import { FORMAT } from "../../scheduler/model/format.ts";
+import { poolId } from "../../scheduler/model/ids.ts";
+import { findIdleWarning } from "../../scheduler/model/job/idle-limit.ts";
+import type { PoolLimits } from "../../scheduler/model/pool/pool-rules.ts";
+import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import type { GpuMeter } from "./gpu-meter.ts";
+import { findOverduePreparations, IdleWatch } from "./pool-limits.ts";
+
+/** Places a gang on dev1 and dev2. */
+function startingGang(limits: PoolLimits, format = FORMAT) {
+  const cluster = new TestCluster();
+  for (const name of ["dev1", "dev2"]) cluster.register(name, { format, gpus: 1 });
+  const settings = { setupTask: null, healthChecks: [], rules: { defaults: {}, limits } };
+  cluster.must({
+    kind: "setPool",
+    at: cluster.now,
+    requestId: "rules",
+    pool: poolId("default"),
+    ...settings,
+  });
+  const job = cluster.submit({ nodeCount: 2, maxRunSeconds: 60 });
+  cluster.place(job, "dev1", "dev2");
+  return { cluster, job };
+}
+
+type Gang = ReturnType<typeof startingGang>;
+/** The idle times of dev2, in ms. All on dev1 is idle. */
+type Reading = { gpu: number | undefined; preparation?: number };
+
+/** Returns the minutes in which the gang's state changed. */
+function watchGang({ cluster, job }: Gang, read: (minute: number) => Reading): string {
+  let reading: Reading;
+  const readingOf = (node: string) => (node === "dev1" ? HUNG : reading);
+  const watch = new IdleWatch({
+    gpuMeterOf: (node) => ({ readingOf: () => ({ idleMs: readingOf(node).gpu }) }) as unknown as GpuMeter,
+    activityOf: (node) => ({ preparationIdleMs: readingOf(node).preparation }) as never,
+  });
+  const changes: string[] = [];
+  for (let minute = 0; minute < 30; minute++, cluster.skip(60_000)) {
+    reading = read(minute);
+    const { state, now } = cluster;
+    for (const command of [
+      ...findOverduePreparations(state, now),
+      ...watch.check(state, now, minute * 60_000),
+    ]) {
+      cluster.must(command);
+      changes.push(`${minute} ${findIdleWarning(cluster.job(job)) ? "warned" : cluster.job(job).state.kind}`);
+    }
+  }
+  return changes.join(", ");
+}
+
+function start({ cluster, job }: Gang): void {
+  cluster.prepare(job);
+  cluster.start(job);
+}
+
+/** Watches a running gang under an idle limit of 10 minutes. @param reading of the second node's GPU */
+function observe(reading: (minute: number, cluster: TestCluster) => number | undefined): string {
+  const gang = startingGang({ idleSeconds: 600 });
+  start(gang);
+  return watchGang(gang, (minute) => ({ gpu: reading(minute, gang.cluster) }));
+}
+
+const LONG = 86_400_000;
+const HUNG = { gpu: LONG, preparation: LONG };
+const INSTALLING = { gpu: LONG };
+
+it("warns at half of the limit, however long the GPUs were idle before the job", () => {
+  expect(observe(() => LONG)).toBe("5 warned, 10 terminating");
+});
+
+it.each([0, undefined])("leaves a job alone if one GPU reports %s", (idleMs) => {
+  expect(observe(() => idleMs)).toBe("");
+});
+
+it("counts anew after a GPU could not be measured", () => {
+  expect(observe((minute) => (minute === 9 ? undefined : LONG))).toBe(
+    "5 warned, 9 running, 15 warned, 20 terminating",
+  );
+});
+
+it("does not count a pause", () => {
+  expect(observe((minute, cluster) => (minute === 7 && cluster.expire("dev2"), LONG))).toBe(
+    "5 warned, 7 running",
+  );
+});
+
+it("does not count a jump of the wall clock", () => {
+  expect(observe((minute, cluster) => (minute === 7 && cluster.skip(LONG), LONG))).toBe(
+    "5 warned, 10 terminating",
+  );
+});
+
+it.for([
+  ["is cancelled if it hangs on all nodes", HUNG, "5 warned, 10 terminating"],
+  ["goes on while one node installs", INSTALLING, ""],
+  ["goes on while one GPU computes", { ...HUNG, gpu: 0 }, ""],
+] as const)("under an idle limit, a preparation %s", ([, reading, changes]) => {
+  expect(watchGang(startingGang({ idleSeconds: 600 }), () => reading)).toBe(changes);
+});
+
+it("a node that is ready does not excuse one that hangs", () => {
+  const gang = startingGang({ idleSeconds: 600 });
+  gang.cluster.prepare(gang.job, "dev2");
+  expect(watchGang(gang, () => ({ gpu: LONG }))).toBe("5 warned, 10 terminating");
+});
+
+it("ranks get the whole idle limit after a long installation", () => {
+  const gang = startingGang({ idleSeconds: 600 });
+  expect(watchGang(gang, (minute) => (minute === 15 && start(gang), INSTALLING))).toBe(
+    "20 warned, 25 terminating",
+  );
+});
+
+it("a busy preparation fails at the pool's time limit, not at the job's", () => {
+  const gang = startingGang({ timeSeconds: 1_200 });
+  expect(watchGang(gang, () => INSTALLING)).toBe("20 terminating");
+  gang.cluster.stop(gang.job);
+  expect(gang.cluster.job(gang.job).state).toMatchObject({ kind: "failed", exitCode: 124 });
+});
+
+it.for([
+  ["failed counts", {}, "5 terminating"],
+  ["met an outage does not count", { outage: "registry" }, "20 terminating"],
+] as const)("an earlier preparation that %s against the time limit", ([, cause, changes]) => {
+  const { cluster, job } = startingGang({ timeSeconds: 1_200 });
+  cluster.skip(900_000);
+  cluster.must(cluster.report(job, "dev1", { kind: "refused", reason: "no image", ...cause }));
+  cluster.stop(job, "dev2");
+  cluster.place(job, "dev1", "dev2");
+  expect(watchGang({ cluster, job }, () => INSTALLING)).toBe(changes);
+});
+
+it("a jump of the wall clock does not shorten a preparation", () => {
+  const { cluster, job } = startingGang({ timeSeconds: 1_200 });
+  cluster.skip(LONG);
+  cluster.must({ kind: "noteClockJump", at: cluster.now, byMs: LONG });
+  expect(watchGang({ cluster, job }, () => INSTALLING)).toBe("20 terminating");
+});
+
+it("preparations have no limits while a node has format 5", () => {
+  expect(watchGang(startingGang({ timeSeconds: 600, idleSeconds: 600 }, 5), () => HUNG)).toBe("");
+});
