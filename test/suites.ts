@@ -229,6 +229,16 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 6,
   },
   {
+    name: "admission",
+    stage: "ci",
+    include: ["test/admission/*.test.ts"],
+    needs: [],
+    workers: 1,
+    cores: 0.8,
+    testTimeoutMs: 120_000,
+    limitMinutes: 6,
+  },
+  {
     name: "clocks",
     stage: "long",
     include: ["test/clocks/**/*.test.ts"],

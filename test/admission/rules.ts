@@ -1,0 +1,112 @@
+import type { RIGHTS, RULES } from "../../scheduler/admission/rules.ts";
+import type { Caller } from "./callers.ts";
+
+/** A job that breaks one rule in the mesh of `scene.ts`. A form that is absent cannot ask for such a job. */
+export interface Row {
+  readonly job: object;
+  /** The refusal has this text. */
+  readonly says: RegExp;
+  /** The rule holds only for these; by default for all. */
+  readonly binds?: readonly Caller["rights"][];
+  readonly sbatch?: string;
+  readonly batchAi?: object;
+  /** The same job results from this update of a job with these properties. */
+  readonly update?: { readonly from?: object; readonly to: object };
+  /** The ways that have no such job, although their form could describe it. */
+  readonly notBy?: RegExp;
+  readonly uploadsEnvironment?: true;
+  readonly format?: number;
+}
+
+const CONFINED = ["contributor", "one workspace", "workspace operator"] as const;
+const FOREIGN = { says: /only to workspace vision/, binds: ["one workspace", "workspace operator"] } as const;
+const MOVED = { from: { pool: "default" }, to: { pool: "strict" } };
+
+export const ROWS: Record<keyof typeof RIGHTS | keyof typeof RULES, readonly [Row, ...Row[]]> = {
+  role: [{ job: {}, says: /role/, binds: [], sbatch: "", batchAi: {}, update: { to: { name: "other" } } }],
+  workspace: [
+    { ...FOREIGN, job: { workspace: "speech" }, batchAi: {} },
+    { ...FOREIGN, job: { secrets: { S: { secret: "theirs" } } } },
+    {
+      ...FOREIGN,
+      job: { after: ["afterok:1"] },
+      sbatch: "--dependency=afterok:1",
+      notBy: /sweep|trial|rerun/,
+    },
+  ],
+  runAs: [{ job: { runAs: "nobody" }, says: /runAs nobody/, binds: CONFINED }],
+  ownRun: [
+    {
+      job: { resumeFrom: "3", checkpoint: "out" },
+      says: /own-jobs-only/,
+      binds: ["contributor", "one workspace"],
+      notBy: /sweep|trial|rerun|array|map/,
+    },
+  ],
+  format: [{ job: { nodes: 2, shared: true }, says: /older gpumesh/, format: 4, notBy: /map/ }],
+  inputs: [{ job: { inputsFrom: ["2"] }, says: /runs in place/, notBy: /sweep|trial|requeue/ }],
+  deadline: [
+    {
+      job: { deadline: "2023-11-14T23:00:00Z", time: "48h" },
+      says: /deadline/,
+      sbatch: "--deadline=now+1hours --time=2-0",
+    },
+  ],
+  timeLimit: [
+    {
+      job: { pool: "strict", time: "2h" },
+      says: /limits.time/,
+      sbatch: "--partition=strict --time=120",
+      batchAi: { constraints: { maxWallClockTime: "PT2H" } },
+      update: { from: { time: "1h" }, to: { time: "2h" } },
+    },
+    { job: { pool: "strict", time: "3h" }, says: /limits.time/, update: MOVED },
+  ],
+  priority: [
+    {
+      job: { pool: "strict", time: "1h", priority: 100 },
+      says: /limits.priority/,
+      binds: CONFINED,
+      sbatch: "--partition=strict --nice=-100",
+      batchAi: { schedulingPriority: "high" },
+      update: { from: { priority: 0 }, to: { priority: "100" } },
+    },
+    {
+      job: { pool: "strict", time: "1h", priority: 200 },
+      says: /limits.priority/,
+      binds: CONFINED,
+      update: MOVED,
+    },
+  ],
+  buckets: [
+    {
+      job: { pool: "strict", time: "1h", volumes: { v: { url: "s3://models", identity: true } } },
+      says: /cloudIdentity/,
+      update: MOVED,
+    },
+  ],
+  secrets: [{ job: { secrets: { S: { secret: "unset" } } }, says: /no secret unset/ }],
+  dataSets: [{ job: { data: [{ name: "unknown", path: "/data" }] }, says: /no data set unknown/ }],
+  fileServers: [{ job: { volumes: { v: "fileserver://unknown" } }, says: /no file server unknown/ }],
+  environment: [
+    {
+      job: { pool: "strict", time: "1h" },
+      uploadsEnvironment: true,
+      says: /arm64 CPUs/,
+      notBy: /resubmitted/,
+      update: MOVED,
+    },
+  ],
+  copies: [{ job: { outputs: { keep: 4 } }, says: /outputs.keep/ }],
+  feasibility: [
+    {
+      job: { pool: "strict", time: "1h", nodes: 2 },
+      says: /nodeCount/,
+      sbatch: "--partition=strict --nodes=2",
+      batchAi: { nodeCount: 2 },
+      update: MOVED,
+      notBy: /map/,
+    },
+    { job: { slotsPerNode: 9 }, says: /slotsPerNode/, sbatch: "--cpus-per-task=9" },
+  ],
+};
