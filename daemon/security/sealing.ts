@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
-import type { MeshKeys } from "../../scheduler/model/secrets/ca-rotation.ts";
+import { formerKeys, type MeshKeys } from "../../scheduler/model/secrets/ca-rotation.ts";
 
 /** The owner and the name of a sealed value. It can only be opened with the same owner and name. */
 export interface Label {
@@ -48,16 +48,17 @@ export function unseal(authorityKeyPem: string, label: Label, sealed: string): s
   }
 }
 
-/** As `unseal`, with the mesh's key or the one before it. */
+/** As `unseal`, with the mesh's key or a former one. */
 export function unsealInMesh(keys: MeshKeys | null, label: Label, sealed: string): string | null {
   if (keys === null) return null;
-  const text = unseal(keys.authority.privateKeyPem, label, sealed);
-  return (
-    text ?? (keys.rotation === undefined ? null : unseal(keys.rotation.previous.privateKeyPem, label, sealed))
-  );
+  for (const key of [keys.authority.privateKeyPem, ...formerKeys(keys)]) {
+    const text = unseal(key, label, sealed);
+    if (text !== null) return text;
+  }
+  return null;
 }
 
-/** A mesh has at most two keys, and a job may have thousands of secrets. */
+/** Nearly all values have one of the two newest keys, and a job may have thousands of secrets. */
 let derived: readonly { readonly from: string; readonly key: Uint8Array }[] = [];
 
 function keyOf(authorityKeyPem: string): Uint8Array {

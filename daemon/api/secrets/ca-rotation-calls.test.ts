@@ -1,4 +1,5 @@
 import { beforeEach, expect, it, vi } from "vitest";
+import { FORMAT } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import { recordsOf } from "../../../scheduler/state/records.ts";
@@ -28,7 +29,7 @@ let store: MemoryStore;
 let context: ApiContext;
 beforeEach(async () => {
   store = await storeOfMesh(mesh.authority);
-  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 3 } });
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
   context = contextOf(store);
 });
 
@@ -83,8 +84,6 @@ it("seals every value again, also more than one command holds, and opens them at
     };
     expect((await submitJob(context, request, caller("ann", store))).faults).toEqual([]);
   }
-  for (const job of [jobId(1), jobId(31)])
-    await propose(store, { kind: "cancelJob", at: NOW, requestId: `cancel-${job}`, job, by: "ann" });
   const opened = () => [1, 29, 31, 32].flatMap((id) => store.view().job(jobId(id)) ?? []).map(valuesOf);
   const wanted = Array.from({ length: 4 }, () => ({ TEAM: "kept", OWN: own }));
   const sealed = (): ReadonlySet<string> => new Set(records().match(/"sealed":"[^"]+"/g));
@@ -110,7 +109,9 @@ it("changes nothing while a voter is down", async () => {
 });
 
 it("needs the format of this version", async () => {
-  context = contextOf(await storeOfMesh(mesh.authority));
+  store = await storeOfMesh(mesh.authority);
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 5 } });
+  context = contextOf(store);
   await expect(begin()).rejects.toThrow("upgrade them first");
 });
 

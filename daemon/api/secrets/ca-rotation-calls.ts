@@ -51,7 +51,8 @@ export async function beginCaRotation(
   caller: Principal,
 ): Promise<CaRotation> {
   const { view, members, progress } = await votersAtHand(context);
-  needSupport(context, "caRotation", "replace the CA key");
+  // An older voter would damage the records of ended jobs, and forget the keys of their secrets.
+  needSupport(context, "jobSummaries", "replace the CA key");
   const { mesh } = view;
   if (mesh !== null && number !== mesh.rotation?.number) {
     const down = members.voters.find((voter) => !answers(progress.get(voter)));

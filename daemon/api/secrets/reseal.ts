@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import {
@@ -39,13 +40,14 @@ export async function resealSecrets(context: ApiContext): Promise<void> {
   await commit();
 }
 
-/** Ended jobs count, because they can be run again. Pools, providers and file servers only name kept secrets. */
+/** Ended jobs keep their values, see `formerKeys`. Pools, providers and file servers only name kept secrets. */
 function sealedValues(view: StateView): ReadonlyMap<string, Label> {
   const labels = new Map<string, Label>();
   for (const { name, sealed } of view.mesh?.secrets ?? []) labels.set(sealed, { owner: KEPT_OWNER, name });
   for (const { name, sealed } of view.mesh?.subscriptions ?? [])
     labels.set(sealed, { owner: SUBSCRIPTION_OWNER, name });
-  for (const { requestId, spec } of [...view.jobs.values(), ...view.arrays()])
+  const live = view.jobs.values().filter((job) => !isTerminal(job.state));
+  for (const { requestId, spec } of [...live, ...view.arrays()])
     for (const secret of secretsIn(spec))
       if ("sealed" in secret) labels.set(secret.sealed, { owner: ownerOfJob(requestId), name: secret.name });
   for (const { requestId, secrets = [] } of view.sweeps.values())

@@ -10,8 +10,10 @@ export interface MeshAuthority {
 export interface CaRotation {
   /** 1, 2, 3, ... */
   readonly number: number;
-  /** Kept after it is retired, only to open a value that was on its way into the log. */
+  /** Kept after it is retired, see `formerKeys`. */
   readonly previous: MeshAuthority;
+  /** The private keys (PEM) before `previous`, the newest first. Only from format 6 on. */
+  readonly olderKeys?: readonly string[];
   readonly certified: readonly KeyHolder[];
   readonly stage:
     /** Both keys are trusted. `oldTokens` are the ids of the join and API tokens that derive from the old one. */
@@ -37,6 +39,11 @@ export function trustedAuthorities({ authority, rotation }: MeshKeys): string {
   );
 }
 
+/** The replaced private keys (PEM), the newest first. They open the values of ended jobs, and any that a rotation overtook. */
+export function formerKeys({ rotation }: MeshKeys): readonly string[] {
+  return rotation === undefined ? [] : [rotation.previous.privateKeyPem, ...(rotation.olderKeys ?? [])];
+}
+
 /* The commands of a rotation; see Command. Only from format 3 on. */
 
 export type CaRotationCommand = BeginCaRotation | NoteCertified | ResealSecrets | RetireCa;
@@ -57,7 +64,7 @@ export interface NoteCertified {
   readonly holders: readonly KeyHolder[];
 }
 
-/** Replaces sealed values wherever they still are, so it never undoes a change that came in between. */
+/** Replaces sealed values wherever they still are, except in ended jobs. So it never undoes a change that came in between. */
 export interface ResealSecrets {
   readonly kind: "resealSecrets";
   readonly at: number;

@@ -1,11 +1,13 @@
 import type { ApplyResult } from "../../model/command.ts";
-import type { JobSpec } from "../../model/job/job.ts";
-import type {
-  BeginCaRotation,
-  CaRotationCommand,
-  NoteCertified,
-  ResealSecrets,
-  RetireCa,
+import { supports } from "../../model/format.ts";
+import { isTerminal, type JobSpec } from "../../model/job/job.ts";
+import {
+  formerKeys,
+  type BeginCaRotation,
+  type CaRotationCommand,
+  type NoteCertified,
+  type ResealSecrets,
+  type RetireCa,
 } from "../../model/secrets/ca-rotation.ts";
 import { secretsIn, withValues } from "../../model/secrets/secret.ts";
 import { pendingInRotation } from "../ca-rotation.ts";
@@ -37,7 +39,9 @@ function begin(state: State, mesh: Mesh, { at, number, authority }: BeginCaRotat
   if (number !== newest + 1) return stale(`the next rotation has the number ${newest + 1}, not ${number}`);
   const oldTokens = [...state.tokens.values(), ...(mesh.apiTokens ?? [])].map(({ id }) => id).toSorted();
   const stage = { kind: "rotating", since: at, oldTokens } as const;
-  state.setMesh({ ...mesh, authority, rotation: { number, previous: mesh.authority, certified: [], stage } });
+  const older = supports(state, "jobSummaries") && { olderKeys: formerKeys(mesh) };
+  const rotation = { number, previous: mesh.authority, ...older, certified: [], stage };
+  state.setMesh({ ...mesh, authority, rotation });
   return APPLIED;
 }
 
@@ -72,7 +76,10 @@ function reseal(state: State, mesh: Mesh, command: ResealSecrets): ApplyResult {
           "kept" in secret ? { kept: secret.kept } : replaced({ sealed: secret.sealed }),
         ),
       }));
-  for (const job of changed(state.jobs.values())) state.putJob(job);
+  // An ended job's values are on the disk, and open with `formerKeys`. No format guards this: older voters disagree
+  // even with each other here, by whether they still have the job in memory.
+  const live = state.jobs.values().filter((job) => !isTerminal(job.state));
+  for (const job of changed(live)) state.putJob(job);
   for (const array of changed(state.arrays())) state.putArray(array);
   for (const sweep of state.sweeps.values())
     if (sweep.secrets) state.putSweep({ ...sweep, secrets: sweep.secrets.map(replaced) });
