@@ -3,8 +3,7 @@ import { describe, expect, it } from "vitest";
 import { holderKey, holdersOf } from "./model/queueing/account.ts";
 import { thousandthsEach } from "./model/job/gpu-part.ts";
 import { activeAttempt } from "./model/job/job.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { bringUp, commandOf, histories } from "./state/testing/history.fixture.ts";
+import { bringUp, drawCommands, histories } from "./state/testing/history.fixture.ts";
 
 const DAY_MS = 24 * 3_600_000;
 
@@ -13,17 +12,17 @@ describe("the accounts", () => {
     let charged = 0;
     fc.assert(
       fc.property(
-        histories(150),
+        histories(150, ["noteClockJump"]),
         fc.array(fc.nat({ max: 100_000_000 }), { minLength: 1 }),
-        (steps, waits) => {
-          const on = new TestCluster();
-          bringUp(on);
+        ({ format, steps }, waits) => {
+          const on = bringUp(format);
           /** For each holder, what ended on each day. */
           const ended = new Map<string, { day: number; gpus: number; slots: number }[]>();
           steps.forEach((step, number) => {
             if (number % 10 === 0) on.skip(waits[(number / 10) % waits.length] ?? 0);
             const before = [...on.state.activeJobs()];
-            const command = commandOf(on, step);
+            const [command] = drawCommands(on, [step]);
+            if (command === undefined) return;
             on.apply(command);
             for (const job of before) {
               const attempt = activeAttempt(job);

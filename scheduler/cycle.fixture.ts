@@ -3,7 +3,7 @@ import type { Command } from "./model/command.ts";
 import type { JobId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { bringUp, commandOf, type HistoryAction } from "./state/testing/history.fixture.ts";
+import { bringUp, drawCommands, type History } from "./state/testing/history.fixture.ts";
 
 export function secrets(): CycleOptions {
   let made = 0;
@@ -16,12 +16,11 @@ export function plan(cluster: TestCluster): readonly Command[] {
 }
 
 /** Carries out a history in which the cycle, not chance, places and starts jobs. */
-export function after(steps: readonly HistoryAction[]): TestCluster {
-  const cluster = new TestCluster();
-  bringUp(cluster);
-  for (const step of steps) {
-    if (step.verb === "place") for (const command of plan(cluster)) cluster.must(command);
-    else if (step.verb !== "start") cluster.apply(commandOf(cluster, step));
+export function after({ format, steps }: History): TestCluster {
+  const cluster = bringUp(format);
+  for (const drawn of drawCommands(cluster, steps)) {
+    if (drawn.kind === "placeGang") for (const command of plan(cluster)) cluster.must(command);
+    else if (drawn.kind !== "startGang") cluster.apply(drawn);
   }
   return cluster;
 }

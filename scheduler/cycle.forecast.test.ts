@@ -4,7 +4,7 @@ import { after, plan, secrets } from "./cycle.fixture.ts";
 import { cycle } from "./cycle.ts";
 import { changesThatStart, type Change } from "./explain/changes.ts";
 import { Forecast, respecified } from "./explain/decision.ts";
-import { specBy } from "./model/job/alternatives.ts";
+import { preferredWay, specBy } from "./model/job/alternatives.ts";
 import type { Command } from "./model/command.ts";
 import { gpuPartOf, WHOLE_GPU } from "./model/job/gpu-part.ts";
 import { poolId } from "./model/ids.ts";
@@ -20,7 +20,8 @@ import { apply } from "./state/apply.ts";
 import { memoryRequestedBy } from "./state/capacity.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { charge } from "./state/fair-share.ts";
-import { histories, specOf } from "./state/testing/history.fixture.ts";
+import { specOf } from "./state/testing/generators/specs.ts";
+import { histories } from "./state/testing/history.fixture.ts";
 import { lostWork } from "./state/planning/preemption-cost.ts";
 import { backoffUntil } from "./state/interruption.ts";
 import { newJob, submissionOf } from "./state/new-job.ts";
@@ -199,9 +200,9 @@ describe("the changes that would start a job", () => {
     const seen = new Map<Change["kind"], number>();
     let tried = 0;
     fc.assert(
-      fc.property(histories(120), fc.nat({ max: 1_000_000 }), (steps, wait) => {
+      fc.property(histories(120, ["makeRoom", "setQuota"]), fc.nat({ max: 1_000_000 }), (history, wait) => {
         // Only the scheduler keeps places here, not the history.
-        const cluster = after(steps.filter(({ verb }) => verb !== "makeRoom" && verb !== "quota"));
+        const cluster = after(history);
         cluster.skip(wait);
         settled(cluster);
         const jobs = [...cluster.state.queuedJobs()].filter((job) => backoffUntil(job, cluster.now) === null);
@@ -209,7 +210,7 @@ describe("the changes that would start a job", () => {
           const forecast = new Forecast(cluster.state, cluster.now, decide);
           const changes = changesThatStart(forecast, job);
           // The changes apply to the alternative that the job prefers.
-          const preferred = { ...job, spec: specBy(job.spec) };
+          const preferred = { ...job, spec: specBy(job.spec, preferredWay(job.spec)) };
           for (const change of changes) {
             seen.set(change.kind, (seen.get(change.kind) ?? 0) + 1);
             const what = `job ${job.id}: ${JSON.stringify(change)}`;
@@ -262,8 +263,8 @@ describe("the plan of a job", () => {
       fc.property(
         histories(80),
         fc.array(fc.tuple(pick, pick, pick), { minLength: 20, maxLength: 20 }),
-        (steps, specs) => {
-          const cluster = settled(after(steps));
+        (history, specs) => {
+          const cluster = settled(after(history));
           for (const [a, b, c] of specs) {
             const spec = specOf(a, b, c);
             const { now } = cluster;

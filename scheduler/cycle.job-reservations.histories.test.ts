@@ -11,8 +11,8 @@ describe("a place that a job waits for", () => {
   it("is settled after a few cycles, after any history", () => {
     let revised = 0;
     fc.assert(
-      fc.property(histories(120), fc.array(fc.nat({ max: HOUR }), { maxLength: 5 }), (steps, waits) => {
-        const cluster = after(steps);
+      fc.property(histories(120), fc.array(fc.nat({ max: HOUR }), { maxLength: 5 }), (history, waits) => {
+        const cluster = after(history);
         for (const wait of waits) {
           cluster.skip(wait);
           const { now } = cluster;

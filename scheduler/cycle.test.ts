@@ -155,8 +155,7 @@ describe("cycle", () => {
   });
 
   it("gives the same commands for the same arguments", () => {
-    const cluster = new TestCluster();
-    bringUp(cluster);
+    const cluster = bringUp(2);
     for (let i = 0; i < 6; i++) cluster.submit();
     expect(plan(cluster)).toEqual(plan(cluster));
   });
@@ -168,12 +167,12 @@ describe("cycle", () => {
     let quotas = 0;
     let strict = 0;
     fc.assert(
-      fc.property(histories(120), (steps) => {
-        const cluster = after(steps);
+      fc.property(histories(120), (history) => {
+        const cluster = after(history);
         // Give the scheduler a queue to choose from, on whatever the history left.
         const specs = [...cluster.state.jobs.values()].map(({ spec }) => specBy(spec));
         const single = specs.filter(
-          ({ member, after: others }) => member === undefined && others === undefined,
+          (spec) => (spec.member ?? spec.trial ?? spec.after ?? spec.resumes) === undefined,
         );
         single.slice(0, 10).forEach((spec, i) => {
           cluster.submit({ ...spec, priority: PRIORITIES[i % 3] ?? "low" });
@@ -298,6 +297,7 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
   const isNamed = [submittedBy, `workspace:${workspace}`].some((name) => reservation?.forWhom.includes(name));
   if (reservation?.hasBegun === true && !isNamed) return false;
   if (node.state.kind !== "ready" || node.drain !== null || node.facts?.pool !== pool) return false;
+  if (node.state.silence !== null || spec.spot === "only") return false;
   if (awaitsSetup === true || suspicions.length === 3) return false;
   const attempts = [...view.jobs.values()].flatMap(
     (job) => activeAttempt(job)?.parts.map((part) => ({ job, part })) ?? [],

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { TestCluster } from "./testing/cluster.fixture.ts";
-import { bringUp, commandOf, histories } from "./testing/history.fixture.ts";
+import { bringUp, COMMAND_KINDS, drawCommands, histories } from "./testing/history.fixture.ts";
 
 const STATES = ["queued", "starting", "running", "terminating", "succeeded", "failed", "cancelled"];
 
@@ -9,12 +8,10 @@ describe("any history", () => {
   it("keeps every invariant at every step, and a refused command changes nothing", () => {
     const seen = new Set<string>();
     fc.assert(
-      fc.property(histories(200), (steps) => {
+      fc.property(histories(200), ({ format, steps }) => {
         // The cluster checks all invariants after every command, and throws.
-        const cluster = new TestCluster();
-        bringUp(cluster);
-        for (const step of steps) {
-          const command = commandOf(cluster, step);
+        const cluster = bringUp(format);
+        for (const command of drawCommands(cluster, steps)) {
           const { kind } = cluster.apply(command);
           const name = command.kind === "changeJob" ? command.change.kind : command.kind;
           seen.add(`${name} ${kind === "refused" ? "refused" : "applied"}`);
@@ -52,6 +49,9 @@ describe("any history", () => {
     ];
     const everywhere = [
       ...commands.flatMap((command) => [`${command} applied`, `${command} refused`]),
+      ...COMMAND_KINDS.filter((kind) => kind !== "changeJob" && kind !== "initialiseMesh").map(
+        (kind) => `${kind} applied`,
+      ),
       ...STATES,
     ];
     expect(everywhere.filter((place) => !seen.has(place))).toEqual([]);

@@ -8,14 +8,20 @@ import { canonicalState } from "./digest.ts";
 import { checkInvariants } from "./testing/invariants.ts";
 import { recordsOf, restoreRecord, restoreState } from "./records.ts";
 import { createState, type State } from "./state.ts";
-import { TestCluster } from "./testing/cluster.fixture.ts";
-import { bringUp, commandOf, histories, type HistoryAction } from "./testing/history.fixture.ts";
+import type { TestCluster } from "./testing/cluster.fixture.ts";
+import {
+  bringUp,
+  drawCommands,
+  histories,
+  type History,
+  type HistoryStep,
+} from "./testing/history.fixture.ts";
 
 describe("any history", () => {
   it("gives equal states and equal results on every replica", () => {
     fc.assert(
-      fc.property(histories(100), (steps) => {
-        const { log, state } = live(steps);
+      fc.property(histories(100), (history) => {
+        const { log, state } = live(history);
         const replica = createState();
         // A replica reads its commands from disk.
         const read = JSON.parse(JSON.stringify(log)) as Command[];
@@ -28,8 +34,8 @@ describe("any history", () => {
 
   it("gives the same results to a voter that has the details of ended jobs only on its disk", () => {
     fc.assert(
-      fc.property(histories(100), (steps) => {
-        const { log } = live(steps);
+      fc.property(histories(100), (history) => {
+        const { log } = live(history);
         const [whole, short] = [createState(), createState()];
         log.forEach((command, i) => {
           expect(apply(short, command, i + 1)).toEqual(apply(whole, command, i + 1));
@@ -48,17 +54,16 @@ describe("any history", () => {
   });
 
   it("offers no MIG device of a GPU that was split while a job held it, also after a snapshot", () => {
-    const step = (verb: HistoryAction["verb"], a: number, b: number): HistoryAction => ({
-      verb,
-      a,
-      b,
-      c: 0,
-      d: 0,
-    });
-    const placed = [step("submit", 0, 0), step("register", 7, 267), step("place", 0, 2), step("place", 0, 2)];
-    const steps = [...placed, step("register", 387, 0)];
-    expect(live(steps).log.at(-1)).toHaveProperty("facts.inventory.gpus.1.mig");
-    expectSameFromSnapshot(steps, Infinity);
+    const step = (kind: Command["kind"], a: number, b: number): HistoryStep => ({ kind, a, b, c: 0, d: 0 });
+    const placed = [
+      step("submitJob", 0, 0),
+      step("registerNode", 7, 267),
+      step("placeGang", 0, 2),
+      step("placeGang", 0, 2),
+    ];
+    const history = { format: 2, steps: [...placed, step("registerNode", 387, 0)] };
+    expect(live(history).log.at(-1)).toHaveProperty("facts.inventory.gpus.1.mig");
+    expectSameFromSnapshot(history, Infinity);
   });
 });
 
@@ -79,8 +84,8 @@ describe("apply", () => {
 });
 
 /** @param cut how many commands the snapshot holds */
-function expectSameFromSnapshot(steps: readonly HistoryAction[], cut: number): void {
-  const { log, state } = live(steps);
+function expectSameFromSnapshot(history: History, cut: number): void {
+  const { log, state } = live(history);
   const before = replay(log.slice(0, cut));
   const records = JSON.parse(JSON.stringify([...recordsOf(before)])) as ReturnType<typeof recordsOf>;
   const restored = restoreState(records, before.version);
@@ -96,10 +101,9 @@ function shorten(state: State): void {
       restoreRecord(state, { kind: "job", job: inShort(job) });
 }
 
-function live(steps: readonly HistoryAction[]): TestCluster {
-  const cluster = new TestCluster();
-  bringUp(cluster);
-  for (const step of steps) cluster.apply(commandOf(cluster, step));
+function live({ format, steps }: History): TestCluster {
+  const cluster = bringUp(format);
+  for (const command of drawCommands(cluster, steps)) cluster.apply(command);
   return cluster;
 }
 

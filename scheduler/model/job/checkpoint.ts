@@ -16,7 +16,7 @@ export interface Checkpoint {
  * `minor`: it has no mark, and only logs or a few small files from the attempt's start are new in it. `forced`, from format 4 on:
  * it was not taken after a finished save.
  */
-const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
+export const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
 
 const gangWrites = z.object({
   /** How many nodes have written files other than logs. */

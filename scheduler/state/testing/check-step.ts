@@ -3,6 +3,8 @@ import type { Command } from "../../model/command.ts";
 import { isDeferred } from "../../model/job/job-change.ts";
 import type { JobId } from "../../model/ids.ts";
 import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { withoutSealed } from "../../model/secrets/secret.ts";
+import { canonicalJson } from "../digest.ts";
 import { broken, ensure } from "./invariants.ts";
 import { reservedForOthers } from "../reservation.ts";
 import type { StateView } from "../state-view.ts";
@@ -26,9 +28,12 @@ export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView
     ensure(now.queuedFrom === old.queuedFrom, "a job keeps its place in the queue", `job ${id}`);
     ensure(change !== "requeue" || now.failures <= old.failures, "a requeue is no failure", `job ${id}`);
     const mayDiffer = isReopened || change === "update" || change === "beginDue";
+    const isResealed =
+      change === "resealSecrets" &&
+      canonicalJson(withoutSealed(now.spec)) === canonicalJson(withoutSealed(old.spec));
     const isSame =
       now.requestId === old.requestId &&
-      (mayDiffer || isRemoval(now, old) || isSameRequest(now.spec, old.spec));
+      (mayDiffer || isResealed || isRemoval(now, old) || isSameRequest(now.spec, old.spec));
     ensure(isSame, "J2 a job keeps its request", `job ${id}`);
     checkClosed(view, old, now);
   }

@@ -34,4 +34,16 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     ],
     unitTests: "daemon/buckets/layout.test.ts",
   },
+  {
+    bug: "stored-summary",
+    what: "a rotation of the CA key writes an ended job's summary over its record",
+    edits: [
+      {
+        file: "scheduler/state/apply/ca-rotation.ts",
+        find: ".filter((job) => !isTerminal(job.state))",
+        put: "",
+      },
+    ],
+    unitTests: "scheduler/state/apply.test.ts",
+  },
 ];
