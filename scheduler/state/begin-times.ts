@@ -28,7 +28,7 @@ export function beginDue(state: State, { at }: BeginDue): ApplyResult {
   if (due.length === 0) return stale("no begin time has come");
   for (const one of due) {
     const { begin: _, ...spec } = one.spec;
-    const [array, job] = [state.array(one.id), state.jobs.get(one.id)];
+    const [array, job] = [state.array(one.id), state.liveJob(one.id)];
     if (array !== undefined) state.putArray({ ...array, spec });
     if (job?.state.kind === "queued") moveJob(state, { ...job, spec, state: { ...job.state, since: at } });
   }

@@ -2,7 +2,7 @@ import type { JobId } from "../model/ids.ts";
 import { indexesOf } from "../model/index-set.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
 import { isByOperator, type ChangeJob, type JobHold } from "../model/job/job-change.ts";
-import { isTerminal, type JobRecord } from "../model/job/job.ts";
+import { isLive, type JobRecord } from "../model/job/job.ts";
 import { hasTrialsLeft, type Sweep } from "../model/job/sweep.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -20,13 +20,17 @@ export function findTarget(view: StateView, id: JobId): Target | null {
   const [job, array, sweep] = [view.job(id), view.array(id), view.sweeps.get(id)];
   if (array !== undefined) {
     const tasks = [...indexesOf(array.indexes)].flatMap((index) => view.jobs.get(memberId(id, index)) ?? []);
-    return { submittedBy: array.submittedBy, jobs: unended(tasks), ...(hasWaitingTasks(array) && { array }) };
+    return {
+      submittedBy: array.submittedBy,
+      jobs: tasks.filter(isLive),
+      ...(hasWaitingTasks(array) && { array }),
+    };
   }
   if (sweep !== undefined) {
-    const jobs = unended([...view.trialsOf(id).values()]);
+    const jobs = [...view.trialsOf(id).values()].filter(isLive);
     return { submittedBy: sweep.submittedBy, jobs, ...(isOpen(sweep) && { sweep }) };
   }
-  return job === undefined ? null : { submittedBy: job.submittedBy, jobs: unended([job]) };
+  return job === undefined ? null : { submittedBy: job.submittedBy, jobs: [job].filter(isLive) };
 }
 
 /** The hold that this user puts on the target. */
@@ -38,10 +42,6 @@ export function holdBy(
   const { by } = command;
   const byOperator = by !== submittedBy && isByOperator(mesh, command);
   return { by, ...(byOperator && { byOperator }) };
-}
-
-function unended(jobs: readonly JobRecord[]): readonly JobRecord[] {
-  return jobs.filter((job) => !isTerminal(job.state)).toSorted((a, b) => a.id - b.id);
 }
 
 export function hasWaitingTasks({ cancelled, together }: JobArray): boolean {

@@ -116,7 +116,7 @@ interface TargetProgress {
 /** True if this ended the dependent job. */
 function goOn(state: State, { dependent, target, progress, at }: TargetProgress): boolean {
   const array = state.array(dependent);
-  const job = state.jobs.get(dependent);
+  const job = state.liveJob(dependent);
   const queued = job?.state.kind === "queued" ? job.state : null;
   if (array !== undefined && array.cancelled !== null) return false;
   const waitsFor = array?.waitsFor ?? queued?.waitsFor ?? [];

@@ -1,7 +1,7 @@
 import type { JobId } from "../model/ids.ts";
 import { indexesOf } from "../model/index-set.ts";
 import { memberId } from "../model/job/job-array.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import { isLive, type JobRecord, type JobSummary } from "../model/job/job.ts";
 import { letFollow } from "./dependencies.ts";
 import type { State } from "./state.ts";
 
@@ -37,8 +37,9 @@ function describeExcess(maxFailures: number, last: JobId): string {
 }
 
 /** Sorted, so that all replicas end them in the same order. */
-function cancelQueued(jobs: readonly JobRecord[], endedAt: number, reason: string): readonly JobRecord[] {
+function cancelQueued(jobs: readonly JobSummary[], endedAt: number, reason: string): readonly JobRecord[] {
   return jobs
+    .filter(isLive)
     .filter((job) => job.state.kind === "queued")
     .toSorted((a, b) => a.id - b.id)
     .map((job) => ({ ...job, state: { kind: "cancelled", endedAt, reason } }));

@@ -9,7 +9,7 @@ import {
   type Spent,
 } from "../model/queueing/account.ts";
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobRecord, JobSummary } from "../model/job/job.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { NO_USAGE, type Usage } from "../model/queueing/quota.ts";
 import { STEP_MS } from "../model/queueing/queue-position.ts";
@@ -89,7 +89,7 @@ export function shareLagsAt(view: Books, now: number): (job: JobRecord) => numbe
 }
 
 /** What the job's present attempt has used up to now. */
-export function spentInAttempt(job: JobRecord, now: number): Spent {
+export function spentInAttempt(job: JobSummary, now: number): Spent {
   return heldUntil(usageWith(NO_USAGE, job, 1), secondsOf(now));
 }
 

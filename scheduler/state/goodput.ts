@@ -1,7 +1,7 @@
 import { supports } from "../model/format.ts";
 import { sumGoodput, type Goodput } from "../model/metrics/goodput.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import type { JobRecord, Part } from "../model/job/job.ts";
+import type { JobSummary, Part } from "../model/job/job.ts";
 import { machinePrice } from "../model/pool/choice.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -12,7 +12,7 @@ import type { StateView } from "./state-view.ts";
  */
 export function goodputUntil(
   view: Pick<StateView, "cloud" | "nodes">,
-  job: JobRecord,
+  job: JobSummary,
   at: number,
   unsavedFrom = Infinity,
 ): { readonly goodput?: Goodput } {
@@ -52,7 +52,7 @@ export function goodputUntil(
 
 function shareOfMachine(
   { nodes }: Pick<StateView, "nodes">,
-  { spec }: JobRecord,
+  { spec }: JobSummary,
   { node, gpus, slots }: Part,
 ): number {
   const inventory = nodes.get(node)?.facts?.inventory;

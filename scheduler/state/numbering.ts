@@ -1,6 +1,6 @@
 import { jobId, type JobId } from "../model/ids.ts";
 import { ARRAY_INDEX_MAX } from "../model/job/job-array.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobSummary } from "../model/job/job.ts";
 import type { Mesh, StateView } from "./state-view.ts";
 
 /**
@@ -27,7 +27,7 @@ export function nextJob(view: StateView): JobId {
 }
 
 /** The number of the job's next attempt. */
-export function nextAttempt(view: Pick<StateView, "mesh">, job: JobRecord): number {
+export function nextAttempt(view: Pick<StateView, "mesh">, job: JobSummary): number {
   const { recoveryEpoch = 0, restoreEpoch = 0, jobFloor = 0 } = view.mesh ?? {};
   const floor = job.id <= jobFloor ? restoreEpoch + (recoveryEpoch - restoreEpoch) * NUMBERS_LEFT_OUT : 0;
   return Math.max(job.attempts, floor) + 1;

@@ -17,7 +17,7 @@ import type { State } from "./state.ts";
  */
 export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   const { at, job: id, attempt, withNotice } = command;
-  const job = state.jobs.get(id);
+  const job = state.liveJob(id);
   if (job === undefined || !("attempt" in job.state) || job.state.attempt.number !== attempt) {
     return stale(`attempt ${attempt} of job ${id} is over`);
   }

@@ -1,5 +1,5 @@
 import type { NodeId } from "../model/ids.ts";
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
+import { activeAttempt, type JobSummary } from "../model/job/job.ts";
 import { pausedParts } from "../model/job/pause.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
@@ -16,7 +16,7 @@ export interface PauseStatus {
 }
 
 /** Null for a job that is not paused. */
-export function pauseStatus({ nodes }: Pick<StateView, "nodes">, job: JobRecord): PauseStatus | null {
+export function pauseStatus({ nodes }: Pick<StateView, "nodes">, job: JobSummary): PauseStatus | null {
   const attempt = activeAttempt(job);
   const since = attempt?.absences?.pausedAt;
   if (attempt === null || since === undefined) return null;

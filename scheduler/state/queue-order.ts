@@ -1,4 +1,4 @@
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobRecord, JobSummary } from "../model/job/job.ts";
 import {
   LENDING_FACTOR,
   needOf,
@@ -20,7 +20,7 @@ export function letsSmallerGo({ mesh }: Pick<StateView, "mesh">, { spec }: Pick<
 /** What the job needs, if its pool goes by that; null where it does not, or where nothing is known. */
 export function needIn(
   view: Pick<StateView, "mesh" | "durations">,
-  job: Pick<JobRecord, "spec" | "submittedBy" | "gaveWay">,
+  job: Pick<JobSummary, "spec" | "submittedBy" | "gaveWay">,
 ): Need | null {
   if (orderOf(view.mesh, job.spec.pool) === "arrival") return null;
   return needOf(job, job.spec.maxRunSeconds === undefined ? view.durations.meanOf(job) : null);

@@ -1,7 +1,7 @@
 // A new job may start from the files of earlier ones. An ended job may be in memory only in short (see `inShort`), so
 // these checks read none of its details.
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { isLive, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";
@@ -52,7 +52,7 @@ function whyNotResumable(
 /** Names the unended job that has the paths of job `first`; null for none. */
 export function whyRunIsTaken(view: StateView, first: JobRecord["id"]): string | null {
   for (const other of view.jobs.values())
-    if (!isTerminal(other.state) && (other.spec.resumes?.first ?? other.id) === first)
+    if (isLive(other) && (other.spec.resumes?.first ?? other.id) === first)
       return `job ${other.id} is already continuing this run and uses the same paths; to cancel it: gpumesh job cancel ${other.id}`;
   return null;
 }

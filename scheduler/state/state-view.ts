@@ -128,6 +128,8 @@ export interface StateView {
   readonly jobs: ReadonlyMap<JobId, JobRecord>;
   /** Any job, including members of arrays. Undefined for an array itself. */
   job(id: JobId): JobRecord | undefined;
+  /** As `job`, with all details; undefined once it has ended. */
+  liveJob(id: JobId): JobRecord | undefined;
   /** Sorted by number. */
   arrays(): Iterable<JobArray>;
   array(id: JobId): JobArray | undefined;

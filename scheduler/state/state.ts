@@ -3,6 +3,7 @@ import type { DaySums } from "../model/job/day-sums.ts";
 import type { JobId, NodeId, PoolId } from "../model/ids.ts";
 import {
   activeAttempt,
+  isLive,
   type ArrayMember,
   type Dependency,
   type JobRecord,
@@ -130,6 +131,10 @@ export class State implements StateView {
   }
   get answers(): ReadonlyMap<number, Answer> {
     return this.#answers;
+  }
+  liveJob(id: JobId): JobRecord | undefined {
+    const job = this.job(id);
+    return isLive(job) ? job : undefined;
   }
   job(id: JobId): JobRecord | undefined {
     return this.#jobs.get(id) ?? this.#arrayIndex.member(id);

@@ -1,6 +1,6 @@
 import { secondsOf, type Spent } from "../queueing/account.ts";
 import { sumGoodput, type Goodput } from "../metrics/goodput.ts";
-import type { JobRecord, NodeShape } from "./job.ts";
+import type { JobSummary, NodeShape } from "./job.ts";
 import { sumGpuTimes, type GpuTime } from "./gpu-time.ts";
 
 /** What the attempts of a job have used together. */
@@ -61,7 +61,7 @@ export function dayOf(unixMs: number): number {
 }
 
 /** The sums with one more job. */
-export function withJob({ sums, ...day }: DaySums, job: JobRecord): DaySums {
+export function withJob({ sums, ...day }: DaySums, job: JobSummary): DaySums {
   const one = sumOf(job);
   const place = sums.findIndex((sum) => isAlike(sum, one));
   if (place < 0 && sums.length < SUMS_OF_DAY_MAX) return { ...day, sums: [...sums, one] };
@@ -75,7 +75,7 @@ export function withJob({ sums, ...day }: DaySums, job: JobRecord): DaySums {
 }
 
 /** What one job adds to the sums. */
-export function sumOf({ spec, submittedBy, state, history, used, gpuTime, preemptions }: JobRecord): JobSum {
+export function sumOf({ spec, submittedBy, state, history, used, gpuTime, preemptions }: JobSummary): JobSum {
   const { workspace, pool, name, nodeCount, shape } = spec;
   const { startedAt = null, endedAt = 0 } = history.at(-1) ?? {};
   const runSeconds = secondsOf(endedAt - (startedAt ?? endedAt));

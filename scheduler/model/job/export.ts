@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { JobId } from "../ids.ts";
 import { volume, type Volume } from "./volume.ts";
-import { endedAttempts, isTerminal, type JobRecord } from "./job.ts";
+import { endedAttempts, isTerminal, type JobSummary } from "./job.ts";
 
 /** In a node's facts, the kind of volume that stands for copying to and from buckets. */
 export const EXPORT_KIND = "export";
@@ -53,14 +53,14 @@ export interface NoteExport {
 }
 
 /** The attempt whose files are the results of an ended job; undefined if it has not ended, or never ran. */
-export function findFinalAttempt(job: JobRecord): number | undefined {
+export function findFinalAttempt(job: JobSummary): number | undefined {
   return isTerminal(job.state)
     ? endedAttempts(job).findLast(({ startedAt }) => startedAt !== null)?.number
     : undefined;
 }
 
 /** Whether the job has something to export, or may get it. */
-export function isExportOpen(job: JobRecord, done: JobExport | undefined): boolean {
+export function isExportOpen(job: JobSummary, done: JobExport | undefined): boolean {
   if (job.spec.export === undefined || job.removed !== undefined || job.attempts === 0) return false;
   if (!isTerminal(job.state)) return true;
   const wasDenied = job.state.kind === "failed" && job.state.reason.startsWith(EXPORT_DENIED);

@@ -1,7 +1,7 @@
 import { supports } from "../format.ts";
 import type { JobId } from "../ids.ts";
 import { formatInstant } from "../text/instant.ts";
-import type { JobRecord, JobState } from "./job.ts";
+import type { JobState, JobSummary } from "./job.ts";
 
 /** All GPUs of an attempt have been idle for half of its pool's limit. Instants are Unix ms. Format 5. */
 export interface IdleWarning {
@@ -30,7 +30,7 @@ export function canBeIdle(
 }
 
 /** The warning of the job's starting or running attempt. */
-export function findIdleWarning({ idle, state }: JobRecord): IdleWarning | undefined {
+export function findIdleWarning({ idle, state }: JobSummary): IdleWarning | undefined {
   if (state.kind !== "starting" && state.kind !== "running") return undefined;
   return idle?.attempt === state.attempt.number ? idle : undefined;
 }

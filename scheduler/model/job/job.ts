@@ -381,11 +381,57 @@ export interface JobRecord extends Submission {
   readonly history: readonly PastAttempt[];
 }
 
+/** The fields of a specification that `inShort` keeps. */
+export type SpecSummary = Pick<
+  JobSpec,
+  | "name"
+  | "workspace"
+  | "experiment"
+  | "priority"
+  | "pool"
+  | "nodeCount"
+  | "shape"
+  | "maxRetries"
+  | "member"
+  | "trial"
+  | "toolkit"
+  | "gpu"
+  | "maxRunSeconds"
+  | "export"
+  | "code"
+  | "data"
+  | "items"
+  | "uploadedEnvironment"
+  | "outputs"
+>;
+
+/**
+ * The part of any job that every voter has in memory. Each `JobRecord` is one, but a summary cannot be stored as a
+ * job. `isLive` gives the rest of a job that has not ended, and `Store.wholeJob` of any.
+ */
+export interface JobSummary extends Omit<JobRecord, "spec" | "isShort"> {
+  readonly spec: SpecSummary;
+  /** Set by `inShort`: `history` has only the last attempt, and `spec.toolkit` only describes the command. */
+  readonly isShort?: true;
+  /** The attempts that `inShort` has left out of `history`. */
+  readonly earlier?: readonly AttemptFiles[];
+}
+
+/** Whether the job exists and has not ended. Such a job is whole in memory. */
+export function isLive(job: JobSummary | undefined): job is JobRecord {
+  return job !== undefined && !isTerminal(job.state);
+}
+
+/** Voters differ in this for an ended job, so `apply` asks `isLive` instead. */
+export function isWholeJob(job: JobSummary): job is JobRecord {
+  return job.isShort === undefined;
+}
+
 /** Says where an ended attempt has left files. */
 export type AttemptFiles = Pick<PastAttempt, "number" | "nodes" | "startedAt" | "onlyLogs" | "generation">;
 
 /** The oldest first. Also for a job that is in memory only in short. */
-export function endedAttempts({ older = [], earlier = [], history }: JobRecord): readonly AttemptFiles[] {
+export function endedAttempts({ older = [], earlier = [], history }: JobSummary): readonly AttemptFiles[] {
   return [...older, ...earlier, ...history];
 }
 
@@ -400,13 +446,13 @@ export const UNTRIED = {
 } as const;
 
 /** Whether the job has neither run nor ended. An attempt that was only prepared does not count. */
-export function isYetToStart({ state, history }: JobRecord): boolean {
+export function isYetToStart({ state, history }: JobSummary): boolean {
   if (isTerminal(state) || ("startedAt" in state && state.startedAt !== null)) return false;
   return history.every(({ startedAt }) => startedAt === null);
 }
 
 /** The attempt that holds resources now, or null. */
-export function activeAttempt(job: JobRecord): Attempt | null {
+export function activeAttempt(job: JobSummary): Attempt | null {
   const state = job.state;
   return state.kind === "starting" || state.kind === "running" || state.kind === "terminating"
     ? state.attempt

@@ -1,5 +1,5 @@
 import type { PoolId } from "../ids.ts";
-import type { JobRecord } from "../job/job.ts";
+import type { JobSummary } from "../job/job.ts";
 import { quotaKey } from "./quota.ts";
 
 /** Whose use of a pool is counted: a user's in all workspaces, or a workspace's by all of its users. */
@@ -33,7 +33,10 @@ export function holderKey({ pool, kind, name }: Holder): string {
 }
 
 /** The holders whose accounts count the job's use. */
-export function holdersOf({ spec, submittedBy }: Pick<JobRecord, "spec" | "submittedBy">): readonly Holder[] {
+export function holdersOf({
+  spec,
+  submittedBy,
+}: Pick<JobSummary, "spec" | "submittedBy">): readonly Holder[] {
   const { pool, workspace } = spec;
   return [
     { pool, kind: "workspace", name: workspace },

@@ -1,6 +1,6 @@
 import { supports } from "../format.ts";
 import type { PoolId } from "../ids.ts";
-import { priorityPoints, type JobRecord, type JobSpec } from "../job/job.ts";
+import { priorityPoints, type JobSpec, type JobSummary } from "../job/job.ts";
 
 /** In which order a pool serves the jobs of one user, workspace and priority. */
 export const QUEUE_ORDERS = ["need", "arrival"] as const;
@@ -35,7 +35,7 @@ export const LENDING_FACTOR = 16;
 
 /** @param tookMs what jobs like this one typically took; null if none has ended */
 export function needOf(
-  { spec, gaveWay }: Pick<JobRecord, "spec" | "gaveWay">,
+  { spec, gaveWay }: Pick<JobSummary, "spec" | "gaveWay">,
   tookMs: number | null,
 ): Need | null {
   const gpus = gpusNeeded(spec);
@@ -65,7 +65,7 @@ export function ageingLimitMs(need: Need, factor = DEFAULT_AGEING_FACTOR): numbe
  * Equal for jobs that should run for about as long: those of one user with one name and size. Numbers in a name do
  * not count, so that `train-1` and `train-2` are alike.
  */
-export function kindOf({ spec, submittedBy }: Pick<JobRecord, "spec" | "submittedBy">): string {
+export function kindOf({ spec, submittedBy }: Pick<JobSummary, "spec" | "submittedBy">): string {
   const { shape, nodeCount } = spec;
   const each = shape.kind === "share" ? `${shape.gpus} ${shape.slots}` : `whole ${shape.gpusAtLeast}`;
   return `${submittedBy} ${nodeCount} ${each} ${nameOfKind(spec)}`;
@@ -76,7 +76,7 @@ export function nameOfKind({ name }: Pick<JobSpec, "name">): string {
 }
 
 /** Equal for the jobs among which smaller ones go first. */
-export function ownerOf(job: JobRecord): string {
+export function ownerOf(job: JobSummary): string {
   const { spec, submittedBy } = job;
   let owner = ownersOfJobs.get(job);
   if (owner !== undefined) return owner;
@@ -86,4 +86,4 @@ export function ownerOf(job: JobRecord): string {
 }
 
 /** Each cycle asks about the same records, which never change. */
-const ownersOfJobs = new WeakMap<JobRecord, string>();
+const ownersOfJobs = new WeakMap<JobSummary, string>();

@@ -1,7 +1,7 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { findDataSet, type DataSet, type SetDataSet } from "../../model/data/data-set.ts";
 import { countIndexes } from "../../model/index-set.ts";
-import { isTerminal, type JobSpec } from "../../model/job/job.ts";
+import { isLive, type JobSpec } from "../../model/job/job.ts";
 import type { JobId } from "../../model/ids.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -55,7 +55,7 @@ export function readersOfData(view: StateView): ReadonlyMap<DataSet, readonly Jo
 
 /** What has not ended, by its number. */
 export function* specsInUse(view: StateView): Generator<readonly [JobId, JobSpec]> {
-  for (const { id, state, spec } of view.jobs.values()) if (!isTerminal(state)) yield [id, spec];
+  for (const { id, spec } of view.jobs.values().filter(isLive)) yield [id, spec];
   for (const { id, cancelled, together, spec } of view.arrays())
     if (cancelled === null && countIndexes(together) > 0) yield [id, spec];
 }

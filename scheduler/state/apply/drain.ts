@@ -2,7 +2,7 @@ import type { ApplyResult, ClearNodes, MoveGang } from "../../model/command.ts";
 import type { DrainNodes, ResumeNodes } from "../../model/node/drain-command.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { NodeId, PoolId } from "../../model/ids.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import { isLive, type JobRecord } from "../../model/job/job.ts";
 import type { Drain, NodeRecord } from "../../model/node/node.ts";
 import { describeReservation } from "../../model/node/reservation.ts";
 import { movesUpFrom } from "../../model/job/time-limits.ts";
@@ -64,7 +64,7 @@ export function clearNodes(state: State, command: ClearNodes): ApplyResult {
 export function moveGang(state: State, command: MoveGang): ApplyResult {
   const job = state.jobs.get(command.job);
   if (job === undefined) return stale(`there is no job ${command.job}`);
-  if (!("attempt" in job.state) || job.state.attempt.number !== command.attempt) {
+  if (!isLive(job) || !("attempt" in job.state) || job.state.attempt.number !== command.attempt) {
     return stale(`attempt ${command.attempt} of job ${job.id} is over`);
   }
   const reason = command.up === true ? whyUp(job, command.at) : whyAway(state, job, command.at);

@@ -9,7 +9,7 @@ import type { State } from "../state.ts";
 
 /** Enters a running trial's values at its new rungs, and stops it at the first one that it does not pass. */
 export function noteRungs(state: State, command: NoteRungs): ApplyResult {
-  const job = state.jobs.get(command.job);
+  const job = state.liveJob(command.job);
   if (job?.state.kind !== "running" || !reachesRung(job, command))
     return stale(`attempt ${command.attempt} of job ${command.job} has reached no new rung`);
   const { rungs, reason } = climb(state, job, command.reading);

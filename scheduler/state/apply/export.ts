@@ -1,3 +1,4 @@
+import { isLive } from "../../model/job/job.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import { EXPORT_DENIED, type ExportTask, type JobExport, type NoteExport } from "../../model/job/export.ts";
 import { settle, terminating } from "../finish.ts";
@@ -15,7 +16,13 @@ export function noteExport(state: State, { at, job: id, folder, task, failure }:
   const { state: present } = job;
   const hasJustBegun =
     present.kind === "starting" || (present.kind === "running" && at - present.startedAt < DENIAL_MS_MAX);
-  if (task.kind === "check" && failure?.isDenied && hasJustBegun && job.savedRunMs === undefined) {
+  if (
+    isLive(job) &&
+    task.kind === "check" &&
+    failure?.isDenied &&
+    hasJustBegun &&
+    job.savedRunMs === undefined
+  ) {
     const reason = `${EXPORT_DENIED}: ${failure.message}; check the URL and its credentials, and submit the job again`;
     settle(state, job, terminating(present, present.attempt, { kind: "fail", exitCode: 1, reason }), at);
   }

@@ -15,7 +15,7 @@ const HANGS_MAX = 20;
 /** Records a hang, and ends the attempt if the job asks for that. */
 export function noteHang(state: State, command: NoteHang): ApplyResult {
   const { at, job: id, attempt, since } = command;
-  const job = state.jobs.get(id);
+  const job = state.liveJob(id);
   if (job?.state.kind !== "running" || job.state.attempt.number !== attempt)
     return stale(`attempt ${attempt} of job ${id} does not run`);
   if (!isNewHang(job, command) || hasRecentCheckpoint(job, at)) return stale(`job ${id} has no new hang`);

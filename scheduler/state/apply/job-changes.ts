@@ -3,7 +3,7 @@ import { indexesOf, indexSet } from "../../model/index-set.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import { holdsWithout, withHolds, type JobArray } from "../../model/job/job-array.ts";
 import { isByOperator, type ChangeJob, type JobHold } from "../../model/job/job-change.ts";
-import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { isLive, type JobRecord } from "../../model/job/job.ts";
 import { findTarget, hasWaitingTasks, holdBy, isOpen, type Target } from "../change-target.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -35,7 +35,7 @@ export function changeJob(state: State, command: ChangeJob): ApplyResult {
 /** Holds all unended work of the mesh. Earlier holds stay. */
 export function holdEverything(state: State, held: JobHold): void {
   for (const job of state.jobs.values())
-    if (!isTerminal(job.state) && job.held === undefined) setJobHold(state, job, held);
+    if (isLive(job) && job.held === undefined) setJobHold(state, job, held);
   for (const array of [...state.arrays()].filter(hasWaitingTasks)) {
     const { holds = [], together } = array;
     const taken = new Set(holds.flatMap(({ indexes }) => [...indexesOf(indexes)]));

@@ -1,7 +1,7 @@
 import type { ApplyResult } from "../../model/command.ts";
 import type { JobId } from "../../model/ids.ts";
 import { dayOf, DAYS_MAX, withJob } from "../../model/job/day-sums.ts";
-import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { isTerminal, type JobSummary } from "../../model/job/job.ts";
 import { remainsOf, withoutDetails, type Removal } from "../../model/job/removal.ts";
 import type { RemoveJobs } from "../../model/job/removal-command.ts";
 import { neededInputs } from "../files/results.ts";
@@ -69,7 +69,7 @@ function remove(state: State, id: JobId, removed: Removal): void {
   state.putJob(withoutDetails(job, removed));
 }
 
-function addToDay(state: State, job: JobRecord): void {
+function addToDay(state: State, job: JobSummary): void {
   if (!("endedAt" in job.state)) return;
   const day = dayOf(job.state.endedAt);
   state.putDay(day, withJob(state.days.get(day) ?? { day, sums: [] }, job));

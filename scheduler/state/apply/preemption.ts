@@ -1,6 +1,6 @@
 import { specBy } from "../../model/job/alternatives.ts";
 import type { ApplyResult, Preempt } from "../../model/command.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import { isLive, type JobRecord } from "../../model/job/job.ts";
 import { ownerOf } from "../../model/queueing/need.ts";
 import { isHeldBack } from "../array-limit.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
@@ -14,7 +14,8 @@ import { moveJob } from "../transition.ts";
 export function preempt(state: State, command: Preempt): ApplyResult {
   const job = state.job(command.job);
   if (job === undefined) return stale(`there is no job ${command.job}`);
-  if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
+  if (!isLive(job) || job.state.kind !== "queued")
+    return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
   if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
   if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
@@ -23,7 +24,7 @@ export function preempt(state: State, command: Preempt): ApplyResult {
     letsSmallerGo(state, victim) && mayYield(victim) && ownerOf(victim) === ownerOf(job);
   const victims: { readonly job: JobRecord; readonly current: ActiveState }[] = [];
   for (const { job: id, attempt } of command.victims) {
-    const victim = state.jobs.get(id);
+    const victim = state.liveJob(id);
     if (victim === undefined || !("attempt" in victim.state) || victim.state.attempt.number !== attempt) {
       return stale(`attempt ${attempt} of job ${id} is over`);
     }

@@ -4,7 +4,16 @@ import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job
 import { cutOffPart } from "../../model/node/network-survey.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { partHasTasks } from "../../model/job/ranks.ts";
-import type { Attempt, ReportedExit, JobRecord, JobState, Outcome, Part } from "../../model/job/job.ts";
+import {
+  isLive,
+  type Attempt,
+  type JobRecord,
+  type JobState,
+  type JobSummary,
+  type Outcome,
+  type Part,
+  type ReportedExit,
+} from "../../model/job/job.ts";
 import { located } from "../artifacts/holders.ts";
 import { isGone, settle, terminating, withAttempt, withProgress, type ActiveState } from "../finish.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
@@ -38,7 +47,8 @@ interface Context {
 export function reportPart(state: State, command: ReportPart): ApplyResult {
   const job = state.jobs.get(command.job);
   if (job === undefined) return stale(`there is no job ${command.job}`);
-  if (!("attempt" in job.state)) return stale(`job ${job.id} is ${job.state.kind}, it has no active attempt`);
+  if (!isLive(job) || !("attempt" in job.state))
+    return stale(`job ${job.id} is ${job.state.kind}, it has no active attempt`);
   const { attempt } = job.state;
   const { epoch, index } = attempt.fence;
   if (command.attempt !== attempt.number || command.fence.epoch !== epoch || command.fence.index !== index) {
@@ -96,22 +106,22 @@ export function noteCheckpoint(state: State, { job: id, at, step, change }: Note
   const job = state.job(id);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
   if (change !== undefined) {
-    const changed = withChange(job, change);
+    const changed = isLive(job) ? withChange(job, change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
     moveJob(state, changed);
     return APPLIED;
   }
   if (step !== undefined && supports(state, "partProgress")) return takeStep(state, job, step, at);
-  if (job.state.kind !== "running")
+  if (!isLive(job) || job.state.kind !== "running")
     return refused("impossible", `job ${id} is ${job.state.kind}: only a running job can save a checkpoint`);
   moveJob(state, saved(state, job, job.state, at));
   return APPLIED;
 }
 
 /** The job may be about to end: then the step was its last act. */
-function takeStep(state: State, job: JobRecord, step: CheckpointRecord, at: number): ApplyResult {
+function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: number): ApplyResult {
   const { state: current } = job;
-  if (!("attempt" in current) || current.attempt.number !== step.attempt)
+  if (!isLive(job) || !("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
   const { checkpointProblem: _, ...next } = {
     ...job,

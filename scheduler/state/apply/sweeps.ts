@@ -5,7 +5,7 @@ import { confine } from "../../model/users/confinement.ts";
 import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
 import { indexesOf, indexSet, without } from "../../model/index-set.ts";
 import { defined } from "../../model/defined.ts";
-import { isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { cancel } from "./jobs.ts";
 import { letFollow } from "../dependencies.ts";
@@ -118,6 +118,6 @@ export function resubmitSweep(state: State, command: ResubmitSweep): ApplyResult
   });
 }
 
-function willFail({ state }: JobRecord): boolean {
+function willFail({ state }: JobSummary): boolean {
   return state.kind === "terminating" && (state.outcome.kind === "cancel" || state.outcome.kind === "fail");
 }

@@ -7,8 +7,8 @@ import {
   isTerminal,
   type AttemptFiles,
   type Code,
-  type JobRecord,
   type JobSpec,
+  type JobSummary,
 } from "../../model/job/job.ts";
 import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../model/job/sweep.ts";
@@ -97,7 +97,7 @@ export function recentArtifacts(
 }
 
 /** The nodes of all its attempts; none once it is removed. */
-export function nodesWithLogs(job: JobRecord): readonly NodeId[] {
+export function nodesWithLogs(job: JobSummary): readonly NodeId[] {
   if (job.removed !== undefined) return [];
   const past = endedAttempts(job).flatMap(({ nodes }) => nodes);
   return [...past, ...(activeAttempt(job)?.parts.map(({ node }) => node) ?? [])];
@@ -212,7 +212,7 @@ export function ofArray({ id, spec, cancelled, together }: JobArray): Iterable<A
 }
 
 /** The uploads and checkpoints that the mesh retains for the job. */
-export function* ofJob(view: StateView, job: JobRecord, now: number): Generator<Artifact> {
+export function* ofJob(view: StateView, job: JobSummary, now: number): Generator<Artifact> {
   const { id, spec, steps = [] } = job;
   const hasAll = now < allRetainedUntil(view, job);
   if (!hasAll && retainedUntil(view, job) <= now) return;
@@ -245,7 +245,7 @@ export function* ofSpec(job: JobId, spec: Partial<JobSpec>): Generator<Artifact>
 
 function* resultsOf(
   view: StateView,
-  job: JobRecord,
+  job: JobSummary,
   leaving: ReadonlySet<string>,
   now: number,
 ): Generator<Artifact> {
@@ -276,7 +276,7 @@ type Results = Artifact & { readonly encoding: { readonly kind: "folders" } };
 /** The files that an ended attempt has written on one of its nodes. */
 export function ofAttempt(
   view: StateView,
-  job: JobRecord,
+  job: JobSummary,
   { number: attempt, startedAt, onlyLogs }: AttemptFiles,
   node: NodeId,
 ): Results {

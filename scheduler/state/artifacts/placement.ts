@@ -1,5 +1,5 @@
 import { nodeId, type NodeId } from "../../model/ids.ts";
-import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { activeAttempt, type JobSummary } from "../../model/job/job.ts";
 import {
   hasNotice,
   isReady,
@@ -67,7 +67,7 @@ export function stays(view: View, name: NodeId): boolean {
  */
 export function replicaCandidates(
   view: View,
-  job: JobRecord | undefined,
+  job: JobSummary | undefined,
   holders: readonly string[],
   fits: (node: NodeId) => boolean = () => true,
   count = CANDIDATES_MAX,

@@ -1,7 +1,7 @@
 import { instantAfter } from "../../model/clock-jump.ts";
 import { supports } from "../../model/format.ts";
 import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import { resultsKey } from "../../model/job/results.ts";
 import { RETENTION_MS, storedContents } from "../../model/job/retention.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -12,14 +12,14 @@ import { canHold, isPermanent } from "./placement.ts";
 type View = Pick<StateView, "mesh" | "files" | "nodes" | "cloud">;
 
 /** Until when (Unix ms) the mesh keeps all uploads and checkpoints of the job; Infinity until it has ended. */
-export function allRetainedUntil(view: View, { state, removed }: JobRecord): number {
+export function allRetainedUntil(view: View, { state, removed }: JobSummary): number {
   // A removed job must not come back when the clock is set back.
   if (removed !== undefined) return 0;
   return "endedAt" in state ? instantAfter(view, state.endedAt, RETENTION_MS) : Infinity;
 }
 
 /** The same for its last checkpoints, code, items and environment. */
-export function retainedUntil(view: View, job: JobRecord): number {
+export function retainedUntil(view: View, job: JobSummary): number {
   const until = allRetainedUntil(view, job);
   if (job.steps === undefined || job.removed !== undefined || until === Infinity) return until;
   if (!supports(view, "deletionGate") || isCheckpointInResults(view, job)) return until;
@@ -29,14 +29,14 @@ export function retainedUntil(view: View, job: JobRecord): number {
 }
 
 /** The newest, the one with which the job would go on, the last whole save, and those that are kept for the user. */
-export function lastCheckpoints({ steps = [] }: JobRecord): ReadonlySet<CheckpointRecord | undefined> {
+export function lastCheckpoints({ steps = [] }: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
   const usable = steps.filter(({ verdict }) => verdict !== "skipped");
   const unused = steps.filter(({ unusedBy }) => unusedBy !== undefined);
   return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused]);
 }
 
 /** Names an upload of the job that the mesh no longer keeps; null for none. */
-export function describeExpiredUpload(view: View, job: JobRecord, now: number): string | null {
+export function describeExpiredUpload(view: View, job: JobSummary, now: number): string | null {
   const until = allRetainedUntil(view, job);
   if (now < until) return null;
   const { code, items, data = [], uploadedEnvironment } = job.spec;
@@ -50,13 +50,13 @@ export function describeExpiredUpload(view: View, job: JobRecord, now: number): 
 }
 
 /** Whether nobody will continue the job. Its last attempt has then left the last checkpoint among its results. */
-export function isFinished({ state, stoppedEarly, steps, history }: JobRecord): boolean {
+export function isFinished({ state, stoppedEarly, steps, history }: JobSummary): boolean {
   return (
     (state.kind === "succeeded" || stoppedEarly === true) && steps?.at(-1)?.attempt === history.at(-1)?.number
   );
 }
 
-function isCheckpointInResults(view: View, job: JobRecord): boolean {
+function isCheckpointInResults(view: View, job: JobSummary): boolean {
   const last = job.history.at(-1);
   if (last === undefined || !isFinished(job)) return false;
   const parts = view.files.copied.get(job.id)?.parts.filter(({ attempt }) => attempt === last.number);

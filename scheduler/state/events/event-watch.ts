@@ -3,7 +3,7 @@ import { planFor } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import { describeFailures, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { isTerminal, type JobSummary } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -12,7 +12,7 @@ import type { RecordKey, StateView } from "../state-view.ts";
 import { eventOfArray, eventOfJob, type Happening } from "./job-events.ts";
 import { NOTICE_FAULTS } from "../../model/node/notice.ts";
 
-type Watched = JobRecord | JobArray | NodeRecord | Machine | PoolPlan;
+type Watched = JobSummary | JobArray | NodeRecord | Machine | PoolPlan;
 
 /** Tells what each command has brought about. For this it remembers the newest records that can still change. */
 export class EventWatch {
@@ -61,7 +61,7 @@ export class EventWatch {
           // It ended before, and is removed now.
           if (before === undefined && record.job.state.endedAt !== at) return null;
         } else this.#known.set(key, record.job);
-        return eventOfJob(view, before as JobRecord | undefined, record.job);
+        return eventOfJob(view, before as JobSummary | undefined, record.job);
       case "array":
         this.#known.set(key, record.array);
         return eventOfArray(before as JobArray | undefined, record.array);

@@ -1,6 +1,6 @@
 import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { activeAttempt, type Attempt, type JobRecord, type JobState } from "../../model/job/job.ts";
+import { activeAttempt, type Attempt, type JobSummary, type JobState } from "../../model/job/job.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -16,8 +16,8 @@ const NODES_NAMED_MAX = 3;
 /** The event for a change of a job's record; null for none. `before` is undefined for a new or reopened job. */
 export function eventOfJob(
   view: Pick<StateView, "nodes">,
-  before: JobRecord | undefined,
-  job: JobRecord,
+  before: JobSummary | undefined,
+  job: JobSummary,
 ): Happening | null {
   const [kind, what] = describePause(view, before, job) ?? describeChange(before, job);
   if (kind === null) return null;
@@ -45,7 +45,7 @@ function releasedBy(
 }
 
 /** As users type it: `12`, or `12_7` for task 7 of array 12. */
-function numberOf({ id, spec: { member } }: JobRecord): string {
+function numberOf({ id, spec: { member } }: JobSummary): string {
   return member === undefined ? String(id) : `${member.array}_${member.index}`;
 }
 
@@ -66,8 +66,8 @@ export function eventOfArray(before: JobArray | undefined, array: JobArray): Hap
 /** Null unless the job was paused or has resumed. A leader learns of a pause without a quorum only when that is over. */
 function describePause(
   view: Pick<StateView, "nodes">,
-  before: JobRecord | undefined,
-  job: JobRecord,
+  before: JobSummary | undefined,
+  job: JobSummary,
 ): readonly [EventKind, string] | null {
   const [old, now] = [before && activeAttempt(before)?.absences, activeAttempt(job)?.absences];
   if (now === undefined) return null;
@@ -80,7 +80,10 @@ function describePause(
     : null;
 }
 
-function describeChange(before: JobRecord | undefined, job: JobRecord): readonly [EventKind | null, string] {
+function describeChange(
+  before: JobSummary | undefined,
+  job: JobSummary,
+): readonly [EventKind | null, string] {
   const { state, hang } = job;
   if (before === undefined) return meaningOf(state, job.reopened ? null : job.submittedBy);
   if (job.stoppedEarly && state.kind === "cancelled" && before.state.kind !== "cancelled")

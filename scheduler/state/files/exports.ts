@@ -1,7 +1,7 @@
 import type { Fault } from "../../model/fault.ts";
 import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
 import { bucketUrl, EXPORT_KIND, findFinalAttempt, type ExportTask } from "../../model/job/export.ts";
-import { isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import type { Volume } from "../../model/job/volume.ts";
 import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
 import { listStorage } from "../../model/secrets/secret.ts";
@@ -15,12 +15,12 @@ import type { StateView } from "../state-view.ts";
 const pad = (number: number): string => String(number).padStart(5, "0");
 
 /** No other job of any mesh has this folder. */
-export function exportFolder({ files, mesh }: StateView, { id, spec }: JobRecord): string {
+export function exportFolder({ files, mesh }: StateView, { id, spec }: JobSummary): string {
   return files.exports.get(id)?.folder ?? `${spec.name}-${id}-${mesh?.id.replaceAll("-", "").slice(-6)}`;
 }
 
 /** The step of an open export that is due at `now` (Unix ms); null for none. Names of later copies sort later. */
-export function nextExportTask(view: StateView, job: JobRecord, now: number): ExportTask | null {
+export function nextExportTask(view: StateView, job: JobSummary, now: number): ExportTask | null {
   const { isChecked, checkpoint: last, problem } = view.files.exports.get(job.id) ?? {};
   if (!isChecked) return { kind: "check" };
   const attempt = findFinalAttempt(job);

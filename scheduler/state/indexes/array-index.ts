@@ -2,7 +2,13 @@ import sortedBTree from "sorted-btree";
 import { countIndexes } from "../../model/index-set.ts";
 import type { JobId } from "../../model/ids.ts";
 import { countUnheld, memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
-import { isTerminal, isYetToStart, type JobRecord, type JobState } from "../../model/job/job.ts";
+import {
+  isTerminal,
+  isYetToStart,
+  type JobRecord,
+  type JobState,
+  type JobSummary,
+} from "../../model/job/job.ts";
 import { requestOf, type JobClass } from "./job-index.ts";
 
 const { default: BTree } = sortedBTree;
@@ -49,7 +55,7 @@ export class ArrayIndex {
   }
 
   /** Counts the new state of a member that has a record of its own. */
-  move(before: JobRecord | undefined, job: JobRecord): void {
+  move(before: JobSummary | undefined, job: JobSummary): void {
     const { spec, state } = job;
     if (spec.member === undefined) return;
     const counts = this.#apart.get(spec.member.array) ?? new Map<JobState["kind"], number>();

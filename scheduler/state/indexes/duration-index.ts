@@ -1,7 +1,7 @@
 import { kindOf } from "../../model/queueing/need.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 
-type Job = Pick<JobRecord, "spec" | "submittedBy">;
+type Job = Pick<JobSummary, "spec" | "submittedBy">;
 
 interface Sum {
   readonly jobs: number;
@@ -37,7 +37,7 @@ export class DurationIndex {
     return this.#sums.get(kind)?.meanMs ?? null;
   }
 
-  move(before: JobRecord | undefined, job: JobRecord | undefined): void {
+  move(before: JobSummary | undefined, job: JobSummary | undefined): void {
     const [past, present] = [
       before === undefined ? null : secondsOf(before),
       job === undefined ? null : secondsOf(job),
@@ -58,6 +58,6 @@ export class DurationIndex {
 }
 
 /** How long the ranks of the succeeded job ran, in all its attempts; null for any other job. */
-function secondsOf({ state, used }: JobRecord): number | null {
+function secondsOf({ state, used }: JobSummary): number | null {
   return state.kind === "succeeded" && used !== undefined ? used.runSeconds : null;
 }

@@ -1,7 +1,13 @@
 import type { GpuKind, GpuTraits } from "../../model/job/gpu-kind.ts";
 import { describeGpuPart, gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
 import type { PoolId } from "../../model/ids.ts";
-import { isTerminal, type JobRecord, type JobSpec, type NodeShape } from "../../model/job/job.ts";
+import {
+  isTerminal,
+  type JobSpec,
+  type JobSummary,
+  type NodeShape,
+  type SpecSummary,
+} from "../../model/job/job.ts";
 import { hasKind } from "../nodes/node-kind.ts";
 
 /** Further shapes are ignored, because placement checks each shape against many nodes. */
@@ -52,7 +58,7 @@ export class ShapeIndex {
     return this.#pools.get(pool) ?? new PoolShapes();
   }
 
-  move(before: JobRecord | undefined, job: JobRecord | undefined): void {
+  move(before: JobSummary | undefined, job: JobSummary | undefined): void {
     const [old, now] = [
       before === undefined ? null : countedOf(before),
       job === undefined ? null : countedOf(job),
@@ -62,7 +68,7 @@ export class ShapeIndex {
     if (old !== null) this.#add(old, -1);
   }
 
-  #add(spec: JobSpec, sign: 1 | -1): void {
+  #add(spec: SpecSummary, sign: 1 | -1): void {
     const pool = this.#pools.get(spec.pool) ?? new PoolShapes();
     this.#pools.set(spec.pool, pool);
     pool.add(spec, sign * spec.nodeCount);
@@ -80,7 +86,7 @@ class PoolShapes implements RequestedShapes {
     return this.#thousandths === 0 ? 0 : this.#slots / this.#thousandths;
   }
 
-  add(spec: JobSpec, nodes: number): void {
+  add(spec: SpecSummary, nodes: number): void {
     const key = keyOf(spec);
     const asked = this.#byKey.get(key) ?? new RequestedShape(spec);
     if (!this.#byKey.has(key)) {
@@ -98,7 +104,7 @@ class PoolShapes implements RequestedShapes {
 }
 
 /** Null for a job that does not count. */
-function countedOf({ spec, attempts, state }: JobRecord): JobSpec | null {
+function countedOf({ spec, attempts, state }: JobSummary): SpecSummary | null {
   const { shape } = spec;
   const isDecided = attempts > 0 || isTerminal(state);
   const hasGpus = shape.kind === "wholeNode" || shape.gpus > 0;
@@ -106,7 +112,7 @@ function countedOf({ spec, attempts, state }: JobRecord): JobSpec | null {
 }
 
 /** Equal for jobs that ask for the same, memory aside. */
-function keyOf({ shape, gpu }: JobSpec): string {
+function keyOf({ shape, gpu }: SpecSummary): string {
   const part = gpuPartOf(shape);
   const size = part === null ? "" : describeGpuPart(part);
   const each = shape.kind === "share" ? `${shape.gpus} ${shape.slots} ${size}` : `whole ${shape.gpusAtLeast}`;

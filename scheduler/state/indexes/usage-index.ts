@@ -1,6 +1,6 @@
 import { holderKey, holdersOf, secondsOf } from "../../model/queueing/account.ts";
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { activeAttempt, type JobSummary } from "../../model/job/job.ts";
 import { NO_USAGE, type Usage } from "../../model/queueing/quota.ts";
 
 /** What the jobs of each workspace and each user hold of each pool, until nothing of the jobs is left. */
@@ -12,7 +12,7 @@ export class UsageIndex {
     return this.#usage.get(key) ?? NO_USAGE;
   }
 
-  move(before: JobRecord | undefined, job: JobRecord): void {
+  move(before: JobSummary | undefined, job: JobSummary): void {
     const held = before === undefined ? null : activeAttempt(before);
     const holds = activeAttempt(job);
     // The resources of an active attempt never change. Its times do at a clock jump.
@@ -21,7 +21,7 @@ export class UsageIndex {
     this.#add(job, 1);
   }
 
-  #add(job: JobRecord, sign: 1 | -1): void {
+  #add(job: JobSummary, sign: 1 | -1): void {
     for (const key of holdersOf(job).map(holderKey)) {
       const now = usageWith(this.get(key), job, sign);
       if (now.jobs === 0) this.#usage.delete(key);
@@ -31,7 +31,7 @@ export class UsageIndex {
 }
 
 /** The usage after adding or removing what the job holds. */
-export function usageWith(usage: Usage, job: JobRecord, sign: 1 | -1): Usage {
+export function usageWith(usage: Usage, job: JobSummary, sign: 1 | -1): Usage {
   const attempt = activeAttempt(job);
   if (attempt === null) return usage;
   const gpus = attempt.parts.reduce((sum, part) => sum + part.gpus.length, 0);

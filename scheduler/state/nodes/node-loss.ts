@@ -132,7 +132,7 @@ interface PlacedPart {
 /** The parts on this node that are not proven gone. */
 function partsOn(state: State, node: NodeRecord): readonly PlacedPart[] {
   return state.allocationsOf(node.id).flatMap((allocation) => {
-    const job = state.jobs.get(allocation.job);
+    const job = state.liveJob(allocation.job);
     if (job === undefined || !("attempt" in job.state)) {
       throw new Error(`job ${allocation.job} holds resources on node ${node.id} without an attempt`);
     }

@@ -13,6 +13,7 @@ import { freeCapacityOf } from "./free-capacity.ts";
 export interface PlanView extends Pick<
   StateView,
   | "mesh"
+  | "liveJob"
   | "jobClasses"
   | "indexedQueue"
   | "freeCapacities"
@@ -81,6 +82,7 @@ function delegate(view: PlanView): PlanView {
     preemptionCosts: view.preemptionCosts,
     cloud: view.cloud,
     jobs: view.jobs,
+    liveJob: (id) => view.liveJob(id),
     nodes: view.nodes,
     jobClasses: () => view.jobClasses(),
     indexedQueue: () => view.indexedQueue(),
