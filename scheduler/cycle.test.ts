@@ -170,7 +170,7 @@ describe("cycle", () => {
       fc.property(histories(120), (history) => {
         const cluster = after(history);
         // Give the scheduler a queue to choose from, on whatever the history left.
-        const specs = [...cluster.state.jobs.values()].map(({ spec }) => specBy(spec));
+        const specs = [...cluster.state.jobs.values()].map(({ id }) => specBy(cluster.job(id).spec));
         const single = specs.filter(
           (spec) => (spec.member ?? spec.trial ?? spec.after ?? spec.resumes) === undefined,
         );

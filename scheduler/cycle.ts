@@ -172,7 +172,7 @@ function jobsToMove(view: PlanView, now: number): ReadonlySet<JobRecord> {
   const leaving = new Set<JobRecord>();
   for (const node of [...view.drainedNodes(), ...view.reservedNodes()]) {
     for (const { job: id } of view.allocationsOf(node.id)) {
-      const job = view.jobs.get(id);
+      const job = view.liveJob(id);
       if (job !== undefined && nodeToLeave(view, job, now) !== null) leaving.add(job);
     }
   }

@@ -46,11 +46,11 @@ function mayConcern({ state, drain, facts }: NodeRecord): boolean {
 
 /** The drain that the node needs now, `resume` if it no longer needs the mesh's own, and null if all is well. */
 export function drainFor(
-  view: Pick<StateView, "allocationsOf" | "jobs">,
+  view: Pick<StateView, "allocationsOf" | "liveJob">,
   node: NodeRecord,
   now: number,
 ): Pick<DrainNodes, "by" | "reason" | "deadline"> | "resume" | null {
-  const jobs = view.allocationsOf(node.id).flatMap(({ job }) => view.jobs.get(job) ?? []);
+  const jobs = view.allocationsOf(node.id).flatMap(({ job }) => view.liveJob(job) ?? []);
   const departure = evictionDeadlineOf(
     node,
     jobs.map(({ spec }) => spec),

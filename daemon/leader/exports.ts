@@ -3,7 +3,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { JobId, NodeId, PoolId } from "../../scheduler/model/ids.ts";
 import type { ExportTask } from "../../scheduler/model/job/export.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../scheduler/model/job/job.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { exportFolder, listExporters, nextExportTask } from "../../scheduler/state/files/exports.ts";
 import type { Peers } from "../mesh/peers.ts";
@@ -38,7 +38,7 @@ export function startExports({ store, peers, now, log }: ExportsOptions): () => 
   const onError = (error: unknown): void => log(`cannot record an export: ${String(error)}`, "warn");
 
   const perform = async (
-    job: JobRecord,
+    job: JobSummary,
     root: Volume,
     task: ExportTask,
     { node, stop: { signal } }: Running,

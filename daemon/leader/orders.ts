@@ -56,7 +56,7 @@ export function ordersFor(
     orders.push({ key: `pool ${settings.version}`, message });
   }
   for (const allocation of view.allocationsOf(node)) {
-    const job = view.jobs.get(allocation.job);
+    const job = view.liveJob(allocation.job);
     const attempt = job === undefined ? null : activeAttempt(job);
     const part = attempt?.parts.find((candidate) => candidate.node === node && candidate.session === session);
     if (job === undefined || attempt === null || part === undefined) continue;
@@ -176,7 +176,7 @@ function savesItsWork(outcome: Outcome): boolean {
  * deadline is left to the cycle, which ends it instead if it is too late.
  */
 export function startsWithReport(view: StateView, job: JobId, report: PartReport): boolean {
-  const spec = view.jobs.get(job)?.spec;
+  const spec = view.liveJob(job)?.spec;
   return (
     report.kind === "prepared" &&
     supports(view, "directStart") &&

@@ -125,7 +125,7 @@ export class Sessions {
     const activity = this.#lines.get(node)?.activities[`${job}.${attempt}`];
     if (activity === undefined) return null;
     const { store, now } = this.#options;
-    const record = store.view().jobs.get(job);
+    const record = store.view().liveJob(job);
     return record !== undefined && hasRecentCheckpoint(record, now())
       ? { ...activity, stillSinceMs: 0 }
       : activity;
@@ -171,7 +171,7 @@ export class Sessions {
   #noteRungs({ node, activities }: NodeConnection): void {
     const { store, now, log } = this.#options;
     for (const allocation of store.view().allocationsOf(node)) {
-      const job = store.view().jobs.get(allocation.job);
+      const job = store.view().liveJob(allocation.job);
       if (job?.spec.trial?.earlyStopping === undefined) continue;
       const attempt = job.attempts;
       const parsed = parseMetricReading(activities[`${job.id}.${attempt}`]?.readingJson ?? "");

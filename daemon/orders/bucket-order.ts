@@ -4,7 +4,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import { describeFault } from "../../scheduler/model/fault.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
 import type { BucketOrder } from "../../scheduler/model/job/export.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../scheduler/model/job/job.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { checkIdentityUse } from "../../scheduler/model/pool/cloud-identity.ts";
 import { whyNoExporter } from "../../scheduler/state/files/exports.ts";
@@ -19,7 +19,7 @@ export async function orderBucketTask(
     peers,
     signal,
   }: { readonly view: StateView; readonly peers: Pick<Peers, "connection">; readonly signal: AbortSignal },
-  job: Pick<JobRecord, "requestId" | "spec"> & { readonly id: number },
+  job: Pick<JobSummary, "requestId" | "spec"> & { readonly id: number },
   {
     bucket,
     task,

@@ -1,4 +1,4 @@
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../scheduler/model/job/job.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
 import type { PoolSettings } from "../../scheduler/model/pool/pool.ts";
 import {
@@ -16,7 +16,7 @@ import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
 /** The present values of the job's secrets, for its nodes only; null for a job without secrets. */
 export function secretsOfJob(
   view: StateView,
-  { requestId, spec }: Pick<JobRecord, "requestId" | "spec">,
+  { requestId, spec }: Pick<JobSummary, "requestId" | "spec">,
 ): Secrets | null {
   const secrets = secretsIn(spec);
   if (secrets.length === 0) return null;

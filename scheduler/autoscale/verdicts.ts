@@ -1,3 +1,4 @@
+import { isLive } from "../model/job/job.ts";
 import { findPlan } from "../model/pool/choice.ts";
 import type { NoteMachine } from "../model/pool/cloud-command.ts";
 import { PROBATION_MS, type Machine } from "../model/pool/machine.ts";
@@ -49,7 +50,8 @@ export function unservedJob(
   const job = probation?.job === undefined ? undefined : jobs.get(probation.job);
   const plan = cloud.plans.get(pool);
   if (
-    job?.state.kind !== "queued" ||
+    !isLive(job) ||
+    job.state.kind !== "queued" ||
     isDeferred(job) ||
     [plan, ...(plan?.choices ?? [])].some((one) => one?.trouble)
   )

@@ -1,5 +1,5 @@
 import { countIndexes } from "../model/index-set.ts";
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
+import { activeAttempt, isLive, type JobSummary } from "../model/job/job.ts";
 import type { Past } from "../model/job/save-interval.ts";
 import type { StateView } from "../state/state-view.ts";
 
@@ -7,7 +7,7 @@ import type { StateView } from "../state/state-view.ts";
 const RECENT_MAX = 1_000;
 
 /** How often the job has lost its nodes, and how long it has run by `now` (Unix ms). */
-export function pastOf({ used, state }: JobRecord, now: number): Past {
+export function pastOf({ used, state }: JobSummary, now: number): Past {
   const runningMs = state.kind === "running" ? now - state.startedAt : 0;
   return { evictions: used?.evictions ?? 0, ranMs: (used?.runSeconds ?? 0) * 1_000 + runningMs };
 }
@@ -20,11 +20,11 @@ export function pastOf({ used, state }: JobRecord, now: number): Past {
  */
 export function pastOfPool(
   view: Pick<StateView, "jobs" | "array" | "jobNumbers" | "nodes">,
-  job: JobRecord,
+  job: JobSummary,
   now: number,
 ): Past {
   const isOnSpot = activeAttempt(job)?.parts.some(({ node }) => view.nodes.get(node)?.facts?.spot) === true;
-  const isAtRisk = isOnSpot && job.spec.savesOnNotice !== true;
+  const isAtRisk = isOnSpot && isLive(job) && job.spec.savesOnNotice !== true;
   if (!isAtRisk && (job.lostRunMs ?? 0) === 0) return { evictions: 0, ranMs: 0 };
   let [evictions, nodeMs, seen] = [0, 0, 0];
   for (const id of view.jobNumbers()) {

@@ -1,7 +1,7 @@
 import { indexesOf } from "../model/index-set.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId, type JobArray } from "../model/job/job-array.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobSummary } from "../model/job/job.ts";
 import { whyNeeded, whyNotRemovable } from "../state/apply/job-removal.ts";
 import { nodesWithLogs } from "../state/artifacts/catalogue.ts";
 import { namedNodes } from "../state/artifacts/holders.ts";
@@ -26,7 +26,7 @@ export function removableJobs(
   { ids, endedBefore, states }: EndedJobs,
 ): { readonly jobs: readonly JobId[] } | NonNullable<ReturnType<typeof whyNotRemovable>> {
   const needed = neededInputs(view);
-  const fits = ({ id, state, removed }: JobRecord): boolean =>
+  const fits = ({ id, state, removed }: JobSummary): boolean =>
     !needed.has(id) &&
     removed === undefined &&
     "endedAt" in state &&
@@ -45,7 +45,7 @@ export function removableJobs(
   return { jobs: [...found, ...wholesLeft(view, found, new Set(ids))] };
 }
 
-function* belongingTo(view: StateView, id: JobId): Iterable<JobRecord> {
+function* belongingTo(view: StateView, id: JobId): Iterable<JobSummary> {
   const array = view.array(id);
   const own = view.jobs.get(id);
   if (array !== undefined) yield* apart(view, array);
@@ -54,7 +54,7 @@ function* belongingTo(view: StateView, id: JobId): Iterable<JobRecord> {
   else for (const job of view.jobs.values()) if (job.spec.trial?.sweep === id) yield job;
 }
 
-function* apart(view: StateView, { id, indexes }: JobArray): Iterable<JobRecord> {
+function* apart(view: StateView, { id, indexes }: JobArray): Iterable<JobSummary> {
   for (const index of indexesOf(indexes)) {
     const member = view.jobs.get(memberId(id, index));
     if (member !== undefined) yield member;
@@ -67,7 +67,7 @@ function wholesLeft(
   jobs: ReadonlySet<JobId>,
   among: ReadonlySet<JobId> = wholesOf(view, jobs),
 ): readonly JobId[] {
-  const isGone = ({ id, removed }: JobRecord): boolean => removed !== undefined || jobs.has(id);
+  const isGone = ({ id, removed }: JobSummary): boolean => removed !== undefined || jobs.has(id);
   return [...among].filter((id) => {
     const whole = view.array(id) ?? view.sweeps.get(id);
     if (whole === undefined || whole.removed !== undefined || whyNotRemovable(view, id) !== null)
@@ -89,7 +89,7 @@ function wholesOf(view: StateView, jobs: ReadonlySet<JobId>): ReadonlySet<JobId>
 }
 
 /** The members that may hold files of these jobs. */
-export function nodesOf(view: StateView, jobs: readonly JobRecord[]): readonly string[] {
+export function nodesOf(view: StateView, jobs: readonly JobSummary[]): readonly string[] {
   const nodes = jobs.flatMap((job) => [
     ...nodesWithLogs(job),
     ...(view.files.copied.get(job.id)?.parts.flatMap(({ holders }) => holders) ?? []),

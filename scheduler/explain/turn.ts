@@ -1,4 +1,4 @@
-import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import type { JobRecord, SpecSummary } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { lendsUntil, letsSmallerGo, needIn, ageingDeadline } from "../state/queue-order.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -38,7 +38,7 @@ export function describeTurn(
     : `${job.submittedBy}'s smaller jobs may overtake this job if submitted before ${formatInstant(latest)} (it needs ${size})`;
 }
 
-export function describeSize({ nodeCount, shape }: JobSpec): string {
+export function describeSize({ nodeCount, shape }: SpecSummary): string {
   if (shape.kind === "wholeNode") return count(nodeCount, "whole node");
   if (shape.gpus > 0) return shape.part ? "a part of a GPU" : count(nodeCount * shape.gpus, "GPU");
   return shape.slots > 0 ? count(nodeCount * shape.slots, "CPU slot") : "only memory";

@@ -1,5 +1,5 @@
 import type { JobId } from "../model/ids.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobSummary } from "../model/job/job.ts";
 import { span } from "../model/text/span.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
@@ -7,14 +7,14 @@ import type { Visibility } from "../state/visibility.ts";
 const JOBS_NAMED_MAX = 10;
 
 /** The job itself, or the tasks or trials of this array or sweep that have nodes. */
-export function listActive(view: StateView, id: JobId): readonly JobRecord[] {
+export function listActive(view: StateView, id: JobId): readonly JobSummary[] {
   const job = view.job(id);
   if (job !== undefined) return [job];
   return [...view.activeJobs()].filter(({ spec }) => (spec.member?.array ?? spec.trial?.sweep) === id);
 }
 
 /** The work that is lost if these jobs end at `now` without another save; undefined if none runs. */
-export function describeUnsavedWork(jobs: readonly JobRecord[], now: number): string | undefined {
+export function describeUnsavedWork(jobs: readonly JobSummary[], now: number): string | undefined {
   const running = jobs.flatMap(({ state }) => (state.kind === "running" ? state : []));
   const [first, second] = running;
   if (first === undefined) return undefined;

@@ -1,7 +1,7 @@
 import { poolId } from "../model/ids.ts";
 import { dayOf, sumOf, type JobSum } from "../model/job/day-sums.ts";
 import { sumGoodput } from "../model/metrics/goodput.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobSummary } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
 import { spentInAttempt } from "../state/fair-share.ts";
@@ -44,7 +44,7 @@ export function usageBy(
     readonly since: number;
     readonly now: number;
     readonly counts?: (workspace: string) => boolean;
-    readonly sampled?: (job: JobRecord) => readonly GpuTime[];
+    readonly sampled?: (job: JobSummary) => readonly GpuTime[];
   },
 ): readonly UsageLine[] {
   const lines = new Map<string, UsageLine>();
@@ -103,7 +103,7 @@ function dateOf(day: number): string {
   return formatInstant(day * 86_400_000).slice(0, "2026-05-04".length);
 }
 
-function usedSoFar(job: JobRecord, now: number): JobSum {
+function usedSoFar(job: JobSummary, now: number): JobSum {
   const { runSeconds = 0, gpuSeconds = 0, slotSeconds = 0, evictions = 0 } = job.used ?? {};
   const spent = spentInAttempt(job, now);
   return sumOf({

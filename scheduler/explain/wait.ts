@@ -56,7 +56,7 @@ const NODES_SUMMED_UP_MAX = 3;
  * @param now Unix ms
  */
 export function explainWait(view: StateView, id: JobId, now: number): WaitReason | null {
-  const job = view.job(id);
+  const job = view.liveJob(id);
   const pause = job === undefined ? null : pauseStatus(view, job);
   if (pause !== null)
     return { kind: "paused", summary: pause.summary, nodes: pause.nodes.slice(0, NODES_LISTED_MAX) };
@@ -236,7 +236,7 @@ function waitsForReservation(
 ): WaitReason {
   const nodes = reserved.map(({ node }) => node);
   const ids = new Set(nodes.flatMap((node) => view.allocationsOf(node)).map(({ job }) => job));
-  const holders = [...ids].flatMap((id) => view.jobs.get(id) ?? []);
+  const holders = [...ids].flatMap((id) => view.liveJob(id) ?? []);
   const leaving = holders.filter(isEnding).map(({ id }) => id);
   const who =
     leaving.length === 0

@@ -214,7 +214,7 @@ export class JobReservations {
     const ends = this.#pendingReleases
       .staying(node)
       .filter(isPlaced)
-      .map(({ job }) => ({ job, at: expectedEnd(this.#view.jobs.get(job), this.#now) }))
+      .map(({ job }) => ({ job, at: expectedEnd(this.#view.liveJob(job), this.#now) }))
       .toSorted((a, b) => a.at - b.at);
     for (let count = 0; count <= ends.length; count++) {
       const gone = ends.slice(0, count).map(({ job }) => job);

@@ -40,7 +40,7 @@ export function preemptLongRunner(
     const [first] = placeQueue(overlay(view, { kind: "ended", job: victim, at: now })).filter(
       (command) => command.kind === "placeGang",
     );
-    const job = first === undefined ? undefined : view.jobs.get(first.job);
+    const job = first === undefined ? undefined : view.liveJob(first.job);
     if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
     if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);

@@ -2,7 +2,7 @@ import { cycle, nextDue, type CycleOptions } from "../cycle.ts";
 import type { Command, Preempt } from "../model/command.ts";
 import type { PartReport } from "../model/job/part-report.ts";
 import { DEFAULT_POOL, nodeId, type JobId } from "../model/ids.ts";
-import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { activeAttempt, priorityPoints, type JobSpec, type JobSummary } from "../model/job/job.ts";
 import type { QueueOrder } from "../model/queueing/need.ts";
 import type { NodeFacts } from "../model/node/node.ts";
 import { apply } from "../state/apply.ts";
@@ -266,7 +266,7 @@ class Simulation {
 
 const GOOD = { command: "task-0", code: 0, endedBy: "itself", reason: null } as const;
 
-function gpusHeldBy(job: JobRecord): number {
+function gpusHeldBy(job: JobSummary): number {
   return (activeAttempt(job)?.parts ?? []).reduce((sum, { gpus }) => sum + gpus.length, 0);
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { isLive } from "../../scheduler/model/job/job.ts";
 import { startTimesOf, type Interval, type StartTimes } from "../../scheduler/explain/start/start-times.ts";
 import { jobId, type JobId } from "../../scheduler/model/ids.ts";
 import { runInMesh } from "../../scheduler/simulate/queue/mesh.ts";
@@ -57,7 +58,7 @@ function askedIn(file: string): readonly Asked[] {
     onDecided: (view, now) => {
       for (; next <= view.newestJob; next += ASKED_EVERY) {
         const job = view.job(jobId(next));
-        const times = job?.state.kind === "queued" ? startTimesOf(view, job, now) : null;
+        const times = isLive(job) && job.state.kind === "queued" ? startTimesOf(view, job, now) : null;
         if (times !== null) waiting.set(jobId(next), { ...times, askedAt: now });
       }
     },

@@ -76,7 +76,7 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
         token: { id: name, secretHash: "hash", expiresAt: NOW + 1 },
       }),
     keeps: (id: string, afterMs: number) => keepsContent(store.view(), "one", id, NOW + afterMs),
-    spec: (id: number) => store.view().job(jobId(id))?.spec,
+    spec: (id: number) => store.view().liveJob(jobId(id))?.spec,
   };
 }
 
@@ -225,12 +225,13 @@ it("a rerun has the same code and version of its data, until they expire", async
   const mesh = await meshOfFormat(3);
   await mesh.putData("a");
   await mesh.submit("data: [{name: mnist}]\n", { code: content("c") });
+  const original = mesh.spec(1);
   await mesh.submit("data: [{name: mnist}]\n");
   for (const id of [1, 2]) await mesh.cancel(id);
   expect(await mesh.rerun(2, RETENTION_MS)).toEqual({ jobId: 3, faults: [] });
   await mesh.putData("b");
   await mesh.rerun(1, RETENTION_MS - 1);
-  expect(mesh.spec(4)).toEqual(mesh.spec(1));
+  expect(mesh.spec(4)).toEqual(original);
   await expect(mesh.rerun(1, RETENTION_MS)).rejects.toThrow("its code expired");
   await expect(mesh.rerun(2, RETENTION_MS)).rejects.toThrow("its version of data set mnist expired");
 });

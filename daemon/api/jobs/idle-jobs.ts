@@ -1,5 +1,5 @@
 import { thousandthsEach, WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, type JobRecord, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 
@@ -28,14 +28,14 @@ export function idleJobs(
 }
 
 /** How many GPUs the job holds now; 0.5 for half a GPU. */
-export function gpusOf(job: JobRecord): number {
+export function gpusOf(job: JobSummary): number {
   const parts = activeAttempt(job)?.parts ?? [];
   const devices = parts.reduce((sum, { gpus }) => sum + gpus.length, 0);
   return (devices * thousandthsEach(job.spec.shape)) / WHOLE_GPU;
 }
 
 /** The GPUs that the job has, had or asks for; undefined for whole nodes that are not known. */
-export function countGpus({ nodes }: Pick<StateView, "nodes">, job: JobRecord): number | undefined {
+export function countGpus({ nodes }: Pick<StateView, "nodes">, job: JobSummary): number | undefined {
   const { shape, nodeCount } = job.spec;
   if (shape.kind === "share") return (nodeCount * shape.gpus * thousandthsEach(shape)) / WHOLE_GPU;
   if (activeAttempt(job) !== null) return gpusOf(job);

@@ -36,7 +36,7 @@ export function findOwnAttempt(
   request: { readonly jobId: number; readonly attempt: number },
   caller: string,
 ): { readonly job: JobRecord; readonly attempt: Attempt } {
-  const job = view.job(jobId(request.jobId));
+  const job = view.liveJob(jobId(request.jobId));
   const attempt = job && activeAttempt(job);
   if (job && attempt?.number === request.attempt && attempt.parts.some(({ node }) => node === caller))
     return { job, attempt };

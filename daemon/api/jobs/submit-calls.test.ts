@@ -166,7 +166,7 @@ describe("a job's secrets", () => {
 
   it("are sealed before the job is queued, and only their names are shown", async () => {
     await submitJob(contextOf(store), request, caller("alice"));
-    const job = store.view().jobs.get(jobId(1));
+    const job = store.view().liveJob(jobId(1));
     const key = store.view().mesh?.authority.privateKeyPem ?? "";
     const opened = job?.spec.secrets?.map((secret) =>
       unseal(key, { owner: "request-1", name: secret.name }, "sealed" in secret ? secret.sealed : ""),
@@ -188,7 +188,7 @@ describe("a job's secrets", () => {
     const withLogin = `${JOB_FILE}containerSettings: {imageSourceRegistry: ${registry}}\n`;
     const secrets = { REGISTRY_PASSWORD: "hunter5" };
     await submitJob(contextOf(store), { ...request, jobFile: withLogin, secrets }, caller("alice"));
-    const { password } = store.view().jobs.get(jobId(1))?.spec.container?.login ?? {};
+    const { password } = store.view().liveJob(jobId(1))?.spec.container?.login ?? {};
     const sealed = password !== undefined && "sealed" in password ? password.sealed : "";
     expect(unseal("", { owner: "request-1", name: REGISTRY_PASSWORD }, sealed)).toBe("hunter5");
     expect((await getJob(contextOf(store), { jobId: 1 })).specJson).toContain('"sealed":""');
@@ -205,7 +205,7 @@ describe("a job's secrets", () => {
       caller("alice"),
     );
     expect(faults).toEqual([]);
-    const { password } = store.view().jobs.get(jobId(1))?.spec.volumes?.[0] ?? {};
+    const { password } = store.view().liveJob(jobId(1))?.spec.volumes?.[0] ?? {};
     expect(password).toHaveProperty("sealed");
   });
 

@@ -149,7 +149,7 @@ function presentShare(
   visibility: Visibility,
 ): HeldShare {
   const { job, attempt, gpus, part, slots } = allocation;
-  const record = view.jobs.get(job);
+  const record = view.liveJob(job);
   const state = record?.state;
   return {
     jobId: job,

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../scheduler/model/ids.ts";
-import type { Submission } from "../../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../../scheduler/model/job/job.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import { NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
@@ -55,7 +55,7 @@ export async function reserveNodes(
 /** The users and workspaces whose jobs or quotas the mesh knows, written as reservations name them. */
 function usersIn(view: StateView): ReadonlySet<string> {
   const users = new Set<string>();
-  const see = ({ submittedBy, spec }: Submission): void => {
+  const see = ({ submittedBy, spec }: Pick<JobSummary, "submittedBy" | "spec">): void => {
     users.add(submittedBy).add(`workspace:${spec.workspace}`);
   };
   for (const job of view.jobs.values()) see(job);

@@ -84,7 +84,7 @@ it("seals every value again, also more than one command holds, and opens them at
     };
     expect((await submitJob(context, request, caller("ann", store))).faults).toEqual([]);
   }
-  const opened = () => [1, 29, 31, 32].flatMap((id) => store.view().job(jobId(id)) ?? []).map(valuesOf);
+  const opened = () => [1, 29, 31, 32].flatMap((id) => store.view().liveJob(jobId(id)) ?? []).map(valuesOf);
   const wanted = Array.from({ length: 4 }, () => ({ TEAM: "kept", OWN: own }));
   const sealed = (): ReadonlySet<string> => new Set(records().match(/"sealed":"[^"]+"/g));
   for (const number of [1, 2]) {

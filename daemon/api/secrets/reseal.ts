@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isTerminal } from "../../../scheduler/model/job/job.ts";
+import { isLive } from "../../../scheduler/model/job/job.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import {
@@ -46,8 +46,7 @@ function sealedValues(view: StateView): ReadonlyMap<string, Label> {
   for (const { name, sealed } of view.mesh?.secrets ?? []) labels.set(sealed, { owner: KEPT_OWNER, name });
   for (const { name, sealed } of view.mesh?.subscriptions ?? [])
     labels.set(sealed, { owner: SUBSCRIPTION_OWNER, name });
-  const live = view.jobs.values().filter((job) => !isTerminal(job.state));
-  for (const { requestId, spec } of [...live, ...view.arrays()])
+  for (const { requestId, spec } of [...view.jobs.values().filter(isLive), ...view.arrays()])
     for (const secret of secretsIn(spec))
       if ("sealed" in secret) labels.set(secret.sealed, { owner: ownerOfJob(requestId), name: secret.name });
   for (const { requestId, secrets = [] } of view.sweeps.values())

@@ -25,7 +25,7 @@ it("stores secrets that jobs refer to, and never shows their values", async () =
     secrets: [{ name: "team-key", workspace: "", setBy: "ann", setAtMs: NOW }],
   });
   await submitJob(context, jobRequest("request-2", jobFile), caller("ann"));
-  expect(store.view().jobs.get(jobId(1))?.spec.secrets).toEqual([{ name: "KEY", kept: "team-key" }]);
+  expect(store.view().liveJob(jobId(1))?.spec.secrets).toEqual([{ name: "KEY", kept: "team-key" }]);
   expect(JSON.stringify(store.view().mesh)).not.toContain("hunter2");
 
   await setSecret(context, { requestId: "secret-remove", name: "team-key", workspace: "" }, caller("ann"));

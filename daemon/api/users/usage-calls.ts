@@ -5,7 +5,7 @@ import { usageBy, USAGE_WORDS, type UsageWord } from "../../../scheduler/explain
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { GpuTime } from "../../../scheduler/model/job/gpu-time.ts";
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";
 
@@ -18,7 +18,7 @@ export async function getUsage(
 ): Promise<GetUsageReply> {
   const words = by.map(wordOf);
   const view = (await freshStore(context)).view();
-  const sampled = (job: JobRecord): readonly GpuTime[] =>
+  const sampled = (job: JobSummary): readonly GpuTime[] =>
     (activeAttempt(job)?.parts ?? [])
       .filter((part) => !isGone(part))
       .flatMap(({ node }) => context.gpuMeterOf(node)?.timeOf(job.id, job.attempts) ?? []);

@@ -1,5 +1,5 @@
 import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../../scheduler/model/job/job.ts";
 import type { Resource } from "../../../scheduler/model/resource.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { AuthorizedRequest } from "./route.ts";
@@ -30,7 +30,7 @@ export function* otherJobs(
       yield resourceFor(job, `${experimentId}/jobs/${job.spec.name}-${job.id}`);
 }
 
-function isOther({ requestId, removed, spec }: JobRecord, { params }: RouteParams): boolean {
+function isOther({ requestId, removed, spec }: JobSummary, { params }: RouteParams): boolean {
   if (removed !== undefined || requestId.startsWith(REQUEST_PREFIX)) return false;
   return (["workspace", "experiment"] as const).every(
     (what) => spec[what].toLowerCase() === params[what]?.toLowerCase(),
@@ -38,7 +38,7 @@ function isOther({ requestId, removed, spec }: JobRecord, { params }: RouteParam
 }
 
 /** Uses only fields that a voter also keeps for ended jobs. */
-function resourceFor({ id: job, requestId: uid, spec, submittedAt }: JobRecord, id: string): Resource {
+function resourceFor({ id: job, requestId: uid, spec, submittedAt }: JobSummary, id: string): Resource {
   const { pool, nodeCount, priority: schedulingPriority } = spec;
   const cluster = { id: id.replace(/\/experiments\/.*$/, `/clusters/${pool}`) };
   const body = JSON.stringify({ properties: { cluster, nodeCount, schedulingPriority } });

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import { parseAddress } from "../../../scheduler/model/text/address.ts";
 import { page, placeOfPage } from "./page.ts";
 import { resourceOf } from "./resource-id.ts";
@@ -8,7 +8,7 @@ import type { AuthorizedRequest, Reply } from "./route.ts";
 const SSH_PORT = 22;
 
 /** The nodes of the newest attempt, the first one of the job first. */
-export function nodesOf(job: JobRecord): readonly NodeId[] {
+export function nodesOf(job: JobSummary): readonly NodeId[] {
   return activeAttempt(job)?.parts.map(({ node }) => node) ?? job.history.at(-1)?.nodes ?? [];
 }
 

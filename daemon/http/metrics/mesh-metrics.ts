@@ -1,6 +1,6 @@
 import { reportStorage, type StorageReport } from "../../../scheduler/explain/storage.ts";
 import { isOffered } from "../../../scheduler/model/node/inventory.ts";
-import { activeAttempt, isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../../api/api-context.ts";
@@ -12,7 +12,7 @@ import { Sums } from "./sums.ts";
 import type { Metric, Series } from "./text-format.ts";
 
 type Sources = Pick<ApiContext, "now" | "activityOf" | "version">;
-type JobFilter = (job: Pick<JobRecord, "spec">) => boolean;
+type JobFilter = (job: Pick<JobSummary, "spec">) => boolean;
 
 /** Waits are averaged over the jobs that got their first nodes in this time. */
 const RECENT_MS = 3_600_000;
@@ -72,8 +72,8 @@ function nodeMetrics(view: StateView, { silentMs }: Consensus, visibility: Visib
 function jobMetrics(view: StateView, isShown: JobFilter): readonly Metric[] {
   const [present, ended] = [new Sums<"pool" | "user" | "state">(), new Sums<"pool" | "user" | "state">()];
   const add = (
-    job: Pick<JobRecord, "spec" | "submittedBy">,
-    kind: JobRecord["state"]["kind"],
+    job: Pick<JobSummary, "spec" | "submittedBy">,
+    kind: JobSummary["state"]["kind"],
     count = 1,
   ): void =>
     (isTerminal({ kind }) ? ended : present).add(
@@ -113,7 +113,7 @@ function holderMetrics(view: StateView, { activityOf }: Sources, isShown: JobFil
   ];
 }
 
-function holderOf({ spec, submittedBy }: JobRecord): Record<"pool" | "user", string> {
+function holderOf({ spec, submittedBy }: JobSummary): Record<"pool" | "user", string> {
   return { pool: spec.pool, user: submittedBy };
 }
 

@@ -1,6 +1,6 @@
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import type { NodeId } from "../../model/ids.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import type { Finding } from "../../model/node/finding.ts";
 import { keepsFailing } from "../../model/node/node.ts";
 import type { StateView } from "../../state/state-view.ts";
@@ -53,7 +53,7 @@ interface Incident {
   readonly cause: string;
 }
 
-function findRestarts({ id: job, history }: JobRecord): readonly Incident[] {
+function findRestarts({ id: job, history }: JobSummary): readonly Incident[] {
   return history.flatMap(({ outcome, nodes, startedAt, endedAt: at }) => {
     // These commands are the user's, so their failure says nothing about the node.
     if ("reason" in outcome && /(?:job's code|job's preparation) ended with exit code/.test(outcome.reason))
@@ -110,7 +110,10 @@ function incidentFindings({ view, now }: Examined, incidents: readonly Incident[
 }
 
 /** Only jobs that succeed elsewhere meanwhile point to the node. */
-function failingNodeFindings({ view, visibility }: Examined, jobs: readonly JobRecord[]): readonly Finding[] {
+function failingNodeFindings(
+  { view, visibility }: Examined,
+  jobs: readonly JobSummary[],
+): readonly Finding[] {
   return [...view.nodes.values()]
     .filter((node) => keepsFailing(node) && visibility.showsNode(node.id))
     .flatMap(({ id, facts, failedJobs = [] }) => {
@@ -132,7 +135,7 @@ function failingNodeFindings({ view, visibility }: Examined, jobs: readonly JobR
     });
 }
 
-function networkFindings(view: StateView, job: JobRecord): readonly Finding[] {
+function networkFindings(view: StateView, job: JobSummary): readonly Finding[] {
   const warning = job.state.kind === "running" ? networkWarning(view, job.state.attempt) : undefined;
   if (warning === undefined) return [];
   return [

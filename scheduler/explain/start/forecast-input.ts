@@ -1,6 +1,6 @@
 import type { PoolId } from "../../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { ownerOf, ageingLimitMs, workOf } from "../../model/queueing/need.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
 import { lagsAt } from "../../state/fair-share.ts";
@@ -45,7 +45,7 @@ const LONG_AGO = -(2 ** 50);
 export function forecastInputOf(view: StateView, job: JobRecord, now: number): ForecastInput | null {
   const { pool } = job.spec;
   if (view.cloud.plans.has(pool)) return null;
-  const isOfPool = ({ spec }: JobRecord): boolean => spec.pool === pool;
+  const isOfPool = ({ spec }: JobSummary): boolean => spec.pool === pool;
   const rivals = letsSmallerGo(view, job) && needIn(view, job) !== null ? ownerOf(job) : null;
   const lagOf = lagsAt(view, now);
   const placeOf = (one: JobRecord): number => standsSince(one) + lagOf(one);
@@ -57,9 +57,10 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   if (running.length + waiting.length >= JOBS_MAX || ![...running, ...waiting].every(hasLimit)) return null;
 
   const { all, gpusOf } = sizesIn(view, pool);
-  const expected = (one: JobRecord): Expected => {
+  const expected = (one: JobSummary): Expected => {
     const need = needIn(view, one);
-    const isPatient = need !== null && ownerOf(one) === rivals && letsSmallerGo(view, one);
+    // A summary does not say whether the job had a deadline.
+    const isPatient = need !== null && ownerOf(one) === rivals && (!isLive(one) || letsSmallerGo(view, one));
     return {
       gpus: gpusOf(one),
       work: need === null ? 0 : workOf(need),
@@ -92,7 +93,7 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   };
 }
 
-function hasLimit({ spec }: JobRecord): boolean {
+function hasLimit({ spec }: JobSummary): boolean {
   return spec.maxRunSeconds !== undefined;
 }
 
@@ -100,14 +101,14 @@ function hasLimit({ spec }: JobRecord): boolean {
 function sizesIn(
   view: StateView,
   pool: PoolId,
-): { readonly all: number; readonly gpusOf: (job: JobRecord) => number } {
+): { readonly all: number; readonly gpusOf: (job: JobSummary) => number } {
   const { gpus, slots } = view.poolSize(pool);
   const all = gpus || slots;
   const nodes = view.nodes
     .values()
     .filter(({ facts, state }) => facts?.pool === pool && state.kind === "ready");
   const ofNode = all / Math.max(1, nodes.toArray().length);
-  const gpusOf = ({ spec: { nodeCount, shape } }: JobRecord): number => {
+  const gpusOf = ({ spec: { nodeCount, shape } }: JobSummary): number => {
     const each =
       shape.kind === "wholeNode"
         ? ofNode

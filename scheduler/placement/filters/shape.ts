@@ -120,7 +120,7 @@ function memoryLack(node: FreeCapacity, view: StateView): string {
 
 function holders(allocations: readonly Allocation[], view: StateView): string {
   const names = allocations.slice(0, HOLDERS_LISTED_MAX).map(({ job: id }) => {
-    const job = view.jobs.get(id);
+    const job = view.liveJob(id);
     if (job === undefined) throw new Error(`job ${id} holds something and does not exist`);
     const until = runsUntil(job);
     const notes = [job.submittedBy, String(job.spec.priority)];

@@ -5,7 +5,7 @@ import { watchJob } from "../../../daemon/api/jobs/watch-job.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../../scheduler/model/job/job.ts";
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { Random } from "../random.ts";
@@ -21,7 +21,7 @@ const READ_MS_MAX = 3_000;
 /** All committed versions of a job, oldest first, and how far its follower has seen them. */
 interface Followed {
   readonly versions: string[];
-  record: JobRecord | null;
+  record: JobSummary | null;
   seen: number;
   hasSeenEnd: boolean;
 }

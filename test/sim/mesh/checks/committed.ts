@@ -1,7 +1,6 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
 import type { ApplyResult, Command } from "../../../../scheduler/model/command.ts";
-import { activeAttempt } from "../../../../scheduler/model/job/job.ts";
-import type { Attempt, JobRecord } from "../../../../scheduler/model/job/job.ts";
+import { activeAttempt, type Attempt, type JobSummary } from "../../../../scheduler/model/job/job.ts";
 import { isGone } from "../../../../scheduler/state/finish.ts";
 import { checkStep } from "../../../../scheduler/state/testing/check-step.ts";
 import { checkInvariants } from "../../../../scheduler/state/testing/invariants.ts";
@@ -65,7 +64,7 @@ export class Committed {
   }
 
   /** Checks that a part that is given up has had its whole wait. */
-  #checkWait(old: JobRecord, node: string): void {
+  #checkWait(old: JobSummary, node: string): void {
     const { waitMs = 0 } =
       pausedParts(activeAttempt(old) ?? { parts: [] }).find((part) => part.node === node) ?? {};
     const waitedMs = this.#clock.now - (this.#lostAtMs.get(node) ?? 0);
@@ -75,7 +74,7 @@ export class Committed {
   }
 
   /** Checks that everything that the state has released has really stopped. */
-  #checkReleases(old: JobRecord, now: JobRecord): void {
+  #checkReleases(old: JobSummary, now: JobSummary): void {
     const before = activeAttempt(old);
     const after = activeAttempt(now);
     if (before === null) return;
