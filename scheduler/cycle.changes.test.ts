@@ -21,7 +21,7 @@ const addUser = (name: string) =>
   on.must({ kind: "setPerson", ...request(), name, role: "contributor", by: "admin" });
 const update = (job: JobId, values: JobUpdate, by?: string) =>
   ask(job, { kind: "update", update: values }, by);
-const requeue = (job: JobId, by?: string) => ask(job, requeueOf(on.state.job(job), false), by);
+const requeue = (job: JobId, by?: string) => ask(job, requeueOf(on.state.job(job) && on.job(job), false), by);
 
 /** The reason of the refusal, or `applied`. */
 function ask(job: JobId, change: JobChange, by = "alice"): string {
@@ -142,7 +142,7 @@ describe("a requeue", () => {
     const job = runFor(on, 0, {}, "a");
     end(job, 1);
     const whole = on.job(job);
-    on.state.putJob(inShort(whole));
+    on.state.restoreJob(inShort(whole));
     expect(ask(job, { kind: "requeue" })).toContain("has just ended");
     ask(job, requeueOf(whole, true));
     expect(on.job(job)).toMatchObject({ spec: whole.spec, state: { kind: "queued" }, held: { by: "alice" } });

@@ -1,5 +1,5 @@
 import type { PassphraseKey } from "../../runtime/passphrase-key.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../scheduler/model/job/job.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import { recordKey, recordsOf, type StateRecord } from "../../scheduler/state/records.ts";
 import type { Mesh, StateView } from "../../scheduler/state/state-view.ts";
@@ -52,8 +52,7 @@ export async function openBackup(path: string, passphrase: () => Promise<string>
 }
 
 /** A job that was removed meanwhile keeps its summary, because the backup's sums of usage do not count it yet. */
-async function withDetails(store: Source, job: JobRecord): Promise<JobRecord> {
+async function withDetails(store: Source, job: JobSummary): Promise<JobSummary> {
   const whole = await store.wholeJob(job);
-  const { isShort: _, ...summary } = job;
-  return whole.removed === undefined ? whole : summary;
+  return whole !== null && whole.removed === undefined ? whole : job;
 }

@@ -1,5 +1,5 @@
 import type { ApplyResult, Command } from "../../scheduler/model/command.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import { isWholeJob, type JobRecord, type JobSummary } from "../../scheduler/model/job/job.ts";
 import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { recordKey } from "../../scheduler/state/records.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -68,9 +68,11 @@ export class RaftStore implements Store {
     await this.#within(timeoutMs, "unavailable", this.#driver.readIndex());
   }
 
-  async wholeJob(job: JobRecord): Promise<JobRecord> {
-    const stored = job.isShort === true ? await this.#driver.record(recordKey({ kind: "job", job })) : null;
-    return stored === null ? job : storedJob(stored);
+  async wholeJob(job: JobSummary): Promise<JobRecord | null> {
+    if (isWholeJob(job)) return job;
+    const bytes = await this.#driver.record(recordKey({ kind: "job", job }));
+    const stored = bytes && storedJob(bytes);
+    return stored !== null && isWholeJob(stored) ? stored : null;
   }
 
   watch(listener: () => void): () => void {

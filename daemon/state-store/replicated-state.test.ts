@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Command } from "../../scheduler/model/command.ts";
 import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../scheduler/model/job/job.ts";
 import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { canonicalState } from "../../scheduler/state/digest.ts";
 import { ReplicatedState, storedJob } from "./replicated-state.ts";
@@ -61,7 +61,7 @@ it("keeps the details of ended jobs only on the disk, and never loses them there
     state.apply({ index: index + 1, term: 1, data: encodeCommand(command) });
   store(state, records);
   expect(state.view.job(jobId(1))?.spec).toEqual(spec);
-  const stored = (): JobRecord => storedJob(records.get("job/1") ?? Buffer.alloc(0));
+  const stored = (): JobSummary => storedJob(records.get("job/1") ?? Buffer.alloc(0));
   const whole = stored();
   expect(whole.spec).toEqual(spec);
   for (const later of [state, restored(records)]) {

@@ -1,7 +1,7 @@
 import type { ApplyResult } from "../../scheduler/model/command.ts";
 import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
-import { isTerminal, type JobRecord, type JobSpec } from "../../scheduler/model/job/job.ts";
+import { isTerminal, type JobSummary, type SpecSummary } from "../../scheduler/model/job/job.ts";
 import { inShort } from "../../scheduler/model/job/removal.ts";
 import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
 import { apply } from "../../scheduler/state/apply.ts";
@@ -32,7 +32,7 @@ export class ReplicatedState implements StateMachine {
   readonly #touched = new Set<RecordKey>();
   #state = createState((key) => this.#noteChange(key));
   #storedVersion = 0;
-  readonly #specs = new Map<string, JobSpec>();
+  readonly #specs = new Map<string, SpecSummary>();
   /** Ended jobs whose whole records were handed out to be stored. */
   #handedOut: JobId[] = [];
   #events = new EventWatch();
@@ -91,7 +91,7 @@ export class ReplicatedState implements StateMachine {
   }
 
   /** Jobs that are alike share what is left of their specification. */
-  #inShort(job: JobRecord): JobRecord {
+  #inShort(job: JobSummary): JobSummary {
     const short = inShort(job);
     const text = JSON.stringify(short.spec);
     const spec = this.#specs.get(text) ?? short.spec;
@@ -132,12 +132,12 @@ export class ReplicatedState implements StateMachine {
 }
 
 /** True for an ended job of which only the outcome is needed in memory. */
-function hasDetails({ state, removed, isShort }: JobRecord): boolean {
+function hasDetails({ state, removed, isShort }: JobSummary): boolean {
   return isTerminal(state) && removed === undefined && isShort === undefined;
 }
 
 /** The job of a stored record. */
-export function storedJob(value: Uint8Array): JobRecord {
+export function storedJob(value: Uint8Array): JobSummary {
   const record = decode(value) as StateRecord;
   if (record.kind !== "job") throw new Error(`a record of a job was stored as ${record.kind}`);
   return record.job;

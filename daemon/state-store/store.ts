@@ -1,6 +1,6 @@
 import type { Proposal } from "../../scheduler/model/admitted.ts";
 import type { ApplyResult, Command } from "../../scheduler/model/command.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { JobRecord, JobSummary } from "../../scheduler/model/job/job.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { MemberChange, MemberProgress, Members } from "../voters/members.ts";
 
@@ -30,8 +30,11 @@ export interface Store {
    * that unsubscribes.
    */
   watch(listener: () => void): () => void;
-  /** A job of the view with all details, which ended jobs have only on the disk. */
-  wholeJob(job: JobRecord): Promise<JobRecord>;
+  /**
+   * A job of the view with all details, which ended jobs have only on the disk.
+   * Null if they are gone: 0.4.0 stored the summaries of some jobs in their place.
+   */
+  wholeJob(job: JobSummary): Promise<JobRecord | null>;
   leadership(): Leadership;
   /** Calls `listener` on every change of `leadership()`. Returns the function that unsubscribes. */
   onLeadership(listener: (leadership: Leadership) => void): () => void;

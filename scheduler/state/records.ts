@@ -4,7 +4,7 @@ import { jobId, type NodeId } from "../model/ids.ts";
 import type { JoinToken } from "../model/tokens/join-token.ts";
 import type { JobArray } from "../model/job/job-array.ts";
 import type { DaySums } from "../model/job/day-sums.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobSummary } from "../model/job/job.ts";
 import type { JobResults } from "../model/job/results.ts";
 import { quotaKey, type Quota } from "../model/queueing/quota.ts";
 import type { Resource } from "../model/resource.ts";
@@ -24,7 +24,7 @@ export type StateRecord =
   | { readonly kind: "token"; readonly token: JoinToken }
   | { readonly kind: "admission"; readonly node: NodeId; readonly requestId: string | null }
   | { readonly kind: "node"; readonly node: NodeRecord }
-  | { readonly kind: "job"; readonly job: JobRecord }
+  | { readonly kind: "job"; readonly job: JobSummary }
   | { readonly kind: "array"; readonly array: JobArray }
   | { readonly kind: "sweep"; readonly sweep: Sweep }
   | { readonly kind: "quota"; readonly quota: Quota }
@@ -181,7 +181,7 @@ export function restoreRecord(state: State, record: StateRecord): void {
     case "node":
       return state.putNode(record.node);
     case "job":
-      return state.putJob(record.job);
+      return state.restoreJob(record.job);
     case "array":
       return state.putArray(record.array);
     case "sweep":

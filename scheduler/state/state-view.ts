@@ -10,7 +10,7 @@ import type { JoinToken } from "../model/tokens/join-token.ts";
 import type { IndexSet } from "../model/index-set.ts";
 import type { JobArray } from "../model/job/job-array.ts";
 import type { DaySums } from "../model/job/day-sums.ts";
-import type { JobRecord, Submission } from "../model/job/job.ts";
+import type { JobRecord, JobSummary, Submission } from "../model/job/job.ts";
 import type { QueueOrders } from "../model/queueing/need.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import type { UserRecord } from "../model/users/user.ts";
@@ -125,9 +125,9 @@ export interface StateView {
   readonly admissions: ReadonlyMap<NodeId, string | null>;
   readonly nodes: ReadonlyMap<NodeId, NodeRecord>;
   /** All jobs except members of arrays that have no record of their own. */
-  readonly jobs: ReadonlyMap<JobId, JobRecord>;
+  readonly jobs: ReadonlyMap<JobId, JobSummary>;
   /** Any job, including members of arrays. Undefined for an array itself. */
-  job(id: JobId): JobRecord | undefined;
+  job(id: JobId): JobSummary | undefined;
   /** As `job`, with all details; undefined once it has ended. */
   liveJob(id: JobId): JobRecord | undefined;
   /** Sorted by number. */
@@ -158,7 +158,7 @@ export interface StateView {
   readonly committed: StateView;
   readonly sweeps: ReadonlyMap<JobId, Sweep>;
   /** The newest job of each submitted trial, by the index of the trial. */
-  trialsOf(sweep: JobId): ReadonlyMap<number, JobRecord>;
+  trialsOf(sweep: JobId): ReadonlyMap<number, JobSummary>;
   /** The job of `bestTrial`, in constant time. */
   bestTrialOf(sweep: JobId): JobId | undefined;
   /** Trials that have not ended. */

@@ -4,9 +4,11 @@ import type { JobId, NodeId, PoolId } from "../model/ids.ts";
 import {
   activeAttempt,
   isLive,
+  isWholeJob,
   type ArrayMember,
   type Dependency,
   type JobRecord,
+  type JobSummary,
   type Submission,
 } from "../model/job/job.ts";
 import type { JoinToken } from "../model/tokens/join-token.ts";
@@ -55,7 +57,7 @@ export class State implements StateView {
   readonly #tokens = new Map<string, JoinToken>();
   readonly #admissions = new Map<NodeId, string | null>();
   readonly #nodes = new Map<NodeId, NodeRecord>();
-  readonly #jobs = new Map<JobId, JobRecord>();
+  readonly #jobs = new Map<JobId, JobSummary>();
   #newestJob = 0;
   #newestQueuedFrom = 0;
 
@@ -114,7 +116,7 @@ export class State implements StateView {
   get nodes(): ReadonlyMap<NodeId, NodeRecord> {
     return this.#nodes;
   }
-  get jobs(): ReadonlyMap<JobId, JobRecord> {
+  get jobs(): ReadonlyMap<JobId, JobSummary> {
     return this.#jobs;
   }
   get preemptionCosts(): ReadonlyMap<JobId, PreemptionCost> {
@@ -136,7 +138,7 @@ export class State implements StateView {
     const job = this.job(id);
     return isLive(job) ? job : undefined;
   }
-  job(id: JobId): JobRecord | undefined {
+  job(id: JobId): JobSummary | undefined {
     return this.#jobs.get(id) ?? this.#arrayIndex.member(id);
   }
   get quotas(): ReadonlyMap<string, Quota> {
@@ -157,7 +159,7 @@ export class State implements StateView {
   get sweeps(): ReadonlyMap<JobId, Sweep> {
     return this.#sweeps;
   }
-  trialsOf(sweep: JobId): ReadonlyMap<number, JobRecord> {
+  trialsOf(sweep: JobId): ReadonlyMap<number, JobSummary> {
     return this.#trials.of(sweep);
   }
   standingAtRung(sweep: JobId, rung: number, cost: number): Standing {
@@ -371,7 +373,13 @@ export class State implements StateView {
       });
   }
 
+  /** The record replaces the one on the disk, so it must be whole. */
   putJob(job: JobRecord): void {
+    this.restoreJob(job);
+  }
+
+  /** Only for `restoreRecord`, whose job is on the disk already. */
+  restoreJob(job: JobSummary): void {
     const before = this.#jobs.get(job.id);
     this.#jobs.set(job.id, job);
     if (before === undefined) this.#jobNumbers.add(job.id);
@@ -383,7 +391,8 @@ export class State implements StateView {
 
     this.#jobIndex.put(before, job);
     this.#arrayIndex.move(before, job);
-    this.#noteTimes(job, job.state.kind === "queued");
+    // A job leaves these indexes when it ends, and is still whole then.
+    if (isWholeJob(job)) this.#noteTimes(job, job.state.kind === "queued");
     this.#trials.move(before, job);
     this.#usage.move(before, job);
     this.durations.move(before, job);
@@ -395,7 +404,7 @@ export class State implements StateView {
     const held = before === undefined ? null : activeAttempt(before);
     if (held?.number === attempt?.number && before?.spec.priority === job.spec.priority) return;
     for (const part of held?.parts ?? []) this.#release(part.node, job.id);
-    if (attempt === null) return;
+    if (attempt === null || !isLive(job)) return;
     const { number, parts } = attempt;
     const { rendezvousPort } = attempt.launch;
     const gang = { job: job.id, spec: job.spec, attempt: number, parts, rendezvousPort };

@@ -186,7 +186,7 @@ export class Scene {
     const id = jobId(view.newestJob);
     const job = view.job(id);
     const newest = job ? await this.store.wholeJob(job) : view.array(id);
-    assert(newest !== undefined);
+    assert(newest);
     return newest.spec;
   }
 

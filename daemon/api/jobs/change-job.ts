@@ -29,6 +29,7 @@ import {
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
+import { loadToRunAgain } from "./resubmit-job.ts";
 import { parseUpdate } from "./parse-update.ts";
 import { Admitter, type Outcome } from "./admit.ts";
 
@@ -112,7 +113,7 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
 async function admitRequeue(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
   const store = storeOf(context);
   const found = store.view().job(jobId(request.jobId));
-  const job = found && (await store.wholeJob(found));
+  const job = found && (await loadToRunAgain(store, found));
   const { ended, ...requeue } = requeueOf(job, request.action === "requeueHold");
   if (job === undefined || ended === undefined) return requeue;
   const refusal = `job ${job.id} cannot be requeued`;

@@ -13,7 +13,7 @@ import type { JobId } from "../../../scheduler/model/ids.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { isDeferred, type JobUpdate } from "../../../scheduler/model/job/job-change.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { isLive, type JobRecord } from "../../../scheduler/model/job/job.ts";
 import { whyNotOwn, type Principal } from "../../../scheduler/model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
@@ -36,7 +36,7 @@ export function explainCalls(decide: Decide) {
     const now = context.now();
     const { state: outcome = "", reason: summary = "", wait = null } = presentAny(view, found, context);
     const job = "together" in found ? nextOf(view, found) : found;
-    if (job?.state.kind !== "queued") return { outcome, summary };
+    if (!isLive(job) || job.state.kind !== "queued") return { outcome, summary };
     // The summary of a running array does not mention the members that wait.
     const next = outcome === "queued" ? "" : `; next task: ${explainWait(view, job.id, now)?.summary}`;
     const changes = suggestChanges(new Forecast(view, now, decide), job, { view, user, now }, found.id);

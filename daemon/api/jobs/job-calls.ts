@@ -10,7 +10,12 @@ import { describeIdleWarning, findIdleWarning } from "../../../scheduler/model/j
 import { withIdleTime, type Goodput } from "../../../scheduler/model/metrics/goodput.ts";
 import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
 import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type { JobRecord, JobSpec, JobState } from "../../../scheduler/model/job/job.ts";
+import {
+  isLive,
+  type SpecSummary,
+  type JobState,
+  type JobSummary,
+} from "../../../scheduler/model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { CancelJobRequest__Output } from "../../../proto/gen/gpumesh/v1/CancelJobRequest.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
@@ -82,7 +87,7 @@ export async function getJob(context: ApiContext, request: GetJobRequest__Output
     unsavedWork: describeUnsavedWork(listActive(store.view(), found.id), context.now()),
   });
   if ("together" in found) return { ...presentAny(store.view(), found, context), ...unsaved };
-  const job = await store.wholeJob(found);
+  const job = (await store.wholeJob(found)) ?? found;
   const { evictions, ranMs } = pastOfPool(store.view(), job, context.now());
   const { userIsolation, ownJobsOnly } = store.view().mesh ?? {};
   const isolated = job.state.kind === "running" && (userIsolation === true || ownJobsOnly === true);
@@ -109,7 +114,7 @@ export async function listJobs(
   const isSeen = seenBy(user);
   const limit = Math.min(request.limit > 0 ? request.limit : JOBS_LISTED_MAX, JOBS_LISTED_MAX);
   const matches = jobMatcher(view, request);
-  const isListed = (one: JobRecord | JobArray): boolean => isSeen(one.spec.workspace) && matches(one);
+  const isListed = (one: JobSummary | JobArray): boolean => isSeen(one.spec.workspace) && matches(one);
   const { placesBelow, at } = rangeOf(view, request);
   const isFirst = request.cursor === 0;
   const jobs: Job[] = [];
@@ -126,7 +131,7 @@ export async function listJobs(
     const one = at(place);
     if (one === undefined || !isListed(one)) continue;
     if (more === 0 && jobs.length < limit) {
-      const job = presentAny(view, "together" in one ? one : await store.wholeJob(one), context);
+      const job = presentAny(view, "together" in one ? one : ((await store.wholeJob(one)) ?? one), context);
       const listed: Job = { ...job, wait: job.wait ? { ...job.wait, nodes: [] } : null };
       bytes += Buffer.byteLength(JSON.stringify(listed));
       if (bytes <= LIST_BYTES_MAX || jobs.length === 0) {
@@ -144,7 +149,7 @@ export async function listJobs(
 function jobMatcher(
   view: StateView,
   { states, filter }: ListJobsRequest__Output,
-): (one: JobRecord | JobArray) => boolean {
+): (one: JobSummary | JobArray) => boolean {
   const [isState, passes] = [anyOf(states), filterMatcher(filter)];
   return (one) =>
     passes(one.submittedBy, one.spec.name, one.spec) &&
@@ -155,7 +160,7 @@ function jobMatcher(
 /** All of the filter but its time. */
 export function filterMatcher(
   filter: ListJobsRequest__Output["filter"],
-): (user: string, name: string, spec: JobSpec | undefined) => boolean {
+): (user: string, name: string, spec: SpecSummary | undefined) => boolean {
   const [isUser, isName, text] = [anyOf(filter?.users), anyOf(filter?.names), filter?.command?.toLowerCase()];
   return (user, name, spec) =>
     isUser(user) &&
@@ -169,7 +174,7 @@ function anyOf(values: readonly string[] = []): (value: string) => boolean {
   return (value) => allowed.size === 0 || allowed.has(value);
 }
 
-export function lastsUntil(view: StateView, one: JobRecord | JobArray, time: number): boolean {
+export function lastsUntil(view: StateView, one: JobSummary | JobArray, time: number): boolean {
   if (one.submittedAt >= time) return true;
   if (!("together" in one)) return !("endedAt" in one.state) || one.state.endedAt >= time;
   if (one.together.length > 0 && (one.cancelled?.at ?? Infinity) >= time) return true;
@@ -179,7 +184,7 @@ export function lastsUntil(view: StateView, one: JobRecord | JobArray, time: num
 }
 
 /** The job or the array with this number. Throws a CallError if there is neither. */
-export function findAny(store: Store, id: number): JobRecord | JobArray {
+export function findAny(store: Store, id: number): JobSummary | JobArray {
   const view = store.view();
   const found = view.job(jobId(id)) ?? view.array(jobId(id));
   if (found !== undefined) return found;
@@ -191,7 +196,7 @@ export function findAny(store: Store, id: number): JobRecord | JobArray {
 
 export function presentAny(
   view: StateView,
-  found: JobRecord | JobArray,
+  found: JobSummary | JobArray,
   { now, activityOf }: Pick<ApiContext, "now" | "activityOf">,
 ): Job {
   if ("together" in found) return presentArray(view, found, now());
@@ -199,11 +204,11 @@ export function presentAny(
   const { id, state } = found;
   const live =
     "attempt" in state ? withActivity(job, state, (node) => activityOf(node, id, state.attempt.number)) : job;
-  return withIdleness(live, found, idleJobs([found], activityOf)[0]?.since, now());
+  return withIdleness(live, found, idleJobs([found].filter(isLive), activityOf)[0]?.since, now());
 }
 
 /** @param stillSince since when the job has done nothing at all */
-function withIdleness(job: Job, record: JobRecord, stillSince: number | undefined, now: number): Job {
+function withIdleness(job: Job, record: JobSummary, stillSince: number | undefined, now: number): Job {
   const { idle, attempts, state, spec, history } = record;
   const since = Math.min(stillSince ?? Infinity, idle?.attempt === attempts ? idle.since : Infinity);
   const until = "attempt" in state ? now : (history.at(-1)?.endedAt ?? 0);
@@ -215,7 +220,7 @@ function withIdleness(job: Job, record: JobRecord, stillSince: number | undefine
   };
 }
 
-export function stateOf(view: StateView, found: JobRecord | JobArray): JobState["kind"] {
+export function stateOf(view: StateView, found: JobSummary | JobArray): JobState["kind"] {
   return "together" in found ? stateOfArray(view, found) : found.state.kind;
 }
 
@@ -225,7 +230,7 @@ export function stateOf(view: StateView, found: JobRecord | JobArray): JobState[
 interface ListRange {
   /** The highest first. */
   readonly placesBelow: (limit: number) => Iterable<number>;
-  readonly at: (place: number) => JobRecord | JobArray | undefined;
+  readonly at: (place: number) => JobSummary | JobArray | undefined;
 }
 
 function rangeOf(view: StateView, { arrayId, sweepId, fold }: ListJobsRequest__Output): ListRange {

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { LocateFilesReply } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../../scheduler/model/job/job.ts";
 import { jobResults } from "../../../scheduler/model/job/results.ts";
 import { checkpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { logsOnNodes, nodesWithLogs } from "../../../scheduler/state/artifacts/catalogue.ts";
@@ -48,7 +48,7 @@ export async function locateOnLeader(context: ApiContext, job: number): Promise<
   return { locationsJson: JSON.stringify(locations) };
 }
 
-function locateLogs(view: StateView, job: JobRecord | undefined): FileLocations["logs"] {
+function locateLogs(view: StateView, job: JobSummary | undefined): FileLocations["logs"] {
   const origins = new Set(job && nodesWithLogs(job));
   const entries = origins.values().map((origin) => {
     const sources = [...logsOnNodes(view, [origin])].flatMap((logs) => sourcesOf(view, logs));

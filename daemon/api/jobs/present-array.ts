@@ -1,6 +1,6 @@
 import { formatIndexes, indexesOf, countIndexes } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type { JobRecord, JobState } from "../../../scheduler/model/job/job.ts";
+import type { JobSummary, JobState } from "../../../scheduler/model/job/job.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
@@ -76,7 +76,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
 export function presentFolded(
   view: StateView,
   { id, together, holds = [] }: JobArray,
-  isListed: (task: JobRecord) => boolean,
+  isListed: (task: JobSummary) => boolean,
   now: number,
 ): Job[] {
   const held = holds.map(({ indexes }) => [...indexesOf(indexes)]);
@@ -90,7 +90,7 @@ export function presentFolded(
 }
 
 /** The first queued array task. */
-export function nextOf(view: StateView, { id, indexes }: JobArray): JobRecord | undefined {
+export function nextOf(view: StateView, { id, indexes }: JobArray): JobSummary | undefined {
   return indexesOf(indexes)
     .map((index) => view.job(memberId(id, index)))
     .find((member) => member?.state.kind === "queued");

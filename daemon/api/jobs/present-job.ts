@@ -6,8 +6,16 @@ import { specBy, writtenNumber } from "../../../scheduler/model/job/alternatives
 import { describeGpuPart, gpuPartOf } from "../../../scheduler/model/job/gpu-part.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { NodeId } from "../../../scheduler/model/ids.ts";
-import type { JobRecord, JobSpec, Outcome, PastAttempt } from "../../../scheduler/model/job/job.ts";
-import { activeAttempt, isTerminal } from "../../../scheduler/model/job/job.ts";
+import {
+  activeAttempt,
+  isTerminal,
+  isWholeJob,
+  type JobRecord,
+  type JobSpec,
+  type JobSummary,
+  type Outcome,
+  type PastAttempt,
+} from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
@@ -29,6 +37,7 @@ import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
 import { countGpus } from "./idle-jobs.ts";
 import { presentInvocation } from "./present-invocation.ts";
+import { remainsOf } from "../../../scheduler/model/job/removal.ts";
 import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
 import { totalPausedMs } from "../../../scheduler/model/job/time-limits.ts";
 import { describeMissingMetric, presentTrial } from "./present-trials.ts";
@@ -36,7 +45,8 @@ import { describeMissingMetric, presentTrial } from "./present-trials.ts";
 type StateView = ReturnType<Store["view"]>;
 
 /** The job as users see it at `now` (Unix ms), with the reason for its state in one line. */
-export function presentJob(view: StateView, record: JobRecord, now: number): Job {
+export function presentJob(view: StateView, job: JobSummary, now: number): Job {
+  const record = isWholeJob(job) ? job : withBlanks(job);
   const { spec, state } = record;
   const times = timesOf(record);
   const waits = explainWait(view, record.id, now);
@@ -81,8 +91,14 @@ export function presentJob(view: StateView, record: JobRecord, now: number): Job
   };
 }
 
+/** Only to be shown: the details that the summary lacks are empty. */
+function withBlanks(summary: JobSummary): JobRecord {
+  const { isShort: _, ...job } = summary;
+  return { ...job, spec: { ...remainsOf(job.spec), ...job.spec } };
+}
+
 /** Null for a job that is no array task. */
-export function presentMember({ spec: { member }, failedItems }: JobRecord): ArrayMember | null {
+export function presentMember({ spec: { member }, failedItems }: JobSummary): ArrayMember | null {
   if (member === undefined) return null;
   return { arrayId: member.array, index: member.index, ...(failedItems !== undefined && { failedItems }) };
 }

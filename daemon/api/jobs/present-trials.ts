@@ -1,4 +1,4 @@
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import { bestTrial, rankTrials } from "../../../scheduler/model/job/trial-ranking.ts";
 import { parseMetricReading } from "../../../scheduler/model/schemas.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
@@ -8,7 +8,7 @@ import type { ApiContext } from "../api-context.ts";
 const RANKED_MAX = 1_000;
 
 /** Null for a job that is no trial. */
-export function presentTrial({ spec: { trial }, reading, stoppedEarly }: JobRecord): Trial | null {
+export function presentTrial({ spec: { trial }, reading, stoppedEarly }: JobSummary): Trial | null {
   if (trial === undefined) return null;
   const texts = Object.entries(trial.parameters).map(([name, value]) => [name, String(value)] as const);
   return {
@@ -21,7 +21,7 @@ export function presentTrial({ spec: { trial }, reading, stoppedEarly }: JobReco
 }
 
 /** The job with the value in its node's last heartbeat, which is newer than that in the state. */
-export function withLiveReading(job: JobRecord, activityOf: ApiContext["activityOf"]): JobRecord {
+export function withLiveReading(job: JobSummary, activityOf: ApiContext["activityOf"]): JobSummary {
   const attempt = activeAttempt(job);
   const head = attempt?.parts[0];
   const json = attempt && head && activityOf(head.node, job.id, attempt.number)?.readingJson;
@@ -31,7 +31,7 @@ export function withLiveReading(job: JobRecord, activityOf: ApiContext["activity
 
 /** The results so far of a sweep that has a metric. */
 export function presentResults(
-  trials: readonly JobRecord[],
+  trials: readonly JobSummary[],
   ranked: number,
 ): Pick<Sweep, "stoppedEarly" | "bestJobId" | "warning" | "ranking"> {
   const best = bestTrial(trials);
@@ -56,7 +56,7 @@ export function presentResults(
 }
 
 /** Empty unless the job is a trial that succeeded without reporting its sweep's metric. */
-export function describeMissingMetric({ id, spec, state, reading }: JobRecord): string {
+export function describeMissingMetric({ id, spec, state, reading }: JobSummary): string {
   const name = spec.trial?.metric?.name;
   if (name === undefined || state.kind !== "succeeded" || reading === undefined || reading.last) return "";
   const { otherNames = [] } = reading;

@@ -1,8 +1,21 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
+import type { State } from "../../../scheduler/state/state.ts";
 import { unseal } from "../../security/sealing.ts";
 import { authorityKeyOf } from "../api-context.ts";
-import { caller, contextOf, JOB_FILE, jobRequest, storeOfMesh } from "../api.fixture.ts";
+import {
+  caller,
+  contextOf,
+  JOB_FILE,
+  jobRequest,
+  machine,
+  NOW,
+  propose,
+  storeOfMesh,
+} from "../api.fixture.ts";
+import { changeJob } from "./change-job.ts";
+import { getJob } from "./job-calls.ts";
 import { resubmitJob } from "./resubmit-job.ts";
 import { submitJob } from "./submit-calls.ts";
 
@@ -15,9 +28,27 @@ it("queues a job again once for a request, with its secrets only for its own use
   await expect(resubmitJob(context, again, caller("bob"))).rejects.toThrow("job 1 has secrets of ann");
   for (let call = 0; call < 2; call++)
     expect(await resubmitJob(context, again, caller("ann"))).toEqual({ jobId: 2, faults: [] });
-  const [secret] = store.view().jobs.get(jobId(2))?.spec.secrets ?? [];
+  const [secret] = store.view().liveJob(jobId(2))?.spec.secrets ?? [];
   const sealed = secret !== undefined && "sealed" in secret ? secret.sealed : "";
   expect(unseal(authorityKeyOf(store), { owner: "request-2", name: "KEY" }, sealed)).toBe("hunter2");
+});
+
+it("shows a job of which 0.4.0 has stored only the summary, but neither reruns nor requeues it", async () => {
+  const store = await storeOfMesh();
+  const context = contextOf(store);
+  await submitJob(context, jobRequest("request-1", JOB_FILE), caller("ann"));
+  await propose(store, { kind: "cancelJob", at: NOW, requestId: "cancel", job: jobId(1), by: "ann" });
+  const state = store.view() as State;
+  // The next command takes it to the disk.
+  for (const summary of state.jobs.values()) state.restoreJob(summary);
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+
+  const again = { requestId: "request-2", jobId: 1 };
+  expect(await getJob(context, again)).toMatchObject({ state: "cancelled" });
+  await expect(resubmitJob(context, again, caller("ann"))).rejects.toThrow("details are lost");
+  await expect(changeJob(context, { ...again, action: "requeue" }, caller("ann"))).rejects.toThrow(
+    "details are lost",
+  );
 });
 
 it("refuses an array and its members", async () => {

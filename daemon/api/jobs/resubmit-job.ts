@@ -7,7 +7,7 @@ import { specBy } from "../../../scheduler/model/job/alternatives.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
 import { memberId } from "../../../scheduler/model/job/job-array.ts";
-import type { ArrayShape, JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { ArrayShape, JobRecord, JobSpec, JobSummary } from "../../../scheduler/model/job/job.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
@@ -59,6 +59,16 @@ export function resumeJob(
   });
 }
 
+/** The whole job. Throws a CallError if only its summary is left, which has neither its command nor its variables. */
+export async function loadToRunAgain(store: Store, job: JobSummary): Promise<JobRecord> {
+  const whole = await store.wholeJob(job);
+  if (whole !== null) return whole;
+  throw refusal(
+    job.id,
+    "cannot run again: its details are lost, as after a rotation of the CA key by gpumesh 0.4.0",
+  );
+}
+
 function parseResumeArgs({ resumeArgs }: ResumeJobRequest__Output): Pick<JobSpec, "resumeArgs"> {
   if (resumeArgs === "") return {};
   const parsed = text("arguments for the command").safeParse(resumeArgs);
@@ -71,7 +81,7 @@ async function rerun(
   context: ApiContext,
   { requestId, jobId, failed }: ResubmitJobRequest__Output,
   user: Principal,
-  adapt: (same: JobSpec, earlier: JobRecord) => JobSpec,
+  adapt: (same: JobSpec, earlier: Earlier) => JobSpec,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
@@ -91,8 +101,10 @@ async function rerun(
   return { jobId: await queue(context, job, user), faults: [] };
 }
 
+type Earlier = JobSummary & { readonly spec: JobSpec };
+
 interface Original {
-  readonly earlier: JobRecord;
+  readonly earlier: Earlier;
   readonly array: ArrayShape | null;
 }
 
@@ -106,7 +118,7 @@ async function singleJob(store: Store, id: number): Promise<Original> {
   if (found.spec.member !== undefined || found.spec.trial !== undefined)
     throw refusal(id, "belongs to an array or a sweep");
   if (found.removed !== undefined) throw refusal(id, "was removed");
-  return { earlier: await store.wholeJob(found), array: null };
+  return { earlier: await loadToRunAgain(store, found), array: null };
 }
 
 /** The array stands as a job that ended with its last failed task, because its retention counts from then. */
@@ -135,7 +147,7 @@ function failedTasks(store: Store, id: number): Original {
 }
 
 /** Why a rerun would hand this user something of the job's submitter; null if it would not. */
-function whyPrivate(store: Store, { spec, submittedBy }: JobRecord, user: Principal): string | null {
+function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
   if (secretsIn(spec).some((secret) => !("kept" in secret))) return `has secrets of ${submittedBy}`;
   if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
@@ -153,7 +165,7 @@ function standalone(spec: JobSpec): JobSpec {
 }
 
 /** A secret opens only for the request that it was sealed for. */
-function reseal(store: Store, earlier: JobRecord, requestId: string): JobSpec {
+function reseal(store: Store, earlier: Earlier, requestId: string): JobSpec {
   const key = authorityKeyOf(store);
   return withValues(earlier.spec, (secret) => {
     if ("kept" in secret) return secret;

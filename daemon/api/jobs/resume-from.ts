@@ -27,8 +27,8 @@ export async function resolveResumeFrom(
       status.INVALID_ARGUMENT,
       "resumeFrom: an array cannot resume from another job; submit a single job",
     );
-  const { spec } = await store.wholeJob(found);
-  return { resumes: { ...resumes, first: spec.resumes?.first ?? found.id } };
+  const whole = await store.wholeJob(found);
+  return { resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id } };
 }
 
 /** Finds the newest complete checkpoint at the job's URL now, so that all nodes and attempts start from the same. */

@@ -1,7 +1,12 @@
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { indexesOf } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import { isTerminal, type JobRecord, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
+import {
+  isTerminal,
+  type JobState,
+  type JobSummary,
+  type SpecSummary,
+} from "../../../scheduler/model/job/job.ts";
 import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import type { Store } from "../../state-store/store.ts";
 import { stateOfArray, stateOfGroup } from "./present-array.ts";
@@ -13,11 +18,11 @@ export type Entry = {
   readonly name: string;
   readonly state: JobState["kind"];
   /** For a sweep, that of its first trial, if it has one. */
-  readonly spec: JobSpec | undefined;
+  readonly spec: SpecSummary | undefined;
   /** Undefined if it has not started. */
   readonly run: Run | undefined;
 } & (
-  | { readonly kind: "job"; readonly record: JobRecord }
+  | { readonly kind: "job"; readonly record: JobSummary }
   | { readonly kind: "array"; readonly record: JobArray }
   | { readonly kind: "sweep"; readonly record: Sweep }
 );
@@ -65,7 +70,7 @@ export function* taskEntries(view: StateView, { id, indexes }: JobArray, now: nu
 }
 
 /** The array of a task, or the sweep of a trial. */
-export function groupOf({ member, trial }: JobSpec): JobId | undefined {
+export function groupOf({ member, trial }: SpecSummary): JobId | undefined {
   return member?.array ?? trial?.sweep;
 }
 
@@ -73,7 +78,7 @@ export function elapsedMs({ run }: Entry): number {
   return run === undefined ? 0 : Math.max(0, run.until - run.from);
 }
 
-function jobEntry(record: JobRecord, now: number): Entry {
+function jobEntry(record: JobSummary, now: number): Entry {
   const { spec, state, history } = record;
   const from = "startedAt" in state ? state.startedAt : history.at(-1)?.startedAt;
   const until = "startedAt" in state ? now : history.at(-1)?.endedAt;

@@ -3,7 +3,7 @@ import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/C
 import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
 import { supports } from "../../../scheduler/model/format.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../../scheduler/model/job/job.ts";
 import { storedContents } from "../../../scheduler/model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
@@ -49,7 +49,7 @@ export function checkUploadsKept(context: ApiContext, sweep: Sweep): void {
   if (hasTrialsLeft(sweep) || storedContents(sweepUploads(sweep)).length === 0) return;
   const view = storeOf(context).view();
   const uploads = sweepUploads(sweep);
-  const isKeptFor = (job: JobRecord): boolean =>
+  const isKeptFor = (job: JobSummary): boolean =>
     describeExpiredUpload(view, { ...job, spec: { ...job.spec, ...uploads } }, context.now()) === null;
   if (view.trialsOf(sweep.id).values().some(isKeptFor)) return;
   throw new CallError(

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ServerWritableStream } from "@grpc/grpc-js";
 import type { JobArray } from "../../../scheduler/model/job/job-array.ts";
-import { isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ApiContext } from "../api-context.ts";
@@ -31,10 +31,10 @@ export async function watchJob(
     if (text !== last) full = !call.write(job);
     last = text;
   };
-  const sendLast = async (record: JobRecord | JobArray): Promise<void> => {
+  const sendLast = async (record: JobSummary | JobArray): Promise<void> => {
     stop();
     const whole = "together" in record ? record : await store.wholeJob(record);
-    call.write(presentAny(store.view(), whole, context));
+    call.write(presentAny(store.view(), whole ?? record, context));
     call.end();
   };
   const lookOrFail = (): void => {

@@ -1,19 +1,19 @@
 import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobRecord, JobSummary } from "../../../scheduler/model/job/job.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
-import { createState } from "../../../scheduler/state/state.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
-import type { State } from "../../../scheduler/state/state.ts";
 import { Listeners } from "../listeners.ts";
 import { decodeCommand, encodeCommand, StoreError } from "../store.ts";
 import type { Leadership, MemberChange, MemberProgress, Members, Store } from "../store.ts";
+import { JobDisk } from "./job-disk.ts";
 
 /**
  * A store in one process, without disk or network. It keeps the contract of `Store`, so code that works with it also
  * works with raft. A test may take the lead away from it.
  */
 export class MemoryStore implements Store {
-  readonly #state: State = createState();
+  readonly #disk = new JobDisk();
+  readonly #state = this.#disk.state;
   readonly #watchers = new Listeners<[]>();
   readonly #leadershipListeners = new Listeners<[Leadership]>();
   #leadership: Leadership = { leads: true, term: 1, leader: 1 };
@@ -29,6 +29,7 @@ export class MemoryStore implements Store {
     await nextTurn();
     this.#checkLeads();
     const result = apply(this.#state, decodeCommand(entry), ++this.#lastIndex);
+    this.#disk.flush();
     this.#notifyLater();
     return result;
   }
@@ -43,8 +44,8 @@ export class MemoryStore implements Store {
       throw new StoreError("unavailable", "no leader is known; try again");
   }
 
-  wholeJob(job: JobRecord): Promise<JobRecord> {
-    return Promise.resolve(job);
+  wholeJob(job: JobSummary): Promise<JobRecord | null> {
+    return Promise.resolve(this.#disk.wholeJob(job));
   }
 
   watch(listener: () => void): () => void {

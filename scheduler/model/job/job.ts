@@ -358,10 +358,8 @@ export interface JobRecord extends Submission {
   readonly used?: Used;
   /** Of all parts that have stopped. Only from format 3 on. */
   readonly gpuTime?: GpuTime;
-  /** This is what `inShort` gives. Only in memory. */
-  readonly isShort?: true;
-  /** The attempts that `inShort` has left out of `history`. Only in memory. */
-  readonly earlier?: readonly AttemptFiles[];
+  /** Keeps a `JobSummary` from passing as a record, even with a whole `spec`. */
+  readonly isShort?: never;
   /** The attempts that have run and no longer fit into `history`, without their reasons. Format 5. */
   readonly older?: readonly PastAttempt[];
   /** The newest complete steps of its work, the newest last; absent for none. */

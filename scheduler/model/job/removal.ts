@@ -1,6 +1,6 @@
 import { defined } from "../defined.ts";
 import { summarizeCommand } from "./describe-command.ts";
-import type { JobRecord, JobSpec } from "./job.ts";
+import type { JobRecord, JobSpec, JobSummary, SpecSummary } from "./job.ts";
 
 /** When a user removed an ended job's files and details, and who did. */
 export interface Removal {
@@ -24,7 +24,7 @@ const NOTHING = {
  * What is left of the specification of an ended job, once only its outcome counts: its name, its size, and what it
  * belongs to. No command reads more of an ended job.
  */
-export function remainsOf(spec: JobSpec): JobSpec {
+export function remainsOf(spec: SpecSummary): JobSpec {
   const { name, workspace, experiment, priority, pool, nodeCount, shape, maxRetries, member, trial } = spec;
   return {
     name,
@@ -42,13 +42,13 @@ export function remainsOf(spec: JobSpec): JobSpec {
 }
 
 /** The removed job: its number, name and outcome stay. */
-export function withoutDetails(job: JobRecord, removed: Removal): JobRecord {
+export function withoutDetails(job: JobSummary, removed: Removal): JobRecord {
   const { isShort: _, earlier: _earlier, older: _older, ...rest } = inShort(job);
   return { ...rest, spec: remainsOf(job.spec), removed };
 }
 
 /** An ended job as a voter keeps it in memory. The details are on its disk. */
-export function inShort(job: JobRecord): JobRecord {
+export function inShort(job: JobSummary): JobSummary {
   const history = job.history.slice(-1).map((past) => {
     const { survey: _, ...rest } = past;
     return rest;

@@ -1,6 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
-import { isTerminal, type JobSpec } from "../../model/job/job.ts";
+import { isLive, type JobSpec } from "../../model/job/job.ts";
 import {
   formerKeys,
   type BeginCaRotation,
@@ -78,7 +78,7 @@ function reseal(state: State, mesh: Mesh, command: ResealSecrets): ApplyResult {
       }));
   // An ended job's values are on the disk, and open with `formerKeys`. No format guards this: older voters disagree
   // even with each other here, by whether they still have the job in memory.
-  const live = state.jobs.values().filter((job) => !isTerminal(job.state));
+  const live = state.jobs.values().filter(isLive);
   for (const job of changed(live)) state.putJob(job);
   for (const array of changed(state.arrays())) state.putArray(array);
   for (const sweep of state.sweeps.values())

@@ -6,9 +6,11 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { specBy, wayFromSpot } from "../../model/job/alternatives.ts";
 import { memberId, type JobArray } from "../../model/job/job-array.ts";
 import {
+  isLive,
   isTerminal,
   type JobRecord,
   type JobSpec,
+  type JobSummary,
   type Outcome,
   type Submission,
 } from "../../model/job/job.ts";
@@ -114,7 +116,7 @@ export function cancelLate(state: State, { at }: CancelLate): ApplyResult {
   for (const { id, spec } of late) {
     const reason = missedDeadline(spec);
     const array = state.array(id);
-    const job = state.jobs.get(id);
+    const job = state.liveJob(id);
     // The end of one job may already have cancelled another that waited for it.
     if (array?.cancelled === null) cancelRest(state, array, at, reason);
     if (job?.state.kind === "queued")
@@ -124,7 +126,7 @@ export function cancelLate(state: State, { at }: CancelLate): ApplyResult {
 }
 
 export function leaveSpot(state: State, { at, job: id, reason }: LeaveSpot): ApplyResult {
-  const job = state.job(id);
+  const job = state.liveJob(id);
   const way = job === undefined ? null : wayFromSpot(job.spec);
   if (job === undefined || way === null) return stale(`job ${id} does not prefer spot machines now`);
   if (job.state.kind === "queued") {
@@ -151,6 +153,7 @@ export function cancel(
   if (job === undefined && state.sweeps.has(id))
     return refused("not-found", `${id} is a sweep, not a job; to stop it: gpumesh sweep stop ${id}`);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
+  if (!isLive(job)) return refuseEnded(job);
 
   const reason = `cancelled by ${by}`;
   const outcome: Outcome = { kind: "cancel", reason };
@@ -179,15 +182,13 @@ export function cancel(
     case "succeeded":
     case "failed":
     case "cancelled":
-      return refused(
-        "impossible",
-        `job ${job.id} cannot be cancelled: it has already ${ended(job.state.kind)}`,
-      );
+      return refuseEnded(job);
   }
 }
 
-function ended(kind: "succeeded" | "failed" | "cancelled"): string {
-  return kind === "cancelled" ? "been cancelled" : kind;
+function refuseEnded({ id, state: { kind } }: JobSummary): ApplyResult {
+  const ended = kind === "cancelled" ? "been cancelled" : kind;
+  return refused("impossible", `job ${id} cannot be cancelled: it has already ${ended}`);
 }
 
 function alreadyEnding(job: JobRecord, outcome: Exclude<Outcome, { kind: "retry" }>): string {

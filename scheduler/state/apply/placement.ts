@@ -4,7 +4,14 @@ import type { ApplyResult, PlaceGang, PlannedPart, StartGang } from "../../model
 import { formatInstant } from "../../model/text/instant.ts";
 import { gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
 import { cudaIndexes } from "../../model/node/inventory.ts";
-import type { JobRecord, NodeLossRule, NodeShape, Part, PastAttempt } from "../../model/job/job.ts";
+import {
+  isLive,
+  type JobRecord,
+  type NodeLossRule,
+  type NodeShape,
+  type Part,
+  type PastAttempt,
+} from "../../model/job/job.ts";
 import { describeHolder, permits, quotaKey, quotasOf } from "../../model/queueing/quota.ts";
 import { describeReservation } from "../../model/node/reservation.ts";
 import { isHeldBack } from "../array-limit.ts";
@@ -31,6 +38,7 @@ import { locateInputs } from "../files/results.ts";
 export function placeGang(state: State, command: PlaceGang, index: number): ApplyResult {
   const asked = state.job(command.job);
   if (asked === undefined) return stale(`there is no job ${command.job}`);
+  if (!isLive(asked)) return stale(`job ${asked.id} is ${asked.state.kind}, not queued`);
   const job = { ...asked, spec: specBy(asked.spec, command.alternative) };
   if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
   if (job.held !== undefined) return stale(`job ${job.id} is held`);
@@ -125,7 +133,8 @@ function hadRanks({ startedAt, noRankBegan }: PastAttempt): boolean {
 export function startGang(state: State, command: StartGang): ApplyResult {
   const job = state.jobs.get(command.job);
   if (job === undefined) return stale(`there is no job ${command.job}`);
-  if (job.state.kind !== "starting") return stale(`job ${job.id} is ${job.state.kind}, not starting`);
+  if (!isLive(job) || job.state.kind !== "starting")
+    return stale(`job ${job.id} is ${job.state.kind}, not starting`);
   const { attempt } = job.state;
   if (attempt.number !== command.attempt) {
     return stale(`job ${job.id} is starting attempt ${attempt.number}, not ${command.attempt}`);

@@ -1,6 +1,6 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { isExportOpen, type JobExport } from "../../model/job/export.ts";
-import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { resultsKey, type JobResults } from "../../model/job/results.ts";
 import type { Copies } from "../../model/copies.ts";
 import { storedContents } from "../../model/job/retention.ts";
@@ -12,7 +12,7 @@ export interface FileView {
   readonly copies: ReadonlyMap<string, Copies>;
   readonly exports: ReadonlyMap<JobId, JobExport>;
   /** The jobs for which `isExportOpen` holds. */
-  readonly exporting: ReadonlyMap<JobId, JobRecord>;
+  readonly exporting: ReadonlyMap<JobId, JobSummary>;
   /** Rises when a node has reported a lost or found copy. It is no part of the replicated state. */
   readonly audits: number;
   /** The jobs with results at risk, by the machine that made them. No set is empty. */
@@ -33,7 +33,7 @@ export class FileRecords implements FileView {
   readonly readers = new Map<JobId, JobRecord>();
   readonly owners = new Map<string, JobId[]>();
   readonly exports = new Map<JobId, JobExport>();
-  readonly exporting = new Map<JobId, JobRecord>();
+  readonly exporting = new Map<JobId, JobSummary>();
   audits = 0;
   readonly #copiesOn = new Map<NodeId, Set<string>>();
   readonly #resultsOn = new Map<NodeId, Set<string>>();
@@ -79,8 +79,8 @@ export class FileRecords implements FileView {
     if (this.copies.delete(id)) this.#onChange(`copies/${id}`);
   }
 
-  index(before: JobRecord | undefined, job: JobRecord): void {
-    const reads = !isTerminal(job.state) && (job.spec.inputsFrom ?? job.steps) !== undefined;
+  index(before: JobSummary | undefined, job: JobSummary): void {
+    const reads = isLive(job) && (job.spec.inputsFrom ?? job.steps) !== undefined;
     if (reads) this.readers.set(job.id, job);
     else this.readers.delete(job.id);
     if (isExportOpen(job, this.exports.get(job.id))) this.exporting.set(job.id, job);
@@ -111,7 +111,7 @@ export class FileRecords implements FileView {
 }
 
 /** Of its uploads and checkpoints. */
-export function namedDigests(job: JobRecord | undefined): ReadonlySet<string> {
+export function namedDigests(job: JobSummary | undefined): ReadonlySet<string> {
   if (job === undefined || job.removed !== undefined) return new Set();
   const contents = [...storedContents(job.spec), ...(job.steps ?? []).flatMap(({ parts }) => parts)];
   return new Set(contents.map(({ id }) => id));

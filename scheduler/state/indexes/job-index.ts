@@ -3,9 +3,11 @@ import { describeGpuPart, gpuPartOf } from "../../model/job/gpu-part.ts";
 import type { JobId, PoolId } from "../../model/ids.ts";
 import {
   activeAttempt,
+  isLive,
   priorityPoints,
   type JobRecord,
   type JobSpec,
+  type JobSummary,
   type Priority,
 } from "../../model/job/job.ts";
 import { needsSharing, SHARED_KIND } from "../../model/job/volume.ts";
@@ -111,12 +113,32 @@ export class JobIndex {
   }
 
   /** @param before the job until now; undefined for a new job */
-  put(before: JobRecord | undefined, job: JobRecord): void {
-    const { id, state } = job;
-    if (before?.state.kind === "queued") this.#leave(before);
-    const [limit, newLimit] = [before === undefined ? null : limitOf(before), limitOf(job)];
+  put(before: JobSummary | undefined, job: JobSummary): void {
+    if (isLive(before)) this.#withdraw(before);
+    if (isLive(job)) return this.#enter(job);
+    const byId = [
+      this.#active,
+      this.#prepared,
+      this.#ending,
+      this.#rising,
+      this.#yielding,
+      this.#preemptionCosts,
+      this.#inBackoff,
+    ];
+    for (const index of byId) index.delete(job.id);
+  }
+
+  #withdraw(job: JobRecord): void {
+    if (job.state.kind === "queued") this.#leave(job);
+    const limit = limitOf(job);
     if (limit !== null) this.#limited.delete(limit);
-    if (newLimit !== null) this.#limited.set(newLimit, job);
+    this.#count(job, -1);
+  }
+
+  #enter(job: JobRecord): void {
+    const { id, state } = job;
+    const limit = limitOf(job);
+    if (limit !== null) this.#limited.set(limit, job);
     if (state.kind === "queued" && state.waitsFor === undefined && !isDeferred(job)) this.#queue(job);
     keep(this.#active, id, activeAttempt(job) === null ? null : job);
     const isPrepared =
@@ -126,7 +148,6 @@ export class JobIndex {
     keep(this.#rising, id, movesUpFrom(job) !== null || mayLeaveSpot(job) ? job : null);
     keep(this.#yielding, id, mayYield(job) ? job : null);
     keep(this.#preemptionCosts, id, preemptionCostOf(job));
-    if (before !== undefined) this.#count(before, -1);
     this.#count(job, 1);
     keep(this.#inBackoff, id, state.kind === "queued" && state.notBefore !== null ? job : null);
   }

@@ -1,5 +1,5 @@
 import type { JobId } from "../../model/ids.ts";
-import { isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { isTerminal, type JobSummary } from "../../model/job/job.ts";
 import { bestTrial } from "../../model/job/trial-ranking.ts";
 import { costOf } from "../../model/metrics/metric.ts";
 
@@ -11,14 +11,14 @@ export interface Standing {
 
 /** The jobs of sweeps, by trial. */
 export class TrialIndex {
-  readonly #newest = new Map<JobId, Map<number, JobRecord>>();
+  readonly #newest = new Map<JobId, Map<number, JobSummary>>();
   readonly #open = new Map<JobId, number>();
-  readonly #best = new Map<JobId, JobRecord>();
+  readonly #best = new Map<JobId, JobSummary>();
   /** The finite costs at each rung of each sweep, ascending. */
   readonly #rungs = new Map<JobId, number[][]>();
 
-  of(sweep: JobId): ReadonlyMap<number, JobRecord> {
-    return this.#newest.get(sweep) ?? new Map<number, JobRecord>();
+  of(sweep: JobId): ReadonlyMap<number, JobSummary> {
+    return this.#newest.get(sweep) ?? new Map<number, JobSummary>();
   }
 
   open(sweep: JobId): number {
@@ -38,13 +38,13 @@ export class TrialIndex {
     for (const index of [this.#newest, this.#open, this.#best, this.#rungs]) index.delete(sweep);
   }
 
-  move(before: JobRecord | undefined, job: JobRecord): void {
+  move(before: JobSummary | undefined, job: JobSummary): void {
     const { trial } = job.spec;
     if (trial === undefined) return;
     const wasOpen = before !== undefined && !isTerminal(before.state);
     const change = Number(!isTerminal(job.state)) - Number(wasOpen);
     this.#open.set(trial.sweep, this.open(trial.sweep) + change);
-    const trials = this.#newest.get(trial.sweep) ?? new Map<number, JobRecord>();
+    const trials = this.#newest.get(trial.sweep) ?? new Map<number, JobSummary>();
     this.#newest.set(trial.sweep, trials);
     const known = trials.get(trial.index);
     if ((known?.id ?? 0) > job.id) return;
@@ -55,7 +55,7 @@ export class TrialIndex {
   }
 
   /** A trial's list of values only grows, also from one of its jobs to the next. */
-  #enter({ spec: { trial }, reading }: JobRecord, fromRung: number): void {
+  #enter({ spec: { trial }, reading }: JobSummary, fromRung: number): void {
     if (trial?.metric === undefined || reading === undefined) return;
     const rungs = this.#rungs.get(trial.sweep) ?? [];
     this.#rungs.set(trial.sweep, rungs);

@@ -1,6 +1,6 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { membersTogether } from "../../model/job/job-array.ts";
-import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { activeAttempt, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { holderKey, holdersOf } from "../../model/queueing/account.ts";
 import { accountsAfter } from "../fair-share.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
@@ -43,7 +43,7 @@ export interface PlanView extends Pick<
   | "durations"
   | "cloud"
 > {
-  readonly jobs: { get(id: JobId): JobRecord | undefined };
+  readonly jobs: { get(id: JobId): JobSummary | undefined };
   readonly nodes: { get(id: NodeId): NodeRecord | undefined };
 }
 

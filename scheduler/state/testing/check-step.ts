@@ -2,7 +2,14 @@ import { commonTo } from "../../model/job/alternatives.ts";
 import type { Command } from "../../model/command.ts";
 import { isDeferred } from "../../model/job/job-change.ts";
 import type { JobId } from "../../model/ids.ts";
-import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import {
+  activeAttempt,
+  isTerminal,
+  isWholeJob,
+  type JobRecord,
+  type JobSpec,
+  type JobSummary,
+} from "../../model/job/job.ts";
 import { withoutSealed } from "../../model/secrets/secret.ts";
 import { canonicalJson } from "../digest.ts";
 import { broken, ensure } from "./invariants.ts";
@@ -10,7 +17,7 @@ import { reservedForOthers } from "../reservation.ts";
 import type { StateView } from "../state-view.ts";
 
 /** Throws unless every job of `before` still exists and has only moved forward. */
-export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView, command?: Command): void {
+export function checkStep(before: ReadonlyMap<JobId, JobSummary>, view: StateView, command?: Command): void {
   const change = command?.kind === "changeJob" ? command.change.kind : command?.kind;
   for (const [id, old] of before) {
     const now = view.jobs.get(id);
@@ -20,6 +27,8 @@ export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView
     if (isTerminal(old.state) && !isReopened)
       ensure(now === old || isRemoval(now, old), "J7 a terminal job never changes", `job ${id}`);
     ensure(now.attempts >= old.attempts, "J3 attempt numbers only rise", `job ${id}`);
+    // A summary has nothing more to compare.
+    if (!isWholeJob(old) || !isWholeJob(now)) continue;
     ensure(
       !isDeferred(old) || now.attempts === old.attempts,
       "a held or deferred job begins no attempt",
@@ -40,7 +49,7 @@ export function checkStep(before: ReadonlyMap<JobId, JobRecord>, view: StateView
 }
 
 /** An ended job may lose its details, once, but never its name or outcome. */
-function isRemoval(now: JobRecord, old: JobRecord): boolean {
+function isRemoval(now: JobSummary, old: JobSummary): boolean {
   return (
     now.removed !== undefined &&
     old.removed === undefined &&

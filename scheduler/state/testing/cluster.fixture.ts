@@ -7,6 +7,7 @@ import { indexSet } from "../../model/index-set.ts";
 import type { Gpu, LinkStrengths, Withheld } from "../../model/node/inventory.ts";
 import {
   activeAttempt,
+  isWholeJob,
   type Attempt,
   type ReportedExit,
   type JobRecord,
@@ -222,6 +223,7 @@ export class TestCluster {
   job(id: number): JobRecord {
     const job = this.state.job(jobId(id));
     if (job === undefined) throw new Error(`no job ${id}`);
+    if (!isWholeJob(job)) throw new Error(`job ${id} is only a summary`);
     return job;
   }
 

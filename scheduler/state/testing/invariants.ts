@@ -10,6 +10,7 @@ import { memberId, type JobArray } from "../../model/job/job-array.ts";
 import {
   activeAttempt,
   isTerminal,
+  isWholeJob,
   priorityPoints,
   type Attempt,
   type JobRecord,
@@ -41,7 +42,7 @@ export function checkInvariants(view: StateView): void {
   checkRequests(view);
   for (const array of view.arrays()) checkArray(view, array);
   checkNodes(view);
-  for (const job of view.jobs.values()) {
+  for (const job of view.jobs.values().filter(isWholeJob)) {
     checkDependencies(view, job);
     checkAttempts(view, job);
     checkGang(view, job);
@@ -248,7 +249,7 @@ function checkAllocations(view: StateView): void {
 
 /** Every index equals what the records give. */
 function checkIndexes(view: StateView): void {
-  const jobs = [...view.jobs.values()];
+  const jobs = [...view.jobs.values()].filter(isWholeJob);
   const active = jobs.filter((job) => activeAttempt(job) !== null);
   const indexes: readonly (readonly [string, Iterable<JobRecord>, (job: JobRecord) => boolean])[] = [
     ["in back-off", view.jobsInBackoff(), ({ state }) => state.kind === "queued" && state.notBefore !== null],

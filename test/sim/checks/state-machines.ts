@@ -1,6 +1,6 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
-import { isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
 import { inShort } from "../../../scheduler/model/job/removal.ts";
 import { canonicalState } from "../../../scheduler/state/digest.ts";
 import { checkInvariants } from "../../../scheduler/state/testing/invariants.ts";
@@ -105,7 +105,7 @@ function* alike(view: StateView): Generator<StateRecord> {
     yield record.kind === "job" ? { kind: "job", job: withoutDisk(record.job) } : record;
 }
 
-function withoutDisk(job: JobRecord): JobRecord {
+function withoutDisk(job: JobSummary): JobSummary {
   return isTerminal(job.state) && job.removed === undefined ? inShort(job) : job;
 }
 
@@ -114,7 +114,7 @@ class JobsSum {
   #version = -1;
   #sum = 0;
   /** The jobs by their position in the view, and the hash of each. */
-  readonly #jobs: JobRecord[] = [];
+  readonly #jobs: JobSummary[] = [];
   readonly #hashes: number[] = [];
 
   get version(): number {
@@ -136,7 +136,7 @@ class JobsSum {
     return this.#sum;
   }
 
-  #replace(at: number, job: JobRecord): void {
+  #replace(at: number, job: JobSummary): void {
     const hash = hashText(JSON.stringify(withoutDisk(job)));
     this.#sum += hash - (this.#hashes[at] ?? 0);
     this.#jobs[at] = job;

@@ -1,7 +1,7 @@
 import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import { recordsOf, restoreState } from "../../../scheduler/state/records.ts";
-import { createState } from "../../../scheduler/state/state.ts";
+import { JobDisk } from "../../../daemon/state-store/testing/job-disk.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { MemberChange, MemberProgress, Members } from "../../../daemon/state-store/store.ts";
 import type { Clock } from "../clock.ts";
@@ -47,7 +47,8 @@ export class Consensus {
   readonly #onCommand: (command: Command, apply: () => ApplyResult) => ApplyResult;
   readonly #onElected: (leader: number) => void;
   readonly #stores = new Map<number, ModelStore>();
-  readonly #state = createState();
+  readonly disk = new JobDisk();
+  readonly #state = this.disk.state;
   /** When each voter last heard the leader. */
   readonly #heardAt = new Map<number, number>();
   readonly #electionTimeoutMs = new Map<number, number>();
@@ -235,6 +236,7 @@ export class Consensus {
       if (isAnswered) change.settle();
     } else {
       const result = this.#onCommand(change.command, () => apply(this.#state, change.command, index));
+      this.disk.flush();
       if (isAnswered) change.settle(result);
     }
     if (isAnswered) store.applied();

@@ -47,7 +47,8 @@ export class Followers {
   committed(view: StateView): void {
     for (const [id, record] of view.jobs) {
       const job = this.#jobs.get(id) ?? { versions: [], record: null, seen: 0, hasSeenEnd: false };
-      if (job.record === record) continue;
+      // A summary is no new version.
+      if (job.record === record || record.isShort) continue;
       if (job.record === null) {
         this.#jobs.set(id, job);
         this.#world.clock.after(WAY_MS, () => this.#follow(id, job));

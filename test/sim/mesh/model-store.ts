@@ -1,5 +1,5 @@
 import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobRecord, JobSummary } from "../../../scheduler/model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Listeners } from "../../../daemon/state-store/listeners.ts";
 import {
@@ -71,8 +71,8 @@ export class ModelStore implements Store {
     });
   }
 
-  wholeJob(job: JobRecord): Promise<JobRecord> {
-    return Promise.resolve(job);
+  wholeJob(job: JobSummary): Promise<JobRecord | null> {
+    return Promise.resolve(this.#consensus.disk.wholeJob(job));
   }
 
   watch(listener: () => void): () => void {

@@ -40,7 +40,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "scheduler/state/apply/ca-rotation.ts",
-        find: ".filter((job) => !isTerminal(job.state))",
+        find: ".filter(isLive)",
         put: "",
       },
     ],

@@ -2,7 +2,7 @@ import { cycle, nextDue } from "../../../cycle.ts";
 import { machinesOf } from "../../traces/cluster.ts";
 import type { Command } from "../../../model/command.ts";
 import { poolId, type JobId, type NodeId } from "../../../model/ids.ts";
-import { activeAttempt, type JobRecord, type JobSpec } from "../../../model/job/job.ts";
+import { activeAttempt, isWholeJob, type JobRecord, type JobSpec } from "../../../model/job/job.ts";
 import type { PartReport } from "../../../model/job/part-report.ts";
 import { apply } from "../../../state/apply.ts";
 import { createState } from "../../../state/state.ts";
@@ -96,7 +96,7 @@ export class SimulatedPool {
 
   job(id: JobId): JobRecord {
     const job = this.#state.job(id);
-    if (job === undefined) throw new Error(`there is no job ${id}`);
+    if (job === undefined || !isWholeJob(job)) throw new Error(`there is no job ${id}`);
     return job;
   }
 
