@@ -183,3 +183,28 @@ it("doctor does not blame a node for a user's setup", async () => {
   await bob("! gpumesh run --setup 'cp nothing.txt x' -- true");
   expect((await owner.type("gpumesh doctor")).output).not.toContain("nothing.txt");
 });
+
+it("a large sweep stops at the first trial that its user may not run", async () => {
+  const parameters = { A: { start: 1, end: 150, step: 1 }, X: { values: ["ann", "nobody"] } };
+  const file = JSON.stringify({
+    name: "large",
+    parameters,
+    job: { command: "id", runAs: "parameters['X']" },
+  });
+  const id = (
+    await ann(`echo ${quoteWord(file)} >sweep.json; gpumesh sweep create sweep.json 2>/dev/null`)
+  ).trim();
+  expect(await ann(`until gpumesh sweep show ${id} | grep 'trial 1:'; do sleep 1; done`)).toContain(
+    "runAs nobody",
+  );
+});
+
+it("an operator's token with the role contributor trains as a contributor", async () => {
+  await owner.does("gpumesh user set bob --role operator");
+  const { token } = JSON.parse(await bob("gpumesh -o json api-token create ci --role contributor"));
+  const withToken = (code: string) =>
+    `GPUMESH_URL=${url} GPUMESH_TOKEN=${token} GPUMESH_CA_FILE=${ca} ${python(code)}`;
+  const train = 'print(mesh.wait(mesh.run("test $(whoami) = bob && python3 train.py 60"))["state"])';
+  expect(await bob(withToken(train))).toContain("succeeded");
+  expect(await bob(`! ${withToken('mesh.run("true", priority=1)')}`)).toContain("limits.priority");
+});
