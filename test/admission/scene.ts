@@ -17,7 +17,7 @@ import { setPool } from "../../daemon/api/pools/pool-calls.ts";
 import wire from "../../proto/gen/wire.json" with { type: "json" };
 import type { ApiContext } from "../../daemon/api/api-context.ts";
 import { apiService, type ApiOptions } from "../../daemon/api/api-service.ts";
-import { AuditTrail } from "../../daemon/api/audit/audit-trail.ts";
+import type { AuditTrail } from "../../daemon/api/audit/audit-trail.ts";
 import { leaderCalls } from "../../daemon/api/leader-calls.ts";
 import { answerBatchAi } from "../../daemon/http/batch-ai/answer-batch-ai.ts";
 import { answerCall } from "../../daemon/http/connect/answer-call.ts";
@@ -27,7 +27,7 @@ import { startSweeping } from "../../daemon/leader/sweeping.ts";
 import { Directory } from "../../daemon/mesh/members/directory.ts";
 import { createAuthority, createKeyAndRequest, issueCertificate } from "../../daemon/security/ca.ts";
 import { hashSecret } from "../../daemon/security/join-token.ts";
-import { MemoryStore } from "../../daemon/state-store/testing/memory-store.ts";
+import type { MemoryStore } from "../../daemon/state-store/testing/memory-store.ts";
 import type { LeaderCallName } from "../../proto/api-calls.ts";
 import { fromJson } from "../../proto/json.ts";
 import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
@@ -273,11 +273,11 @@ export function sweepFile(job: object): string {
 }
 
 async function certify({ kind, name }: Caller): Promise<X509Certificate> {
-  const person = USERS.findIndex((user) => user.name === name) + 1;
+  const number = USERS.findIndex((user) => user.name === name) + 1;
   const identity = {
     role: kind === "daemon" ? "daemon" : "client",
     name,
-    ...(kind === "user" && { person }),
+    ...(kind === "user" && { person: number }),
   } as const;
   const { requestPem } = await createKeyAndRequest(name);
   const issued = await issueCertificate(authority, {

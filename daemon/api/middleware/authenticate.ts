@@ -42,14 +42,14 @@ export function authenticate({ store, directory, now }: Sources, call: IncomingC
 
 /** The holder of the certificate, or the caller whose call a daemon forwards. */
 function identify(
-  { name, role, person }: Identity,
+  { name, role, person: userNumber }: Identity,
   { metadata }: IncomingCall,
   replica: Store | null,
 ): Subject {
   const forwarded = forwardedUser(metadata);
   if (forwarded === null) {
     if (role === "daemon") return { name, credential: { kind: "daemon" } };
-    return { name, credential: { kind: person === undefined ? "admin" : "user" } };
+    return { name, credential: { kind: userNumber === undefined ? "admin" : "user" } };
   }
   if (role !== "daemon")
     throw new CallError(status.PERMISSION_DENIED, "only a daemon may make a call on behalf of another user");

@@ -34,4 +34,16 @@ export const RIGHTS_MUTANTS: readonly Mutant[] = [
     ],
     unitTests: "test/admission/later-rights.test.ts",
   },
+  {
+    bug: "foreign-identity",
+    what: "an export uses the cloud identity of any pool",
+    edits: [
+      {
+        file: "scheduler/state/files/exports.ts",
+        find: "!identity || facts?.pool === pool",
+        put: "!identity || facts?.pool !== undefined",
+      },
+    ],
+    unitTests: "daemon/leader/cloud-identity.test.ts",
+  },
 ];
