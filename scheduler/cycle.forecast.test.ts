@@ -20,7 +20,7 @@ import { apply } from "./state/apply.ts";
 import { memoryRequestedBy } from "./state/capacity.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { charge } from "./state/fair-share.ts";
-import { specOf } from "./state/testing/generators/specs.ts";
+import { specOf } from "./state/testing/generators/specs.fixture.ts";
 import { histories } from "./state/testing/history.fixture.ts";
 import { lostWork } from "./state/planning/preemption-cost.ts";
 import { backoffUntil } from "./state/interruption.ts";

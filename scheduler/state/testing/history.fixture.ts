@@ -2,12 +2,12 @@ import fc from "fast-check";
 import type { Command } from "../../model/command.ts";
 import { FORMAT, supports } from "../../model/format.ts";
 import { TestCluster } from "./cluster.fixture.ts";
-import { ATTEMPT_GENERATORS } from "./generators/attempts.ts";
-import { NODES, type Generators, type Picks } from "./generators/draw.ts";
-import { JOB_GENERATORS } from "./generators/jobs.ts";
-import { MACHINE_GENERATORS } from "./generators/machines.ts";
-import { MESH_GENERATORS } from "./generators/mesh.ts";
-import { machineOf, NODE_GENERATORS } from "./generators/nodes.ts";
+import { ATTEMPT_GENERATORS } from "./generators/attempts.fixture.ts";
+import { NODES, type Generators, type Picks } from "./generators/draw.fixture.ts";
+import { JOB_GENERATORS } from "./generators/jobs.fixture.ts";
+import { MACHINE_GENERATORS } from "./generators/machines.fixture.ts";
+import { MESH_GENERATORS } from "./generators/mesh.fixture.ts";
+import { machineOf, NODE_GENERATORS } from "./generators/nodes.fixture.ts";
 
 export interface History {
   /** The mesh's format at the beginning. A step may upgrade it. */

@@ -4,8 +4,8 @@ import { indexSet } from "../../../model/index-set.ts";
 import { requeueOf, type JobUpdate } from "../../../model/job/job-change.ts";
 import { DEPENDENCY_RULES, PRIORITIES, type ArrayShape, type JobSpec } from "../../../model/job/job.ts";
 import { PURGE_AFTER_MS } from "../../apply/purge.ts";
-import { pickFrom, someJob, USERS, type Draw, type Fields, type Generators } from "./draw.ts";
-import { drawSpec } from "./specs.ts";
+import { pickFrom, someJob, USERS, type Draw, type Fields, type Generators } from "./draw.fixture.ts";
+import { drawSpec } from "./specs.fixture.ts";
 
 const SWEEP = { name: "search", file: "", trials: 3, atOnce: 2 };
 const RULES = {

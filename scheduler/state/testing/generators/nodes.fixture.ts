@@ -2,7 +2,7 @@ import { FORMAT } from "../../../model/format.ts";
 import { DEFAULT_POOL, nodeId, session, type NodeId } from "../../../model/ids.ts";
 import { formatOf } from "../../format.ts";
 import { testFacts, type TestMachine } from "../cluster.fixture.ts";
-import { GUEST, NODES, pickFrom, pickIfAny, type Draw, type Generators } from "./draw.ts";
+import { GUEST, NODES, pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";
 
 export const NODE_GENERATORS = {
   admitNode: {

@@ -5,7 +5,7 @@ import { gpuPartOf } from "../../../model/job/gpu-part.ts";
 import { NODE_LOSS_RULES, PRIORITIES, type JobSpec, type NodeShape } from "../../../model/job/job.ts";
 import type { Toolkit } from "../../../model/job/toolkit.ts";
 import { testSpec } from "../cluster.fixture.ts";
-import { pickFrom, someContent, type Draw } from "./draw.ts";
+import { pickFrom, someContent, type Draw } from "./draw.fixture.ts";
 
 const SHAPES: readonly NodeShape[] = [
   { kind: "share", gpus: 1, slots: 1 },

@@ -1,7 +1,7 @@
 import { supports } from "../../../model/format.ts";
 import { nodeId, type NodeId } from "../../../model/ids.ts";
 import { testPlan } from "../machines.fixture.ts";
-import { pickFrom, pickIfAny, type Draw, type Generators } from "./draw.ts";
+import { pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";
 
 const { pool, provider: name } = testPlan();
 const PROVIDER = { name, secrets: [], programs: { create: "create", delete: "delete", list: "list" } };

@@ -16,7 +16,7 @@ import {
   type Draw,
   type Fields,
   type Generators,
-} from "./draw.ts";
+} from "./draw.fixture.ts";
 
 /** The commands about attempts and their files. Those that move a job forward are the most frequent of all. */
 export const ATTEMPT_GENERATORS = {
