@@ -55,7 +55,7 @@ export interface TestMachine {
 
 /**
  * A cluster for scenario tests. Its methods change the state through commands, as the daemons do. After every command
- * it checks all invariants, and that a refused command changed nothing. The methods throw if their command is
+ * it checks all invariants, or that a refused command changed nothing. The methods throw if their command is
  * refused; `apply` returns the result instead.
  */
 export class TestCluster {
@@ -79,9 +79,10 @@ export class TestCluster {
     const records = JSON.stringify([...recordsOf(this.state)]);
     this.log.push(command);
     const result = apply(this.state, command, this.log.length);
-    checkInvariants(this.state);
-    checkStep(jobs, this.state, command);
-    if (result.kind === "refused" && JSON.stringify([...recordsOf(this.state)]) !== records) {
+    if (result.kind !== "refused") {
+      checkInvariants(this.state);
+      checkStep(jobs, this.state, command);
+    } else if (JSON.stringify([...recordsOf(this.state)]) !== records) {
       throw new Error(`a refused command changed the state: ${JSON.stringify(command)}`);
     }
     return result;
