@@ -32,6 +32,7 @@ export const MACHINE_GENERATORS = {
       machine: someMachine(draw),
       reason: "idle",
       ...(draw.b % 2 === 0 && { atOnce: true }),
+      ...(draw.b % 4 === 0 && { evicted: true }),
     }),
   },
   forgetMachine: { weight: 3, make: (draw) => ({ machine: someMachine(draw) }) },
