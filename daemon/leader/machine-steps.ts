@@ -105,7 +105,7 @@ function withMachine(
     reason: `its provider has stopped it${problem === undefined ? "" : `: ${problem.message}`}`,
     ...(problem && isShortage(problem) ? { problem } : failsByVanishing(machine) && { failed: true }),
     atOnce: true,
-    ...(supports(view, "gateAtCommit") && { evicted: true }),
+    ...(supports(view, "gateAtCommit") && { evicted: there.state }),
   });
 }
 

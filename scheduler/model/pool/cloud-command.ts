@@ -88,8 +88,8 @@ export interface GiveUpMachine {
   readonly reason: string;
   /** Jobs that run there are queued again; without it, the command is refused if there are any. */
   readonly atOnce?: true;
-  /** Its provider has stopped it, so the gate decides on an eviction instead of a scale-down. Format 6. */
-  readonly evicted?: true;
+  /** Its state in the provider's list. The gate may keep a stopped machine, but none that the cloud deletes. Format 6. */
+  readonly evicted?: "stopped" | "deleting";
   /** Why the provider did not make it. */
   readonly problem?: Problem;
   /** It is a part of a gang that the provider could not complete. Format 5. */

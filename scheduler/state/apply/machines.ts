@@ -160,6 +160,7 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
 function isKeptByGate(state: State, { name, pool }: Machine, { at, evicted }: GiveUpMachine): boolean {
   const isLossAccepted = state.cloud.plans.get(pool)?.leaving?.atOnce === true;
   if (isLossAccepted || !supports(state, "gateAtCommit")) return false;
+  if (evicted === "deleting") return false;
   const kind = evicted ? "eviction" : "scaleDown";
   return decideDeletion(new CatalogueLookup(state, at), name, { kind }).kind === "keep";
 }

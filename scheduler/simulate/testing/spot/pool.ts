@@ -132,18 +132,15 @@ export class SimulatedPool {
       this.#remove(taken);
       const reason = "its cloud takes it away";
       const isWanted = this.#state.cloud.machines.get(taken)?.state.kind !== "unwanted";
-      const at = this.now;
-      // A cloud does not ask the deletion gate, which `giveUpMachine` would do for a node.
-      if (this.#state.nodes.has(taken))
+      if (isWanted)
         this.apply({
-          kind: "removeNode",
-          at,
-          requestId: `evict-${taken}`,
-          node: taken,
-          by: "cloud",
+          kind: "giveUpMachine",
+          at: this.now,
+          machine: taken,
+          reason,
           atOnce: true,
+          evicted: "deleting",
         });
-      else if (isWanted) this.apply({ kind: "giveUpMachine", at, machine: taken, reason, atOnce: true });
     }
     this.#supply = count;
   }
@@ -166,11 +163,8 @@ export class SimulatedPool {
     const { nodes, cloud } = this.#state;
     for (const { name, spot, state } of cloud.machines.values()) {
       if (state.kind === "asked") this.#make(name, spot);
-      const isLeaving = state.kind === "unwanted" || nodes.get(name)?.leaving !== undefined;
-      if (!isLeaving || this.#state.allocationsOf(name).length > 0) continue;
+      if (state.kind !== "unwanted" || this.#state.allocationsOf(name).length > 0) continue;
       this.#remove(name);
-      if (nodes.get(name)?.leaving?.holdsArtifacts)
-        this.apply({ kind: "noteCopies", at: this.now, changes: [], emptied: name });
       if (nodes.has(name)) this.apply({ kind: "forgetNode", at: this.now, node: name });
       this.apply({ kind: "forgetMachine", at: this.now, machine: name });
     }

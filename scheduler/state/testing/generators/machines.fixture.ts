@@ -32,7 +32,7 @@ export const MACHINE_GENERATORS = {
       machine: someMachine(draw),
       reason: "idle",
       ...(draw.b % 2 === 0 && { atOnce: true }),
-      ...(draw.b % 4 === 0 && { evicted: true }),
+      ...(draw.b % 4 === 0 && { evicted: draw.b % 8 === 0 ? "stopped" : "deleting" }),
     }),
   },
   forgetMachine: { weight: 3, make: (draw) => ({ machine: someMachine(draw) }) },
