@@ -5,7 +5,7 @@ import { findIdleWarning } from "../../scheduler/model/job/idle-limit.ts";
 import type { PoolLimits } from "../../scheduler/model/pool/pool-rules.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { GpuMeter } from "./gpu-meter.ts";
-import { findOverduePreparations, IdleWatch } from "./pool-limits.ts";
+import { IdleWatch, PreparationWatch } from "./pool-limits.ts";
 
 /** Places a gang on dev1 and dev2. */
 function startingGang(limits: PoolLimits, format = FORMAT) {
@@ -36,12 +36,13 @@ function watchGang({ cluster, job }: Gang, read: (minute: number) => Reading): s
     gpuMeterOf: (node) => ({ readingOf: () => ({ idleMs: readingOf(node).gpu }) }) as unknown as GpuMeter,
     activityOf: (node) => ({ preparationIdleMs: readingOf(node).preparation }) as never,
   });
+  const preparations = new PreparationWatch();
   const changes: string[] = [];
   for (let minute = 0; minute < 30; minute++, cluster.skip(60_000)) {
     reading = read(minute);
     const { state, now } = cluster;
     for (const command of [
-      ...findOverduePreparations(state, now),
+      ...preparations.check(state, now, minute * 60_000),
       ...watch.check(state, now, minute * 60_000),
     ]) {
       cluster.must(command);
@@ -121,16 +122,19 @@ it("a busy preparation fails at the pool's time limit, not at the job's", () => 
   expect(gang.cluster.job(gang.job).state).toMatchObject({ kind: "failed", exitCode: 124 });
 });
 
-it.for([
-  ["failed counts", {}, "5 terminating"],
-  ["met an outage does not count", { outage: "registry" }, "20 terminating"],
-] as const)("an earlier preparation that %s against the time limit", ([, cause, changes]) => {
+it("an outage of the mesh does not count as preparation", () => {
+  const gang = startingGang({ timeSeconds: 1_200 });
+  gang.cluster.skip(LONG);
+  expect(watchGang(gang, () => INSTALLING)).toBe("20 terminating");
+});
+
+it("each attempt has the whole time for its preparation", () => {
   const { cluster, job } = startingGang({ timeSeconds: 1_200 });
-  cluster.skip(900_000);
-  cluster.must(cluster.report(job, "dev1", { kind: "refused", reason: "no image", ...cause }));
+  cluster.skip(LONG);
+  cluster.must(cluster.report(job, "dev1", { kind: "refused", reason: "its command was killed" }));
   cluster.stop(job, "dev2");
   cluster.place(job, "dev1", "dev2");
-  expect(watchGang({ cluster, job }, () => INSTALLING)).toBe(changes);
+  expect(watchGang({ cluster, job }, () => INSTALLING)).toBe("20 terminating");
 });
 
 it("a jump of the wall clock does not shorten a preparation", () => {

@@ -10,7 +10,7 @@ import {
 } from "../../scheduler/model/job/idle-limit.ts";
 import type { Attempt } from "../../scheduler/model/job/job.ts";
 import { poolRules } from "../../scheduler/model/pool/pool-rules.ts";
-import { whyPreparationIsOverdue } from "../../scheduler/state/overdue.ts";
+import { preparationLimitMs } from "../../scheduler/state/overdue.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
@@ -26,21 +26,39 @@ interface PoolLimitsOptions {
 
 /** Enforces `limits.idle`, and `limits.time` for preparations, while this daemon leads. Returns the stop function. */
 export function startPoolLimits({ store, sessions, now, log }: PoolLimitsOptions): () => void {
-  const watch = new IdleWatch(sessions);
+  const watches = [new PreparationWatch(), new IdleWatch(sessions)];
   const check = async (): Promise<void> => {
     if (!store.leadership().leads) return;
-    for (const command of findOverduePreparations(store.view(), now())) await store.propose(command);
-    for (const command of watch.check(store.view(), now(), performance.now())) await store.propose(command);
+    for (const watch of watches)
+      for (const command of watch.check(store.view(), now(), performance.now())) await store.propose(command);
   };
   return every(CHECK_INTERVAL_MS, check, {
     onError: (error) => log(`cannot enforce a pool's limits: ${String(error)}`, "warn"),
   });
 }
 
-export function findOverduePreparations(view: StateView, at: number): readonly EndOverdue[] {
-  return [...view.activeJobs()]
-    .filter((job) => whyPreparationIsOverdue(view, job, at) !== null)
-    .map(({ id, attempts }) => ({ kind: "endOverdue", at, job: id, attempt: attempts, withNotice: true }));
+/** Counts only the time that this leader has seen while all nodes of the attempt answered, so an outage fails no job. */
+export class PreparationWatch {
+  /** By the monotonic clock, for each attempt. */
+  #seenSince: ReadonlyMap<string, number> = new Map();
+
+  check(view: StateView, at: number, monotonicMs: number): readonly EndOverdue[] {
+    const seenSince = new Map<string, number>();
+    const commands: EndOverdue[] = [];
+    for (const job of view.activeJobs()) {
+      if (job.state.kind !== "starting") continue;
+      const { number, parts } = job.state.attempt;
+      const states = parts.map(({ node }) => view.nodes.get(node)?.state);
+      if (!states.every((state) => state?.kind === "ready" && state.silence === null)) continue;
+      const key = `${job.id} ${number}`;
+      const since = this.#seenSince.get(key) ?? monotonicMs;
+      seenSince.set(key, since);
+      if (monotonicMs - since >= preparationLimitMs(view, job))
+        commands.push({ kind: "endOverdue", at, job: job.id, attempt: number, withNotice: true });
+    }
+    this.#seenSince = seenSince;
+    return commands;
+  }
 }
 
 /**

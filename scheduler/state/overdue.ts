@@ -1,6 +1,6 @@
 import type { ApplyResult, EndOverdue } from "../model/command.ts";
 import { supports } from "../model/format.ts";
-import type { JobRecord, JobSpec, Outcome, PastAttempt } from "../model/job/job.ts";
+import type { JobRecord, JobSpec, Outcome } from "../model/job/job.ts";
 import { poolRules } from "../model/pool/pool-rules.ts";
 import { span } from "../model/text/span.ts";
 import { formatInstant } from "../model/text/instant.ts";
@@ -21,8 +21,9 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   if (job === undefined || !("attempt" in job.state) || job.state.attempt.number !== attempt) {
     return stale(`attempt ${attempt} of job ${id} is over`);
   }
-  const reason = whyPreparationIsOverdue(state, job, at);
-  if (reason !== null) {
+  const limitMs = preparationLimitMs(state, job);
+  if (at - job.state.attempt.placedAt >= limitMs) {
+    const reason = `its preparation took more than ${span(limitMs)} (limits.time of pool ${job.spec.pool}); shorten it, or use another pool`;
     const failure = { kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason } as const;
     settle(state, job, terminating(job.state, job.state.attempt, failure), at);
     return APPLIED;
@@ -37,30 +38,10 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   return APPLIED;
 }
 
-/**
- * Null unless the job has been starting for its pool's `limits.time`. Its own time limit counts only the run. Preparations
- * that failed since it last ran count too, but not those that a preemption, an outage or a lost node ended.
- */
-export function whyPreparationIsOverdue(
-  view: Pick<StateView, "mesh">,
-  { state, spec, history }: JobRecord,
-  at: number,
-): string | null {
-  if (state.kind !== "starting" || !supports(view, "preparationLimits")) return null;
-  const limitMs = (poolRules(view.mesh, spec.pool).limits.timeSeconds ?? Infinity) * 1_000;
-  const lastRunOrEnd = history.findLastIndex(
-    ({ startedAt, outcome }) => startedAt !== null || outcome.kind !== "retry",
-  );
-  const failed = history.slice(lastRunOrEnd + 1).filter(wasRefused);
-  const failedMs = failed.reduce((sum, { placedAt, endedAt }) => sum + endedAt - placedAt, 0);
-  if (failedMs + at - state.attempt.placedAt < limitMs) return null;
-  const tries = failed.length === 0 ? "" : ` in ${failed.length + 1} attempts`;
-  return `its preparation took more than ${span(limitMs)}${tries} (limits.time of pool ${spec.pool}); shorten it, or use another pool`;
-}
-
-/** For an attempt that never started; see `refusedPreparation`. */
-function wasRefused({ outcome }: PastAttempt): boolean {
-  return outcome.kind === "retry" && outcome.cause.kind === "interruption" && outcome.node !== undefined;
+/** The time that the attempt may prepare; Infinity unless it is starting. The job's own time limit counts only the run. */
+export function preparationLimitMs(view: Pick<StateView, "mesh">, { state, spec }: JobRecord): number {
+  if (state.kind !== "starting" || !supports(view, "preparationLimits")) return Infinity;
+  return (poolRules(view.mesh, spec.pool).limits.timeSeconds ?? Infinity) * 1_000;
 }
 
 /** A requeue is provisional: the job may still save in its grace period, see `stalledAtTimeLimit`. */
