@@ -70,5 +70,8 @@ it("holds such a token to its role in a mesh of format 5, or refuses it", async 
   const scene = await open(REDUCED, { format: 5 });
   await scene.call("SubmitJob", { jobFile: JSON.stringify({ name: "new", ...scene.job }) });
   expect(await scene.readNewest()).toMatchObject({ confined: true, account: { name: "olga" } });
+  await expect(scene.call("CreateSweep", { sweepFile: sweepFile(scene.job) })).rejects.toThrow(
+    "upgrade them first",
+  );
   await expect(scene.call("ChangeJob", { jobId: 4, action: "hold" })).rejects.toThrow("upgrade them first");
 });

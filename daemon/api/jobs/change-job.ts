@@ -31,7 +31,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { loadToRunAgain } from "./resubmit-job.ts";
 import { parseUpdate } from "./parse-update.ts";
-import { Admitter, type Outcome } from "./admit.ts";
+import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
 
 type Request = ChangeJobRequest__Output;
 
@@ -62,9 +62,8 @@ export async function changeJob(
   return reply;
 }
 
-/** Voters before format 6 go by the caller's name, which would give a token all rights of its user. */
 function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "byOperator"> {
-  if (caller.isReduced) needSupport(context, "principals", "hold a token to a lower role than its user's");
+  needRoleSupport(context, caller);
   return supports(storeOf(context).view(), "principals") ? { byOperator: !isConfined(caller) } : {};
 }
 

@@ -29,7 +29,7 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../scheduler/model/users/confinement.ts";
 import { isConfined, seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
-import { Admitter } from "./admit.ts";
+import { Admitter, needRoleSupport } from "./admit.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -42,6 +42,7 @@ export async function createSweep(
 ): Promise<SubmitJobReply> {
   const { sweepFile } = request;
   checkRequestId(request.requestId);
+  needRoleSupport(context, submittedBy);
   const requestId = ownRequestId(storeOf(context).view(), request.requestId, submittedBy);
   const kept = fileToKeep(sweepFile, submittedBy.workspace);
   if (kept.kind === "faults") return { jobId: 0, faults: [...kept.faults] };
