@@ -5,7 +5,7 @@ import { FORMAT } from "../../scheduler/model/format.ts";
 import { nodeId, poolId } from "../../scheduler/model/ids.ts";
 import { EXPORT_KIND } from "../../scheduler/model/job/export.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
-import { bucketFaults, listExporters } from "../../scheduler/state/files/exports.ts";
+import { exporterFaults, identityFaults, listExporters } from "../../scheduler/state/files/exports.ts";
 import { TestCluster, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";
 
@@ -31,7 +31,7 @@ function setPool(name: string, file = {}): void {
 
 const exporting = (bucket: Volume) => ({ export: { bucket, everySeconds: 60, merge: false } });
 const refusedFields = (use: object) =>
-  bucketFaults(cluster.state, testSpec({ pool, ...use })).map(({ path }) => path);
+  identityFaults(cluster.state, testSpec({ pool, ...use })).map(({ path }) => path);
 
 it("only nodes of the job's pool lend it their cloud identity", () => {
   const bucket = toBucket("export", { url, identity: true });
@@ -40,7 +40,9 @@ it("only nodes of the job's pool lend it their cloud identity", () => {
 
   cluster.expire("red-1");
   expect(listExporters(cluster.state, bucket, pool)).toEqual([]);
-  expect(refusedFields(exporting(bucket))).toEqual(["export"]);
+  expect(exporterFaults(cluster.state, testSpec({ pool, ...exporting(bucket) }))).toMatchObject([
+    { path: "export" },
+  ]);
   expect(listExporters(cluster.state, toBucket("export", url), pool)).toEqual(["blue-1"]);
 });
 

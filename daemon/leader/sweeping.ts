@@ -42,7 +42,10 @@ export function startSweeping({ store, now, log }: SweepingOptions): () => void 
     const verdict = admitTrial(sweep, index);
     if (verdict.kind !== "admitted") {
       const reasons = verdict.kind === "denied" ? [verdict.reason] : verdict.faults.map(describeFault);
-      await halt(sweep, `trial ${index}: ${reasons[0]}`);
+      await halt(
+        sweep,
+        `trial ${index}: ${reasons[0]}; to go on afterwards: gpumesh sweep resubmit-failed ${sweep.id}`,
+      );
       return false;
     }
     const result = await store

@@ -13,7 +13,7 @@ import { isConfined, type Principal } from "../model/users/principal.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
-import { RIGHTS, RULES, type Review } from "./rules.ts";
+import { CAPACITY_RULES, RIGHTS, RULES, type Review } from "./rules.ts";
 
 export type Verdict<Value = JobSpec> =
   | { readonly kind: "admitted"; readonly value: Admitted<Value> }
@@ -30,11 +30,14 @@ interface StoredJob {
   readonly spec: JobSpec;
 }
 
-type Details = Partial<Pick<Review, "inputs" | "isPriorityGranted">>;
+interface Details extends Partial<Pick<Review, "inputs" | "isPriorityGranted">> {
+  /** The job belongs to a sweep that the mesh has accepted. */
+  readonly isAccepted?: boolean;
+}
 
 /**
  * Decides whether a caller may make or change jobs, at one moment. Each method completes the job of one way, and then
- * checks the final job by all `RIGHTS` and `RULES`.
+ * checks the final job by the lists of `rules.ts`.
  */
 export class Admission {
   readonly #view: StateView;
@@ -74,7 +77,7 @@ export class Admission {
     const updated = updatedSpec(withSealed(made.spec, secrets), update);
     const spec = { ...updated, ...attached, ...defined({ confined, account }), trial };
     const isPriorityGranted = update?.priority !== undefined && sweep.hasOwnPriority !== true;
-    const verdict = this.#admit(spec, { isPriorityGranted });
+    const verdict = this.#admit(spec, { isPriorityGranted, isAccepted: this.#view.sweeps.has(id) });
     return verdict.kind === "faults"
       ? { ...verdict, faults: faultsOfTrial(parameters, verdict.faults) }
       : verdict;
@@ -137,12 +140,13 @@ export class Admission {
       inputs: details.inputs ?? [],
       isPriorityGranted: details.isPriorityGranted === true || !isConfined(this.#caller),
     };
-    return Object.values(RULES).flatMap((check) => check(review));
+    const rules = details.isAccepted ? RULES : { ...RULES, ...CAPACITY_RULES };
+    return Object.values(rules).flatMap((check) => check(review));
   }
 }
 
 export function describeLostAccess(submittedBy: string): string {
-  return `its submitter ${submittedBy} has no access to this mesh any more; submit it again as yourself`;
+  return `its submitter ${submittedBy} has no access to this mesh any more; an owner can create the user or token ${submittedBy} again`;
 }
 
 /** Rights come first, because faults would describe the pools, quotas and data sets of another workspace. */

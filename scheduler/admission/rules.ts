@@ -12,7 +12,7 @@ import { whyNotAs } from "../model/users/confinement.ts";
 import { whyNotOwn, type Principal } from "../model/users/principal.ts";
 import { mayDo } from "../model/users/user.ts";
 import { findSubmitter } from "../state/change-target.ts";
-import { bucketFaults } from "../state/files/exports.ts";
+import { exporterFaults, identityFaults } from "../state/files/exports.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Demands } from "./demands.ts";
 import { inputFaults, type Input } from "./input-faults.ts";
@@ -52,10 +52,15 @@ export const RULES = {
   deadline: ({ spec, now }) => deadlineFaults(spec, now),
   timeLimit: ({ view, spec }) => timeLimitFaults(view.mesh, spec),
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
-  buckets: ({ view, spec }) => bucketFaults(view, spec),
+  identity: ({ view, spec }) => identityFaults(view, spec),
   secrets: ({ view, spec }) => missingSecrets(view, spec),
   dataSets: ({ view, spec }) => missingDataSets(view, spec),
   fileServers: ({ view, spec }) => missingFileServers(view, spec),
+} satisfies Record<string, (review: Review) => readonly Fault[]>;
+
+/** The same for faults of today's nodes and quotas. These may pass, so work that was accepted waits in the queue instead. */
+export const CAPACITY_RULES = {
+  exporter: ({ view, spec }) => exporterFaults(view, spec),
   environment: ({ view, spec }) => environmentFaults(view, spec),
   copies: ({ view, spec }) => faultsOfCopies(view, spec),
   feasibility: ({ demands, spec, submittedBy }) => demands.check(spec, submittedBy),

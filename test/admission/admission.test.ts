@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { needOf } from "../../daemon/api/middleware/roles.ts";
 import wire from "../../proto/gen/wire.json" with { type: "json" };
 import { jobRoutes } from "../../daemon/http/batch-ai/jobs.ts";
-import { RIGHTS, RULES } from "../../scheduler/admission/rules.ts";
+import { CAPACITY_RULES, RIGHTS, RULES } from "../../scheduler/admission/rules.ts";
 import { CALLERS, type Caller } from "./callers.ts";
 import { ROWS, type Row } from "./rules.ts";
 import { Scene } from "./scene.ts";
@@ -12,7 +12,7 @@ import { OTHER_ENTRIES, SUBMIT, WAYS, type Way } from "./ways.ts";
 const NO_RIGHTS = /has the role reader|no access|does not know this token/;
 
 it("has a row for each rule", () => {
-  expect(Object.keys(ROWS)).toEqual(Object.keys({ ...RIGHTS, ...RULES }));
+  expect(Object.keys(ROWS)).toEqual(Object.keys({ ...RIGHTS, ...RULES, ...CAPACITY_RULES }));
 });
 
 it("has a way for each entry that could make or change a job", () => {
@@ -25,7 +25,7 @@ it("has a way for each entry that could make or change a job", () => {
 
 const rows = Object.entries(ROWS).flatMap(([rule, all]) => all.map((row) => [rule, row.job, row] as const));
 
-describe.each(rows)("the rule %s, with %j,", (_rule, _job, row) => {
+describe.each(rows)("the rule %s, with %j,", (rule, _job, row) => {
   it.each(CALLERS)("holds in each way as in a plain submit, for $title", async (caller) => {
     const { rights, name } = caller;
     const isRefused = rights === "none" || (row.binds?.includes(rights) ?? true);
@@ -34,9 +34,11 @@ describe.each(rows)("the rule %s, with %j,", (_rule, _job, row) => {
     expect(plain).toBe(isRefused ? "refused" : account);
     for (const [title, way] of Object.entries(WAYS)) {
       if (row.notBy?.test(title) || way.suits?.(row, caller) === false) continue;
+      const waits = way.isAccepted && rule in CAPACITY_RULES && rights !== "none";
+      const expected = waits ? account : plain;
       expect
         .soft(await attempt(way, row, caller), title)
-        .toBe(way.setsNoAccount && !isRefused ? "admitted" : plain);
+        .toBe(way.setsNoAccount && !isRefused ? "admitted" : expected);
     }
   });
 });

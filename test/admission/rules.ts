@@ -1,4 +1,4 @@
-import type { RIGHTS, RULES } from "../../scheduler/admission/rules.ts";
+import type { CAPACITY_RULES, RIGHTS, RULES } from "../../scheduler/admission/rules.ts";
 import type { Caller } from "./callers.ts";
 
 /** A job that breaks one rule in the mesh of `scene.ts`. A form that is absent cannot ask for such a job. */
@@ -22,7 +22,10 @@ const CONFINED = ["contributor", "one workspace", "workspace operator"] as const
 const FOREIGN = { says: /only to workspace vision/, binds: ["one workspace", "workspace operator"] } as const;
 const MOVED = { from: { pool: "default" }, to: { pool: "strict" } };
 
-export const ROWS: Record<keyof typeof RIGHTS | keyof typeof RULES, readonly [Row, ...Row[]]> = {
+export const ROWS: Record<
+  keyof (typeof RIGHTS & typeof RULES & typeof CAPACITY_RULES),
+  readonly [Row, ...Row[]]
+> = {
   role: [{ job: {}, says: /role/, binds: [], sbatch: "", batchAi: {}, update: { to: { name: "other" } } }],
   workspace: [
     { ...FOREIGN, job: { workspace: "speech" }, batchAi: {} },
@@ -78,7 +81,7 @@ export const ROWS: Record<keyof typeof RIGHTS | keyof typeof RULES, readonly [Ro
       update: MOVED,
     },
   ],
-  buckets: [
+  identity: [
     {
       job: { pool: "strict", time: "1h", volumes: { v: { url: "s3://models", identity: true } } },
       says: /cloudIdentity/,
@@ -88,6 +91,7 @@ export const ROWS: Record<keyof typeof RIGHTS | keyof typeof RULES, readonly [Ro
   secrets: [{ job: { secrets: { S: { secret: "unset" } } }, says: /no secret unset/ }],
   dataSets: [{ job: { data: [{ name: "unknown", path: "/data" }] }, says: /no data set unknown/ }],
   fileServers: [{ job: { volumes: { v: "fileserver://unknown" } }, says: /no file server unknown/ }],
+  exporter: [{ job: { export: "s3://models" }, says: /rclone/ }],
   environment: [
     {
       job: { pool: "strict", time: "1h" },

@@ -15,6 +15,8 @@ export interface Way {
   readonly suits?: (row: Row, caller: Caller) => boolean;
   /** It leaves the job's account as it is, or stores no job. */
   readonly setsNoAccount?: true;
+  /** The work was accepted earlier, so it waits for nodes like a job that was submitted then. */
+  readonly isAccepted?: true;
   /** Throws the refusal. */
   readonly act: (scene: Scene, row: Row) => Promise<unknown>;
 }
@@ -78,15 +80,17 @@ export const WAYS: Readonly<Record<string, Way>> = {
   ),
   "trial outside the sample": thenTrial({
     entry: "CreateSweep",
+    isAccepted: true,
     act: (scene) => scene.storeSweep(scene.job),
   }),
-  "resubmitted sweep": thenTrial(
-    byCall("ResubmitSweep", async (scene) => {
+  "resubmitted sweep": thenTrial({
+    isAccepted: true,
+    ...byCall("ResubmitSweep", async (scene) => {
       const sweepId = await scene.storeSweep(scene.job);
       await scene.commit({ kind: "stopSweep", sweep: sweepId });
       return { sweepId };
     }),
-  ),
+  }),
   rerun: byCall("ResubmitJob", (scene) => ended(scene)),
   "rerun --resume": byCall("ResumeJob", (scene) => ended(scene, { checkpoint: "out" })),
   "rerun --failed of a map": byCall("ResubmitJob", async (scene) => {

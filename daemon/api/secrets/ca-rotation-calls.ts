@@ -101,7 +101,7 @@ function adviceFor(situation: Pending["kind"] | "ready" | "locked-out", name: st
     case "user":
       return `have ${name} run a command, such as: gpumesh status`;
     case "api-token":
-      return `create a new token, then: gpumesh api-token revoke ${name}`;
+      return `create a new token, then: gpumesh api-token revoke ${name}; a service token's sweeps need its name, so hold them and create it again`;
   }
 }
 

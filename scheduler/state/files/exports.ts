@@ -68,11 +68,14 @@ export function whyNoExporter({ identity }: Volume, pool: PoolId): string {
   return `no node${identity ? ` of pool ${pool}` : ""} has rclone; on a node that stays, run: apt-get install rclone`;
 }
 
-export function bucketFaults(view: StateView, spec: JobSpec): readonly Fault[] {
+export function identityFaults(view: StateView, spec: JobSpec): readonly Fault[] {
   const [misuse] = (spec.alternatives ?? [spec]).flatMap(({ pool }) =>
     listStorage(spec).flatMap((storage) => checkIdentityUse(view.mesh, pool, storage) ?? []),
   );
-  if (misuse !== undefined) return [misuse];
+  return misuse === undefined ? [] : [misuse];
+}
+
+export function exporterFaults(view: StateView, spec: JobSpec): readonly Fault[] {
   const { bucket } = spec.export ?? {};
   // The machines of an autoscaled pool may bring rclone.
   if (
