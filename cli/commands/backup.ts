@@ -1,7 +1,7 @@
 import { lstat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { writeDurably } from "../../runtime/durable-file.ts";
+import { writeDurably } from "../../runtime/node-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { PASSPHRASE_OPTION, readNewPassphrase } from "../../runtime/read-passphrase.ts";
 import { present, requireOwnProcess, withMesh, type Bind, type Cli } from "../cli.ts";

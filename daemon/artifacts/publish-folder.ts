@@ -4,7 +4,7 @@ import { rename } from "node:fs/promises";
 import { uptime } from "node:os";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
-import { syncToDisk } from "../../runtime/durable-file.ts";
+import { syncToDisk } from "../../runtime/node-files.ts";
 import { removeFolder } from "./remove-folder.ts";
 
 /** Gives a complete folder its final name. After a power failure, a folder of that name is whole or absent. */

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { writeDurablySync } from "../../runtime/durable-file.ts";
+import { writeDurablySync } from "../../runtime/node-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { findMountLocation, readMounts } from "../guarded-fs/mount-location.ts";
 import type { DataFolder } from "../setup/data-folder.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { writeDurably } from "../../runtime/durable-file.ts";
+import { writeDurably } from "../../runtime/node-files.ts";
 import type { KernelLog } from "./kernel-log.ts";
 import { concernsGpu, type Xid, xidIn } from "./nvidia-smi-parser/xid.ts";
 

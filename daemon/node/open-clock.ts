@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { z } from "zod";
-import { writeDurably } from "../../runtime/durable-file.ts";
+import { writeDurably } from "../../runtime/node-files.ts";
 import { every } from "../../runtime/periodic.ts";
 import { bootClockMs, readBootId } from "../executor/boot-clock.ts";
 import { readIfThere } from "../../runtime/read-if-there.ts";

@@ -1,6 +1,6 @@
 import { chmod, mkdir, open, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import { syncToDisk } from "../../runtime/durable-file.ts";
+import { syncToDisk } from "../../runtime/node-files.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
 
 /**

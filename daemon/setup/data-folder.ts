@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
-import { writeDurably, writeDurablySync } from "../../runtime/durable-file.ts";
+import { writeDurably, writeDurablySync } from "../../runtime/node-files.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, unlinkSync, chmodSync } from "node:fs";
 import { mkdir, readFile, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { writeDurably } from "../../../runtime/durable-file.ts";
+import { writeDurably } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { parentPath, pathOnDisk } from "../../../transfer/manifest.ts";

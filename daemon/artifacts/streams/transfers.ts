@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFilesRequest.ts";
-import { writeDurably } from "../../../runtime/durable-file.ts";
+import { writeDurably } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { syncToDisk } from "../../../runtime/durable-file.ts";
+import { syncToDisk } from "../../../runtime/node-files.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { takeBuffer } from "../../../transfer/buffers.ts";
 import { digestBlock, hasDigest, isBlockDigest } from "../../../transfer/digest.ts";

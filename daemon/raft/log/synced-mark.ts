@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncToDisk } from "../../../runtime/durable-file.ts";
+import { syncToDisk } from "../../../runtime/node-files.ts";
 import { crc32c } from "./crc32c.ts";
 import type { MarkBytes } from "./log-device.ts";
 import { FullDiskRetry } from "./full-disk-retry.ts";

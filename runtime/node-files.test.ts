@@ -1,0 +1,46 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import {
+  readDisposable,
+  readDurable,
+  writeDisposable,
+  writeDurably,
+  writeDurablySync,
+} from "./node-files.ts";
+
+it.each([writeDurably, writeDurablySync, writeDisposable])(
+  "replaces a file by a private one, and leaves no draft (%#)",
+  async (write) => {
+    const folder = makeFolder();
+    const path = join(folder, "state");
+    writeFileSync(path, "the old content");
+    await Promise.resolve(write(path, "new"));
+    expect(readFileSync(path, "utf8")).toBe("new");
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+    expect(readdirSync(folder)).toEqual(["state"]);
+  },
+);
+
+it.each(["", '{"term":', "\0\0\0\0"])(
+  "ignores the torn text %j if it is disposable, and names it if it is durable",
+  (text) => {
+    const path = join(makeFolder(), "state");
+    writeFileSync(path, text);
+    expect(readDisposable(path, JSON.parse)).toBeUndefined();
+    expect(() => readDurable(path, JSON.parse, "Join again")).toThrow(
+      new RegExp(`^${path} is damaged.*Join again$`),
+    );
+  },
+);
+
+it("does not take a failed read for an absent file", () => {
+  expect(() => readDisposable(makeFolder(), String)).toThrow("EISDIR");
+});
+
+function makeFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "gpumesh-files-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
