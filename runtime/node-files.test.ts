@@ -3,14 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import {
+  appendLines,
   readDisposable,
   readDurable,
   writeDisposable,
   writeDurably,
+  writeDurablyInline,
   writeDurablySync,
 } from "./node-files.ts";
 
-it.each([writeDurably, writeDurablySync, writeDisposable])(
+it.each([writeDurably, writeDurablyInline, writeDurablySync, writeDisposable])(
   "replaces a file by a private one, and leaves no draft (%#)",
   async (write) => {
     const folder = makeFolder();
@@ -34,6 +36,12 @@ it.each(["", '{"term":', "\0\0\0\0"])(
     );
   },
 );
+
+it("keeps new lines apart from a torn one", async () => {
+  const path = join(makeFolder(), "events");
+  for (const text of ["one\n", "tw", "three\n"]) await appendLines(path, text);
+  expect(readFileSync(path, "utf8")).toBe("one\ntw\nthree\n");
+});
 
 it("does not take a failed read for an absent file", () => {
   expect(() => readDisposable(makeFolder(), String)).toThrow("EISDIR");

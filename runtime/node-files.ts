@@ -4,9 +4,10 @@
  * - A disposable file is never synced. A power cut can leave it absent, empty, cut short or full of zeros, so its reader
  *   rebuilds or ignores it. Its absence proves nothing: it must never free a GPU, or delete a user's file.
  */
-import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
+import { chmodSync, closeSync, fsync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
 import { open, rename, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
+import { promisify } from "node:util";
 import { errorMessage } from "./errors.ts";
 import { readIfThere } from "./read-if-there.ts";
 
@@ -30,6 +31,16 @@ export async function writeDurably(path: string, data: string | Uint8Array, mode
   await writeFile(`${path}.tmp`, data, { mode, flush: true });
   await rename(`${path}.tmp`, path);
   await syncToDisk(dirname(path));
+}
+
+/**
+ * `writeDurably` for a small record in the data folder that a job waits for. Only the wait for the disk leaves the event
+ * loop: for the other calls, the way to another thread and back takes longer than the call.
+ */
+export async function writeDurablyInline(path: string, text: string): Promise<void> {
+  await syncAfter(openSync(`${path}.tmp`, "w", 0o600), (file) => writeFileSync(file, text));
+  renameSync(`${path}.tmp`, path);
+  await syncAfter(openSync(dirname(path), "r"));
 }
 
 /** The blocking form of `writeDurably`. */
@@ -61,15 +72,34 @@ export function readDurable<Value>(path: string, parse: Parse<Value>, recovery: 
   try {
     return parse(text);
   } catch (error) {
-    throw new DamagedFileError(path, text === "" ? "it is empty" : errorMessage(error), recovery);
+    throw new DamagedFileError(path, describeDamage(text, error), recovery);
   }
 }
 
-/** Replaces a file in one step, so that a reader of this boot sees the old or the new content. */
+/** Replaces a file in one step, so that a reader of this boot sees the old or the new content. Ignores the umask. */
 export function writeDisposable(path: string, data: string | Uint8Array, mode = 0o600): void {
   const draft = `${path}.${process.pid}.next`;
   writeFileSync(draft, data, { mode });
+  if (mode !== 0o600) chmodSync(draft, mode);
   renameSync(draft, path);
+}
+
+/** Makes a disposable file whose existence is all that it says. */
+export function writeMark(path: string): void {
+  writeFileSync(path, "");
+}
+
+/** Adds whole lines to a disposable file. A torn last line is ended first, so that it does not spoil the next one. */
+export async function appendLines(path: string, lines: string): Promise<void> {
+  const file = await open(path, "a+", 0o600);
+  try {
+    const { size } = await file.stat();
+    const lastByte = Buffer.from("\n");
+    if (size > 0) await file.read(lastByte, 0, 1, size - 1);
+    await file.appendFile(lastByte.toString() === "\n" ? lines : `\n${lines}`);
+  } finally {
+    await file.close();
+  }
 }
 
 /** Undefined if the file is absent or cannot be parsed. An error of the disk is thrown. */
@@ -80,5 +110,25 @@ export function readDisposable<Value>(path: string, parse: Parse<Value>): Value 
     return parse(text);
   } catch {
     return undefined;
+  }
+}
+
+/** Parses a record whose final newline shows that it is whole. */
+export function parseLine(text: string): string {
+  if (!text.endsWith("\n") || text.includes("\0")) throw new Error("it is incomplete");
+  return text.slice(0, -1);
+}
+
+function describeDamage(text: string, error: unknown): string {
+  if (text === "") return "it is empty";
+  return text.includes("\0") ? "it contains zero bytes" : errorMessage(error);
+}
+
+async function syncAfter(file: number, write?: (file: number) => void): Promise<void> {
+  try {
+    write?.(file);
+    await promisify(fsync)(file);
+  } finally {
+    closeSync(file);
   }
 }

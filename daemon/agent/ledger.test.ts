@@ -1,10 +1,11 @@
 import { readdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import { DamagedFileError } from "../../runtime/node-files.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { assignedEntry, attemptOf, cleanUp, jobSpec, temporaryFolder } from "./testing/agent.fixture.ts";
 import type { LedgerEntry } from "./ledger.ts";
-import { entryKey, Ledger, LedgerError } from "./ledger.ts";
+import { entryKey, Ledger } from "./ledger.ts";
 
 afterEach(cleanUp);
 
@@ -100,7 +101,7 @@ describe("a ledger", () => {
     const ledger = await Ledger.open(dir, 2);
     expect(ledger.entries().map(({ job }) => job)).toEqual([8, 9]);
     expect(ledger.get("7.1")).toEqual(stopped);
-    expect(() => ledger.get("6.1")).toThrow(LedgerError);
+    expect(() => ledger.get("6.1")).toThrow(DamagedFileError);
   });
 
   it("orders jobs by number when it opens, so that the oldest are put aside first", async () => {
@@ -120,17 +121,17 @@ describe("a ledger", () => {
   });
 
   it.each([
-    ["7.1.json", "", "not a JSON document"],
-    ["7.1.json", '{"kind":"started"}', "cannot be read"],
-    ["7.1.json", '{"kind":"tombstone","job":7,"attemptNumber":1,"fence":null}', "cannot be read"],
-    ["term", "", "cannot be read"],
-    ["term", "12", "cannot be read"],
-    ["term", "-1\n", "cannot be read"],
+    ["7.1.json", "", "it is empty"],
+    ["7.1.json", '{"kind":"started"}', "`rm "],
+    ["7.1.json", '{"kind":"tombstone","job":7,"attemptNumber":1,"fence":null}', "`rm "],
+    ["term", "", "`rm "],
+    ["term", "12", "`rm "],
+    ["term", "-1\n", "`rm "],
   ])("does not open on a damaged %s that reads %j", async (name, content, why) => {
     const dir = temporaryFolder();
     await writeFile(join(dir, name), content);
     const opening = Ledger.open(dir);
-    await expect(opening).rejects.toThrow(LedgerError);
+    await expect(opening).rejects.toThrow(DamagedFileError);
     await expect(opening).rejects.toThrow(join(dir, name));
     await expect(opening).rejects.toThrow(why);
   });

@@ -1,24 +1,14 @@
-import {
-  closeSync,
-  existsSync,
-  fsync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as pause } from "node:timers/promises";
-import { promisify } from "node:util";
 import { z } from "zod";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { readDurable, writeDurablyInline } from "../../runtime/node-files.ts";
 import type { Attempt, ReportedExit, Fence, JobSpec } from "../../scheduler/model/job/job.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { parseAttempt, parseJobSpec, parsePartReport } from "../../scheduler/model/schemas.ts";
-import { readIfThere } from "../../runtime/read-if-there.ts";
 import { metricReading, type MetricReading } from "../../scheduler/model/metrics/metric.ts";
 
 /**
@@ -62,7 +52,7 @@ export interface Tombstone {
   readonly fence: Fence;
 }
 
-export class LedgerError extends Error {
+class LedgerError extends Error {
   override readonly name = "LedgerError";
 }
 
@@ -93,27 +83,29 @@ export class Ledger {
     this.#entriesMax = entriesMax;
   }
 
-  /** Reads the ledger in `dir`, and makes it if there is none. Throws LedgerError on a file that does not parse. */
+  /** Reads the ledger in `dir`, and makes it if there is none. Throws DamagedFileError on a file that does not parse. */
   static async open(dir: string, entriesMax = ENTRIES_MAX): Promise<Ledger> {
     const ledger = new Ledger(dir, entriesMax);
     await mkdir(dir, { recursive: true, mode: 0o700 });
     const names = await readdir(dir);
     for (const name of names) if (name.endsWith(".tmp")) await rm(join(dir, name), { force: true });
-    const term = readIfThere(join(dir, "term"));
-    if (term !== undefined) ledger.#highestTerm = parseTerm(term, join(dir, "term"));
+    ledger.#highestTerm = readTerm(join(dir, "term"));
     // In the order of jobs and attempts, because the oldest are put aside first.
     const entries = names.filter((name) => name.endsWith(".json")).toSorted(byNumbers);
     for (const [nth, name] of entries.entries()) {
       // The pause lets the daemon renew the node's lease.
       if (nth % READ_AT_ONCE === 0) await pause();
-      const text = readFileSync(join(dir, name), "utf8");
-      if (nth < entries.length - entriesMax && IS_OVER.test(text)) ledger.#putAside(name);
-      else ledger.#remember(parseEntry(text, join(dir, name)));
+      const isOld = nth < entries.length - entriesMax;
+      const entry = readEntry(join(dir, name), (text) =>
+        isOld && IS_OVER.test(text) ? "over" : parseEntry(text),
+      );
+      if (entry === "over") ledger.#putAside(name);
+      else if (entry !== undefined) ledger.#remember(entry);
     }
     return ledger;
   }
 
-  /** @throws LedgerError if the entry was put aside and does not parse */
+  /** @throws DamagedFileError if the entry was put aside and does not parse */
   get(key: string): LedgerEntry | undefined {
     return this.#entries.get(key) ?? this.#entryAside(key);
   }
@@ -136,7 +128,7 @@ export class Ledger {
 
   /** Writes and syncs the entry, then remembers it. */
   async write(entry: LedgerEntry): Promise<void> {
-    await writeDurably(this.#dir, `${entryKey(entry)}.json`, JSON.stringify(entry));
+    await writeDurablyInline(join(this.#dir, `${entryKey(entry)}.json`), JSON.stringify(entry));
     this.#remember(entry);
     this.#putOldestAside();
   }
@@ -178,7 +170,7 @@ export class Ledger {
   async acceptTerm(term: number): Promise<boolean> {
     if (term < this.#highestTerm) return false;
     if (term > this.#highestTerm) {
-      await writeDurably(this.#dir, "term", `${term}\n`);
+      await writeDurablyInline(join(this.#dir, "term"), `${term}\n`);
       this.#highestTerm = term;
     }
     return true;
@@ -207,9 +199,7 @@ export class Ledger {
   }
 
   #entryAside(key: string): LedgerEntry | undefined {
-    const path = join(this.#dir, ASIDE, `${key}.json`);
-    const text = readIfThere(path);
-    return text === undefined ? undefined : parseEntry(text, path);
+    return readEntry(join(this.#dir, ASIDE, `${key}.json`), parseEntry);
   }
 }
 
@@ -219,30 +209,6 @@ function isOver({ kind }: LedgerEntry): boolean {
 
 /** How the entry of a finished attempt begins. To parse thousands of them would take seconds. */
 const IS_OVER = /^\{"kind":"(?:stopped|tombstone)"/;
-
-/**
- * Replaces a file so that after a crash it has either the old or the new content, never a part. Only the wait for the
- * disk leaves the event loop: for the other calls, the way to another thread and back takes longer than the call.
- */
-async function writeDurably(dir: string, name: string, content: string): Promise<void> {
-  const path = join(dir, name);
-  const temporary = `${path}.tmp`;
-  await synced(temporary, "w", (file) => writeFileSync(file, content));
-  renameSync(temporary, path);
-  await synced(dir, "r", () => undefined);
-}
-
-async function synced(path: string, flags: string, work: (file: number) => void): Promise<void> {
-  const file = openSync(path, flags, 0o600);
-  try {
-    work(file);
-    await fsyncFile(file);
-  } finally {
-    closeSync(file);
-  }
-}
-
-const fsyncFile = promisify(fsync);
 
 const fence = z.object({ epoch: z.int(), index: z.int() });
 const envelope = z.discriminatedUnion("kind", [
@@ -261,37 +227,35 @@ const envelope = z.discriminatedUnion("kind", [
   }),
 ]);
 
-function parseTerm(text: string, path: string): number {
-  if (/^\d+\n$/.test(text)) return Number(text);
-  throw new LedgerError(
-    `the ledger file ${path} cannot be read (it contains ${JSON.stringify(text.slice(0, 100))}). Without it this ` +
-      `node could obey a leader that was replaced. Once no job runs on this node, move the file away and start the daemon again`,
-  );
+function readTerm(path: string): number {
+  const recovery =
+    "Without it this node could obey a leader that was replaced. " +
+    `Once gpumesh status shows a leader, or if this is the only voter, run \`rm ${shellWord(path)}\` and start the daemon again`;
+  return readDurable(path, parseTerm, recovery) ?? 0;
 }
 
-function parseEntry(text: string, path: string): LedgerEntry {
-  const damaged = (why: string): LedgerError =>
-    new LedgerError(
-      `the ledger file ${path} cannot be read (${why}), so the state of that attempt is unknown. ` +
-        `Make sure that none of its processes run, move the file away and start the daemon again`,
-    );
-  let document: unknown;
-  try {
-    document = JSON.parse(text);
-  } catch {
-    throw damaged("not a JSON document");
-  }
-  const parsed = envelope.safeParse(document);
-  if (!parsed.success) throw damaged(parsed.error.issues[0]?.message ?? "unexpected format");
+function parseTerm(text: string): number {
+  if (!/^\d+\n$/.test(text)) throw new Error("it is not a line with a number");
+  return Number(text);
+}
+
+function readEntry<Entry>(path: string, parse: (text: string) => Entry): Entry | undefined {
+  const recovery = `Run \`rm ${shellWord(path)}\` and start the daemon again, which stops that attempt if it still runs`;
+  return readDurable(path, parse, recovery);
+}
+
+function parseEntry(text: string): LedgerEntry {
+  const parsed = envelope.safeParse(JSON.parse(text));
+  if (!parsed.success) throw new Error(parsed.error.issues[0]?.message ?? "unexpected format");
   const entry = parsed.data;
   if (entry.kind === "tombstone") return { ...entry, job: jobId(entry.job) };
   const spec = parseJobSpec(JSON.stringify(entry.spec));
   const attempt = parseAttempt(JSON.stringify(entry.attempt));
   const report = parsePartReport(JSON.stringify({ kind: "stopped", exits: entry.exits }));
-  if (spec.kind === "malformed") throw damaged(spec.reason);
-  if (attempt.kind === "malformed") throw damaged(attempt.reason);
+  if (spec.kind === "malformed") throw new Error(spec.reason);
+  if (attempt.kind === "malformed") throw new Error(attempt.reason);
   if (report.kind === "malformed" || report.value.kind !== "stopped")
-    throw damaged("unexpected format of the exit records");
+    throw new Error("unexpected format of the exit records");
   return {
     kind: entry.kind,
     job: jobId(entry.job),

@@ -5,7 +5,6 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { errorMessage } from "../../runtime/errors.ts";
 import { defined } from "../../scheduler/model/defined.ts";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
-import { readIfThere } from "../../runtime/read-if-there.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import {
@@ -274,7 +273,7 @@ export function wholeNumber(text: string): number {
 }
 
 /** A new node's daemon finds this out before it is ready. */
-export function warnIfUnreachable({ unreachableFile }: DataFolder): void {
-  const why = readIfThere(unreachableFile);
+export function warnIfUnreachable(folder: DataFolder): void {
+  const why = folder.readWhyUnreachable();
   if (why) process.stderr.write(`Warning: this node has joined, but ${why}\n`);
 }

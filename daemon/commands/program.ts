@@ -2,6 +2,7 @@ import { flushCompileCache } from "node:module";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
+import { DamagedFileError } from "../../runtime/node-files.ts";
 import { createLogger, summariseRepeats } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
@@ -255,7 +256,7 @@ if (process.argv[2] === "service")
 program.parseAsync().catch((error: unknown) => {
   // The message of a system error, such as EACCES, already names the operation and the file.
   const fromSystem = error instanceof Error && "syscall" in error;
-  const told = [SetupError, ChannelError, LogError].some((kind) => error instanceof kind);
+  const told = [SetupError, ChannelError, LogError, DamagedFileError].some((kind) => error instanceof kind);
   const expected = error instanceof Error && (told || fromSystem || isRefusal(error));
   process.stderr.write(
     `${NAME.split(" ", 1)[0]}: ${expected ? error.message : String(error instanceof Error ? error.stack : error)}\n`,

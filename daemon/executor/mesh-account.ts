@@ -1,7 +1,8 @@
 /** Gives an account of the mesh a home and a name on this node, and leaves the node's user database as it is. */
 import { existsSync, readFileSync } from "node:fs";
-import { chmod, copyFile, lchown, mkdir, rename } from "node:fs/promises";
+import { chmod, lchown, mkdir, rename } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import { findPasswdEntry } from "../../runtime/passwd.ts";
 import { addAccount, findGroupNames, findGroups } from "./accounts.ts";
 import type { FolderMount } from "./containers/folder-mount.ts";
@@ -39,7 +40,7 @@ export async function prepareAccount(folder: string, user: User): Promise<void> 
 /** Copies the node's user database to `folder`, and adds the account there. */
 export async function copyUserDatabase(folder: string, user: User): Promise<void> {
   for (const path of ["/etc", NSCD_FOLDER]) await mkdir(join(folder, path), { recursive: true });
-  for (const path of DATABASES) await copyFile(path, join(folder, path));
+  for (const path of DATABASES) writeDisposable(join(folder, path), readFileSync(path), 0o644);
   await addAccount(folder, user, await findGroups(user));
 }
 

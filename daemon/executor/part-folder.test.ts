@@ -28,8 +28,8 @@ describe("a command's records", () => {
     reason: "cannot enter /a\nb c",
   };
 
-  it("read as they were written", async () => {
-    await folder.recordExit(exit);
+  it("read as they were written", () => {
+    folder.recordExit(exit);
     expect(folder.exit()).toEqual(exit);
     writeFileSync(join(folder.path, "started"), "boot-1 10 11 20 21 1234\n");
     expect(folder.started()).toEqual({
@@ -39,10 +39,10 @@ describe("a command's records", () => {
     });
   });
 
-  it("have one exit: the first stands", async () => {
+  it("have one exit: the first stands", () => {
     const exits = [exit, { ...exit, code: 0, signal: null }, { ...exit, code: 1, signal: null }];
     const recorded = [];
-    for (const each of exits) recorded.push(await folder.recordExit(each));
+    for (const each of exits) recorded.push(folder.recordExit(each));
     expect(recorded).toEqual([exit, exit, exit]);
   });
 
@@ -51,9 +51,16 @@ describe("a command's records", () => {
     expect([folder.shim(), folder.started(), folder.exit()]).toEqual([undefined, undefined, undefined]);
   });
 
-  it("are refused if an exit makes no sense", () => {
-    writeFileSync(join(folder.path, "exit"), "nonsense\n");
-    expect(() => folder.exit()).toThrow("nonsense");
+  it.each(["", "\0\0\0", "nonsense\n"])("have no exit if it reads %j, and forbid a second start", (text) => {
+    writeFileSync(join(folder.path, "exit"), text);
+    expect([folder.exit(), folder.isTakenUp]).toEqual([undefined, true]);
+  });
+
+  it("are removed with a torn part, unless that may still run", async () => {
+    await PartFolder.removeTorn(stateDir, ["12.1"]);
+    expect(folder.exists).toBe(true);
+    await PartFolder.removeTorn(stateDir, []);
+    expect(folder.exists).toBe(false);
   });
 
   it("are removed although one is written meanwhile", async () => {

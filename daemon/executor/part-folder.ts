@@ -9,14 +9,15 @@
  *     <stateDir>/parts/<id>/account/           the user database that commands see under an account of the mesh
  *     <stateDir>/parts/<id>/commands/<name>/   one command; shim/shim.sh names its files
  *
- * A record of a shim is one line. A line without its newline is still being written, and reads as absent.
+ * All are disposable: no process outlives a power cut. A record of a shim is one line. A line without its newline is
+ * torn or still being written, and reads as absent.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, statfsSync, writeFileSync } from "node:fs";
-import { link, open, rm } from "node:fs/promises";
+import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { constants } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
+import { parseLine, readDisposable, writeDisposable, writeMark } from "../../runtime/node-files.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
-import { readIfThere } from "../../runtime/read-if-there.ts";
 import {
   checkCommandName,
   ExecutorError,
@@ -61,9 +62,15 @@ export class PartFolder {
     return namesIn(join(stateDir, "parts")).map((id) => new PartFolder(stateDir, id));
   }
 
+  /** Removes the folders without a record, which no executor lists. `held` names the parts that may still run. */
+  static async removeTorn(stateDir: string, held: readonly string[]): Promise<void> {
+    for (const folder of PartFolder.list(stateDir))
+      if (!held.includes(basename(folder.path)) && folder.record() === undefined) await folder.remove();
+  }
+
   /** For a node that ends for good. Its jobs would otherwise wait for the next daemon. */
   static abandonAll(stateDir: string): void {
-    for (const { path } of PartFolder.list(stateDir)) writeFileSync(join(path, "abandoned"), "");
+    for (const { path } of PartFolder.list(stateDir)) writeMark(join(path, "abandoned"));
   }
 
   /** Resolves once the shims have ended their commands, or after a time in which they should have. */
@@ -79,9 +86,9 @@ export class PartFolder {
   create(record: PartRecord): void {
     mkdirSync(join(this.path, "commands"), { recursive: true, mode: 0o700 });
     const entry = tokenEntry(record);
-    writeFileSync(join(this.path, "token"), `${entry}\n${limitMark(entry)}\n`, { mode: 0o600 });
+    writeDisposable(join(this.path, "token"), `${entry}\n${limitMark(entry)}\n`);
     const freeBefore = this.record()?.freeBefore ?? freeAt(this.path);
-    replaceFile(join(this.path, "part.json"), JSON.stringify({ ...record, freeBefore }));
+    writeDisposable(join(this.path, "part.json"), JSON.stringify({ ...record, freeBefore }));
   }
 
   /**
@@ -89,15 +96,12 @@ export class PartFolder {
    * That is no proof that the part is gone. The agent's ledger holds its GPUs until `endPart` finds no process.
    */
   record(): PartRecord | undefined {
-    const text = readIfThere(join(this.path, "part.json"));
-    if (text === undefined) return undefined;
-    try {
-      // Records of earlier versions have no setup.
-      return { setup: {}, ...(JSON.parse(text) as Omit<PartRecord, "setup">) };
-    } catch (error) {
-      if (error instanceof SyntaxError) return undefined;
-      throw error;
-    }
+    // Records of earlier versions have no setup.
+    const parse = (text: string): PartRecord => ({
+      setup: {},
+      ...(JSON.parse(text) as Omit<PartRecord, "setup">),
+    });
+    return readDisposable(join(this.path, "part.json"), parse);
   }
 
   /** Marks the end. Returns the instant at which the rest is killed: of several calls the earliest counts. */
@@ -115,7 +119,7 @@ export class PartFolder {
   }
 
   markGone(): void {
-    writeFileSync(join(this.path, "gone"), "");
+    writeMark(join(this.path, "gone"));
   }
 
   get gone(): boolean {
@@ -155,16 +159,16 @@ export class CommandFolder {
 
   create(settings: string): void {
     mkdirSync(this.path, { recursive: true, mode: 0o700 });
-    replaceFile(join(this.path, "launch"), settings);
+    writeDisposable(join(this.path, "launch"), settings);
   }
 
   get exists(): boolean {
     return existsSync(this.path);
   }
 
-  /** Whether a shim has taken the command up, even if its record is not complete yet. */
+  /** Whether the command must not start again, even if its records are torn or not complete yet. */
   get isTakenUp(): boolean {
-    return existsSync(join(this.path, "shim"));
+    return ["shim", "started", "exit"].some((file) => existsSync(join(this.path, file)));
   }
 
   /** The shim that has taken the command up. */
@@ -190,11 +194,8 @@ export class CommandFolder {
   }
 
   exit(): CommandExit | undefined {
-    const line = this.#line("exit");
-    const match = line === undefined ? undefined : /^(\d+) (\S+) (\d+) (\d+) ?([^]*)$/.exec(line);
-    if (match === undefined) return undefined;
-    if (match === null)
-      throw new Error(`cannot parse the exit record in ${this.path}: ${JSON.stringify(line)}`);
+    const match = /^(\d+) (\S+) (\d+) (\d+) ?([^]*)$/.exec(this.#line("exit") ?? "");
+    if (match === null) return undefined;
     const [, code, endedBy, startedAt, endedAt, reason] = match;
     return {
       code: Number(code),
@@ -207,28 +208,22 @@ export class CommandFolder {
   }
 
   /** Records an exit that no shim will record, unless there is a record already. Returns the recorded exit. */
-  async recordExit(exit: CommandExit): Promise<CommandExit> {
+  recordExit(exit: CommandExit): CommandExit {
     const own = join(this.path, `exit.${process.pid}`);
     const started = Math.floor(exit.startedAtMs / 10);
-    const file = await open(own, "w", 0o600);
+    const ended = Math.floor(exit.endedAtMs / 10);
+    writeDisposable(own, `${exit.code} ${exit.endedBy} ${started} ${ended} ${exit.reason ?? ""}\n`);
     try {
-      const ended = Math.floor(exit.endedAtMs / 10);
-      await file.writeFile(`${exit.code} ${exit.endedBy} ${started} ${ended} ${exit.reason ?? ""}\n`);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    try {
-      await link(own, join(this.path, "exit"));
+      linkSync(own, join(this.path, "exit"));
     } catch (error) {
       if (!hasErrorCode(error, "EEXIST")) throw error;
     }
-    await rm(own, { force: true });
+    rmSync(own, { force: true });
     return this.exit() ?? exit;
   }
 
   /** Records a command that cannot run as requested: it ended at once, as under a shell. */
-  recordRefusal(reason: string, atMs: number): Promise<CommandExit> {
+  recordRefusal(reason: string, atMs: number): CommandExit {
     mkdirSync(this.path, { recursive: true, mode: 0o700 });
     const instants = { startedAtMs: atMs, endedAtMs: atMs };
     return this.recordExit({ code: 126, signal: null, endedBy: "itself", reason, ...instants });
@@ -241,18 +236,16 @@ export class CommandFolder {
 
   /** Writes why the command is killed, unless a reason is there. The shim records it with the exit. */
   markUnguarded(): void {
-    const path = join(this.path, "ending");
-    if (!readIfThere(path)) writeFileSync(path, "shim-lost\n");
+    if (this.#line("ending") === undefined) writeDisposable(join(this.path, "ending"), "shim-lost\n");
   }
 
   /** After this no shim executes the command. A shim that has already looked for the mark is in the group by then. */
   markLost(): void {
-    writeFileSync(join(this.path, "lost"), "");
+    writeMark(join(this.path, "lost"));
   }
 
   #line(file: string): string | undefined {
-    const text = readIfThere(join(this.path, file));
-    return text?.endsWith("\n") === true ? text.slice(0, -1) : undefined;
+    return readDisposable(join(this.path, file), parseLine);
   }
 }
 
@@ -267,18 +260,11 @@ export function signalOf(code: number): NodeJS.Signals | null {
   return found === undefined ? null : (found[0] as NodeJS.Signals);
 }
 
-/** Replaces a file in one step, so that a reader sees the old or the new text. Only its owner may read it. */
-export function replaceFile(path: string, text: string): void {
-  const next = `${path}.${process.pid}.next`;
-  writeFileSync(next, text, { mode: 0o600 });
-  renameSync(next, path);
-}
-
 /** Writes an instant for shims to read, unless there is an earlier one. Returns the instant that counts. */
 function bringForward(path: string, atMs: number): number {
   const standingMs = readInstant(path);
   if (standingMs !== undefined && standingMs <= atMs) return standingMs;
-  replaceFile(path, `${Math.floor(atMs / 10)}\n`);
+  writeDisposable(path, `${Math.floor(atMs / 10)}\n`);
   return atMs;
 }
 
@@ -288,9 +274,7 @@ function freeAt(path: string): PartRecord["freeBefore"] {
 }
 
 function readInstant(path: string): number | undefined {
-  const text = readIfThere(path);
-  // Earlier versions marked the end of a part by an empty file.
-  return text === undefined || text === "" ? undefined : Number(text) * 10;
+  return readDisposable(path, (text) => Number(parseLine(text)) * 10);
 }
 
 function namesIn(path: string): readonly string[] {

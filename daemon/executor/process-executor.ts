@@ -1,7 +1,8 @@
-import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { lchown, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import { bootClockMs, readBootId } from "./boot-clock.ts";
 import { makeGroupOutsideService, openCgroups, removeCgroup, shimsCgroup } from "./processes/cgroup.ts";
 import { commandGroup, type CommandGroup } from "./processes/command-group.ts";
@@ -115,10 +116,7 @@ export class ProcessExecutor implements Executor {
     const { id, dir, token } = part;
     const deadlineFile = folder.record()?.deadlineFile ?? join(this.#deadlineFolder, id);
     folder.create({ id, dir, token, deadlineFile, setup });
-    if (setup.hosts !== undefined) {
-      writeFileSync(folder.hostsFile, setup.hosts);
-      chmodSync(folder.hostsFile, 0o644);
-    }
+    if (setup.hosts !== undefined) writeDisposable(folder.hostsFile, setup.hosts, 0o644);
     if (as.kind === "user" && setup.home !== undefined)
       await prepareAccount(folder.accountFolder, { ...as.user, home: setup.home });
     if (setup.view !== undefined && setup.container === undefined) await linkView(setup.view);
@@ -303,7 +301,7 @@ export class ProcessExecutor implements Executor {
 
   async #start(part: PartHandle, command: CommandSpec, folder: CommandFolder): Promise<StartedCommand> {
     const record = this.#openRecord(part);
-    const adopted = folder.shim() !== undefined || folder.exit() !== undefined;
+    const adopted = folder.isTakenUp;
     let spawned: SpawnedShim = { ended: null };
     if (!adopted) {
       const inside = await this.#containers.enter(record);
@@ -312,7 +310,7 @@ export class ProcessExecutor implements Executor {
       if (readDeadline(record.deadlineFile) === undefined) throw noDeadlineAhead(part);
       const as = runAs(record.setup.user);
       if (as.kind === "refused") {
-        const { startedAtMs } = await folder.recordRefusal(as.reason, bootClockMs());
+        const { startedAtMs } = folder.recordRefusal(as.reason, bootClockMs());
         return { name: command.name, startedAtMs, adopted };
       }
       const cgroup = this.#commandCgroup(part, folder);
@@ -340,9 +338,10 @@ export class ProcessExecutor implements Executor {
         spawnShim(this.#shimDir, folder.path, scriptFile),
       );
     }
+    const giveUpAtMs = adopted ? bootClockMs() + SHIM_APPEAR_MS_MAX : Infinity;
     const startedAtMs = await untilFolderShows(
       folder.path,
-      async () => this.#startedAt(part, folder, spawned),
+      async () => this.#startedAt(part, folder, spawned, giveUpAtMs),
       { pollMs: START_LOOK_INTERVAL_MS },
     );
     return { name: command.name, startedAtMs, adopted };
@@ -353,6 +352,7 @@ export class ProcessExecutor implements Executor {
     part: PartHandle,
     folder: CommandFolder,
     spawned: SpawnedShim,
+    giveUpAtMs: number,
   ): Promise<number | undefined> {
     // Read before the state: if the shim had ended by then, there is no change to wait for.
     const ended = spawned.ended;
@@ -372,6 +372,10 @@ export class ProcessExecutor implements Executor {
           )
         ).startedAtMs;
       case "not-started":
+        if (bootClockMs() >= giveUpAtMs) {
+          const reason = "the record of the command's start is incomplete, so the daemon stopped the command";
+          return (await this.#giveUp(part, folder, reason)).startedAtMs;
+        }
         // A shim that finds the command taken up by another one leaves it to that one.
         if (ended === null || folder.isTakenUp) return undefined;
         throw new ExecutorError(

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { writeDurably } from "../../runtime/node-files.ts";
+import { readDisposable, writeDurably } from "../../runtime/node-files.ts";
 import type { KernelLog } from "./kernel-log.ts";
 import { concernsGpu, type Xid, xidIn } from "./nvidia-smi-parser/xid.ts";
 
@@ -45,11 +44,7 @@ export class XidLog {
   }
 }
 
-/** Without a readable file, all errors count. */
+/** Without a whole file, all errors count. */
 function readResets(file: string): Record<string, number> {
-  try {
-    return z.record(z.string(), z.number()).parse(JSON.parse(readFileSync(file, "utf8")));
-  } catch {
-    return {};
-  }
+  return readDisposable(file, (text) => z.record(z.string(), z.number()).parse(JSON.parse(text))) ?? {};
 }

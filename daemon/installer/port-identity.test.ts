@@ -34,5 +34,5 @@ it("makes a new certificate for the same key, in time and for a new address", as
 
 it("says what to do about a damaged key", async () => {
   writeFileSync(join(folder, "port.key"), "");
-  await expect(portIdentity(folder, "10.0.0.4", now)).rejects.toThrow(/port\.key is not a private key/);
+  await expect(portIdentity(folder, "10.0.0.4", now)).rejects.toThrow(/port\.key is damaged.*`rm /);
 });

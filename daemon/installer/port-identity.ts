@@ -6,10 +6,9 @@ import {
   X509Certificate,
 } from "node:crypto";
 import type { KeyObject } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import { ifExists } from "../../runtime/if-exists.ts";
+import { readDisposable, readDurable } from "../../runtime/node-files.ts";
 import { finishReplacement, replaceFiles } from "../security/atomic-files.ts";
 
 /** The key and certificate with which the HTTPS port answers. */
@@ -36,12 +35,11 @@ const RENEW_DAYS = 30;
  */
 export async function portIdentity(folder: string, host: string, now: number): Promise<PortIdentity> {
   await finishReplacement(folder);
-  const kept = await ifExists(readFile(join(folder, KEY_FILE), "utf8"));
-  const key = kept === null ? newKey() : readKey(kept, join(folder, KEY_FILE));
-  const privateKeyPem = kept ?? key.export({ type: "pkcs8", format: "pem" }).toString();
+  const key = readKey(join(folder, KEY_FILE)) ?? newKey();
+  const privateKeyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
   const pin = pinOf(key);
-  const old = await ifExists(readFile(join(folder, CERTIFICATE_FILE), "utf8"));
-  if (old !== null && isGood(old, key, host, now)) return { privateKeyPem, certificatePem: old, pin };
+  const old = readDisposable(join(folder, CERTIFICATE_FILE), String);
+  if (old !== undefined && isGood(old, key, host, now)) return { privateKeyPem, certificatePem: old, pin };
   const certificatePem = await newCertificate(key, host, now);
   await replaceFiles(folder, { [KEY_FILE]: privateKeyPem, [CERTIFICATE_FILE]: certificatePem });
   return { privateKeyPem, certificatePem, pin };
@@ -56,14 +54,9 @@ function newKey(): KeyObject {
   return generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
 }
 
-function readKey(pem: string, path: string): KeyObject {
-  try {
-    return createPrivateKey(pem);
-  } catch {
-    throw new Error(
-      `${path} is not a private key in PEM. Restore it, or remove it: removing it invalidates earlier join commands`,
-    );
-  }
+function readKey(path: string): KeyObject | undefined {
+  const recovery = `Run \`rm '${path}'\` and restart the daemon. Join lines that were printed before then stop working`;
+  return readDurable(path, createPrivateKey, recovery);
 }
 
 function isGood(pem: string, key: KeyObject, host: string, now: number): boolean {

@@ -1,7 +1,9 @@
 import { EventEmitter } from "node:events";
-import { rmSync, statSync, writeFileSync } from "node:fs";
+import { rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
+import { rejoinAdvice } from "../security/rejoin-advice.ts";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
@@ -167,6 +169,7 @@ export class Daemon {
   /** Starts the daemon of this data folder. If that fails, it throws a SetupError and leaves nothing running. */
   static async start(options: RunOptions): Promise<Daemon> {
     const { folder } = options;
+    folder.checkComplete();
     const stored = folder.readConfig();
     if (stored === null)
       throw new SetupError(
@@ -195,6 +198,8 @@ export class Daemon {
       await unlockFolder();
     };
     try {
+      // A daemon that was killed has left it.
+      rmSync(folder.readyFile, { force: true });
       const config = await followAddress(folder, stored);
       const scratch = new Scratch(folder, config);
       for (const path of [folder.path, folder.scratch]) files.dependOn(path);
@@ -202,7 +207,7 @@ export class Daemon {
       const credentials = await readDaemonCredentials(folder.identity);
       if (credentials.kind === "fault") throw new SetupError(credentials.message);
       if (credentials.kind === "absent")
-        throw new SetupError(`${folder.identity} holds no certificate: remove ${folder.path} and join again`);
+        throw new SetupError(`${folder.identity} holds no certificate. ${rejoinAdvice(folder.path)}`);
       await refuseClone(folder, config, credentials.credentials);
       const folderProblem = (): string | null => disk.folderProblem();
       const facts = await OwnFacts.read({
@@ -256,6 +261,10 @@ export class Daemon {
       (await Promise.all(disks.map((disk) => disk.findCulprit().catch(() => null)))).find(Boolean) ?? null;
     const stores = this.#openStorage(execution);
     const agent = await this.#openAgent(execution, stores);
+    await PartFolder.removeTorn(
+      folder.executor,
+      agent.parts().map((part) => part.name),
+    );
     await this.#startShell(agent);
     await this.#raft.start();
     // A voter can do this while all certificates of the mesh have ended.
@@ -281,7 +290,7 @@ export class Daemon {
     }
     await this.#facts.watch(() => agent.factsChanged());
     await this.#openHttpPort(http);
-    writeFileSync(folder.readyFile, `${advertise}\n`);
+    writeDisposable(folder.readyFile, `${advertise}\n`, 0o644);
     log(`serving on ${advertise} as ${name} of mesh ${meshId}`);
   }
 

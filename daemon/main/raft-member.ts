@@ -1,8 +1,9 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
+import { rejoinAdvice } from "../security/rejoin-advice.ts";
 import type { MachineMaker } from "../leader/machines.ts";
 import type { RaftRole } from "../mesh/members/directory.ts";
 import type { MeshClock } from "../mesh/mesh-clock.ts";
-import { LogSuperseded } from "../raft/log/raft-log.ts";
+import { LogError, LogSuperseded } from "../raft/log/raft-log.ts";
 import { bootstrapCommands } from "../setup/bootstrap-commands.ts";
 import { SetupError, type DaemonConfig, type DataFolder } from "../setup/data-folder.ts";
 import type { KeptDirectory } from "../setup/kept-directory.ts";
@@ -105,8 +106,7 @@ export class RaftMember {
     // With an empty log, this voter could vote against entries that it has acknowledged.
     if (role === "voter" && meshBootstrap === null && !existsSync(folder.raft))
       throw new SetupError(
-        `${folder.raft} is missing, and this daemon cannot vote without it. ` +
-          `Restore it, or remove ${folder.path} and join again under another name`,
+        `${folder.raft} is missing, and this daemon cannot vote without it. ${rejoinAdvice(folder.path)}`,
       );
     refuseOtherVersion();
     // In a large mesh most daemons are not raft members and never need this module.
@@ -124,6 +124,9 @@ export class RaftMember {
       clock: this.#options.clock,
       log,
       onFatal: (error) => this.#replicaFailed(error),
+    }).catch((error: unknown) => {
+      const isDamage = error instanceof LogError && error.code === "damaged";
+      throw isDamage ? new SetupError(`${error.message}. ${rejoinAdvice(folder.path)}`) : error;
     });
     const { store } = this.#replica;
     if (meshBootstrap === null) return;

@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rm, statfs, symlink, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, statfs, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import type { BucketReply } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
 import { formatBytes } from "../../runtime/byte-size.ts";
 import { errorMessage } from "../../runtime/errors.ts";
@@ -73,7 +74,7 @@ export class Exporter {
     const folder = await mkdtemp(`${this.#stagingDir}/`);
     for (const [name, own] of Object.entries(CREDENTIALS))
       await symlink(join(this.#identity, own), join(folder, name));
-    await writeFile(join(folder, "context.json"), JSON.stringify({ meshId, addresses: [advertise] }));
+    writeDisposable(join(folder, "context.json"), JSON.stringify({ meshId, addresses: [advertise] }));
     return folder;
   }
 

@@ -1,6 +1,7 @@
-import { accessSync, chmodSync, constants, copyFileSync, mkdirSync, renameSync } from "node:fs";
+import { accessSync, chmodSync, constants, mkdirSync, readFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import { HANG_MODULES_NAME } from "../../scheduler/model/job/hang.ts";
 import type { PartContext } from "../agent/part/part-context.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
@@ -60,13 +61,10 @@ function programsIn(bin: string): Readonly<Record<"rshProgram" | "path" | "pytho
 /** Replaces the file in one step, because a running job may import it now. */
 function installPythonModule(source: URL, modules: string): void {
   const target = join(modules, basename(source.pathname));
-  const next = `${target}.next`;
   mkdirSync(modules, { recursive: true });
   // Python lists the folder.
   chmodSync(modules, 0o755);
-  copyFileSync(source, next);
-  chmodSync(next, 0o644);
-  renameSync(next, target);
+  writeDisposable(target, readFileSync(source), 0o644);
 }
 
 function isWritable(folder: string): boolean {

@@ -1,7 +1,7 @@
-import { rm, writeFile } from "node:fs/promises";
+import { rm } from "node:fs/promises";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import type { DialRequest__Output } from "../../proto/gen/gpumesh/v1/DialRequest.ts";
 import { FIRST_SITE } from "../../scheduler/model/node/node.ts";
-import { readIfThere } from "../../runtime/read-if-there.ts";
 import { askToDial, dial } from "../mesh/dial.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { DialReply } from "../../proto/gen/gpumesh/v1/DialReply.ts";
@@ -27,7 +27,7 @@ export interface Links {
 interface LinkWatchOptions {
   readonly self: string;
   readonly address: string;
-  readonly folder: Pick<DataFolder, "unreachableFile">;
+  readonly folder: Pick<DataFolder, "unreachableFile" | "readWhyUnreachable">;
   readonly directory: Directory;
   readonly peers: Peers;
   readonly onChange: (links: Links) => void;
@@ -47,7 +47,7 @@ export class LinkWatch {
 
   constructor(options: LinkWatchOptions) {
     this.#options = options;
-    this.#whyUnreachable = readIfThere(options.folder.unreachableFile) || null;
+    this.#whyUnreachable = options.folder.readWhyUnreachable();
   }
 
   /** For a new node, this resolves after the first check, so that the mesh never counts on one that it cannot reach. */
@@ -103,11 +103,12 @@ export class LinkWatch {
     this.#whyUnreachable = isReached
       ? null
       : (this.#whyUnreachable ?? describeUnreachable(failures[0] ?? ""));
-    const saved =
-      this.#whyUnreachable === null
-        ? rm(folder.unreachableFile, { force: true })
-        : writeFile(folder.unreachableFile, this.#whyUnreachable);
-    await saved.catch(() => undefined);
+    try {
+      if (this.#whyUnreachable === null) await rm(folder.unreachableFile, { force: true });
+      else writeDisposable(folder.unreachableFile, `${this.#whyUnreachable}\n`);
+    } catch {
+      // The disk may be full. The next daemon then finds it out again.
+    }
   }
 
   async #measure(): Promise<void> {

@@ -1,9 +1,8 @@
 import { join } from "node:path";
 import { z } from "zod";
-import { writeDurably } from "../../runtime/node-files.ts";
+import { readDisposable, writeDurably } from "../../runtime/node-files.ts";
 import { every } from "../../runtime/periodic.ts";
 import { bootClockMs, readBootId } from "../executor/boot-clock.ts";
-import { readIfThere } from "../../runtime/read-if-there.ts";
 import { CLOCKS_AGREE_MS, MeshClock, type ClockSample } from "../mesh/mesh-clock.ts";
 
 const SAVE_EVERY_MS = 60_000;
@@ -21,7 +20,7 @@ export function openClock(dataFolder: string, signal: AbortSignal): MeshClock {
   const path = join(dataFolder, "clock.json");
   const clock = new MeshClock(
     { bootId: readBootId(), bootMs: bootClockMs, wallMs: () => Date.now() },
-    readSample(path),
+    readDisposable(path, (text) => clockSample.parse(JSON.parse(text))) ?? null,
   );
   let saved: ClockSample | undefined;
   const save = async (): Promise<void> => {
@@ -36,13 +35,4 @@ export function openClock(dataFolder: string, signal: AbortSignal): MeshClock {
   // The disk may be full. The next daemon then has an older sample.
   every(1_000, save, { signal, onError: () => undefined });
   return clock;
-}
-
-function readSample(path: string): ClockSample | null {
-  try {
-    return clockSample.nullable().parse(JSON.parse(readIfThere(path) ?? "null"));
-  } catch (error) {
-    if (error instanceof SyntaxError || error instanceof z.ZodError) return null;
-    throw error;
-  }
 }

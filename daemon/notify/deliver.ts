@@ -1,6 +1,7 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { httpRequest } from "../../runtime/http-request.ts";
 import { proxyVariables } from "../../runtime/proxy-variables.ts";
@@ -41,7 +42,7 @@ async function run(commandLine: string, input: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "gpumesh-tell-"));
   try {
     const file = join(folder, "message");
-    await writeFile(file, input, { mode: 0o600 });
+    writeDisposable(file, input);
     const env = { PATH: adminPath, HOME: process.env["HOME"] ?? "/", LANG: "C.UTF-8", ...proxyVariables() };
     const script = 'exec <"$1"; eval "$0"';
     const end = await runCommand("/bin/sh", ["-c", script, commandLine, file], {

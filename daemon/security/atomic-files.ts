@@ -1,6 +1,6 @@
-import { chmod, mkdir, open, readdir, rename, rm, rmdir } from "node:fs/promises";
+import { chmod, mkdir, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import { syncToDisk } from "../../runtime/node-files.ts";
+import { syncToDisk, writeDurably } from "../../runtime/node-files.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
 
 /**
@@ -24,8 +24,7 @@ export async function replaceFiles(folder: string, files: Readonly<Record<string
   const draft = join(folder, DRAFT_FOLDER);
   await rm(draft, { recursive: true, force: true });
   await mkdir(draft, { mode: 0o700 });
-  for (const [name, text] of Object.entries(files)) await writeSynced(join(draft, name), text);
-  await syncToDisk(draft);
+  for (const [name, text] of Object.entries(files)) await writeDurably(join(draft, name), text);
   await rename(draft, join(folder, DECIDED_FOLDER));
   await syncToDisk(folder);
   await finishReplacement(folder);
@@ -42,14 +41,4 @@ export async function finishReplacement(folder: string): Promise<void> {
   await syncToDisk(folder);
   await ifExists(rmdir(decided));
   await syncToDisk(folder);
-}
-
-async function writeSynced(path: string, text: string): Promise<void> {
-  const file = await open(path, "wx", 0o600);
-  try {
-    await file.writeFile(text, "utf8");
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }

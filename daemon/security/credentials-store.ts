@@ -1,7 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { z } from "zod";
+import { rejoinAdvice } from "./rejoin-advice.ts";
 import { certificatesIn, leadsTo } from "../../runtime/certificate-chain.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
 import { finishReplacement, replaceFiles } from "./atomic-files.ts";
@@ -93,28 +94,25 @@ export async function readClientContext(folder: string): Promise<ClientContextRe
   if (found.kind !== "found") return found;
   const path = join(folder, CONTEXT_FILE);
   const text = await ifExists(readFile(path, "utf8"));
-  if (text === null) return storeFault(path, "it is missing", ADVICE.client);
+  if (text === null) return storeFault(path, "it is missing", CLIENT_ADVICE);
   const parsed = contextSchema.safeParse(parseJson(text));
   if (!parsed.success) {
     const issue = parsed.error.issues[0];
     const where = issue?.path.join(".") || "its JSON";
-    return storeFault(path, `${where}: ${issue?.message ?? "does not fit"}`, ADVICE.client);
+    return storeFault(path, `${where}: ${issue?.message ?? "does not fit"}`, CLIENT_ADVICE);
   }
   if (parsed.data.meshId !== found.identity.meshId) {
     return storeFault(
       path,
       `it is for mesh ${parsed.data.meshId}, but client.pem is for ${found.identity.meshId}`,
-      ADVICE.client,
+      CLIENT_ADVICE,
     );
   }
   const { credentials, identity, notAfter } = found;
   return { kind: "found", context: { credentials, ...parsed.data }, identity, notAfter };
 }
 
-const ADVICE: Readonly<Record<Role, string>> = {
-  daemon: "restore it from a backup, or empty the folder and join the mesh again with a new token",
-  client: "get new credentials from a node of the mesh",
-};
+const CLIENT_ADVICE = "get new credentials from a node of the mesh";
 
 function credentialFiles(role: Role, credentials: Credentials): Record<string, string> {
   return {
@@ -126,6 +124,10 @@ function credentialFiles(role: Role, credentials: Credentials): Record<string, s
 
 async function readCredentials(folder: string, role: Role): Promise<DaemonCredentialsResult> {
   await finishReplacement(folder);
+  const advice =
+    role === "client"
+      ? CLIENT_ADVICE
+      : `restore it, or join the mesh again. ${rejoinAdvice(dirname(folder))}`;
   const authorityPath = join(folder, AUTHORITY_FILE);
   const certificatePath = join(folder, `${role}.pem`);
   const keyPath = join(folder, `${role}.key`);
@@ -135,16 +137,16 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
     ifExists(readFile(keyPath, "utf8")),
   ]);
   if (authorityPem === null && certificatePem === null && privateKeyPem === null) return { kind: "absent" };
-  if (authorityPem === null) return storeFault(authorityPath, "it is missing", ADVICE[role]);
-  if (certificatePem === null) return storeFault(certificatePath, "it is missing", ADVICE[role]);
-  if (privateKeyPem === null) return storeFault(keyPath, "it is missing", ADVICE[role]);
+  if (authorityPem === null) return storeFault(authorityPath, "it is missing", advice);
+  if (certificatePem === null) return storeFault(certificatePath, "it is missing", advice);
+  if (privateKeyPem === null) return storeFault(keyPath, "it is missing", advice);
 
   const authority = parseOrNull(() => new X509Certificate(authorityPem));
-  if (authority === null) return storeFault(authorityPath, "it is not a certificate in PEM", ADVICE[role]);
+  if (authority === null) return storeFault(authorityPath, "it is not a certificate in PEM", advice);
   const leaf = parseOrNull(() => new X509Certificate(certificatePem));
-  if (leaf === null) return storeFault(certificatePath, "it is not a certificate in PEM", ADVICE[role]);
+  if (leaf === null) return storeFault(certificatePath, "it is not a certificate in PEM", advice);
   const key = parseOrNull(() => createPrivateKey(privateKeyPem));
-  if (key === null) return storeFault(keyPath, "it is not a private key in PEM", ADVICE[role]);
+  if (key === null) return storeFault(keyPath, "it is not a private key in PEM", advice);
 
   const mode = (await stat(keyPath)).mode & 0o777;
   if ((mode & 0o077) !== 0) {
@@ -155,13 +157,13 @@ async function readCredentials(folder: string, role: Role): Promise<DaemonCreden
     );
   }
   if (!leaf.checkPrivateKey(key))
-    return storeFault(keyPath, `it is not the key of ${certificatePath}`, ADVICE[role]);
+    return storeFault(keyPath, `it is not the key of ${certificatePath}`, advice);
   if (parseOrNull(() => leadsTo(certificatePem, certificatesIn(authorityPem))) !== true) {
-    return storeFault(certificatePath, `it is not signed by the CA in ${authorityPath}`, ADVICE[role]);
+    return storeFault(certificatePath, `it is not signed by the CA in ${authorityPath}`, advice);
   }
   const identity = identityOf(leaf);
   if (identity?.role !== role)
-    return storeFault(certificatePath, `it is not the certificate of a ${role}`, ADVICE[role]);
+    return storeFault(certificatePath, `it is not the certificate of a ${role}`, advice);
   const credentials = { authorityPem, certificatePem, privateKeyPem };
   return { kind: "found", credentials, identity, notAfter: leaf.validToDate };
 }

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { DamagedFileError } from "../../runtime/node-files.ts";
 import { Directory, type Member } from "../mesh/members/directory.ts";
 import type { DaemonConfig } from "./data-folder.ts";
 import { checkConfig, DataFolder, SetupError } from "./data-folder.ts";
@@ -70,7 +71,7 @@ describe("a data folder", () => {
   });
 
   const damaged: readonly [string, string, string][] = [
-    ["daemon.json", "", "JSON"],
+    ["daemon.json", "", "empty"],
     ["daemon.json", "{", "JSON"],
     ["daemon.json", JSON.stringify({ ...config, advertise: "nowhere" }), "advertise"],
     ["directory.json", JSON.stringify({ meshId: "m1", members: [{ name: "x" }] }), "members.0"],
@@ -81,7 +82,7 @@ describe("a data folder", () => {
       await folder.create();
       writeFileSync(join(folder.path, file), text);
       const read = (): unknown => [folder.readConfig(), folder.readDirectory(), folder.readBootstrap()];
-      expect(read).toThrow(SetupError);
+      expect(read).toThrow(DamagedFileError);
       expect(read).toThrow(join(folder.path, file));
       expect(read).toThrow(said);
       expect(read).toThrow(/^[^\n]*join again[^\n]*$/);

@@ -1,9 +1,17 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
-import { writeDurably, writeDurablySync } from "../../runtime/node-files.ts";
-import { hasErrorCode } from "../../runtime/errors.ts";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { rejoinAdvice } from "../security/rejoin-advice.ts";
+import {
+  DamagedFileError,
+  parseLine,
+  readDisposable,
+  readDurable,
+  writeDurably,
+  writeDurablySync,
+} from "../../runtime/node-files.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";
 import { USER_ROLES } from "../../scheduler/model/users/user.ts";
@@ -240,6 +248,10 @@ export class DataFolder {
     return join(this.path, "unreachable");
   }
 
+  readWhyUnreachable(): string | null {
+    return readDisposable(this.unreachableFile, parseLine) ?? null;
+  }
+
   get identity(): string {
     return join(this.path, "identity");
   }
@@ -311,7 +323,19 @@ export class DataFolder {
 
   /** Null if the folder was never set up. */
   readConfig(): DaemonConfig | null {
-    return this.#read("daemon.json", configSchema);
+    return this.#read(
+      "daemon.json",
+      configSchema,
+      `If you have edited it, correct it. ${rejoinAdvice(this.path)}`,
+    );
+  }
+
+  /** Throws a DamagedFileError if a daemon has run in this folder, and a record that it needs is gone. */
+  checkComplete(): void {
+    if (!existsSync(join(this.path, "ledger"))) return;
+    const needed = ["daemon.json", "directory.json"].map((name) => join(this.path, name));
+    const missing = needed.find((path) => !existsSync(path));
+    if (missing !== undefined) throw new DamagedFileError(missing, "it is missing", rejoinAdvice(this.path));
   }
 
   async writeBootstrap(meshBootstrap: Bootstrap): Promise<void> {
@@ -336,7 +360,7 @@ export class DataFolder {
 
   /** Null if no join has begun in this folder. */
   readJoinAttempt(): JoinAttempt | null {
-    return this.#read("join-attempt.json", joinAttemptSchema);
+    return this.#read("join-attempt.json", joinAttemptSchema, this.#removalAdvice("join-attempt.json"));
   }
 
   async writeDirectory(directory: Directory): Promise<void> {
@@ -357,7 +381,7 @@ export class DataFolder {
 
   /** The boot id of this machine when a leader last accepted the daemon; null if none has yet. */
   readWelcomedBoot(): string | null {
-    return this.#read("welcomed.json", welcomedSchema)?.bootId ?? null;
+    return this.#read("welcomed.json", welcomedSchema, this.#removalAdvice("welcomed.json"))?.bootId ?? null;
   }
 
   writeWelcomedBoot(bootId: string): void {
@@ -366,7 +390,8 @@ export class DataFolder {
 
   /** Null if they were always in this folder. */
   readScratch(): ScratchState | null {
-    return this.#read("scratch.json", scratchSchema);
+    const recovery = `Check that the scratch disk is mounted. ${this.#removalAdvice("scratch.json")}`;
+    return this.#read("scratch.json", scratchSchema, recovery);
   }
 
   writeScratch(state: ScratchState): void {
@@ -382,26 +407,20 @@ export class DataFolder {
     await writeDurably(join(this.path, name), `${JSON.stringify(document, null, 2)}\n`);
   }
 
-  #read<T>(name: string, schema: z.ZodType<T>): T | null {
-    const path = join(this.path, name);
-    let text: string;
-    try {
-      text = readFileSync(path, "utf8");
-    } catch (error) {
-      if (hasErrorCode(error, "ENOENT")) return null;
-      throw new SetupError(`${path} cannot be read: ${String(error)}`);
-    }
-    try {
-      return schema.parse(JSON.parse(text));
-    } catch (error) {
-      const issue = error instanceof z.ZodError ? error.issues[0] : undefined;
-      const field = issue === undefined || issue.path.length === 0 ? "" : `${issue.path.join(".")}: `;
-      const why = `${field}${issue?.message ?? String(error)}`;
-      throw new SetupError(
-        `${path} is damaged: ${why}. Restore it, or remove the data folder and join again under another name`,
-      );
-    }
+  #read<T>(name: string, schema: z.ZodType<T>, recovery = rejoinAdvice(this.path)): T | null {
+    return readDurable(join(this.path, name), (text) => parseDocument(text, schema), recovery) ?? null;
   }
+
+  #removalAdvice(name: string): string {
+    return `Run \`rm ${shellWord(join(this.path, name))}\` and try again`;
+  }
+}
+
+function parseDocument<T>(text: string, schema: z.ZodType<T>): T {
+  const parsed = schema.safeParse(JSON.parse(text));
+  if (parsed.success) return parsed.data;
+  const { path = [], message = "unexpected format" } = parsed.error.issues[0] ?? {};
+  throw new Error(path.length === 0 ? message : `${path.join(".")}: ${message}`);
 }
 
 function kept(directory: Directory): unknown {

@@ -1,16 +1,8 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import { writeDisposable, writeDurablySync } from "../../runtime/node-files.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { DataFolder, SetupError } from "./data-folder.ts";
 import { countFakeGpus, writeFakeGpus } from "./fake-gpus.ts";
@@ -63,7 +55,7 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
   const fakeGpus = chooseFakeGpus(dir, options.fakeGpus);
   const isNew = mkdirSync(dir, { recursive: true }) !== undefined;
   // It holds credentials, and is often inside a checkout.
-  if (isNew || basename(dir) === ".gpumesh-dev") writeFileSync(join(dir, ".gitignore"), "*\n");
+  if (isNew || basename(dir) === ".gpumesh-dev") writeDisposable(join(dir, ".gitignore"), "*\n", 0o644);
   // Daemons of root run jobs of other users. Those must pass this folder to reach their own.
   if (process.getuid?.() === 0) chmodSync(dir, statSync(dir).mode | 0o011);
   const contextDir = join(dir, "context");
@@ -95,7 +87,7 @@ export async function startDevMesh(options: DevMeshOptions): Promise<DevMesh> {
     await complete(folder, machinesOf(dir));
     const pid = await startInBackground(options.program, folder);
     daemons.push({ name, address: settings.advertise, folder: folder.path, pid });
-    writeFileSync(join(dir, "daemons.json"), `${JSON.stringify(daemons, null, 2)}\n`);
+    writeDisposable(join(dir, "daemons.json"), `${JSON.stringify(daemons, null, 2)}\n`);
   }
   writeAllAddresses(contextDir, daemons);
   await untilWelcomed(daemons);
@@ -166,7 +158,7 @@ function writeAllAddresses(contextDir: string, daemons: readonly DevDaemon[]): v
   const path = join(contextDir, "context.json");
   const context = z.looseObject({}).parse(JSON.parse(readFileSync(path, "utf8")));
   const addresses = daemons.map((daemon) => daemon.address);
-  writeFileSync(path, `${JSON.stringify({ ...context, addresses }, null, 2)}\n`, { mode: 0o600 });
+  writeDurablySync(path, `${JSON.stringify({ ...context, addresses }, null, 2)}\n`);
 }
 
 /** The data folders of the machines that the mesh makes for its pools. */

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { writeDurablySync } from "../../runtime/node-files.ts";
 import type { DataFolder } from "./data-folder.ts";
 
 const STAND_IN_FOLDER = "fake-gpus";
@@ -10,8 +11,12 @@ export function writeFakeGpus(folder: DataFolder, count: number): void {
   const dir = standInFolder(folder);
   mkdirSync(dir, { recursive: true });
   const script = readFileSync(new URL("./fake-nvidia-smi.sh", import.meta.url));
-  writeFileSync(join(dir, "nvidia-smi"), script, { mode: 0o755 });
-  writeFileSync(join(dir, "uuids"), Array.from({ length: count }, () => `GPU-${randomUUID()}\n`).join(""));
+  writeDurablySync(join(dir, "nvidia-smi"), script, 0o755);
+  writeDurablySync(
+    join(dir, "uuids"),
+    Array.from({ length: count }, () => `GPU-${randomUUID()}\n`).join(""),
+    0o644,
+  );
 }
 
 export function countFakeGpus(folder: DataFolder): number {

@@ -62,10 +62,16 @@ describe("the lock of a data folder", () => {
       writeFileSync(folder.lockFile, text);
       expect(daemonOf(folder)).toBeNull();
       await lockDataFolder(folder);
-      expect(readFileSync(folder.lockFile, "utf8")).toMatch(new RegExp(`^${process.pid} [1-9]\\d*\\n$`));
+      expect(readFileSync(folder.lockFile, "utf8")).toMatch(new RegExp(`^${process.pid} [1-9]\\d* \\S+\\n$`));
       expect(readdirSync(folder.path)).toEqual(["lock"]);
     });
   }
+
+  it("is ignored if it is from another boot, where a process had the same pid and start time", async () => {
+    await lockDataFolder(folder);
+    writeFileSync(folder.lockFile, readFileSync(folder.lockFile, "utf8").replace(/\S+\n/, "another-boot\n"));
+    expect(daemonOf(folder)).toBeNull();
+  });
 
   it("is ignored if its process was killed and is not reaped yet", async () => {
     // The shell replaces itself with a program that never reaps the child.

@@ -1,5 +1,6 @@
-import { linkSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
+import { parseLine, readDisposable, writeDisposable } from "../../runtime/node-files.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import { readIfThere } from "../../runtime/read-if-there.ts";
 import type { DataFolder } from "./data-folder.ts";
@@ -15,7 +16,7 @@ export async function lockDataFolder(folder: DataFolder): Promise<() => Promise<
   mkdirSync(folder.path, { recursive: true, mode: 0o700 });
   const { lockFile } = folder;
   const own = `${lockFile}.${process.pid}`;
-  writeFileSync(own, `${process.pid} ${startTimeOf(process.pid) ?? 0}\n`, { mode: 0o600 });
+  writeDisposable(own, `${process.pid} ${startTimeOf(process.pid) ?? 0} ${readBootId()}\n`);
   try {
     for (let attempt = 0; attempt < LOCK_TRIES_MAX; attempt += 1) {
       if (linked(own, lockFile)) return async () => rm(lockFile, { force: true });
@@ -77,8 +78,15 @@ function removeStale(lockFile: string): void {
 
 /** The pid in the lock file if that process still runs, or null. */
 function holderOf(path: string): number | null {
-  const [pid = 0, startTime = 0] = (readIfThere(path) ?? "").trim().split(" ").map(Number);
-  return pid > 0 && startTimeOf(pid) === startTime ? pid : null;
+  // Locks of earlier versions name no boot.
+  const [pid, startTime, bootId = readBootId()] = readDisposable(path, parseLine)?.split(" ") ?? [];
+  const isRunning =
+    Number(pid) > 0 && bootId === readBootId() && startTimeOf(Number(pid)) === Number(startTime);
+  return isRunning ? Number(pid) : null;
+}
+
+function readBootId(): string {
+  return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 }
 
 /**

@@ -1,7 +1,8 @@
 import { createReadStream } from "node:fs";
-import { appendFile, rename, stat } from "node:fs/promises";
+import { rename, stat } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { appendLines } from "../../runtime/node-files.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 
 const WRITE_DELAY_MS = 100;
@@ -52,7 +53,7 @@ export class LineFile<Note extends object> {
 
   async #write(text: string): Promise<void> {
     try {
-      await appendFile(this.#path, text, { mode: 0o600 });
+      await appendLines(this.#path, text);
       if ((await stat(this.#path)).size > this.#bytesMax) await rename(this.#path, `${this.#path}.old`);
       this.#failed = false;
     } catch (error) {
@@ -70,7 +71,7 @@ async function* linesOf(path: string): AsyncGenerator<string> {
   }
 }
 
-/** Null for the last line of a daemon that was killed, which may be half. */
+/** Null for a line that a kill or a power cut has torn. */
 function parsed(line: string): unknown {
   try {
     return JSON.parse(line);

@@ -1,5 +1,6 @@
-import { chmod, copyFile, mkdir, rename, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { writeDisposable } from "../../runtime/node-files.ts";
 import type { Agent } from "../../daemon/agent/agent.ts";
 import { controlOwnJob } from "../../daemon/agent/own-job.ts";
 import type { PartRunner } from "../../daemon/agent/part/part-runner.ts";
@@ -58,13 +59,8 @@ function runsBatchScript({
 async function install(folder: string): Promise<void> {
   await mkdir(join(folder, "bin"), { recursive: true });
   for (const path of [folder, join(folder, "bin")]) await chmod(path, 0o755);
-  const next = join(folder, "next");
-  for (const name of NAMES) {
-    await copyFile(CLIENT, next);
-    await chmod(next, 0o755);
-    await rename(next, join(folder, name));
-  }
-  await writeFile(join(folder, "bell"), "");
+  const client = await readFile(CLIENT);
+  for (const name of NAMES) writeDisposable(join(folder, name), client, 0o755);
   // Jobs may run as any user. A write to the bell only makes the daemon look for calls.
-  await chmod(join(folder, "bell"), 0o622);
+  writeDisposable(join(folder, "bell"), "", 0o622);
 }

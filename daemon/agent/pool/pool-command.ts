@@ -10,7 +10,7 @@ interface CommandFiles {
   /** Commands with the same lock run one after the other, also those of an earlier daemon. */
   readonly lock: string;
   readonly log: string;
-  /** Keeps the exit code, so that the command runs only once. */
+  /** Keeps the exit code, so that the command runs only once. Without its newline the file is torn, and does not count. */
   readonly exit?: string;
 }
 
@@ -19,7 +19,7 @@ const TIMED_OUT = 124;
 const TAIL_BYTES = 4_096;
 
 /** Arguments: log, exit file, timeout, command line. `timeout` exits with 137 if it needed KILL. */
-const SCRIPT = `[ ! -s "$2" ] || exit "$(<"$2")"
+const SCRIPT = `read -r code <"$2" && exit "$code"
 timeout -k 10 "$3" bash -c "$4" >"$1" 2>&1
 code=$?
 ((code != 137 || SECONDS < $3)) || code=${TIMED_OUT}

@@ -1,6 +1,7 @@
-import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { SetupTask } from "../../../scheduler/model/pool/pool.ts";
 import { runPoolCommand } from "./pool-command.ts";
@@ -20,16 +21,12 @@ export async function setUp(folder: string, bootId: string, task: SetupTask): Pr
   const log = join(folder, "setup.log");
   try {
     await mkdir(folder, { recursive: true });
-    const known = await readFile(done, "utf8").then(
-      (text) => doneSchema.safeParse(JSON.parse(text)).data,
-      () => undefined,
-    );
+    const known = readDisposable(done, (text) => doneSchema.parse(JSON.parse(text)));
     if (known?.bootId === bootId && known.version === version) return null;
     const variables = Object.fromEntries(environment.map(({ name, value }) => [name, value]));
     const failure = await runPoolCommand(task, { lock: join(folder, "lock"), log }, variables);
     if (failure !== null) return `${failure} (its output is in ${log})`;
-    await writeFile(`${done}.tmp`, JSON.stringify({ bootId, version }));
-    await rename(`${done}.tmp`, done);
+    writeDisposable(done, JSON.stringify({ bootId, version }));
     return null;
   } catch (error) {
     return `could not be run: ${errorMessage(error)}`;

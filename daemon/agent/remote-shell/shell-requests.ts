@@ -1,6 +1,7 @@
-import { chmod, copyFile, mkdir, readdir, rename, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { writeDisposable } from "../../../runtime/node-files.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { untilFolderShows } from "../../executor/folder-watch.ts";
 import type { Peers } from "../../mesh/peers.ts";
@@ -57,14 +58,9 @@ export class ShellRequests {
   async start(): Promise<void> {
     const { folder } = this.#options;
     await mkdir(folder, { recursive: true });
-    const next = join(folder, "gpumesh-rsh.next");
-    await copyFile(PROGRAM, next);
-    await chmod(next, 0o755);
-    await rename(next, join(folder, "gpumesh-rsh"));
-    const bell = join(folder, "bell");
-    await writeFile(bell, "");
+    writeDisposable(join(folder, "gpumesh-rsh"), await readFile(PROGRAM), 0o755);
     // Jobs may run as any user. A write to the bell only makes the daemon look for requests.
-    await chmod(bell, 0o622);
+    writeDisposable(join(folder, "bell"), "", 0o622);
     const options = { pollMs: LOOK_INTERVAL_MS, signal: this.#stopped.signal };
     untilFolderShows(folder, () => this.#look(), options).catch(() => undefined);
   }

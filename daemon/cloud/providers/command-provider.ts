@@ -1,6 +1,7 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import { writeDisposable } from "../../../runtime/node-files.ts";
 import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
 import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/pool/provider.ts";
@@ -86,8 +87,8 @@ export class CommandProvider implements Provider {
     const place = await mkdtemp(join(folder, `${task}-`));
     try {
       const [program, input] = [join(place, task), join(place, "request.json")];
-      await writeFile(program, record.programs[task], { mode: 0o700 });
-      await writeFile(input, JSON.stringify(request), { mode: 0o600 });
+      writeDisposable(program, record.programs[task], 0o700);
+      writeDisposable(input, JSON.stringify(request));
       const end = await runCommand("/bin/sh", ["-c", 'exec "$0" <"$1"', program, input], {
         timeoutMs,
         signal,

@@ -1,5 +1,6 @@
-import { mkdir, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
+import { writeMark } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 
@@ -16,7 +17,7 @@ export class PulledImages {
 
   async add(id: string): Promise<void> {
     await mkdir(this.#folder, { recursive: true });
-    await writeFile(join(this.#folder, id), "");
+    writeMark(join(this.#folder, id));
   }
 
   async touch(id: string): Promise<void> {

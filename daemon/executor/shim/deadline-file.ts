@@ -5,9 +5,9 @@
  */
 import { accessSync, constants, lstatSync, mkdirSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
+import { writeDisposable } from "../../../runtime/node-files.ts";
 import { ExecutorError } from "../executor.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";
-import { replaceFile } from "../part-folder.ts";
 import { isGone } from "../processes/processes.ts";
 
 /** TMPFS_MAGIC of statfs(2). */
@@ -53,11 +53,11 @@ export function makeDeadlineFolder(path: string): void {
 export function writeDeadline(path: string, atMs: number): void {
   const text = `${Math.floor(atMs / 10)}\n`;
   try {
-    replaceFile(path, text);
+    writeDisposable(path, text);
   } catch (error) {
     if (!isGone(error)) throw error;
     makeDeadlineFolder(dirname(path));
-    replaceFile(path, text);
+    writeDisposable(path, text);
   }
 }
 

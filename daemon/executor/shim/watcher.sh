@@ -29,12 +29,12 @@ look() {
   for claim in "$state"/parts/*/commands/*/shim; do
     dir=${claim%/shim}
     [ -e "$claim" ] && ! [ -e "$dir/exit" ] || continue
+    # The shim starts nothing, and looks for no watcher, before its claim is whole.
+    read -r claim_boot shim_pid shim_start <"$claim" || continue
+    # The pids of another boot belong to other processes now. The daemon records that exit.
+    [ "$claim_boot" = "$boot_id" ] || continue
     unfinished=0
-    claim_boot=
-    read -r claim_boot shim_pid shim_start <"$claim"
-    # The shim starts nothing before its claim is written.
-    [ -n "$claim_boot" ] || continue
-    if [ "$claim_boot" != "$boot_id" ] || ! is_alive "$shim_pid" "$shim_start"; then
+    if ! is_alive "$shim_pid" "$shim_start"; then
       (end_lost) 9>&-
     elif [ -s "$dir/started" ] && read -r _ guard_pid guard_start _ <"$dir/started"; then
       is_alive "$guard_pid" "$guard_start" || (end_unguarded) 9>&-

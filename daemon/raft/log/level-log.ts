@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdir } from "node:fs/promises";
+import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { EntryId, HardState } from "../core/core.ts";
 import { checkAgainstMark, clearKeys, entriesUpTo, readContents, recordRange } from "./log-contents.ts";
@@ -18,7 +18,7 @@ import {
   withRecord,
 } from "./log-record.ts";
 import type { LogHead } from "./log-record.ts";
-import { openingError, writingError } from "./raft-log.ts";
+import { damage, openingError, writingError } from "./raft-log.ts";
 import { LogIdentity } from "./log-identity.ts";
 import type {
   LogBatch,
@@ -118,8 +118,7 @@ export class LevelLog implements RaftLog {
     options: OpenLogOptions & { readonly device?: LogDevice },
   ): Promise<LevelLog> {
     const { device } = options;
-    // Private, because the state holds the key of the mesh's authority.
-    if (device === undefined) await mkdir(folder, { recursive: true, mode: 0o700 });
+    if (device === undefined) await prepareFolder(folder);
     const retry = new FullDiskRetry(OPENING_MS_MAX);
     const database: LogDatabase = device?.database ?? new FullDiskSafeDatabase(folder, retry);
     await database.open().catch((error: unknown) => {
@@ -347,6 +346,15 @@ export class LevelLog implements RaftLog {
     this.#onFatal(this.#failure);
     return this.#failure;
   }
+}
+
+async function prepareFolder(folder: string): Promise<void> {
+  // Private, because the state holds the key of the mesh's authority.
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const names = await readdir(folder);
+  // LevelDB would make a new database, and delete the tables (DBImpl::Recover).
+  if (!names.includes("CURRENT") && names.some((name) => name.endsWith(".ldb")))
+    throw damage(folder, "its file CURRENT is missing");
 }
 
 function installedBy({ install, applied, compactTo }: LogBatch): StagedGeneration | null {

@@ -148,7 +148,7 @@ export function damage(folder: string, what: string): LogError {
   return new LogError(
     "damaged",
     `the raft log in ${folder} is damaged: ${what}. This daemon has lost votes or entries that it had confirmed, so it ` +
-      "must not vote again: remove it from the mesh, delete the folder, and let it join as a new member. The other " +
+      "must not vote again: let it join as a new member. The other " +
       "daemons hold all the data as long as most voters are healthy",
   );
 }
@@ -164,7 +164,8 @@ export function openingError(folder: string, error: unknown): LogError {
       error,
     );
   }
-  if (code === "LEVEL_CORRUPTION") return damage(folder, errorMessage(cause));
+  const lacksFile = code === "LEVEL_IO_ERROR" && errorMessage(cause).includes("No such file");
+  if (code === "LEVEL_CORRUPTION" || lacksFile) return damage(folder, errorMessage(cause));
   return new LogError(
     "storage",
     `the raft log in ${folder} could not be opened: ${errorMessage(cause)}. Check that the folder can be written and that ` +

@@ -311,9 +311,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "unsynced-tombstone",
     what: "the ledger is not synced",
-    edits: [
-      { file: "daemon/agent/ledger.ts", find: "    await fsyncFile(file);", put: "    void fsyncFile;" },
-    ],
+    edits: [{ file: "runtime/node-files.ts", find: "    await promisify(fsync)(file);", put: "" }],
   },
   {
     bug: "early-release",

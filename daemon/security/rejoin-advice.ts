@@ -1,0 +1,10 @@
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+
+/** The way to recover for a node that has lost its identity or its votes. It deletes none of the node's files. */
+export function rejoinAdvice(dataFolder: string): string {
+  const moveAside = `mv -T --backup=numbered ${shellWord(dataFolder)} ${shellWord(`${dataFolder}.damaged`)}`;
+  return (
+    `To join again, run \`gpumesh node remove NODE --now\` with this node's name, then on this machine \`${moveAside}\` ` +
+    "and the line from `gpumesh join-token`. If it was the only voter, move the folder and restore a backup with gpumesh mesh restore"
+  );
+}
