@@ -3,7 +3,7 @@
 #   sudo sh install.sh init                    prints the line for every further machine
 #   sudo sh install.sh join TOKEN              on a further machine, if it has the archive too
 #   sh install.sh init --ssh hosts.txt         sets up all machines of a list, with your own ssh and without sudo
-#   sudo sh install.sh upgrade                 puts this version in; jobs run on
+#   sudo sh install.sh upgrade                 puts this version in, or repairs it; jobs run on
 #   sudo sh install.sh restore FILE            after the loss of all voters, from gpumesh mesh backup
 #   sudo sh install.sh uninstall [--purge]     --purge also removes the node's data
 #   ./install.sh demo                          three daemons and a training job on this machine
@@ -26,6 +26,10 @@ fail() {
   exit 1
 }
 
+fail_damaged() {
+  fail "${from:-$here} has damaged or missing files. Unpack the archive again and run its install.sh, or use the line of another node"
+}
+
 # Everything is in functions, so that half a script does nothing.
 main() {
   case ${1:-} in
@@ -43,19 +47,41 @@ main() {
   done
   [ "$(id -u)" = 0 ] || fail "only root can do this. Put sudo before sh"
   export NODE_COMPILE_CACHE="$top/cache"
-  if [ "$1" = uninstall ]; then
-    [ -x "$top/current/bin/gpumeshd" ] || fail "gpumesh is not installed here: there is no $top/current"
-    "$top/current/bin/gpumeshd" service "$@"
-    rm -rf "$top"
-    echo "gpumesh is uninstalled."
-    return
-  fi
-  trap clean_up EXIT
-  trap 'exit 1' INT TERM HUP
+  if [ "$1" = uninstall ]; then uninstall "$@"; fi
   put_in_place
   [ -z "$digest" ] || [ "$(digest_of "$top/$version")" = "$digest" ] ||
     fail "the files of $version differ from those that ${from:-the archive} had. Type the same line again"
   "$top/$version/bin/gpumeshd" service "$@"
+}
+
+uninstall() {
+  [ -L "$top/current" ] || [ -e "$top/node.json" ] || fail "gpumesh is not installed here: there is no $top/current"
+  [ -s "$top/node.json" ] ||
+    fail "$top/node.json is empty or missing, so nothing was removed. Repair it first: sudo sh install.sh upgrade"
+  # An emptied program would do nothing, and succeed.
+  if ! is_whole "$top/current"; then
+    put_in_place
+    ln -sfn "$version" "$top/current"
+  fi
+  "$top/current/bin/gpumeshd" service "$@"
+  rm -rf "$top"
+  echo "gpumesh is uninstalled."
+  exit
+}
+
+# Whether the folder $1 has all files of its archive, unchanged. The two that name the version have no checksum.
+is_whole() (
+  cd "$1" &&
+    read -r number _ <build &&
+    grep -F "\"$number\"" lib/package.json &&
+    [ -x bin/node ] && [ -x bin/gpumeshd ] && [ -x bin/gpumesh ] &&
+    [ -s SHA256SUMS ] &&
+    sha256sum -c SHA256SUMS
+) >/dev/null 2>&1
+
+# Syncs all that is in the folder $1. A sync of its whole disk would wait for what jobs have written.
+sync_folder() {
+  find "$1" \( -type f -o -type d \) -print0 | xargs -0 -n 50 -P 16 sync
 }
 
 # The digest of the names and contents of all files in the folder $1.
@@ -67,14 +93,17 @@ digest_of() {
 clean_up() {
   if [ -n "$new" ]; then rm -rf "$new"; fi
   if ! current=$(readlink "$top/current"); then
+    if [ -e "$top/node.json" ]; then return; fi
     rm -rf "$top"
     if [ -n "$old_link" ]; then ln -s "$old_link" "$top"; fi
   fi
   if [ -n "$version" ] && [ "$current" != "$version" ]; then rm -rf "${top:?}/$version"; fi
 }
 
-# Puts the programs into $top/$version.
+# Puts the programs into $top/$version, whole and synced.
 put_in_place() {
+  trap clean_up EXIT
+  trap 'exit 1' INT TERM HUP
   case $(uname -s)-$(uname -m) in
     Linux-x86_64) arch=x64 ;;
     Linux-aarch64) arch=arm64 ;;
@@ -82,7 +111,31 @@ put_in_place() {
   esac
   if [ -z "$from" ]; then find_here; fi
   version=$(echo "$build" | tr ' ' -)
-  if [ -n "$version" ] && [ -e "$top/$version" ]; then return; fi
+  if [ -z "$version" ] || ! is_whole "$top/$version"; then
+    get_copy
+    if [ ! -e "$top/$version" ]; then
+      mv "$new" "$top/$version"
+    elif ! is_whole "$top/$version"; then
+      repair
+    fi
+    rm -rf "$new"
+  fi
+  sync_folder "$top/$version"
+  sync "$top" "${top%/*}"
+}
+
+# Replaces one file at a time, because a daemon and its jobs may be running from the folder.
+repair() {
+  echo "Repairing $top/$version, which has damaged or missing files"
+  sync_folder "$new"
+  (cd "$new" && find . -type d) | while read -r folder; do
+    mkdir -p "$top/$version/$folder"
+    find "$new/$folder" -maxdepth 1 -type f -exec mv -f -t "$top/$version/$folder" {} +
+  done
+}
+
+# Fetches, copies or packs the programs into the folder $new, and sets $version.
+get_copy() {
   # A node that was set up by hand may have its program behind this link.
   if old_link=$(readlink "$top"); then rm "$top"; fi
   mkdir -p "$top"
@@ -100,14 +153,13 @@ put_in_place() {
   else
     pack "$new"
   fi
+  is_whole "$new" || fail_damaged
   said=$("$new/bin/node" --version 2>&1) ||
     fail "this system cannot run Node 24, which needs glibc 2.28 or newer (Debian 10, Ubuntu 20.04, RHEL 8): $said"
   read -r build <"$new/build"
   version=$(echo "$build" | tr ' ' -)
   chown -R 0:0 "$new"
   chmod 755 "$new"
-  if [ -e "$top/$version" ]; then rm -rf "$new"; else mv "$new" "$top/$version"; fi
-  new=''
 }
 
 fetch() {
@@ -121,7 +173,7 @@ fetch() {
 # The folder of this script, and its build if that is an archive.
 find_here() {
   here=$(cd -- "$(dirname -- "$0")" && pwd -P)
-  if [ -e "$here/build" ]; then read -r build <"$here/build"; fi
+  if [ -e "$here/build" ]; then read -r build <"$here/build" || fail_damaged; fi
 }
 
 # Packs the checkout into the folder $1. Root does this as the user to whom the checkout belongs.
@@ -148,6 +200,7 @@ over_ssh() {
     pack "$new"
     here=$new
   fi
+  is_whole "$here" || fail_damaged
   "$here/bin/gpumeshd" service over-ssh "$@"
   exit
 }

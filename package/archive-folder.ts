@@ -2,7 +2,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Bundle } from "./bundle.ts";
 import { packClient } from "./client-package.ts";
-import { digestOfFolder } from "./digest.ts";
+import { digestOfFolder, writeChecksums } from "./digest.ts";
 import { copyManual } from "./manual.ts";
 import { blake3Package, platformPackage, type Arch } from "./node-package.ts";
 import { noticesOf } from "./notices.ts";
@@ -34,5 +34,6 @@ export async function writeArchiveFolder(
   copyManual(root, folder);
   cpSync(await packClient(bundle, work), join(folder, "client.tgz"));
   writeFileSync(join(folder, "NOTICES"), noticesOf([...bundle.packages, node, blake3]));
+  writeChecksums(folder);
   writeFileSync(join(folder, "build"), `${bundle.version} ${digestOfFolder(folder).slice(0, 12)}\n`);
 }

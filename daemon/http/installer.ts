@@ -36,6 +36,8 @@ export function installerRoutes(
       async (response) => {
         const read = (name: string): Promise<string> => readFile(join(folder, name), "utf8");
         const [script, build] = await Promise.all([read("install.sh"), read("build")]);
+        if (script === "")
+          return sendLine(response, 500, "this node's install.sh is empty. Use the line of another node");
         response.writeHead(200, { "content-type": "text/x-shellscript; charset=utf-8" });
         response.end(withHead(script, place, build.trim()));
       },

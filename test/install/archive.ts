@@ -1,6 +1,7 @@
 import { execFileSync as run } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { writeChecksums } from "../../package/digest.ts";
 import { repositoryRoot } from "../machine.ts";
 import type { CleanMachine } from "./clean-machines.ts";
 
@@ -30,6 +31,7 @@ export function copyBuild(
   const [version = ""] = readFileSync(join(folder, "build"), "utf8").split(" ");
   writeFileSync(join(folder, "build"), `${version} ${name}\n`);
   change(folder);
+  writeChecksums(folder);
   machine.copyIn(folder, `/srv/${name}`);
   rmSync(folder, { recursive: true });
 }

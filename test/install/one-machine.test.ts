@@ -164,10 +164,10 @@ describe("upgrade", () => {
     await machine.does(`echo '${job}' | gpumesh job submit -f -`);
     await machine.does("until gpumesh job list | grep -q running; do sleep 0.2; done");
   };
-  const endJob = async (machine: CleanMachine): Promise<void> => {
-    await machine.does("touch /tmp/enough; gpumesh job wait 1");
-    expect(await machine.does("gpumesh job logs 1")).toContain("survived");
-    const { attempts } = JSON.parse(await machine.does("gpumesh --output json job show 1")) as Job;
+  const endJob = async (machine: CleanMachine, id = 1): Promise<void> => {
+    await machine.does(`touch /tmp/enough; gpumesh job wait ${id}`);
+    expect(await machine.does(`gpumesh job logs ${id}`)).toContain("survived");
+    const { attempts } = JSON.parse(await machine.does(`gpumesh --output json job show ${id}`)) as Job;
     expect(attempts).toHaveLength(1);
   };
 
@@ -199,6 +199,32 @@ describe("upgrade", () => {
     expect(await second.does(`${install} upgrade`)).toContain("host-2 (10.77.0.2:7480) is ready");
     expect((await second.processes()).filter((line) => line.includes("supervise.sh"))).toHaveLength(1);
     await endJob(second);
+  });
+
+  const emptyAll = "sudo find /opt/gpumesh/ -type f ! -name node ! -name pid -exec truncate -s 0 {} +";
+
+  it("repairs an installation under a running job, but not from a damaged archive", async () => {
+    await first.does("rm /tmp/enough");
+    await startJob(first);
+    const daemon = await first.does("sudo cat /var/lib/gpumesh/lock");
+    await first.does("cd /opt/gpumesh; sudo rm -r current/lib/cli /usr/local/bin/gpumesh");
+    await first.does("sudo truncate -s 9 /opt/gpumesh/node.json .config/gpumesh/client.key");
+    const { code, output } = await first.type("sudo sh /opt/gpumesh/current/install.sh upgrade");
+    expect(output).toContain("has damaged or missing files. Unpack the archive again");
+    expect(code).toBe(1);
+    expect(await first.does("sudo sh /srv/newer/install.sh init --no-packages")).toContain("Repairing");
+    expect(await first.does("sudo cat /var/lib/gpumesh/lock")).toBe(daemon);
+    await endJob(first, 2);
+  });
+
+  it("starts a node whose installed files are empty, and really uninstalls one", async () => {
+    await second.does(`sudo gpumeshd service stop && ${emptyAll}`);
+    expect((await second.type(`${install} uninstall`)).output).toContain("node.json is empty or missing");
+    expect(await second.does(`${install} upgrade`)).toContain("is ready");
+    expect(await second.does("gpumesh job logs 1")).toContain("survived");
+    await second.does("sudo truncate -s 0 /opt/gpumesh/current/bin/gpumeshd");
+    expect(await second.does(`${install} uninstall`)).toContain("data stays in /var/lib/gpumesh");
+    expect((await second.processes()).filter((line) => line.includes("/daemon/"))).toEqual([]);
   });
 });
 

@@ -60,6 +60,15 @@ it("keeps jobs while it is upgraded", async () => {
   expect(await work()).toBe(before);
 });
 
+it("repairs an emptied unit, and a program that systemd fails to start again and again", async () => {
+  await machine.does(`
+    sudo truncate -s 0 /opt/gpumesh/current/bin/gpumeshd
+    sudo systemctl restart gpumesh
+    until [ "$(systemctl show --property=NRestarts --value gpumesh)" -gt 0 ]; do sleep 0.1; done
+    sudo truncate -s 0 /etc/systemd/system/gpumesh.service`);
+  expect(await machine.does("sudo sh /srv/newer/install.sh upgrade")).toContain("is ready");
+});
+
 it("comes back after a reboot, and starts its job again", async () => {
   await machine.does("sudo rm /tmp/work");
   await machine.reboot();

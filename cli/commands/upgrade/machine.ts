@@ -34,6 +34,11 @@ export async function lookAt(mesh: Mesh, node: string): Promise<Look> {
     if (code === NOT_INSTALLED)
       return { kind: "by hand", arch: stdout.trim() === "aarch64" ? "arm64" : "x64" };
     if (code !== 0) return { kind: "unknown", why: stderr.trim() };
+    if (stdout === "")
+      return {
+        kind: "unknown",
+        why: `${INSTALLED} is damaged. Repair it there, from the archive: sudo sh install.sh upgrade`,
+      };
     return { kind: "installed", installed: installed.parse(JSON.parse(stdout)) };
   } catch (error) {
     return { kind: "unknown", why: errorMessage(error) };

@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { writeDurablySync } from "../../../runtime/node-files.ts";
 
 const MARK = " # gpumesh";
 
@@ -17,6 +18,6 @@ export function allowFuseMounts(folder: string | null, profiles = "/etc/apparmor
   const after = [...rules.map((rule) => `${rule}${MARK}\n`), ...others].join("");
   if (after === before) return null;
   mkdirSync(dirname(local), { recursive: true });
-  writeFileSync(local, after);
+  writeDurablySync(local, after, 0o644);
   return profile;
 }

@@ -98,3 +98,14 @@ it("leaves no service and no link when the first version does not come up", asyn
   expect(installation.version()).toBeNull();
   expect(readdirSync(join(dir, "bin"))).toEqual([]);
 });
+
+it("starts a failing daemon anew, and keeps the installation if that does not help", async () => {
+  const options = to("broken");
+  await installation.use("broken");
+  installation.writeNode({ data: folder.path, contextDir: dir });
+  await service.start();
+  await expect(bringUp(options)).rejects.toThrow("the daemon did not start");
+  expect(service.started).toEqual(["broken", "broken"]);
+  expect(installation.version()).toBe("broken");
+  expect(installation.readNode()).not.toBeNull();
+});

@@ -25,14 +25,17 @@ export type BroughtUp = "ran already" | "started" | "upgraded";
 
 /**
  * Has the service run this version of the daemon, and resolves once it serves. It takes over a daemon that was started by
- * hand. The machine's jobs go on. If the daemon does not come up, the version before runs again; without one, the service
- * is removed again.
+ * hand. The machine's jobs go on. If the daemon does not come up, the version before runs again; a first
+ * installation is taken back. Each call repairs the service's files and the links.
  */
 export async function bringUp(options: BringUpOptions): Promise<BroughtUp> {
-  const { installation, service, version } = options;
+  const { installation, service, folder, version } = options;
   const before = installation.version();
   const state = await service.state();
-  if (before === version && state.kind === "running") {
+  const isWell = state.kind === "running" && (state.restarts === 0 || isServing(folder));
+  if (before === version && isWell) {
+    await service.install();
+    await installation.use(version);
     await untilServing(options);
     return "ran already";
   }
@@ -40,6 +43,7 @@ export async function bringUp(options: BringUpOptions): Promise<BroughtUp> {
     await switchTo(version, options);
   } catch (error) {
     if (before === null || before === version) {
+      if (installation.readNode() !== null) throw error;
       await service.stop();
       await service.remove();
       installation.forget();
@@ -50,7 +54,7 @@ export async function bringUp(options: BringUpOptions): Promise<BroughtUp> {
     throw new SetupError(`${version} did not start, so the node was rolled back to ${before}: ${why}`);
   }
   installation.removeOtherVersions();
-  return before === null ? "started" : "upgraded";
+  return before === null || before === version ? "started" : "upgraded";
 }
 
 async function switchTo(version: string, options: BringUpOptions): Promise<void> {
@@ -58,16 +62,20 @@ async function switchTo(version: string, options: BringUpOptions): Promise<void>
   await service.install();
   const state = await service.state();
   if (state.kind !== "running") await stopDaemon(folder, STOP_MS_MAX);
-  installation.use(version);
+  await installation.use(version);
   rmSync(folder.readyFile, { force: true });
   // One step, so that a caller who disappears meanwhile leaves no machine without a daemon.
   await service.restart();
   await untilServing(options);
 }
 
+function isServing(folder: DataFolder): boolean {
+  return daemonOf(folder) !== null && existsSync(folder.readyFile);
+}
+
 async function untilServing({ service, folder }: BringUpOptions): Promise<void> {
   for (let waited = 0; waited < SERVE_MS_MAX; waited += LOOK_INTERVAL_MS) {
-    if (daemonOf(folder) !== null && existsSync(folder.readyFile)) return;
+    if (isServing(folder)) return;
     const state = await service.state();
     // The first failure counts, because jobs pause after 6 s without a daemon.
     if (state.kind !== "running" || state.restarts > 0)

@@ -31,6 +31,11 @@ export async function checkContext(owner: ContextOwner, digest: string | null): 
   });
 }
 
+export async function hasDamagedContext(owner: ContextOwner): Promise<boolean> {
+  const found = await asOwner(owner, () => readClientContext(owner.contextDir));
+  return found.kind === "fault";
+}
+
 /**
  * Gives the pending credentials to their owner. Does nothing if there are none. Machines may share a home folder: the owner then
  * keeps those of the first machine.

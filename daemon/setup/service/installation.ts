@@ -3,16 +3,15 @@ import {
   lstatSync,
   mkdirSync,
   readdirSync,
-  readFileSync,
   readlinkSync,
   renameSync,
   rmSync,
   symlinkSync,
-  writeFileSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { findProcesses } from "../../../runtime/find-processes.ts";
+import { readDisposable, syncToDisk, writeDurablySync } from "../../../runtime/node-files.ts";
 
 /** What `uninstall` and `upgrade` need to know of an installed node. */
 export interface InstalledNode {
@@ -69,29 +68,28 @@ export class Installation {
   }
 
   /** Puts a version in use. Running programs go on with theirs. */
-  use(version: string): void {
-    link(version, this.#current);
+  async use(version: string): Promise<void> {
+    await link(version, this.#current);
     mkdirSync(this.#commands, { recursive: true });
-    for (const command of COMMANDS) link(join(this.#current, "bin", command), join(this.#commands, command));
+    for (const command of COMMANDS)
+      await link(join(this.#current, "bin", command), join(this.#commands, command));
   }
 
   /** Removes the versions that are not in use. A version whose shims still run jobs stays until the next call. */
   removeOtherVersions(): void {
     const names = readdirSync(this.#folder).filter((name) => ![CURRENT, this.version()].includes(name));
     for (const path of names.map((name) => join(this.#folder, name)))
-      if (existsSync(join(path, "build")) && !isInUse(path)) rmSync(path, { recursive: true });
+      if (holdsPrograms(path) && !isInUse(path)) rmSync(path, { recursive: true });
   }
 
   writeNode(node: InstalledNode): void {
-    const path = join(this.#folder, "node.json");
-    writeFileSync(`${path}.new`, `${JSON.stringify(node, null, 2)}\n`);
-    renameSync(`${path}.new`, path);
+    writeDurablySync(join(this.#folder, "node.json"), `${JSON.stringify(node, null, 2)}\n`, 0o644);
   }
 
-  /** Null if no node was set up. */
+  /** Null if no node was set up, or if the record is damaged: the installer then writes it again. */
   readNode(): InstalledNode | null {
     const path = join(this.#folder, "node.json");
-    return existsSync(path) ? nodeSchema.parse(JSON.parse(readFileSync(path, "utf8"))) : null;
+    return readDisposable(path, (text) => nodeSchema.parse(JSON.parse(text))) ?? null;
   }
 
   /** Removes the links and the record, but no version: the caller may run from it. */
@@ -110,10 +108,16 @@ export class Installation {
 }
 
 /** Makes or replaces a link at once, so that nobody ever finds none. */
-function link(target: string, path: string): void {
+async function link(target: string, path: string): Promise<void> {
   rmSync(`${path}.new`, { force: true });
   symlinkSync(target, `${path}.new`);
   renameSync(`${path}.new`, path);
+  await syncToDisk(dirname(path));
+}
+
+/** A version, or the part of one that an interrupted installer has left. */
+function holdsPrograms(folder: string): boolean {
+  return existsSync(join(folder, "build")) || basename(folder).startsWith("new.");
 }
 
 /** Whether a process runs a program or script from this folder. */

@@ -12,8 +12,15 @@ import { initMesh } from "../init.ts";
 import { joinMesh } from "../join.ts";
 import { listenAddress } from "../listen-address.ts";
 import { daemonOf } from "../lock.ts";
+import { newCredentials } from "../new-credentials.ts";
 import { bringUp, type BringUpOptions, type BroughtUp } from "./bring-up.ts";
-import { checkContext, handOverContext, pendingContext, type ContextOwner } from "./context-owner.ts";
+import {
+  checkContext,
+  handOverContext,
+  hasDamagedContext,
+  pendingContext,
+  type ContextOwner,
+} from "./context-owner.ts";
 
 const WELCOME_MS_MAX = 60_000;
 const LOOK_INTERVAL_MS = 20;
@@ -29,7 +36,7 @@ export interface NodeSetUp extends BringUpOptions {
 
 /**
  * Makes this machine a node with a service, and resolves once a leader has accepted it. A second call continues an interrupted
- * one, and changes nothing on a machine that is set up.
+ * one, and only repairs a machine that is set up.
  */
 export async function setUpNode(options: NodeSetUp): Promise<BroughtUp> {
   const { installation, folder, config, owner } = options;
@@ -48,7 +55,15 @@ export async function setUpNode(options: NodeSetUp): Promise<BroughtUp> {
   installation.writeNode({ data: folder.path, contextDir: owner.contextDir });
   await handOverContext(folder, owner);
   await untilWelcomed(options);
+  await repairContext(options);
   return done;
+}
+
+/** Replaces damaged credentials, under the name that `init` or `join` gave them. */
+async function repairContext({ folder, config, token, owner, givesCredentials }: NodeSetUp): Promise<void> {
+  if (token !== null && !givesCredentials) return;
+  const otherwise = token === null ? "admin" : config.name;
+  if (await hasDamagedContext(owner)) await newCredentials(folder, owner, { user: null, otherwise });
 }
 
 async function makeIdentity({ folder, config, token, owner, givesCredentials }: NodeSetUp): Promise<void> {

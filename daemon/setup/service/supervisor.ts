@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { writeDisposable, writeDurably } from "../../../runtime/node-files.ts";
+import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { DataFolder, SetupError } from "../data-folder.ts";
 import { daemonOf } from "../lock.ts";
@@ -50,16 +52,20 @@ export class Supervisor implements Service {
     }
   }
 
-  install(): Promise<void> {
+  async install(): Promise<void> {
     mkdirSync(this.#folder, { recursive: true });
     if (CRON.some((path) => existsSync(path)))
-      writeFileSync(CRON_FILE, `@reboot root ${this.#settings.program} service start\n`);
-    return Promise.resolve();
+      await writeDurably(CRON_FILE, `@reboot root ${this.#settings.program} service start\n`, 0o644);
   }
 
   async start(): Promise<void> {
     if (this.#running() !== null) return;
     const { program, data, compileCache } = this.#settings;
+    // An empty script would start nothing, and succeed.
+    if (!readIfThere(SCRIPT))
+      throw new SetupError(
+        `${SCRIPT} is empty or missing. Repair it from the archive: sudo sh install.sh upgrade`,
+      );
     const child = spawn("/bin/sh", [SCRIPT, this.#folder, program, data], {
       detached: true,
       stdio: "ignore",
@@ -83,7 +89,7 @@ export class Supervisor implements Service {
     const running = this.#running();
     if (running === null) return this.start();
     const next = join(this.#folder, "next");
-    writeFileSync(next, `${SCRIPT}\n`);
+    writeDisposable(next, `${SCRIPT}\n`);
     process.kill(running.pid, "SIGUSR1");
     const hasBegunAnew = (): boolean => !existsSync(next) && this.#running() !== null;
     await this.#untilDaemonEnded(hasBegunAnew, running.pid);

@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { syncToDisk, writeDurably } from "../../../runtime/node-files.ts";
 import { DataFolder, SetupError } from "../data-folder.ts";
 import { allowFuseMounts } from "./apparmor.ts";
 import { END_OF_LOG_LINES, type Service, type ServiceSettings, type ServiceState } from "./service.ts";
@@ -12,6 +13,8 @@ const UNIT = "gpumesh.service";
 /** The unit has systemd keep it when the service stops. */
 const RUNTIME_FOLDER = "/run/gpumesh";
 const UNIT_FILE = `/etc/systemd/system/${UNIT}`;
+/** Where `systemctl enable` puts its link. */
+const WANTS_FOLDER = "/etc/systemd/system/multi-user.target.wants";
 const OTHER_FILES = {
   "/etc/systemd/system/system.slice.d/gpumesh.conf": SLICE_DROP_IN,
   "/etc/needrestart/conf.d/gpumesh.conf": NEEDRESTART_EXCEPTION,
@@ -44,11 +47,11 @@ export class Systemd implements Service {
     const changed = files.filter(([path, text]) => !existsSync(path) || readFileSync(path, "utf8") !== text);
     for (const [path, text] of changed) {
       mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(`${path}.new`, text);
-      renameSync(`${path}.new`, path);
+      await writeDurably(path, text, 0o644);
     }
     if (changed.length > 0) await systemctl("daemon-reload");
     await systemctl("--quiet", "enable", UNIT);
+    await syncToDisk(WANTS_FOLDER);
     await reloadProfile(allowFuseMounts(join(new DataFolder(this.#settings.data).scratch, "volumes")));
   }
 
@@ -62,6 +65,9 @@ export class Systemd implements Service {
 
   async restart(): Promise<void> {
     await systemctl("restart", UNIT);
+    // Failures of the daemon before must not count against this one.
+    const state = await this.state();
+    if (state.kind === "running" && state.restarts > 0) await systemctl("reset-failed", UNIT);
   }
 
   async state(): Promise<ServiceState> {
@@ -69,16 +75,15 @@ export class Systemd implements Service {
     const { LoadState, ActiveState, NRestarts } = Object.fromEntries(
       shown.split("\n").map((line) => line.split("=", 2)),
     ) as Readonly<Record<string, string | undefined>>;
-    if (LoadState === "not-found") return { kind: "absent" };
     // Between two tries to start the daemon, the unit is "activating".
     const runs = ActiveState === "active" || ActiveState === "activating" || ActiveState === "reloading";
-    return runs ? { kind: "running", restarts: Number(NRestarts) } : { kind: "stopped" };
+    if (runs) return { kind: "running", restarts: Number(NRestarts) };
+    return { kind: LoadState === "not-found" ? "absent" : "stopped" };
   }
 
   async remove(): Promise<void> {
-    if (!existsSync(UNIT_FILE)) return;
-    await systemctl("--quiet", "disable", UNIT);
-    rmSync(UNIT_FILE);
+    // `systemctl disable` needs a whole unit file.
+    for (const path of [join(WANTS_FOLDER, UNIT), UNIT_FILE]) rmSync(path, { force: true });
     await reloadProfile(allowFuseMounts(null));
     for (const path of Object.keys(OTHER_FILES)) rmSync(path, { force: true });
     for (const folder of OTHER_FOLDERS) removeIfEmpty(folder);
