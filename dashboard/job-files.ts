@@ -56,6 +56,11 @@ export class JobFiles {
       { title: "Action", of: (file) => file.link === "" && this.#downloadButton(file) },
     ];
     const faults = this.#listings.map(({ node, fault }) => fault && `${node}: ${fault}`);
+    const reboots = this.#listings.map(
+      ({ node, mayBeTruncated }) =>
+        mayBeTruncated &&
+        `${node} rebooted during the attempt, so its newest files may be truncated or missing.`,
+    );
     const inPlace = this.#listings.find((listing) => listing.inPlace !== "")?.inPlace;
     const shown = `${files.length > ROWS_MAX ? `${ROWS_MAX} of ` : ""}${count(files.length, "file")}`;
     return [
@@ -65,7 +70,7 @@ export class JobFiles {
         filterBox("path", "Filter files"),
         h("span", { class: "quiet" }, shown),
       ),
-      [...faults, this.#trouble].filter(Boolean).map((line) => h("p", { role: "alert" }, line)),
+      [...faults, ...reboots, this.#trouble].filter(Boolean).map((line) => h("p", { role: "alert" }, line)),
       files.length > 0 && table(columns, files.slice(0, ROWS_MAX)),
       inPlace &&
         h(

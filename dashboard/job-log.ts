@@ -58,7 +58,7 @@ export class JobLog {
         ? empty("No output", "Lines appear here as the job prints them.")
         : h("div", { class: "log-panes" }, panes),
       this.tails.some(({ mayBeTruncated }) => mayBeTruncated) &&
-        h("p", { class: "quiet" }, "This output comes from a copy, which may lack the last lines."),
+        h("p", { class: "quiet" }, "This output may lack the last lines: the node was lost or rebooted."),
       this.tails.some(({ isPartial }) => isPartial) &&
         h(
           "p",

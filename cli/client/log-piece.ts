@@ -22,6 +22,6 @@ export type LogPiece =
       readonly node: string;
       /** One line. */
       readonly reason: string;
-      /** The log was read to the end of a copy. Whether its node wrote more is not known. */
+      /** The log was read to the end of a copy, or of what a reboot has left. Whether the job wrote more is not known. */
       readonly fromCopy?: true;
     };

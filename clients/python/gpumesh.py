@@ -312,6 +312,8 @@ class Mesh:
     def _list_files(self, job):
         """The files, and a text on the nodes that could not list theirs."""
         messages = list(self._stream("ListJobFiles", jobId=job))
+        for node in (message["node"] for message in messages if message.get("mayBeTruncated")):
+            warnings.warn(f"{node} rebooted during job {job}, so its newest files may be truncated", stacklevel=3)
         faults = "; ".join("{node}: {fault}".format(**message) for message in messages if message["fault"])
         return [dict(file, node=message["node"]) for message in messages for file in message["files"]], faults
 
@@ -399,8 +401,8 @@ class Mesh:
                     since = time.monotonic()
                     yield data
                     if message.get("mayBeTruncated"):
-                        source = f"the output of attempt {attempt} of job {job} comes from a copy"
-                        warnings.warn(f"{source}, which may lack the last lines", stacklevel=4)
+                        source = f"the output of attempt {attempt} of job {job}"
+                        warnings.warn(f"{source} may lack the last lines: the node was lost or rebooted", stacklevel=4)
                     if message["end"]:
                         return
                 if not follow:

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { rename } from "node:fs/promises";
-import { uptime } from "node:os";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { syncToDisk } from "../../runtime/node-files.ts";
 import { removeFolder } from "./remove-folder.ts";
+import { isOfEarlierBoot } from "./earlier-boot.ts";
 
 /** Gives a complete folder its final name. After a power failure, a folder of that name is whole or absent. */
 export async function publishFolder(draft: string, place: string): Promise<void> {
@@ -18,5 +18,5 @@ export async function publishFolder(draft: string, place: string): Promise<void>
 /** A draft is completed by the sizes of its files. Those prove nothing if the machine has booted since they were written. */
 export async function dropDraftOfEarlierBoot(draft: string): Promise<void> {
   const changedAtMs = statSync(draft, { throwIfNoEntry: false })?.ctimeMs ?? Infinity;
-  if (changedAtMs < Date.now() - uptime() * 1_000) await removeFolder(draft);
+  if (isOfEarlierBoot(changedAtMs)) await removeFolder(draft);
 }

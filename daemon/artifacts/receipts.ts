@@ -1,9 +1,10 @@
 import { hash } from "node:crypto";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { listNames } from "../../runtime/list-names.ts";
 import { isBlockDigest } from "../../transfer/digest.ts";
+import { writeMark } from "../../runtime/node-files.ts";
 
 /**
  * The digests whose bytes the users of one workspace have sent to this node, as empty files. Such a user is spared the upload of
@@ -24,7 +25,7 @@ export class Receipts {
   add(digest: string): void {
     if (this.#folder === undefined) return;
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
-    writeFileSync(join(this.#folder, digest), "");
+    writeMark(join(this.#folder, digest));
   }
 }
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Listing, Scanned } from "../artifacts/trees/scan-folder.ts";
 import { openScanned } from "./pinned-files.ts";
 import * as fs from "node:fs";
+import { writeDisposable } from "../../runtime/node-files.ts";
 
 /** So many stay open, so that a read is seen also if the program replaces the file at once. */
 const HELD_MAX = 256;
@@ -55,7 +56,7 @@ export class ReadWatch {
 
 function recordsReads(folder: string): boolean {
   const path = join(folder, `.${randomUUID()}`);
-  fs.writeFileSync(path, "x");
+  writeDisposable(path, "x");
   try {
     fs.utimesSync(path, 0, 0);
     fs.readFileSync(path);

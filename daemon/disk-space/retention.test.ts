@@ -91,13 +91,17 @@ describe("the folder of ended jobs", () => {
     expect(readdirSync(join(folder, "ledger")).toSorted()).toEqual(["2.1.json", "term"]);
   });
 
-  it("loses nothing from before the node had these rules", async () => {
-    const old = await attempt(1, 40);
-    answer = { removed: [], ended: [1] };
-    rmSync(join(folder, "job-room"));
-    await retentionWith({ filesMs: 1, outputMs: 1 }).tidy();
-    expect(readdirSync(old)).toEqual(["logs", "work"]);
-  });
+  it.for([null, "", "17"])(
+    "loses nothing from before the node had these rules, with the record %j",
+    async (text) => {
+      const old = await attempt(1, 40);
+      answer = { removed: [], ended: [1] };
+      if (text === null) rmSync(join(folder, "job-room"));
+      else writeFileSync(join(folder, "job-room"), text);
+      await retentionWith({ filesMs: 1, outputMs: 1 }).tidy();
+      expect(readdirSync(old)).toEqual(["logs", "work"]);
+    },
+  );
 
   it("loses what was removed while the node was away, and obeys no older leader then", async () => {
     const removed = await attempt(1, 1);

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { setImmediate as pause } from "node:timers/promises";
@@ -15,6 +15,7 @@ import { timesFolder } from "../agent/output/output-times.ts";
 import { diskUseOf, removeEmptyFolders, removeFolders } from "./disk-use.ts";
 import type { GateClient, Settled } from "./gate-client.ts";
 import { selectForDeletion, type EndedAttempt, type RetentionPolicy } from "./retention-policy.ts";
+import { readDisposable, writeDurablySync } from "../../runtime/node-files.ts";
 
 const LARGEST_NAMED = 10;
 const NAMES_AT_ONCE = 500;
@@ -210,11 +211,12 @@ export class Retention {
   }
 }
 
-/** When this node first had these rules (Unix ms). */
+/** When this node first had these rules (Unix ms). Without a whole record that is now, which deletes the least. */
 function firstUse(path: string): number {
-  if (existsSync(path)) return Number(readFileSync(path, "utf8"));
+  const recorded = readDisposable(path, (text) => (/^\d+\n$/.test(text) ? Number(text) : undefined));
+  if (recorded !== undefined) return recorded;
   const nowMs = Date.now();
-  writeFileSync(path, `${nowMs}\n`);
+  writeDurablySync(path, `${nowMs}\n`);
   return nowMs;
 }
 

@@ -74,7 +74,10 @@ function makePrivate(path: string, node: string): string | null {
     const mark = join(path, "owner");
     if (!existsSync(mark)) writeDurablySync(mark, node);
     const owner = readFileSync(mark, "utf8");
-    if (owner !== node) throw new Error(`it belongs to node ${owner}, and each node needs a disk of its own`);
+    if (owner !== node)
+      throw new Error(
+        `it belongs to node ${owner}, and each node needs a disk of its own; if no other node uses it, run: rm ${mark}`,
+      );
     return null;
   } catch (error) {
     return `its scratch folder ${path} cannot be used (${errorMessage(error)}): fix that and restart the daemon`;

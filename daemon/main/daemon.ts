@@ -427,7 +427,7 @@ export class Daemon {
       commands: new ExecSessions(agent, nodeCommands),
       gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
-      jobFiles: new JobFilesService(agent, jobs),
+      jobFiles: new JobFilesService(agent, jobs, stores.logShipper),
       exporter: new Exporter(folder, () => this.#config, log),
       trail: this.#trail,
       runAs: this.#config.runAs,

@@ -63,7 +63,7 @@ export function openCollector(
   const retention = new Retention({ ...common, folder: folder.path, self: mesh.self, agent, rules: policy });
   const isStored = async (digest: string): Promise<boolean> =>
     (await transfers.hasBlock(digest)) ||
-    (await chunks.has(Buffer.from(digest, "hex"))) ||
+    (await chunks.bytes([Buffer.from(digest, "hex")])) !== null ||
     (digest.length === 2 * DIGEST_BYTES && blobStore.has(digest));
   const collector = new Collector({
     ...common,

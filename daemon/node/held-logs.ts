@@ -6,33 +6,38 @@ import type { Agent } from "../agent/agent.ts";
 import { readHeldLog } from "../agent/output/held-log.ts";
 import { LogIsGone } from "../api/jobs/read-log.ts";
 import type { LogCopies } from "../artifacts/logs/log-copies.ts";
+import type { LogShipper } from "../artifacts/logs/log-shipper.ts";
+import type { PartOfJob } from "../artifacts/results/kept-results.ts";
 import { CallError } from "../mesh/call-error.ts";
 import { FileSystemHangs } from "../guarded-fs/file-child.ts";
 import type { BlobStore } from "../artifacts/chunks/blob-store.ts";
+import { fileSize, type CommandLog } from "../artifacts/logs/output-file.ts";
+import { hasRebootMark } from "../artifacts/results/reboot-mark.ts";
+import { restoreLogs } from "../agent/output/restore-logs.ts";
 
 interface LogSources {
   readonly agent: Agent;
   readonly blobStore: BlobStore;
   readonly logCopies: LogCopies;
+  readonly logShipper: LogShipper;
   readonly retention: { isGone(part: string, path: string): boolean };
 }
 
 /** Reads a log from this node's disk: that of a part which ran here, or a copy from another node. */
 export async function* heldLog(
-  { agent, retention, blobStore, logCopies }: LogSources,
+  sources: LogSources,
   request: ReadHeldLogRequest,
   signal: AbortSignal,
 ): AsyncGenerator<HeldLogChunk, void> {
+  const { agent, retention, logShipper } = sources;
   const job = jobId(Number(request.jobId));
   const attempt = request.attempt ?? 0;
   const { command = "", copyOf = "", fileName = "" } = request;
   const part = copyOf === "" ? agent.part(job, attempt) : undefined;
-  const name = `${job}.${attempt}`;
-  const kept =
-    copyOf === "" ? null : blobStore.results.log({ jobId: job, attempt, node: copyOf }, command, fileName);
-  const isShipped = copyOf !== "" && kept === null;
-  const copy = isShipped ? logCopies.log(copyOf, `${name}/${fileName}`) : kept;
-  const mayBeTruncated = isShipped && !logCopies.isComplete(copyOf, name);
+  const copy =
+    copyOf === "" ? null : await findCopy(sources, { jobId: job, attempt, node: copyOf }, command, fileName);
+  const wasRebooted = part !== undefined && hasRebootMark(part.handle.dir);
+  const mayBeTruncated = copy?.mayBeTruncated ?? wasRebooted;
   const current = () => part?.log(command) ?? copy;
   const log = current();
   if (log === null) {
@@ -46,6 +51,8 @@ export async function* heldLog(
   const stream = request.stream === "stderr" ? "stderr" : "stdout";
   const sinceMs = Number(request.sinceMs ?? 0);
   try {
+    if (wasRebooted)
+      await restoreLogs(logShipper, part, [stream === "stdout" ? log.stdoutPath : log.stderrPath]);
     if (sinceMs > 0) offset = await agent.outputTimes.startSince(log, stream, sinceMs);
     const pieces = readHeldLog(current, {
       stream,
@@ -62,6 +69,22 @@ export async function* heldLog(
     throw new CallError(status.FAILED_PRECONDITION, `the log cannot be read: ${error.message}`);
   }
   yield { offset, data: Buffer.alloc(0), end: current()?.ended ?? true, mayBeTruncated };
+}
+
+/** A log may be here twice: among the kept results, and as it was shipped while it grew. Returns the longer one. */
+async function findCopy(
+  { blobStore: { results }, logCopies }: LogSources,
+  part: PartOfJob,
+  command: string,
+  fileName: string,
+): Promise<(CommandLog & { readonly mayBeTruncated: boolean }) | null> {
+  const attempt = `${part.jobId}.${part.attempt}`;
+  const kept = results.log(part, command, fileName);
+  const shipped = logCopies.log(part.node, `${attempt}/${fileName}`);
+  const keptBytes = kept === null ? -1 : await fileSize(kept.stdoutPath);
+  if (shipped !== null && (await fileSize(shipped.stdoutPath)) > keptBytes)
+    return { ...shipped, mayBeTruncated: !logCopies.isComplete(part.node, attempt) };
+  return kept && { ...kept, mayBeTruncated: results.mayBeTruncated(part) };
 }
 
 const DELETED =

@@ -2492,6 +2492,8 @@ interface JobFileList {
     readonly node: string;
     readonly reason: string;
   }[];
+  /** The nodes that rebooted during the attempt: their newest files may be truncated or missing. Absent for none. */
+  readonly rebooted?: readonly string[];
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: {
     readonly path: string;
@@ -2582,7 +2584,7 @@ type LogPiece = {
   readonly node: string;
   /** One line. */
   readonly reason: string;
-  /** The log was read to the end of a copy. Whether its node wrote more is not known. */
+  /** The log was read to the end of a copy, or of what a reboot has left. Whether the job wrote more is not known. */
   readonly fromCopy?: true;
 };
 interface LogsOptions {

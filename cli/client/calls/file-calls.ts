@@ -26,6 +26,8 @@ export interface JobFileList {
   readonly files: readonly JobFile[];
   /** The nodes whose files are not all known, with the reason. */
   readonly faults: readonly { readonly node: string; readonly reason: string }[];
+  /** The nodes that rebooted during the attempt: their newest files may be truncated or missing. Absent for none. */
+  readonly rebooted?: readonly string[];
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
@@ -124,11 +126,13 @@ export function fileCalls(connection: Connection): FileCalls {
 
 function toList(messages: readonly JobFiles__Output[]): JobFileList {
   const inPlace = messages.filter((message) => message.inPlace !== "");
+  const rebooted = messages.filter(({ mayBeTruncated }) => mayBeTruncated).map(({ node }) => node);
   return {
     files: messages.flatMap(({ node, files, checkpoint }) =>
       files.map((file) => ({ node, ...file, ...(checkpoint !== "" && { checkpoint }) })),
     ),
     faults: messages.flatMap(({ node, fault }) => (fault === "" ? [] : [{ node, reason: fault }])),
+    ...(rebooted.length > 0 && { rebooted }),
     ...(inPlace[0] && {
       inPlace: { path: inPlace[0].inPlace, nodes: inPlace.map(({ node }) => node).toSorted() },
     }),

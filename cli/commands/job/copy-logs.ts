@@ -113,6 +113,6 @@ export function describeLoss({
   fromCopy,
 }: Extract<LogPiece, { kind: "lost" }>): string {
   if (fromCopy)
-    return `the output of attempt ${attempt} on node ${node} comes from a copy, which may lack the last lines`;
+    return `the output of attempt ${attempt} on node ${node} may lack the last lines: the node was lost or rebooted`;
   return `the rest of ${stream} of ${command} (attempt ${attempt}) on node ${node} is lost: ${reason}`;
 }

@@ -209,7 +209,9 @@ async function listed(cli: Cli, mesh: Mesh, word: string | undefined, options: F
       return ofMap;
     });
   if ("kind" in found) return { id, ...found };
-  const { files, faults, inPlace } = found;
+  const { files, faults, inPlace, rebooted = [] } = found;
+  for (const name of rebooted)
+    note(cli, `node ${name} rebooted during the attempt, so its newest files may be truncated or missing`);
   for (const fault of faults) note(cli, `cannot list the files on ${fault.node}: ${fault.reason}`);
   if (inPlace !== undefined)
     note(

@@ -48,7 +48,12 @@ export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<Ma
   const lists: (readonly TaskFile[])[] = [];
   let isWhole = state === "succeeded";
   await someAtOnce(tasks.entries(), async ([nth, task]) => {
-    const { files, faults } = await mesh.jobFiles(task.id);
+    const { files, faults, rebooted = [] } = await mesh.jobFiles(task.id);
+    for (const name of rebooted)
+      note(
+        cli,
+        `job ${task.id}: node ${name} rebooted during the attempt, so its newest files may be truncated or missing`,
+      );
     for (const { node, reason } of faults)
       note(cli, `cannot list the files of ${jobName(task)} on ${node}: ${reason}`);
     isWhole &&= faults.length === 0;

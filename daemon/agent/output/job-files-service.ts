@@ -7,18 +7,24 @@ import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/R
 import { errorMessage } from "../../../runtime/errors.ts";
 import { send } from "../../../runtime/streams.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
+import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
+import type { PartRunner } from "../part/part-runner.ts";
 import type { Agent } from "../agent.ts";
 import { attemptKey, type AssignedEntry } from "../ledger.ts";
 import { listJobFiles, readJobFile, writtenFolders, type JobPlaces } from "./job-files.ts";
+import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
+import { restoreLogs } from "./restore-logs.ts";
 
 /** Gives another daemon the files that an attempt has written on this node. */
 export class JobFilesService {
   readonly #agent: Agent;
   readonly #places: JobPlaces;
+  readonly #shipper: LogShipper;
 
-  constructor(agent: Agent, places: JobPlaces) {
+  constructor(agent: Agent, places: JobPlaces, shipper: LogShipper) {
     this.#agent = agent;
     this.#places = places;
+    this.#shipper = shipper;
   }
 
   list(call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>): void {
@@ -47,18 +53,24 @@ export class JobFilesService {
   }
 
   async *#list(request: ListJobFilesRequest__Output): AsyncGenerator<JobFiles, void> {
-    yield* listJobFiles(this.#places, this.#entry(request));
+    const part = this.#part(request);
+    if (hasRebootMark(part.handle.dir)) {
+      const paths = part.logs().flatMap(({ stdoutPath, stderrPath }) => [stdoutPath, stderrPath]);
+      await restoreLogs(this.#shipper, part, paths);
+      yield { mayBeTruncated: true };
+    }
+    yield* listJobFiles(this.#places, part.entry);
   }
 
   async *#read(request: ReadJobFileRequest__Output): AsyncGenerator<FilePiece, void> {
-    yield* readJobFile(this.#places, this.#entry(request), request.path, request.offset);
+    yield* readJobFile(this.#places, this.#part(request).entry, request.path, request.offset);
   }
 
-  #entry({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): AssignedEntry {
+  #part({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): PartRunner {
     const part = this.#agent.part(jobId(job), attempt);
     if (part === undefined || (part.entry.kind === "stopped" && this.#isWiped(part.entry)))
       throw new Error(`this node has no files of attempt ${attempt} of job ${job}`);
-    return part.entry;
+    return part;
   }
 }
 

@@ -65,6 +65,6 @@ export class LogLimit {
       }
     }
     this.#hopeless = hopeless;
-    this.#options.times?.note(sizes);
+    await this.#options.times?.note(sizes);
   }
 }

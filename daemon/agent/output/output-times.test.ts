@@ -13,17 +13,17 @@ it("finds the first line that was written after a time, also after a restart", a
   const log = { name: "12.1/task-0", stdoutPath, stderrPath: "/dev/null", owner: null, ended: false };
   let times = new OutputTimes(folder);
   let size = 0;
-  const writeAt = (seconds: number, text: string): void => {
+  const writeAt = async (seconds: number, text: string): Promise<void> => {
     appendFileSync(stdoutPath, text);
     utimesSync(stdoutPath, seconds, seconds);
     size += text.length;
-    times.note(new Map([[keyOf(log, "stdout"), size]]), seconds * 1_000);
+    await times.note(new Map([[keyOf(log, "stdout"), size]]), seconds * 1_000);
   };
-  writeAt(100, "one\ntw");
-  writeAt(105, "o\n");
-  writeAt(120, "three\n");
+  await writeAt(100, "one\ntw");
+  await writeAt(105, "o\n");
+  await writeAt(120, "three\n");
   times = new OutputTimes(folder);
-  writeAt(4_000, "four\n");
+  await writeAt(4_000, "four\n");
   const since = (seconds: number) => times.startSince(log, "stdout", seconds * 1_000);
   expect(await since(50)).toBe(0);
   // What was written 5 s after a mark has none of its own.

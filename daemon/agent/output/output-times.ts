@@ -1,7 +1,8 @@
-import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { openOutput, type CommandLog } from "../../artifacts/logs/output-file.ts";
 import { nextLine } from "../../artifacts/logs/next-line.ts";
+import { appendLines } from "../../../runtime/node-files.ts";
 
 /** The least time between two marks of one log. */
 const MARK_MS = 10_000;
@@ -31,13 +32,13 @@ export class OutputTimes {
   }
 
   /** @param sizes those of all logs that may still grow, by `keyOf` */
-  note(sizes: ReadonlyMap<string, number>, nowMs = Date.now()): void {
+  async note(sizes: ReadonlyMap<string, number>, nowMs = Date.now()): Promise<void> {
     const newest = new Map<string, Mark>();
     for (const [key, size] of sizes) {
       const before = this.#newest.get(key) ?? this.#marks(key).at(-1) ?? FIRST;
       const isDue = size !== before.size && nowMs - before.atMs >= MARK_MS;
       newest.set(key, isDue ? { atMs: nowMs, size } : before);
-      if (isDue) this.#add(key, { atMs: nowMs, size });
+      if (isDue) await this.#add(key, { atMs: nowMs, size });
     }
     this.#newest = newest;
   }
@@ -62,21 +63,24 @@ export class OutputTimes {
   #marks(key: string): readonly Mark[] {
     try {
       const lines = readFileSync(join(this.#folder, key), "utf8").split("\n").slice(0, -1);
-      return lines.map((line) => {
-        const [atMs = 0, size = 0] = line.split(" ").map(Number);
-        return { atMs, size };
-      });
+      // After a power cut, a line may hold zeros, or be cut short.
+      return lines
+        .filter((line) => /^\d+ \d+$/.test(line))
+        .map((line) => {
+          const [atMs = 0, size = 0] = line.split(" ").map(Number);
+          return { atMs, size };
+        });
     } catch {
       return [];
     }
   }
 
   /** Without a mark the log only seems newer, so a full disk does no harm. */
-  #add(key: string, { atMs, size }: Mark): void {
+  async #add(key: string, { atMs, size }: Mark): Promise<void> {
     const path = join(this.#folder, key);
     try {
       mkdirSync(dirname(path), { recursive: true });
-      appendFileSync(path, `${atMs} ${size}\n`);
+      await appendLines(path, `${atMs} ${size}\n`);
     } catch {
       // See above.
     }

@@ -19,7 +19,7 @@ import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
-import { hasNoResults } from "./hooks/results.ts";
+import { hasNoResults, syncResults } from "./hooks/results.ts";
 import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
@@ -36,6 +36,7 @@ import { UsageLog } from "./usage-log.ts";
 import { TcpWatch } from "../network/tcp-watch.ts";
 import type { MetricWatch } from "../metrics/metric-watch.ts";
 import { watchTrial } from "../metrics/watch-trial.ts";
+import { markIfRebooted } from "../../artifacts/results/reboot-mark.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
 const REMOTE_COMMANDS_MAX = 4_096;
@@ -215,6 +216,14 @@ export class PartRunner implements GpuHolder {
 
   /** Watches the commands that an earlier daemon of this node started. */
   adopt(commandNames: readonly string[]): void {
+    try {
+      if (this.#entry.kind === "started") markIfRebooted(this.#handle.dir, this.owner);
+    } catch (error) {
+      this.#context.log(
+        `cannot note that a reboot may have truncated the files of attempt ${this.name}: ${String(error)}`,
+        "error",
+      );
+    }
     for (const name of commandNames) if (!this.#preparation.adopt(name)) this.#commands.watch(name);
     const place = checkpointLocation(this.#entry, this.#plan, this.#context);
     if (place !== null) this.#context.storage.checkpoints.adopt(place);
@@ -322,6 +331,8 @@ export class PartRunner implements GpuHolder {
       await this.#preparation.release(this.#entry);
       await gpus.release(this, hasFailed);
       const fault = await this.#preparation.save({ ...this.#entry, exits: ended });
+      // The fault may have come before the hook that syncs.
+      if (fault !== null) await syncResults(this.#context, this.#entry);
       const exits = fault === null ? ended : [...ended, notSaved(fault)];
       const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
       await this.#write({
@@ -370,10 +381,14 @@ export class PartRunner implements GpuHolder {
     return this.#commands.log(command, kind === "stopped" || (isSetup && kind === "started"));
   }
 
+  /** The logs of its tasks, and of what users have run here. */
+  logs(): readonly CommandLog[] {
+    return this.#commands.names().flatMap((name) => this.log(name) ?? []);
+  }
+
   /** Logs that may still grow. Those of MPI's remote shells are left out, because their readers need every byte. */
   openLogs(): readonly CommandLog[] {
-    const logs = this.#commands.names().flatMap((name) => this.log(name) ?? []);
-    return logs.filter(({ ended }) => !ended);
+    return this.logs().filter(({ ended }) => !ended);
   }
 
   /** The names of all that users have run here. */

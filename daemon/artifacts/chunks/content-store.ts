@@ -17,7 +17,7 @@ const CHUNKS_MAX = 2_097_152;
 /** Names take memory. Further chunks are checked each time. */
 const SOUND_MAX = 100_000;
 
-/** Uploaded code, as chunks on this node's disk. A file appears under its final name only when it is complete. */
+/** Uploaded code, as chunks on this node's disk. Until `flush`, a power cut can damage a file, so each is checked before it counts. */
 export class ContentStore implements Cache {
   readonly kind = "content";
   readonly unusedMsMax = CACHE_MS;
@@ -43,8 +43,12 @@ export class ContentStore implements Cache {
     this.#coming.delete(names);
   }
 
+  /** Whether the chunk is here, and whole. */
   async has(digest: Uint8Array): Promise<boolean> {
-    return (await fileSizeOrNull(this.#chunk(digest))) !== null;
+    const path = this.#chunk(digest);
+    if (this.#sound.has(nameOf(digest))) return (await fileSizeOrNull(path)) !== null;
+    const chunk = await this.get(digest).catch((error: unknown) => setAsideUnreadable(path, error));
+    return chunk !== null;
   }
 
   /** Null if the chunk is not here. One that a crash of the machine has damaged is removed. */
@@ -64,7 +68,9 @@ export class ContentStore implements Cache {
   }
 
   async #write(digest: Uint8Array, data: Uint8Array): Promise<void> {
-    if (await write(this.#chunk(digest), data)) this.#noteSound(digest);
+    if (await this.has(digest)) return;
+    await write(this.#chunk(digest), data);
+    this.#noteSound(digest);
   }
 
   /** Throws if the data does not have this digest, or cannot be written. */
@@ -218,16 +224,13 @@ function sha256(data: Uint8Array): Buffer {
   return createHash("sha256").update(data).digest();
 }
 
-/** Returns false if the file was there before. */
-async function write(path: string, data: Uint8Array): Promise<boolean> {
-  if ((await fileSizeOrNull(path)) !== null) return false;
+async function write(path: string, data: Uint8Array): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   // Two callers may write the same chunk.
   const draft = `${path}.${process.pid}.${(drafts += 1)}`;
   try {
     await writeFile(draft, data, { mode: 0o600 });
     await rename(draft, path);
-    return true;
   } catch (error) {
     await rm(draft, { force: true });
     throw error;

@@ -55,7 +55,7 @@ export async function fetchContent(
   onBytes: (bytes: number) => void = () => undefined,
 ): Promise<readonly Buffer[]> {
   const known = await store.digests(id);
-  if (known !== null && (await store.bytes(known)) !== null) return known;
+  if (known !== null && (await missingIn(store, known, known.keys())).length === 0) return known;
   const over = new AbortController();
   const either = AbortSignal.any([signal, over.signal]);
   const from = (
@@ -73,7 +73,7 @@ export async function fetchContent(
   const waiting = [...sharesOf(digests.length, sources)];
   const fetchShares = async (): Promise<void> => {
     for (let share = waiting.shift(); share !== undefined; share = waiting.shift()) {
-      const missing = await missingIn(store, digests, share);
+      const missing = await missingIn(store, digests, share.chunks);
       while (missing.length > 0) {
         const asked = missing.splice(0, CHUNKS_A_CALL);
         await from(share.from, Buffer.concat(asked), async (data) => {
@@ -99,7 +99,7 @@ export async function fetchContent(
 async function missingIn(
   store: ContentStore,
   digests: readonly Buffer[],
-  { chunks }: Share,
+  chunks: Iterable<number>,
 ): Promise<Buffer[]> {
   const missing: Buffer[] = [];
   for (const nth of chunks) {

@@ -1,5 +1,6 @@
-import { join } from "node:path";
-import { errorMessage } from "../../../runtime/errors.ts";
+import { basename, dirname, join } from "node:path";
+import { status } from "@grpc/grpc-js";
+import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { every } from "../../../runtime/periodic.ts";
@@ -7,6 +8,8 @@ import { callPeer } from "../../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
 import type { LogCopies } from "./log-copies.ts";
 import { sendLogs, type AppendLogs, type LogFolder } from "./send-logs.ts";
+import { hasRebootMark } from "../results/reboot-mark.ts";
+import { restoreLog, type ReadCopy } from "./restore-log.ts";
 
 const SHIP_EVERY_MS = 5_000;
 const CALL_MS_MAX = 10_000;
@@ -60,9 +63,30 @@ export class LogShipper {
     if (origin === self) {
       this.#holders.set(to, { complete: new Set(), failures: 0 });
       [this.#shipped, this.#askedAtMs] = [null, performance.now()];
-      await sendLogs(await folders(), (attempt) => !running().has(attempt), append);
+      await sendLogs(await folders(), (folder) => isFinal(folder, running()), append);
     }
-    await sendLogs(copied, (attempt) => copies.isComplete(origin, attempt), append);
+    await sendLogs(copied, ({ attempt }) => copies.isComplete(origin, attempt), append);
+  }
+
+  /** Completes one of this node's logs from the holders that answer. Never rejects: the next reader tries again. */
+  async restore(
+    attempt: { readonly jobId: number; readonly attempt: number },
+    path: string,
+    owner: number | null,
+  ): Promise<void> {
+    const { self, peers, log } = this.#options;
+    if (this.#holders.size === 0) await this.#askForHolders().catch(() => undefined);
+    const request = { ...attempt, copyOf: self, fileName: basename(path) };
+    for (const holder of this.#holders.keys()) {
+      const peer = peers.connection(holder)?.peer;
+      if (peer === undefined) continue;
+      const readCopy: ReadCopy = (offset) =>
+        peer.readHeldLog({ ...request, offset }, { deadline: Date.now() + CALL_MS_MAX });
+      await restoreLog(path, owner, readCopy).catch((error: unknown) => {
+        if (!hasErrorCode(error, status.NOT_FOUND))
+          log(`cannot complete ${path} from its copy on ${holder}: ${errorMessage(error)}`, "warn");
+      });
+    }
   }
 
   async #ship(): Promise<void> {
@@ -93,7 +117,7 @@ export class LogShipper {
     try {
       await sendLogs(
         [...open.filter(({ attempt }) => running.has(attempt)), ...ended],
-        (attempt) => !running.has(attempt),
+        (folder) => isFinal(folder, running),
         this.#appendOn(name, this.#options.self),
       );
     } catch (error) {
@@ -140,4 +164,9 @@ export class LogShipper {
       return reply.sizes;
     };
   }
+}
+
+/** Whether the logs have all that the attempt has written, or will write. */
+function isFinal({ attempt, path }: LogFolder, running: ReadonlySet<string>): boolean {
+  return !running.has(attempt) && !hasRebootMark(dirname(path));
 }

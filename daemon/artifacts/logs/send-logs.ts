@@ -34,14 +34,14 @@ interface Log {
 /** Brings a holder's copies up to the present length of these logs, and then marks the complete ones. */
 export async function sendLogs(
   folders: readonly LogFolder[],
-  isComplete: (attempt: string) => boolean,
+  isComplete: (folder: LogFolder) => boolean,
   append: AppendLogs,
 ): Promise<void> {
   const logs: Log[] = [];
   const markers: string[] = [];
   for (const folder of folders) {
     // In this order, the sizes of complete logs are final.
-    const isFinal = isComplete(folder.attempt);
+    const isFinal = isComplete(folder);
     const found = await listLogs(folder);
     logs.push(...found);
     if (isFinal && found.length > 0) markers.push(`${folder.attempt}/${END_MARKER}`);

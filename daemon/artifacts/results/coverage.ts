@@ -1,8 +1,7 @@
 import { existsSync, realpathSync, unlinkSync, chmodSync } from "node:fs";
-import { mkdir, readFile, rm } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { writeDurably } from "../../../runtime/node-files.ts";
-import { ifExists } from "../../../runtime/if-exists.ts";
+import { writeDurably, readDisposable } from "../../../runtime/node-files.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { parentPath, pathOnDisk } from "../../../transfer/manifest.ts";
 import { scanFolder } from "../trees/scan-folder.ts";
@@ -40,8 +39,9 @@ export class CoverageRecords {
     return names.map((name) => decodeURIComponent(name.slice(0, -".json".length)));
   }
 
+  /** Null also for a damaged record: then none of the files is deleted or reused. */
   async read(id: string): Promise<Coverage | null> {
-    return JSON.parse((await ifExists(readFile(this.#path(id), "utf8"))) ?? "null") as Coverage | null;
+    return readDisposable(this.#path(id), (text) => JSON.parse(text) as Coverage) ?? null;
   }
 
   async write(id: string, coverage: Coverage): Promise<void> {

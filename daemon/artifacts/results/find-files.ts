@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { asUser, findUser } from "../../executor/run-as.ts";
 import type { WrittenFolder } from "./made-results.ts";
+import { REBOOT_MARK } from "./reboot-mark.ts";
 
 const SILENT_MS_MAX = 60_000;
 const RECORD = /(\d+) (\d+) (-?[\d.]+) ([^\0]*)\0([^\0]*)\0/gy;
@@ -12,9 +13,9 @@ export const LIST_TREE = String.raw`find . -printf '%y%p\0' | sort -z`;
 /** Among a job's results: the entries that it has removed, as `LIST_TREE` prints them, and its empty folders after a `+`. */
 export const TREE_CHANGES_NAME = ".gpumesh-tree";
 
-/** Users do not see that list. */
+/** Users do not see that list, nor the mark of a reboot. */
 export function isShown({ path }: { readonly path?: string }): boolean {
-  return path !== `code/${TREE_CHANGES_NAME}`;
+  return path !== `code/${TREE_CHANGES_NAME}` && path !== REBOOT_MARK;
 }
 
 export interface FoundFile {

@@ -1,5 +1,5 @@
 import { constants, existsSync, lstatSync } from "node:fs";
-import { chown, mkdir, mkdtemp, statfs, writeFile } from "node:fs/promises";
+import { chown, mkdir, mkdtemp, statfs } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
@@ -21,6 +21,8 @@ import type { Results } from "../streams/serve-results.ts";
 import { isDiskFull } from "../streams/transfers.ts";
 import { dataIn, unpackFolder } from "./archive.ts";
 import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
+import { writeMark } from "../../../runtime/node-files.ts";
+import { hasRebootMark } from "./reboot-mark.ts";
 
 const FOLDER_NAME = /^(?:code|logs|usage|work|outputs\/\w{1,64})$/;
 const NODE_NAME = /^[\w][-.\w]{0,252}$/;
@@ -73,7 +75,7 @@ export class KeptResults {
       else await publish(draft, this.#folderOf(part));
       await removeFolder(draft);
       const root = this.#folderOf(part);
-      if (logsExpire) await writeFile(root + LOGS_EXPIRE, "");
+      if (logsExpire) writeMark(root + LOGS_EXPIRE);
       if (coverageJson) {
         const { directory, files: covered } = JSON.parse(coverageJson) as Coverage;
         await this.coverage.write(resultsKey(part.jobId, part.attempt, part.node), {
@@ -123,6 +125,11 @@ export class KeptResults {
   async list(part: PartOfJob): Promise<AsyncIterable<JobFile[]> | null> {
     const folder = this.#folderOf(part);
     return (await files.look(folder)) === null ? null : findFiles({ path: folder }, undefined);
+  }
+
+  /** Whether the part's node rebooted before it had synced the files that are kept here. */
+  mayBeTruncated(part: PartOfJob): boolean {
+    return hasRebootMark(this.#folderOf(part));
   }
 
   /** One stream of a command, by the name of its file; null if the part's logs are not kept here. */

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFilesRequest.ts";
-import { writeDurably } from "../../../runtime/node-files.ts";
+import { writeDurably, readDisposable } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { Interrupted, resuming } from "../../../transfer/faults.ts";
@@ -268,12 +268,13 @@ export class Transfers {
     return writeDurably(join(this.store, "trees", id, LABEL_FILE), json);
   }
 
+  /** Leaves out a damaged label, for which the leader would refuse the whole report. */
   async labels(): Promise<readonly string[]> {
     const labels = [];
     for (const name of await this.trees())
       if (!name.includes("."))
-        labels.push(await ifExists(readFile(join(this.store, "trees", name, LABEL_FILE), "utf8")));
-    return labels.filter((label) => label !== null);
+        labels.push(readDisposable<unknown>(join(this.store, "trees", name, LABEL_FILE), JSON.parse));
+    return labels.filter((label) => label !== undefined).map((label) => JSON.stringify(label));
   }
 
   /** As in `Cache`. */

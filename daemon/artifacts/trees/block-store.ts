@@ -1,9 +1,9 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { syncToDisk } from "../../../runtime/node-files.ts";
+import { syncToDisk, readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
-import { takeBuffer } from "../../../transfer/buffers.ts";
+import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { digestBlock, hasDigest, isBlockDigest } from "../../../transfer/digest.ts";
 import { readStart, readStartSync, writeAt, writeAtSync } from "../../../transfer/direct-io.ts";
 import {
@@ -15,6 +15,7 @@ import {
 } from "../../../transfer/manifest.ts";
 import { setAsideUnreadable, takeBackIfReadable } from "../unreadable.ts";
 import { withDaemonRights } from "./rights.ts";
+import { isOfEarlierBoot } from "../earlier-boot.ts";
 
 /** The store leaves this much of its disk, or a twentieth of a small one, to jobs and the daemon. */
 const FREE_BYTES_MIN = 1024 ** 3;
@@ -59,7 +60,7 @@ export class StoredTree {
   /** The digest of the root block; null before the manifest is written. */
   get id(): string | null {
     const path = join(this.folder, ROOT_FILE);
-    return withDaemonRights(() => (fs.existsSync(path) ? fs.readFileSync(path, "latin1") || null : null));
+    return withDaemonRights(() => readDisposable(path, (id) => (isBlockDigest(id) ? id : null))) ?? null;
   }
 
   has(digest: string): boolean {
@@ -72,11 +73,23 @@ export class StoredTree {
     const own = this.#path(digest);
     const pooled = join(this.#pool, digest);
     return withDaemonRights(() => {
-      if (hasBytes(own)) return true;
+      if (this.#isWhole(digest)) return true;
       if (!hasBytes(pooled)) return false;
       fs.rmSync(own, { force: true });
-      return tryLink(pooled, own);
+      return tryLink(pooled, own) && this.#isWhole(digest);
     });
+  }
+
+  /** A power cut can damage a block that was not synced yet, so one of an earlier boot is checked, once. */
+  #isWhole(digest: string): boolean {
+    const found = fs.statSync(this.#path(digest), { throwIfNoEntry: false });
+    if (found === undefined || found.size === 0) return false;
+    if (!isOfEarlierBoot(found.mtimeMs)) return true;
+    const block = this.readIfIntact(digest);
+    if (block === null) return false;
+    releaseBuffer(block);
+    fs.utimesSync(this.#path(digest), new Date(), new Date());
+    return true;
   }
 
   /** Adds a block, and returns its digest. */
@@ -133,7 +146,7 @@ export class StoredTree {
 
   writeRoot(root: Root): string {
     const id = this.write(Buffer.from(JSON.stringify(root)));
-    withDaemonRights(() => fs.writeFileSync(join(this.folder, ROOT_FILE), id));
+    withDaemonRights(() => writeDisposable(join(this.folder, ROOT_FILE), id));
     return id;
   }
 

@@ -7,6 +7,7 @@ import { pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifes
 import { shareThread } from "../../workers/worker-calls.ts";
 import { StoredTree, tryLink } from "./block-store.ts";
 import { withDaemonRights } from "./rights.ts";
+import { writeDisposable } from "../../../runtime/node-files.ts";
 
 /*
  * A node that only uses a tree writes its blocks straight into the files of a folder. A working tree records that: it has a link to
@@ -53,7 +54,7 @@ export class PlannedFolder {
   plan(folder: string, files: Iterable<PlannedFile>): void {
     this.tree.create().writeManifest(files);
     const owner = JSON.stringify({ dev: fs.statSync(folder).dev, uid: process.geteuid?.() });
-    withDaemonRights(() => fs.writeFileSync(join(this.tree.folder, OWNER_FILE), owner));
+    withDaemonRights(() => writeDisposable(join(this.tree.folder, OWNER_FILE), owner));
     this.moveTo(folder);
   }
 
@@ -109,7 +110,7 @@ export class PlannedFolder {
 
   note(digest: string, part: number, extents: readonly Extent[]): void {
     const distinct = new Map(extents.map((extent) => [`${extent[3]} ${extent[4]}`, extent]));
-    fs.writeFileSync(this.#note(digest, part), JSON.stringify([...distinct.values()]));
+    writeDisposable(this.#note(digest, part), JSON.stringify([...distinct.values()]));
     tryLink(this.#note(digest, part), this.#note(digest));
   }
 

@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { HeldCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/HeldCheckpointRequest.ts";
@@ -8,6 +9,7 @@ import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { reportHoldings } from "../../artifacts/audit.ts";
 import { isShown } from "../../artifacts/results/find-files.ts";
+import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { locateOnLeader } from "../../api/jobs/locate-files.ts";
 import { files as fileSystems } from "../../guarded-fs/files.ts";
@@ -19,6 +21,7 @@ import { unary, storageCallError } from "../../mesh/peer-handlers.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { KeptResults, PartOfJob } from "../../artifacts/results/kept-results.ts";
 import { DISK_RESERVE_BYTES, measureResults, sendPart } from "../../artifacts/results/send-results.ts";
+import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
 
 export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
 
@@ -30,6 +33,7 @@ export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall
       stream(call, async function* () {
         const pages = await results.list(call.request);
         if (pages === null) throw noCopy();
+        if (results.mayBeTruncated(call.request)) yield { mayBeTruncated: true };
         for await (const files of pages) yield { files: files.filter(isShown) };
       }),
     ReadKeptFile: (call) =>
@@ -94,6 +98,7 @@ export function holderCalls(options: HolderOptions) {
         const written = await held(call.request);
         const folders = written.folders.filter(({ name }) => names.length === 0 || names.includes(name));
         if (folders.length < names.length) throw noCopy();
+        refuseWithoutMark(written.folders, names);
         // Throws for a file system that hangs, which would hold up the transfer process.
         for (const { path } of folders) await fileSystems.look(path);
         yield await transfers.grantResults({ ...written, folders }, key);
@@ -141,6 +146,17 @@ function stream<Request, Reply>(
     }
     call.end();
   }).catch((error: unknown) => call.emit("error", storageCallError(error)));
+}
+
+/** A job that takes only the working directory, as its inputs, would not learn that the files may be truncated. */
+function refuseWithoutMark(folders: readonly WrittenFolder[], names: readonly string[]): void {
+  if (!names.includes("code") || names.includes("usage")) return;
+  const usage = folders.find(({ name }) => name === "usage");
+  if (usage !== undefined && hasRebootMark(dirname(usage.path)))
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      "they may be truncated, because their node rebooted before it had synced them",
+    );
 }
 
 function noCopy(): CallError {

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { addAbortSignal, type Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
@@ -10,6 +10,7 @@ import type { CallContext } from "../../workers/worker-calls.ts";
 import { RepeatEncoder } from "./read-cache.ts";
 import { connectToSession } from "./session-sockets.ts";
 import { messagesOn, RESUME_MS_MAX, SftpSession } from "./session.ts";
+import { writeMark } from "../../../runtime/node-files.ts";
 
 const FIRST_CONNECTION_MS_MAX = 30_000;
 
@@ -72,7 +73,7 @@ export const calls = {
     const note = part === null ? `${name}.${job}` : `${name}.${part}.${server.pid}`;
     sessions.set(name, attach);
     try {
-      if (job > 0) writeFileSync(note, "");
+      if (job > 0) writeMark(note);
       await Promise.race([once(server, "exit"), once(listener, "close")]);
     } finally {
       sessions.delete(name);

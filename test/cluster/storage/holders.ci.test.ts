@@ -118,7 +118,7 @@ it("keeps the log of a running job and the results of an ended one when their sp
   await mesh.until(async () => Boolean((await mesh.client.job(running)).pause), "the pause");
   const { stdout, stderr } = await outputOf("logs", String(running));
   expect(stdout).toBe("step 1\n");
-  expect(stderr.match(/on node n3 comes from a copy, which may lack the last lines/g)).toHaveLength(1);
+  expect(stderr.match(/on node n3 may lack the last lines: the node was lost or rebooted/g)).toHaveLength(1);
   expect(await python(`print(*gpumesh.connect().logs(${running}, follow=False))`)).toEqual({
     stdout,
     stderr: expect.stringMatching(/^<string>:1: UserWarning: .* may lack the last lines/),

@@ -294,7 +294,7 @@ refreshed=$folder/refreshed.$(printf %s "${SETUP_REFRESH-}" | digest)
 if [ -n "${SETUP_REFRESH-}" ] && [ ! -e "$refreshed" ]; then rm -f "$folder/done" && : >"$refreshed"; fi
 
 env=
-if [ -e "$folder/done" ]; then
+if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
   env=$(readlink "$folder/current")
   reason=$(explain_rerun)
   if [ -z "$reason" ]; then
@@ -307,6 +307,8 @@ if [ -e "$folder/done" ]; then
 fi
 
 rm -f "$folder/done" "$folder/stamp"
+# A power cut must not bring `done` back beside a half-changed environment.
+[ -z "$env" ] || sync "$folder"
 restored=$(ls -A "$checkpoint" 2>/dev/null)
 list_copy >"$work/names"
 list_versions >"$work/versions"

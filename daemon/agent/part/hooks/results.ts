@@ -1,8 +1,7 @@
 import { readdir } from "node:fs/promises";
-import { hasErrorCode } from "../../../../runtime/errors.ts";
+import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
 import { isWithin, LOGS_FOLDER_NAME, USAGE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
-import { findArguments } from "../../../artifacts/results/find-files.ts";
 import type { WrittenFolder } from "../../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { writtenFolders, type JobPlaces } from "../../output/job-files.ts";
@@ -10,14 +9,14 @@ import { isLink } from "../job-folder.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
-import { runScript } from "./run-script.ts";
+import { syncFolder, syncLogFolder } from "../../output/sync-files.ts";
 
-/** For many files, one syncfs(2) is quicker, although it also waits for the writes of other jobs. */
-const SYNC = `find "$@" -type f -print0 | xargs -0r sh -c '[ $# -lt 200 ] || set -- -f "$1"; sync "$@"' sh`;
+/** The node fills these for every job. */
+const LOG_FOLDERS = new Set([LOGS_FOLDER_NAME, USAGE_FOLDER_NAME]);
 
 /** Flushes what the job has written, and copies it to other nodes if its file asks for that. */
 export function resultsOf(
-  context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs">,
+  context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs" | "log">,
 ): PreparationHook {
   let bytes: number | null = null;
   let problem = "";
@@ -26,15 +25,9 @@ export function resultsOf(
     save: async (entry) => {
       const { job, attempt, spec } = entry;
       const { keep = 1 } = spec.outputs ?? {};
-      // Nothing of the job has run here.
-      if (entry.kind === "assigned") return null;
-      const { dir, folders, user } = writtenFolders(context, entry);
-      // After a power cut, a job that has succeeded must not hand on truncated files.
-      if (entry.exits.every(({ code }) => code === 0))
-        for (const folder of folders.filter(({ path }) => isOwn(path, dir)))
-          if (await mayHaveResults(folder, dir))
-            await runScript(SYNC, findArguments(folder), user, new AbortController().signal);
-      if (keep < 2) return null;
+      await syncResults(context, entry);
+      if (entry.kind === "assigned" || keep < 2) return null;
+      const { folders, user } = writtenFolders(context, entry);
       bytes = 0;
       const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
       const onRetry = (why: string): void => void (problem = `; retrying after ${why}`);
@@ -55,6 +48,22 @@ export function resultsOf(
   };
 }
 
+/** Syncs the logs and files in an attempt's own folder, however it has ended. Before its start it has only logs. */
+export async function syncResults(
+  context: JobPlaces & Pick<PartContext, "log">,
+  entry: AssignedEntry,
+): Promise<void> {
+  const { dir, folders, user } = writtenFolders(context, entry);
+  for (const folder of folders.filter(({ path }) => isOwn(path, dir)))
+    try {
+      if (LOG_FOLDERS.has(folder.name)) await syncLogFolder(folder, user);
+      else if (entry.kind === "started" && (await mayHaveResults(folder, dir)))
+        await syncFolder(folder, user);
+    } catch (error) {
+      context.log(`cannot sync all files in ${folder.path}: ${errorMessage(error)}`, "warn");
+    }
+}
+
 /** As in the report that the attempt has stopped. */
 export async function hasNoResults(places: JobPlaces, entry: AssignedEntry): Promise<boolean> {
   const { dir, folders } = writtenFolders(places, entry);
@@ -72,7 +81,7 @@ async function mayHaveResults(
   attemptDir: string,
 ): Promise<boolean> {
   if (!isOwn(path, attemptDir)) return true;
-  if (name === LOGS_FOLDER_NAME || name === USAGE_FOLDER_NAME) return false;
+  if (LOG_FOLDERS.has(name)) return false;
   return readdir(path).then(
     (entries) => entries.some((entry) => !except.includes(entry)),
     (error: unknown) => !hasErrorCode(error, "ENOENT"),

@@ -20,6 +20,10 @@ export interface JobFiles {
    * Identifies the listed checkpoint; empty for other files.
    */
   'checkpoint'?: (string);
+  /**
+   * The node rebooted before it had synced the attempt's files, so the newest may be truncated or missing.
+   */
+  'mayBeTruncated'?: (boolean);
 }
 
 /**
@@ -40,4 +44,8 @@ export interface JobFiles__Output {
    * Identifies the listed checkpoint; empty for other files.
    */
   'checkpoint': (string);
+  /**
+   * The node rebooted before it had synced the attempt's files, so the newest may be truncated or missing.
+   */
+  'mayBeTruncated': (boolean);
 }

@@ -18,7 +18,7 @@ export interface LogChunk {
    */
   'afterGap'?: (boolean);
   /**
-   * With `end`: the log was read from a copy, which may lack the last lines that its node has written.
+   * With `end`: the log may lack the last lines, because it was read from a copy or its node rebooted during the attempt.
    */
   'mayBeTruncated'?: (boolean);
 }
@@ -39,7 +39,7 @@ export interface LogChunk__Output {
    */
   'afterGap': (boolean);
   /**
-   * With `end`: the log was read from a copy, which may lack the last lines that its node has written.
+   * With `end`: the log may lack the last lines, because it was read from a copy or its node rebooted during the attempt.
    */
   'mayBeTruncated': (boolean);
 }

@@ -1,0 +1,54 @@
+import childProcess from "node:child_process";
+import { readlinkSync, writeFileSync } from "node:fs";
+import { open, type FileHandle } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
+import os from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, it, vi } from "vitest";
+import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
+import { cleanUp, RUNS } from "../../testing/agent.fixture.ts";
+import { FAILS, nodeWith, pass } from "../../testing/part.fixture.ts";
+
+afterEach(cleanUp);
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
+
+it.for(Object.entries({ fails: FAILS, "is stopped": RUNS }))(
+  "syncs the files and logs of a job that %s before it reports the end",
+  async ([, program]) => {
+    const node = await nodeWith({ program: () => program });
+    await node.part.start();
+    const [model, log] = [join(node.part.handle.dir, "model"), node.part.log("task-0")!];
+    writeFileSync(model, "weights");
+    writeFileSync(log.stdoutPath, "loss=1\n");
+    writeFileSync(log.stderrPath, "");
+    await pass(node, 1_000);
+    await using file = await open(model);
+    const synced: string[] = [];
+    vi.spyOn(Object.getPrototypeOf(file) as FileHandle, "sync").mockImplementation(async function (
+      this: FileHandle,
+    ) {
+      if (!node.said.includes("stopped")) synced.push(readlinkSync(`/proc/self/fd/${this.fd}`));
+    });
+    const programs = vi.spyOn(childProcess, "execFile");
+    syncBuiltinESMExports();
+    await node.part.stop(0);
+    expect(synced.filter((path) => path.includes("/logs/"))).toEqual([log.stdoutPath]);
+    expect(programs.mock.calls.map(([, words]) => words)).toContainEqual(
+      expect.arrayContaining([expect.stringContaining("sync "), node.part.handle.dir]),
+    );
+  },
+);
+
+it("marks an attempt's files after a reboot, but not after a restart of the daemon", async () => {
+  const node = await nodeWith();
+  await node.part.start();
+  (await node.restart()).part.adopt([]);
+  expect(hasRebootMark(node.part.handle.dir)).toBe(false);
+  vi.spyOn(os, "uptime").mockReturnValue(-1);
+  syncBuiltinESMExports();
+  (await node.restart()).part.adopt([]);
+  expect(hasRebootMark(node.part.handle.dir)).toBe(true);
+});

@@ -1,0 +1,31 @@
+import * as fs from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { isOfEarlierBoot } from "../earlier-boot.ts";
+
+/**
+ * An empty, durable file in the folder of an attempt whose node rebooted before the attempt's files were synced. It is
+ * among the results, so their copies have it too.
+ */
+export const REBOOT_MARK = "usage/.rebooted";
+
+/** @param attemptDir the attempt's folder, or its copy */
+export function hasRebootMark(attemptDir: string): boolean {
+  return fs.existsSync(join(attemptDir, REBOOT_MARK));
+}
+
+/** For an attempt that has not stopped, before a new daemon changes its folder. Follows no link that the job has made. */
+export function markIfRebooted(attemptDir: string, owner: number | null): void {
+  if (!fs.existsSync(attemptDir) || hasRebootMark(attemptDir)) return;
+  if (!isOfEarlierBoot(fs.statSync(attemptDir).ctimeMs)) return;
+  const path = join(attemptDir, REBOOT_MARK);
+  fs.mkdirSync(dirname(path), { recursive: true });
+  const folder = fs.openSync(dirname(path), fs.constants.O_DIRECTORY | fs.constants.O_NOFOLLOW);
+  try {
+    const mark = `/proc/self/fd/${folder}/${basename(path)}`;
+    fs.closeSync(fs.openSync(mark, "wx"));
+    if (owner !== null) fs.lchownSync(mark, owner, -1);
+    fs.fsyncSync(folder);
+  } finally {
+    fs.closeSync(folder);
+  }
+}
