@@ -60,6 +60,17 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     if (!works("iptables", ["-V"])) return "no iptables command (install iptables)";
     return works("unshare", ["--net", "true"]) ? undefined : "network namespaces are not permitted here";
   },
+  "loop devices": () => {
+    if (!works("sh", ["-c", 'test -b "$(losetup --find)"']))
+      return "no loop devices for the disks of test hosts (modprobe loop, or use a VM instead of a container)";
+    if (!works("mkfs.ext4", ["-V"])) return "no mkfs.ext4 command (install e2fsprogs)";
+    return works("unshare", ["--time", "true"]) ? undefined : "no time namespaces (use Linux 5.6 or newer)";
+  },
+  xfs: () => {
+    if (!works("mkfs.xfs", ["-V"])) return "no mkfs.xfs command (install xfsprogs)";
+    const isInKernel = works("grep", ["-w", "xfs", "/proc/filesystems"]) || works("modinfo", ["xfs"]);
+    return isInKernel ? undefined : "this kernel has no XFS";
+  },
   mpi: () => {
     if (!works("mpirun.openmpi", ["--version"])) return "no Open MPI (install openmpi-bin)";
     if (!works("mpicc.mpich", ["-v"])) return "no MPICH to compile with (install mpich libmpich-dev gcc)";

@@ -2,7 +2,7 @@
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
 # Docker, tools for networks and processes, and with micromamba the linters, Open MPI 5 and the frameworks of test/journeys.
-# `long` adds qemu, Prometheus, Slurm and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
+# `long` adds qemu, XFS, Prometheus, Slurm and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
@@ -75,6 +75,7 @@ if wants_all; then
   want strace command -v strace
   want gdb command -v gdb
   want util-linux command -v unshare
+  want e2fsprogs command -v mkfs.ext4
   want rclone command -v rclone
   want fuse3 command -v fusermount3
   want samba command -v smbd
@@ -88,6 +89,7 @@ if wants_all; then
 fi
 if [ "$level" = long ]; then
   want qemu-system-x86 command -v qemu-system-x86_64
+  want xfsprogs command -v mkfs.xfs
   want prometheus command -v prometheus
   want slurmctld command -v slurmctld
   want slurmd command -v slurmd

@@ -1,4 +1,4 @@
-import { CHAOS_NEEDS } from "./chaos/options.ts";
+import { needsOf, parseOptions } from "./chaos/options.ts";
 import { PLANTED_BUGS } from "./chaos/planted-bugs.ts";
 import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 import { MUTANTS } from "./sim/mutants/mutants.ts";
@@ -8,6 +8,7 @@ const TIMER_FILES = "daemon/**/*.timers.test.ts";
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const CI_FILES = "test/cluster/**/*.ci.test.ts";
 const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
+const POWER_CUT_FILES = "test/journeys/power-cuts.test.ts";
 const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
 /** The MPI jobs that a new user runs first. */
 const EXAMPLE_FILES = "test/cluster/jobs/{demo,examples}.mpi.test.ts";
@@ -140,7 +141,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "journeys",
     stage: "ci",
     include: [CI_JOURNEY_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "frameworks"],
+    needs: ["root", "network namespaces", "loop devices", "debootstrap", "frameworks"],
     workers: 1,
     cores: 0.8,
     testTimeoutMs: 900_000,
@@ -260,11 +261,29 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "long journeys",
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
-    exclude: [CI_JOURNEY_FILES],
-    needs: ["root", "network namespaces", "debootstrap", "frameworks", "open mpi 5", "gcc", "tools"],
+    exclude: [CI_JOURNEY_FILES, POWER_CUT_FILES],
+    needs: [
+      "root",
+      "network namespaces",
+      "loop devices",
+      "debootstrap",
+      "frameworks",
+      "open mpi 5",
+      "gcc",
+      "tools",
+    ],
     workers: 1,
     testTimeoutMs: 900_000,
     limitMinutes: 22,
+  },
+  {
+    name: "power cuts",
+    stage: "long",
+    include: [POWER_CUT_FILES],
+    needs: ["root", "network namespaces", "loop devices", "debootstrap", "frameworks"],
+    workers: 1,
+    testTimeoutMs: 900_000,
+    limitMinutes: 20,
   },
   {
     name: "compatibility",
@@ -273,6 +292,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: [
       "root",
       "network namespaces",
+      "loop devices",
       "debootstrap",
       "frameworks",
       "compatibility",
@@ -449,6 +469,8 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
       "mpi",
       "torch",
       "docker",
+      "loop devices",
+      "xfs",
       "debootstrap",
       "storage servers",
       "shared data",
@@ -562,6 +584,9 @@ export const suites: readonly Suite[] = [
     .map(({ bug }) => program(`planted bug ${bug}`, "long", "sim:mutants", ["--only", bug], 15)),
   ...PLANTED_BUGS.map(({ bug }) => chaos(`chaos with ${bug}`, "long", 1.5, 1, "--plant", bug)),
   ...Array.from({ length: 10 }, (_, run) => chaos(`chaos ${run + 1}`, "long", 3, today + run)),
+  chaos("chaos with power cuts", "long", 2, today + 11, "--power-cuts"),
+  chaos("chaos on XFS", "long", 2, today + 12, "--power-cuts", "--xfs"),
+  chaos("chaos with scratch disks", "long", 2, today + 13, "--power-cuts", "--scratch"),
   chaos("chaos with doctor", "long", 1, 1, "--doctor"),
   chaos("long chaos", "long", 20, today + 10),
 ];
@@ -574,7 +599,7 @@ function chaos(
   ...more: readonly string[]
 ): Program {
   const args = ["--minutes", String(minutes), "--seed", String(seed), ...more];
-  return program(name, stage, "chaos", args, Math.min(28, minutes + 15), CHAOS_NEEDS);
+  return program(name, stage, "chaos", args, Math.min(28, minutes + 15), needsOf(parseOptions(args)));
 }
 
 function fuzzer(name: string, stage: Stage, runs: number): Program {

@@ -51,7 +51,7 @@ const single: JobAccount = {
   submission: 2,
   attempts: [{ ...success, number: 1, nodes: ["a"] }],
 };
-const death: Disturbance = { kind: "machine death", nodes: ["b"], from: 101, to: 125, effect: "death" };
+const death: Disturbance = { kind: "power cut", nodes: ["b"], from: 101, to: 125, effect: "death" };
 const sound: History = {
   minutes: 20,
   witnesses: ["a", "b", "c", "d", "e"],

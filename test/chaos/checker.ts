@@ -1,5 +1,6 @@
 import { KILL_MS, LEASE_MS } from "../../daemon/leader/timing.ts";
 import type { Disturbance, Entry, History, MemorySample } from "./history.ts";
+import { MEMORY_RUN_MINUTES_MIN } from "./options.ts";
 import { SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../scheduler/model/job/pause.ts";
 import { excusedMs } from "../../scheduler/state/pause.ts";
 
@@ -47,7 +48,6 @@ const KILL_SECONDS = KILL_MS / 1_000;
 const RETURN_SECONDS = 5;
 /** A shorter life of a daemon is mostly warm-up. */
 const MEMORY_LIFE_SECONDS_MIN = 600;
-const MEMORY_RUN_MINUTES_MIN = 20;
 const MEMORY_GROWTH_MAX = 1.15;
 
 export function check(history: History): readonly Violation[] {

@@ -1,7 +1,5 @@
 import { once } from "node:events";
-import { readdirSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { Mesh } from "../../cli/client/client.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
@@ -56,7 +54,7 @@ export class Cloud {
       if (this.#machine !== null)
         return { error: { kind: "passing", message: "the only machine is in use" } };
       say(`the pool creates ${name}`);
-      await this.#host.powerOn();
+      await this.#host.machine.on();
       this.#machine = name;
       void this.#host.machine.type(`exec >>/chaos/logs/first-boot.log 2>&1\n${userData}`);
     }
@@ -68,9 +66,7 @@ export class Cloud {
   }
 
   async #wipe(): Promise<void> {
-    const { machine, data } = this.#host;
-    await machine.wipe();
-    for (const name of readdirSync(data.path)) rmSync(join(data.path, name), { recursive: true });
+    await this.#host.machine.wipe();
     this.#machine = null;
   }
 }

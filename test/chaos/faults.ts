@@ -3,7 +3,8 @@ import type { Disturbance, Entry } from "./history.ts";
 import type { Host } from "./host.ts";
 import { DOCKER_HOSTS } from "./image.ts";
 import type { Observer } from "./observer.ts";
-import type { Site } from "./site.ts";
+import type { Options } from "./options.ts";
+import { HOSTS, type Site } from "./site.ts";
 import { eventually, now, say, sleep } from "./time.ts";
 
 interface Fault {
@@ -25,8 +26,7 @@ export interface Scene {
   readonly hold?: () => Promise<void>;
 }
 
-const LANES = 2;
-/** A voter and a worker whose daemons are never killed, so that a leak has time to show. */
+/** A voter and a worker whose daemons `FAULTS` never kill, so that a leak has time to show. */
 const LONG_LIVED = ["host-1", "host-4"];
 /** Without a quorum or enough witnesses, no node is declared lost. */
 const LOSS_SECONDS_MAX = 20;
@@ -59,12 +59,12 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   "machine freeze": {
     effect: "standstill",
     async strike(host, scene) {
-      host.setFrozen(true);
+      host.machine.setFrozen(true);
       await linger(scene, 4, 14);
-      host.setFrozen(false);
+      host.machine.setFrozen(false);
     },
   },
-  "machine death": { effect: "death", fits: isMortal, strike: powerCut },
+  "power cut": { effect: "death", fits: isMortal, strike: powerCut },
   partition: {
     effect: "loss",
     count: 2,
@@ -82,9 +82,10 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   "full disk": {
     effect: "silence",
     async strike(host, scene) {
-      host.fillDisk();
+      const disk = scene.random.pick(scene.site.disks);
+      host.fillDisk(disk);
       await linger(scene, 6, 14);
-      host.freeDisk();
+      host.freeDisk(disk);
     },
   },
   "slow disk": {
@@ -121,9 +122,15 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
+/** With --power-cuts, one of the two lanes has only these. They spare no host. */
+export const POWER_CUTS: Readonly<Record<string, Fault>> = {
+  "power cut": { effect: "death", strike: powerCut },
+  "power cut of all hosts": { effect: "death", count: HOSTS, strike: powerCut },
+};
+
 /**
- * Each run begins with this fault alone, so that even a short one fences a rank while its job starts elsewhere. Without
- * Docker, only the ranks of the recipe `long` have no GPU.
+ * Any other run begins with this fault alone, so that even a short one fences a rank while its job starts elsewhere.
+ * Without Docker, only the ranks of the recipe `long` have no GPU.
  */
 const OPENING: Fault = {
   effect: "loss",
@@ -139,7 +146,7 @@ const OPENING: Fault = {
 };
 
 /** Injects faults until the signal, up to two at a time and on different hosts. Resolves once all are repaired. */
-export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]> {
+export async function injectFaults(scene: Scene, { powerCuts }: Options): Promise<readonly Disturbance[]> {
   const { random, signal } = scene;
   const deck = random.deal(Object.entries(FAULTS));
   const struck = new Set<Host>();
@@ -166,12 +173,13 @@ export async function injectFaults(scene: Scene): Promise<readonly Disturbance[]
     for (const host of hosts) struck.delete(host);
     disturbances.push({ kind, nodes, from, to: now(), effect });
   };
-  const lane = async (): Promise<void> => {
+  const lane = async (faults: typeof deck): Promise<void> => {
     while (!signal.aborted)
-      await inject(...deck.next().value, { ...scene, random: random.fork(String(drawn++)) });
+      await inject(...faults.next().value, { ...scene, random: random.fork(String(drawn++)) });
   };
-  await inject("long pause", OPENING, { ...scene, random: random.fork("opening") });
-  await Promise.all(Array.from({ length: LANES }, lane));
+  if (!powerCuts) await inject("long pause", OPENING, { ...scene, random: random.fork("opening") });
+  const second = powerCuts ? random.fork("cuts").deal(Object.entries(POWER_CUTS)) : deck;
+  await Promise.all([lane(deck), lane(second)]);
   if (disturbances.length === 0) throw new Error("no fault was injected, because no long job ran");
   return disturbances;
 }
@@ -208,7 +216,10 @@ async function cut(
 }
 
 async function powerCut(host: Host, scene: Scene): Promise<void> {
+  // Or the kernel would tell its peers that their connections have ended.
+  scene.site.network.plug(host.number, false);
   await host.machine.off();
   await linger(scene, 0, 14);
-  await host.powerOn();
+  scene.site.network.plug(host.number, true);
+  await host.machine.on();
 }

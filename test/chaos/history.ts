@@ -1,4 +1,4 @@
-/** The record of a run, which is all that the checker sees. Times are seconds of the boot clock, which all hosts share. */
+/** The record of a run, which is all that the checker sees. Times are seconds of the boot clock of the test's machine. */
 export interface History {
   readonly minutes: number;
   readonly witnesses: readonly string[];

@@ -1,15 +1,16 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { cgroupMembers, removeCgroup } from "../../daemon/executor/processes/cgroup.ts";
+import { cgroupMembers } from "../../daemon/executor/processes/cgroup.ts";
 import { DataFolder } from "../../daemon/setup/data-folder.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import { MovedClock } from "../clocks/clock.ts";
 import { commandOf } from "../harness/test-daemon.ts";
 import type { CleanMachine } from "../install/clean-machines.ts";
 
-export const DISK_SIZE = "4g";
-/** More than the reserve, which the daemon may write while the disk shrinks. */
+export const DATA_DISK = "/var/lib/gpumesh";
+export const SCRATCH_DISK = "/scratch";
+/** More than the reserve, which the daemon may write while the disk fills. */
 const FILLER_BYTES = 40 << 20;
 
 /** A machine of the run, with the means to break it from outside. */
@@ -17,29 +18,30 @@ export class Host {
   readonly number: number;
   readonly name: string;
   readonly machine: CleanMachine;
-  readonly cgroup: string;
-  /** A file system of its own. */
-  readonly data: DataFolder;
   readonly clock: MovedClock;
   readonly #slowFile: string;
 
-  constructor(
-    number: number,
-    machine: CleanMachine,
-    paths: Readonly<Record<"cgroup" | "disk" | "common", string>>,
-  ) {
+  constructor(number: number, machine: CleanMachine, common: string) {
     this.number = number;
     this.name = `host-${number}`;
     this.machine = machine;
-    this.cgroup = paths.cgroup;
-    this.data = new DataFolder(paths.disk);
-    this.clock = new MovedClock(join(paths.common, "clocks"), this.name);
-    this.#slowFile = join(paths.common, "slow", this.name);
+    this.clock = new MovedClock(join(common, "clocks"), this.name);
+    this.#slowFile = join(common, "slow", this.name);
+  }
+
+  /** Only while the machine is on. */
+  get data(): DataFolder {
+    return new DataFolder(this.machine.path(DATA_DISK));
+  }
+
+  /** The folder that has `jobs`. */
+  get scratch(): string {
+    return this.machine.path(this.data.readScratch()?.path ?? DATA_DISK);
   }
 
   /** The pid that the daemon has on the test's machine. */
   findDaemon(): number | undefined {
-    const daemons = cgroupMembers(join(this.cgroup, "system.slice/gpumesh.service")).filter((pid) =>
+    const daemons = cgroupMembers(join(this.machine.cgroup, "system.slice/gpumesh.service")).filter((pid) =>
       commandOf(pid).includes("/main.js\0run\0"),
     );
     // A child has its parent's command line until it calls exec.
@@ -59,39 +61,28 @@ export class Host {
     }
   }
 
-  /** Boots the machine that is off. No control group survives a real power cut either. */
-  async powerOn(): Promise<void> {
-    await removeCgroup(this.cgroup);
-    await this.machine.reboot();
-  }
-
-  /** Stops or continues all processes of the machine, as a live migration does. */
-  setFrozen(isFrozen: boolean): void {
-    writeFileSync(join(this.cgroup, "cgroup.freeze"), isFrozen ? "1" : "0");
-  }
-
   delaySyncs(ms: number): void {
     writeFileSync(this.#slowFile, Buffer.alloc(ms));
   }
 
-  /** Shrinks the disk first, so that filling it takes little memory. */
-  fillDisk(): void {
-    const { blocks, bfree, bsize } = statfsSync(this.data.path);
-    this.#resizeDisk(String((blocks - bfree) * bsize + FILLER_BYTES));
+  /** Most of the space is only allocated, which takes no memory. */
+  fillDisk(disk: string): void {
+    const folder = this.machine.path(disk);
+    const { bavail, bsize } = statfsSync(folder);
+    const filler = join(folder, "filler");
+    execFileSync("fallocate", ["--length", String(bavail * bsize - FILLER_BYTES), filler]);
     try {
-      writeFileSync(join(this.data.path, "filler"), Buffer.alloc(2 * FILLER_BYTES));
+      for (;;) appendFileSync(filler, Buffer.alloc(FILLER_BYTES));
     } catch (error) {
       if (!hasErrorCode(error, "ENOSPC")) throw error;
     }
   }
 
-  freeDisk(): void {
-    this.#resizeDisk(DISK_SIZE);
-    rmSync(join(this.data.path, "filler"));
-  }
-
-  #resizeDisk(size: string): void {
-    execFileSync("mount", ["-o", `remount,size=${size}`, this.data.path]);
+  freeDisk(disk: string): void {
+    const folder = this.machine.path(disk);
+    rmSync(join(folder, "filler"));
+    // Or a power cut could bring the filler back.
+    execFileSync("sync", [folder]);
   }
 }
 

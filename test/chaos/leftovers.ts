@@ -28,18 +28,19 @@ export async function findLeftovers({ owner, hosts, cloud }: Site): Promise<read
 function inspect(host: Host): readonly string[] {
   const daemon = host.findDaemon();
   if (daemon === undefined) return ["no daemon runs"];
-  const commands = cgroupMembers(host.cgroup).map((pid) => commandOf(pid).replaceAll("\0", " "));
-  const mounts = readProc(daemon, "mounts").match(/(?<= )\/(var\/lib\/gpumesh\/|run\/gm-)\S+/g) ?? [];
-  const groups = list(host.cgroup).filter((name) => name.startsWith("gpumesh"));
+  const commands = cgroupMembers(host.machine.cgroup).map((pid) => commandOf(pid).replaceAll("\0", " "));
+  const mounts =
+    readProc(daemon, "mounts").match(/(?<= )\/(var\/lib\/gpumesh\/|scratch\/|run\/gm-)\S+/g) ?? [];
+  const groups = list(host.machine.cgroup).filter((name) => name.startsWith("gpumesh"));
   const parts = groups
-    .flatMap((name) => list(join(host.cgroup, name)))
+    .flatMap((name) => list(join(host.machine.cgroup, name)))
     .filter((name) => name.startsWith("part-"));
   return [
     ...commands.filter((command) => JOB_PROCESS.test(command)).map((command) => `process ${command}`),
     ...mounts.map((path) => `mount ${path}`),
     ...parts.map((name) => `cgroup ${name}`),
     ...list(`/proc/${daemon}/root/var/lib/docker/containers`).map((id) => `container ${id}`),
-    ...list(join(host.data.path, "jobs")).map((name) => `folder jobs/${name}`),
+    ...list(join(host.scratch, "jobs")).map((name) => `folder jobs/${name}`),
   ];
 }
 

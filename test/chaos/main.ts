@@ -34,7 +34,7 @@ try {
   say(
     `seed ${seed}: building the archive${planted ? ` in which ${planted.what}` : ""}, and booting the hosts`,
   );
-  site = await Site.boot(work, planted);
+  site = await Site.boot(work, options);
   hasPassed = report(await Promise.race([record(site), broken]));
 } catch (error) {
   console.error("the run broke off:", error);
@@ -62,7 +62,7 @@ async function record(site: Site): Promise<History> {
   say(`faults for ${minutes} min`);
   setTimeout(() => chaos.abort(), minutes * 60_000);
   const injected = await Promise.all([
-    injectFaults({ site, observer, random: random.fork("faults"), signal: chaos.signal }),
+    injectFaults({ site, observer, random: random.fork("faults"), signal: chaos.signal }, options),
     maintain(site, random.fork("maintenance"), options),
   ]);
 
@@ -76,8 +76,8 @@ async function record(site: Site): Promise<History> {
   const jobs = await workload.listJobs();
   writeFileSync(join(evidence, "jobs.json"), JSON.stringify(jobs, null, 1));
   writeFileSync(join(evidence, "events.json"), JSON.stringify(await site.owner.events(), null, 1));
-  for (const { name, data } of site.hosts)
-    spawnSync("tar", ["-C", data.path, "-cf", join(evidence, `${name}.tar`), "jobs"]);
+  for (const { name, scratch } of site.hosts)
+    spawnSync("tar", ["-C", scratch, "-cf", join(evidence, `${name}.tar`), "jobs"]);
 
   say("deleting the pool and the jobs");
   const timeout = haveEnded === true ? RECOVERY_SECONDS_MAX : 0;

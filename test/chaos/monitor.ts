@@ -40,7 +40,7 @@ export class Monitor {
   #watch(host: Host): (at: number) => void {
     const nodes = [host.name];
     const readyMark = (): number | undefined =>
-      statSync(host.data.readyFile, { throwIfNoEntry: false })?.mtimeMs;
+      host.machine.isOn ? statSync(host.data.readyFile, { throwIfNoEntry: false })?.mtimeMs : undefined;
     let [pid, mark, servedAt, sampledAt] = [host.findDaemon() ?? 0, readyMark(), now(), 0];
     let waits: readonly { readonly at: number; readonly seconds: number }[] = [];
     return (at) => {

@@ -1,13 +1,18 @@
 import { parseArgs } from "node:util";
+import type { FileSystem } from "../hosts/disk.ts";
 import type { Need } from "../runner/suite.ts";
 import { PLANTED_BUGS, type PlantedBug } from "./planted-bugs.ts";
 
-export const CHAOS_NEEDS: readonly Need[] = ["root", "network namespaces", "debootstrap", "gcc"];
+/** A run of this length must show whether a daemon leaks memory. */
+export const MEMORY_RUN_MINUTES_MIN = 20;
 
 export interface Options {
   readonly minutes: number;
   readonly seed: number;
   readonly doctor: boolean;
+  readonly powerCuts: boolean;
+  readonly fileSystem: FileSystem;
+  readonly scratch: boolean;
   readonly planted: PlantedBug | undefined;
 }
 
@@ -19,6 +24,9 @@ export function parseOptions(args: readonly string[]): Options {
       seed: { type: "string", default: "1" },
       plant: { type: "string" },
       doctor: { type: "boolean", default: false },
+      "power-cuts": { type: "boolean", default: false },
+      xfs: { type: "boolean", default: false },
+      scratch: { type: "boolean", default: false },
     },
   });
   const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
@@ -28,5 +36,15 @@ export function parseOptions(args: readonly string[]): Options {
   if (!Number.isSafeInteger(seed)) throw new Error("--seed takes a whole number");
   if (values.plant !== undefined && planted === undefined)
     throw new Error(`--plant takes ${PLANTED_BUGS.map(({ bug }) => bug).join(" or ")}`);
-  return { minutes, seed, planted, doctor: values.doctor };
+  const { doctor, scratch, xfs, "power-cuts": powerCuts } = values;
+  if (powerCuts && minutes >= MEMORY_RUN_MINUTES_MIN)
+    throw new Error(
+      `with --power-cuts no daemon lives long enough to show a leak: give less than ${MEMORY_RUN_MINUTES_MIN} minutes`,
+    );
+  return { minutes, seed, planted, doctor, powerCuts, scratch, fileSystem: xfs ? "xfs" : "ext4" };
+}
+
+export function needsOf({ fileSystem }: Options): readonly Need[] {
+  const needs = ["root", "network namespaces", "loop devices", "debootstrap", "gcc"] as const;
+  return fileSystem === "xfs" ? [...needs, "xfs"] : needs;
 }

@@ -10,12 +10,14 @@ gang=$truth/gangs/$GPUMESH_JOB_ID.$GPUMESH_ATTEMPT
 self="$GPUMESH_JOB_ID $GPUMESH_ATTEMPT $rank $size $GPUMESH_NODE $(id -u) ${CUDA_VISIBLE_DEVICES:--} ${GPUMESH_GPU_FRACTION:-1}"
 traits=" $* "
 step=0
+# A host's uptime differs by whole seconds from that of the test's machine: time_namespaces(7).
+{ read -r _ && read -r _ offset _; } </proc/self/timens_offsets
 
 has() { case $traits in *" $1 "*) ;; *) return 1 ;; esac }
 
 note() {
-  read -r now _ </proc/uptime
-  echo "$now $1 $step $self" >>"$truth/journal"
+  read -r uptime _ </proc/uptime
+  echo "$((${uptime%.*} - offset)).${uptime#*.} $1 $step $self" >>"$truth/journal"
 }
 
 # expect WHAT FOUND WANTED

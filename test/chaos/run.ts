@@ -2,18 +2,17 @@ import { join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import { whyNot } from "../machine.ts";
 import { baseImage } from "./image.ts";
-import { CHAOS_NEEDS, parseOptions } from "./options.ts";
+import { needsOf, parseOptions } from "./options.ts";
 
 /**
- * `npm run chaos -- --minutes M --seed S [--plant BUG]`: see docs/internals/chaos.md.
+ * `npm run chaos -- --minutes M --seed S [OPTION...]`: see docs/internals/chaos.md.
  *
  * This part needs the machine's network. The run itself has a network and mounts of its own, so it reaches nothing but
  * its hosts, and several runs share nothing.
  */
 try {
   const args = process.argv.slice(2);
-  parseOptions(args);
-  for (const need of CHAOS_NEEDS) {
+  for (const need of needsOf(parseOptions(args))) {
     const why = whyNot(need);
     if (why !== undefined) throw new Error(why);
   }

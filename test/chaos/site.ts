@@ -8,17 +8,17 @@ import { MetadataService } from "../harness/metadata-service.ts";
 import type { Hosts } from "../hosts/hosts.ts";
 import { joinLineIn } from "../install/archive.ts";
 import { CleanMachines } from "../install/clean-machines.ts";
-import type { Mutant } from "../sim/mutants/mutant.ts";
 import { Cloud } from "./cloud.ts";
 import { parseJournal, type Entry } from "./history.ts";
-import { DISK_SIZE, Host } from "./host.ts";
+import { DATA_DISK, Host, SCRATCH_DISK } from "./host.ts";
 import { baseImage, DOCKER_HOSTS, writeLayer } from "./image.ts";
+import type { Options } from "./options.ts";
 import { RECOVERY_SECONDS_MAX, TASK_SECONDS_MAX, waitFor } from "./time.ts";
 
 export const USERS = ["ada", "vera"] as const;
 export type User = "owner" | (typeof USERS)[number];
 
-const HOSTS = 7;
+export const HOSTS = 7;
 const VOTERS = 3;
 const GPUS_PER_HOST = 2;
 /** The test's own place in the hosts' network. */
@@ -35,6 +35,8 @@ export class Site {
   readonly cloud: Cloud;
   /** The hosts have this folder at /chaos, whatever happens to their disks and network. */
   readonly common: string;
+  /** The mount points of the disks that a host has for gpumesh alone. */
+  readonly disks: readonly string[];
   /** The metadata services of the hosts that do not vote. */
   readonly metadata = new Map<Host, MetadataService>();
   readonly #all: CleanMachines;
@@ -42,7 +44,7 @@ export class Site {
   readonly #clients = new Map<User, Mesh>();
 
   /** @param work an empty folder; the mounts there end with this process */
-  static async boot(work: string, bug: Mutant | undefined): Promise<Site> {
+  static async boot(work: string, { planted, fileSystem, scratch }: Options): Promise<Site> {
     mountTmpfs(work, "50%");
     mountTmpfs("/run/netns", "1m");
     const common = join(work, "common");
@@ -53,26 +55,20 @@ export class Site {
     cpSync(join(import.meta.dirname, "rank.sh"), join(common, "truth/rank.sh"));
     for (const name of ["truth/journal", "logs/exits"]) writeFileSync(join(common, name), "");
     chmodSync(join(common, "truth/journal"), 0o666);
-    const disk = (number: number): string => join(work, `disk-${number}`);
-    for (let number = 1; number <= HOSTS + 1; number++) mountTmpfs(disk(number), DISK_SIZE);
-    const layer = writeLayer(work, bug);
-    const all = await CleanMachines.boot(HOSTS + 1, "systemd", [], {
+    const layer = writeLayer(work, planted);
+    const lent = [`${common}:/chaos`, `${common}/cache:/opt/gpumesh/cache`];
+    const extraDisks = scratch ? [DATA_DISK, SCRATCH_DISK] : [DATA_DISK];
+    const all = await CleanMachines.boot(HOSTS + 1, "systemd", lent, {
       layers: [layer, await baseImage()],
       parent: work,
-      mounts: (number) => [
-        `${common}:/chaos`,
-        `${common}/cache:/opt/gpumesh/cache`,
-        `${disk(number)}:/var/lib/gpumesh`,
-      ],
+      fileSystem,
+      extraDisks,
     });
-    return new Site(all, layer, common, disk);
+    return new Site(all, layer, common, extraDisks);
   }
 
-  private constructor(all: CleanMachines, layer: string, common: string, disk: (number: number) => string) {
-    const hosts = all.machines.map(
-      (machine, index) =>
-        new Host(index + 1, machine, { cgroup: all.cgroup(index + 1), disk: disk(index + 1), common }),
-    );
+  private constructor(all: CleanMachines, layer: string, common: string, disks: readonly string[]) {
+    const hosts = all.machines.map((machine, index) => new Host(index + 1, machine, common));
     const [first, spare] = [hosts[0], hosts.pop()];
     if (first === undefined || spare === undefined) throw new Error("too few machines have booted");
     this.#all = all;
@@ -82,6 +78,7 @@ export class Site {
     this.network = all.hosts;
     this.cloud = new Cloud(spare);
     this.common = common;
+    this.disks = disks;
   }
 
   get owner(): Mesh {
@@ -144,8 +141,10 @@ export class Site {
     const hasDocker = DOCKER_HOSTS.includes(host.name);
     const metadata = this.metadata.get(host);
     const cloud = metadata === undefined ? "" : `--cloud aws --metadata-url ${metadata.url}`;
+    const scratch = this.disks.includes(SCRATCH_DISK) ? `--scratch ${SCRATCH_DISK}` : "";
     if (hasDocker) await host.machine.does(MAKE_IMAGE);
-    return host.machine.does(`${line} --slots 8 --label docker=${hasDocker} ${cloud}`);
+    await host.machine.sync();
+    return host.machine.does(`${line} --slots 8 --label docker=${hasDocker} ${cloud} ${scratch}`);
   }
 
   async #logIn(user: User, workspace: string): Promise<void> {

@@ -1,5 +1,5 @@
 import { findInterruptions, findNeedlessRestarts, medianMebibytes } from "./checker.ts";
-import { FAULTS } from "./faults.ts";
+import { FAULTS, POWER_CUTS } from "./faults.ts";
 import type { History } from "./history.ts";
 import { MAINTENANCE } from "./maintenance.ts";
 import { LANES } from "./recipes.ts";
@@ -14,7 +14,7 @@ export function summarize(history: History): string {
     jobs.some((job) => job.submission === id && started.some((entry) => entry.job === job.id)),
   );
   const features = ran.flatMap((each) => each.features);
-  const planned = [...Object.keys(FAULTS), ...Object.keys(MAINTENANCE)];
+  const planned = [...Object.keys({ ...FAULTS, ...POWER_CUTS }), ...Object.keys(MAINTENANCE)];
   const kinds = disturbances.map(({ kind }) => kind);
   const missing = new Set([...LANES.flat().flatMap((recipe) => recipe.features), ...planned]).difference(
     new Set([...features, ...kinds]),

@@ -7,7 +7,7 @@ export const RECOVERY_SECONDS_MAX = 360;
 /** For an operator's task, which goes from host to host and waits for the faults on each. */
 export const TASK_SECONDS_MAX = 1_500;
 
-/** Seconds of the boot clock, as the ranks read it. */
+/** Seconds of the boot clock, as the ranks note it. */
 export function now(): number {
   return uptime();
 }

@@ -113,7 +113,7 @@ export class TestDaemon {
   }
 
   /**
-   * Kills everything on the node with SIGKILL, as when its VM dies: daemon, shims, watcher, ranks, and the daemon's own
+   * Kills everything on the node with SIGKILL, which loses no write: daemon, shims, watcher, ranks, and the daemon's own
    * commands.
    */
   async killNode(): Promise<void> {

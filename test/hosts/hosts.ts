@@ -32,6 +32,10 @@ export class Hosts {
     }
   }
 
+  get namespaces(): readonly string[] {
+    return this.#names;
+  }
+
   /** The address of a host. Hosts are numbered from 1. */
   address(number: number): string {
     return `10.77.0.${number}`;

@@ -2,11 +2,19 @@
 # The first process of a test machine, in namespaces of its own.
 # usage: boot-machine.sh SYSTEM FOLDER shell|systemd [LENT...]
 # SYSTEM is read only; changes go to FOLDER/changes. The machine can read each folder LENT, at the same path.
-# It can also write to one that is given as SOURCE:TARGET.
+# It can also write to one that is given as SOURCE:TARGET. A SOURCE that is a file is a disk image.
+# With systemd, the changes go to the image FOLDER/root.img instead, which is also at /.disk.
+# DISK_OPTIONS has the mount options of the images.
 set -eu
 root=$2/root
-mkdir -p "$2/changes" "$2/work" "$root"
-mount -t overlay overlay -o "lowerdir=$1,upperdir=$2/changes,workdir=$2/work" "$root"
+disk=$2
+if [ "$3" = systemd ]; then
+  disk=$2/disk
+  mkdir -p "$disk"
+  mount -o "$DISK_OPTIONS" "$2/root.img" "$disk"
+fi
+mkdir -p "$disk/changes" "$disk/work" "$root"
+mount -t overlay overlay -o "lowerdir=$1,upperdir=$disk/changes,workdir=$disk/work" "$root"
 mount -t proc proc "$root/proc"
 mount -t sysfs sysfs "$root/sys"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
@@ -26,12 +34,15 @@ grep -qs "$(hostname)" "$root/etc/hosts" || echo "127.0.1.1 $(hostname)" >>"$roo
 init=$3
 shift 3
 for lent; do
-  case $lent in *:*) access=rw ;; *) access=ro ;; esac
+  case $lent in *:*) options=bind,rw ;; *) options=bind,ro ;; esac
+  if [ -f "${lent%:*}" ]; then options=$DISK_OPTIONS; fi
   mkdir -p "$root${lent#*:}"
-  mount --bind -o "$access" "${lent%:*}" "$root${lent#*:}"
+  mount -o "$options" "${lent%:*}" "$root${lent#*:}"
 done
 if [ "$init" = systemd ]; then
   hostname >"$root/etc/hostname"
+  mkdir -p "$root/.disk"
+  mount --bind "$disk" "$root/.disk"
   # The settings of the kernel are those of the test's machine.
   mount --bind "$root/proc/sys" "$root/proc/sys"
   mount -o remount,bind,ro "$root/proc/sys"

@@ -2,6 +2,8 @@
 export type Need =
   | "root"
   | "network namespaces"
+  | "loop devices"
+  | "xfs"
   | "mpi"
   | "open mpi 5"
   | "torch"
