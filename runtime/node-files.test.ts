@@ -31,7 +31,7 @@ it.each(["", '{"term":', "\0\0\0\0"])(
     const path = join(makeFolder(), "state");
     writeFileSync(path, text);
     expect(readDisposable(path, JSON.parse)).toBeUndefined();
-    expect(() => readDurable(path, JSON.parse, "Join again")).toThrow(
+    expect((): unknown => readDurable(path, JSON.parse, "Join again")).toThrow(
       new RegExp(`^${path} is damaged.*Join again$`),
     );
   },

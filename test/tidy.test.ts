@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { testSuites } from "./suites.ts";
 import { deletionComplaints } from "./tidy/deletion.ts";
+import { writerComplaints } from "./tidy/file-writers.ts";
 import { generateAgain, readGenerated, staleComplaints } from "./tidy/generated.ts";
 import { importComplaints } from "./tidy/imports.ts";
 import { markComplaints } from "./tidy/marks.ts";
@@ -31,6 +32,12 @@ describe("the project", () => {
   it("deletes stored files only in the collector's layer", () => {
     expectNone(modules.flatMap(deletionComplaints));
     expect(deletionComplaints({ path: "daemon/artifacts/new.ts", text: "await rm(path);" })).toHaveLength(1);
+  });
+
+  it("writes a node's own files only as durable or disposable ones", () => {
+    expectNone(modules.flatMap(writerComplaints));
+    for (const text of ["fs.writeFileSync(path, text);", 'await open(join(folder, name), "wx");'])
+      expect(writerComplaints({ path: "daemon/agent/new.ts", text })).toHaveLength(1);
   });
 
   it("keeps the pure layers pure", () => {
