@@ -11,7 +11,9 @@ const JOB_PROCESS =
 /** All that remains of jobs and faults, once the jobs are removed and the pool is deleted. */
 export async function findLeftovers({ owner, hosts, cloud }: Site): Promise<readonly string[]> {
   const nodes = await owner.nodes();
+  const containers = await Promise.all(hosts.map(findContainers));
   return [
+    ...containers.flat(),
     ...(cloud.machine === null ? [] : [`the cloud still has ${cloud.machine}`]),
     ...hosts.flatMap((host) => {
       const node = nodes.find(({ name }) => name === host.name);
@@ -39,9 +41,20 @@ function inspect(host: Host): readonly string[] {
     ...commands.filter((command) => JOB_PROCESS.test(command)).map((command) => `process ${command}`),
     ...mounts.map((path) => `mount ${path}`),
     ...parts.map((name) => `cgroup ${name}`),
-    ...list(`/proc/${daemon}/root/var/lib/docker/containers`).map((id) => `container ${id}`),
     ...list(join(host.scratch, "jobs")).map((name) => `folder jobs/${name}`),
   ];
+}
+
+/**
+ * Docker 20.10 does not sync its record of a container's layer. After a power cut it forgets such a container, but keeps
+ * its folder, which no client can see or remove.
+ */
+async function findContainers({ name, machine }: Host): Promise<readonly string[]> {
+  const ids = list(machine.path("/var/lib/docker/containers"));
+  if (ids.length === 0) return [];
+  const log = await machine.does("sudo journalctl --boot --unit docker --output cat");
+  const known = ids.filter((id) => !log.includes(`"failed to load container mount" container=${id}`));
+  return known.map((id) => `${name}: container ${id}`);
 }
 
 function list(folder: string): readonly string[] {
