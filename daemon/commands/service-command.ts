@@ -275,7 +275,10 @@ function installedNode(): {
 } {
   const { installation } = installed();
   const node = installation.readNode();
-  if (node === null) throw new SetupError("no node is set up on this machine. Run install.sh init or join");
+  if (node === null)
+    throw new SetupError(
+      "no node is set up on this machine, or /opt/gpumesh/node.json is damaged. Run install.sh init or join; to repair a node: sudo sh install.sh upgrade",
+    );
   const folder = new DataFolder(node.data);
   return { installation, service: serviceFor(installation, folder), folder, contextDir: node.contextDir };
 }
