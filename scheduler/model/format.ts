@@ -79,6 +79,7 @@ const FEATURES = {
   jobSummaries: 6,
   preparationLimits: 6,
   principals: 6,
+  syncedResults: 6,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

@@ -67,17 +67,23 @@ export function reviewAbsences(view: StateView, job: JobRecord, next: Active, at
   return { ...reviewed, attempt: withPauseEnded(reviewed.attempt, at) };
 }
 
-/** A task of a map, or a job with `outputs.keep`, has succeeded only when its nodes have replicated its outputs. */
-export function replicatesOutputs({ items, outputs }: JobSpec): boolean {
-  return items !== undefined || (outputs?.keep ?? 1) > 1;
+/**
+ * Whether a job whose ranks have succeeded still needs its nodes. They sync the files in its own folder, and replicate
+ * the outputs of a map's task or of a job with `outputs.keep`.
+ */
+export function savesOutputs(spec: JobSpec, attempt: Attempt): boolean {
+  const { items, outputs, code, workingDirectory } = spec;
+  if (items !== undefined || (outputs?.keep ?? 1) > 1) return true;
+  const hasOwnFolder = code !== undefined || workingDirectory === null;
+  return hasOwnFolder && supports(attempt, "syncedResults");
 }
 
-/** The attempt runs, or its ranks have succeeded and its nodes still copy their outputs. */
+/** The attempt runs, or its ranks have succeeded and its nodes still save their outputs. */
 export function isWorthWaiting({ spec }: JobRecord, current: Active): boolean {
   if (!canPause(current.attempt)) return false;
   if (current.kind !== "terminating") return current.kind === "running";
   const hasVolumes = (spec.volumes ?? current.attempt.volumes) !== undefined;
-  return current.outcome.kind === "succeed" && (hasVolumes || replicatesOutputs(spec));
+  return current.outcome.kind === "succeed" && (hasVolumes || savesOutputs(spec, current.attempt));
 }
 
 /** The shims of older attempts kill their ranks at the deadline. */

@@ -15,7 +15,7 @@ import {
 import { partToBlame } from "../outcome.ts";
 import { gpuFailure } from "./gpu-failure.ts";
 import { afterNodeLoss, interrupted } from "../interruption.ts";
-import { afterReturn, replicatesOutputs, waitMsFor, withPausedPart } from "../pause.ts";
+import { afterReturn, savesOutputs, waitMsFor, withPausedPart } from "../pause.ts";
 import type { State } from "../state.ts";
 
 /**
@@ -64,7 +64,7 @@ function losePart(state: State, { job, current, part }: PlacedPart, at: number, 
   const keepsOutcome =
     current.kind === "terminating" &&
     !mayHaveCausedFailure(state, job, current, part) &&
-    !(supports(state, "evacuation") && current.outcome.kind === "succeed" && replicatesOutputs(job.spec));
+    !(supports(state, "evacuation") && current.outcome.kind === "succeed" && savesOutputs(job.spec, attempt));
   const next = keepsOutcome
     ? withAttempt(current, attempt)
     : terminating(current, attempt, afterNodeLoss(job, current, at, part.node, reason));
