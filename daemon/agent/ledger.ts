@@ -36,6 +36,8 @@ export interface AssignedEntry {
   readonly partIndex: number;
   /** How its commands ended; complete once the attempt has stopped. */
   readonly exits: readonly ReportedExit[];
+  /** The boot in which it started; absent in entries before 0.5.0. */
+  readonly bootId?: string;
   /** The end of a grace period that has begun with `onPreempt` (Unix ms). */
   readonly killAt?: number;
   /** As in the report that the attempt has stopped. */
@@ -220,6 +222,7 @@ const envelope = z.discriminatedUnion("kind", [
     attempt: z.unknown(),
     partIndex: z.int().min(0),
     exits: z.unknown(),
+    bootId: z.string().exactOptional(),
     killAt: z.number().exactOptional(),
     noRankBegan: z.literal(true).exactOptional(),
     noResults: z.literal(true).exactOptional(),
@@ -263,6 +266,7 @@ function parseEntry(text: string): LedgerEntry {
     attempt: attempt.value,
     partIndex: entry.partIndex,
     exits: report.value.exits,
+    ...(entry.bootId !== undefined && { bootId: entry.bootId }),
     ...(entry.killAt !== undefined && { killAt: entry.killAt }),
     ...(entry.noRankBegan && { noRankBegan: true }),
     ...(entry.noResults && { noResults: true }),

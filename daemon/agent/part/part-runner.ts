@@ -37,6 +37,7 @@ import { TcpWatch } from "../network/tcp-watch.ts";
 import type { MetricWatch } from "../metrics/metric-watch.ts";
 import { watchTrial } from "../metrics/watch-trial.ts";
 import { markIfRebooted } from "../../artifacts/results/reboot-mark.ts";
+import { readBootId } from "../../executor/boot-clock.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
 const REMOTE_COMMANDS_MAX = 4_096;
@@ -194,7 +195,7 @@ export class PartRunner implements GpuHolder {
     return this.#operations.run(async () => {
       if (this.#entry.kind === "assigned") {
         if (!(await this.#makeReady())) return;
-        await this.#write({ ...this.#entry, kind: "started" });
+        await this.#write({ ...this.#entry, kind: "started", bootId: readBootId() });
         this.#move({ kind: "started" });
       }
       const { launch, watching, started } = this.#commands;
@@ -217,7 +218,7 @@ export class PartRunner implements GpuHolder {
   /** Watches the commands that an earlier daemon of this node started. */
   adopt(commandNames: readonly string[]): void {
     try {
-      if (this.#entry.kind === "started") markIfRebooted(this.#handle.dir, this.owner);
+      if (this.#entry.kind === "started") markIfRebooted(this.#handle.dir, this.owner, this.#entry.bootId);
     } catch (error) {
       this.#context.log(
         `cannot note that a reboot may have truncated the files of attempt ${this.name}: ${String(error)}`,

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { readBootId } from "../../executor/boot-clock.ts";
 import { isOfEarlierBoot } from "../earlier-boot.ts";
 
 /**
@@ -14,9 +15,14 @@ export function hasRebootMark(attemptDir: string): boolean {
 }
 
 /** For an attempt that has not stopped, before a new daemon changes its folder. Follows no link that the job has made. */
-export function markIfRebooted(attemptDir: string, owner: number | null): void {
+export function markIfRebooted(attemptDir: string, owner: number | null, startedInBoot?: string): void {
   if (!fs.existsSync(attemptDir) || hasRebootMark(attemptDir)) return;
-  if (!isOfEarlierBoot(fs.statSync(attemptDir).ctimeMs)) return;
+  // A step of the clock can mislead the time stamp, so it serves only where the boot is unknown.
+  const hasRebooted =
+    startedInBoot === undefined
+      ? isOfEarlierBoot(fs.statSync(attemptDir).ctimeMs)
+      : startedInBoot !== readBootId();
+  if (!hasRebooted) return;
   const path = join(attemptDir, REBOOT_MARK);
   fs.mkdirSync(dirname(path), { recursive: true });
   const folder = fs.openSync(dirname(path), fs.constants.O_DIRECTORY | fs.constants.O_NOFOLLOW);
