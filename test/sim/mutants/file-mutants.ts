@@ -11,6 +11,12 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     unitTests: "daemon/checkpoints/checkpoint-directory.test.ts",
   },
   {
+    bug: "succeeds-before-sync",
+    what: "a job succeeds although its node was lost before it had synced the results",
+    edits: [{ file: "scheduler/state/pause.ts", find: "return hasOwnFolder &&", put: "return false &&" }],
+    unitTests: "scheduler/state/nodes/unsynced-results.test.ts",
+  },
+  {
     bug: "early-marker",
     what: "an export is marked as complete before its files are there",
     edits: [
