@@ -38,3 +38,8 @@ it(
     expect(done.size).toBeGreaterThan(0);
   },
 );
+
+// These commands move the whole folder away, so one file stands for all that lead to them.
+it("a voter with a damaged raft log joins again with the commands that it prints", async () => {
+  expect(await node.survive("raft/CURRENT", "emptied", true)).toBe("needs a new join");
+});
