@@ -77,6 +77,7 @@ const FEATURES = {
   sharedFolder: 5,
   gateAtCommit: 6,
   jobSummaries: 6,
+  lostTogether: 6,
   preparationLimits: 6,
   principals: 6,
   syncedResults: 6,

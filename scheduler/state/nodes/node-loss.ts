@@ -116,11 +116,11 @@ function mayHaveCausedFailure(
   { attempt, outcome }: Extract<ActiveState, { readonly kind: "terminating" }>,
   lost: Part,
 ): boolean {
-  return (
-    supports(state, "peerFailures") &&
-    lost.progress.kind === "started" &&
-    partToBlame(job, attempt, outcome) !== undefined
-  );
+  const blamed = partToBlame(job, attempt, outcome);
+  if (blamed === undefined || !supports(state, "peerFailures")) return false;
+  // A lost part keeps no exits. So the loss of the crashed part is the last chance to excuse it for a silent peer.
+  const suspects = blamed.node === lost.node && supports(state, "lostTogether") ? attempt.parts : [lost];
+  return suspects.some(({ progress }) => progress.kind === "started");
 }
 
 interface PlacedPart {
