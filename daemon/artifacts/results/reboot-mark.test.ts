@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -17,4 +17,15 @@ it.each([
   });
   markIfRebooted(folder, null, bootId);
   expect(hasRebootMark(folder)).toBe(isMarked);
+});
+
+it("makes the folders again that the cut has taken", () => {
+  const jobs = mkdtempSync(join(tmpdir(), "gpumesh-reboot-"));
+  onTestFinished(() => rmSync(jobs, { recursive: true }));
+  markIfRebooted(join(jobs, "2.1"), null, "earlier");
+  expect(readdirSync(join(jobs, "2.1"), { recursive: true, encoding: "utf8" }).toSorted()).toEqual([
+    "logs",
+    "usage",
+    "usage/.rebooted",
+  ]);
 });

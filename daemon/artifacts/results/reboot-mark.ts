@@ -16,15 +16,15 @@ export function hasRebootMark(attemptDir: string): boolean {
 
 /** For an attempt that has not stopped, before a new daemon changes its folder. Follows no link that the job has made. */
 export function markIfRebooted(attemptDir: string, owner: number | null, startedInBoot?: string): void {
-  if (!fs.existsSync(attemptDir) || hasRebootMark(attemptDir)) return;
-  // A step of the clock can mislead the time stamp, so it serves only where the boot is unknown.
-  const hasRebooted =
-    startedInBoot === undefined
-      ? isOfEarlierBoot(fs.statSync(attemptDir).ctimeMs)
-      : startedInBoot !== readBootId();
-  if (!hasRebooted) return;
+  if (hasRebootMark(attemptDir) || !hasRebooted(attemptDir, startedInBoot)) return;
   const path = join(attemptDir, REBOOT_MARK);
-  fs.mkdirSync(dirname(path), { recursive: true });
+  // The cut may have taken the folders too. Without them, the logs would count as expired.
+  for (const lost of [attemptDir, join(attemptDir, "logs"), dirname(path)].filter(
+    (one) => !fs.existsSync(one),
+  )) {
+    fs.mkdirSync(lost, { mode: 0o700 });
+    if (owner !== null) fs.lchownSync(lost, owner, -1);
+  }
   const folder = fs.openSync(dirname(path), fs.constants.O_DIRECTORY | fs.constants.O_NOFOLLOW);
   try {
     const mark = `/proc/self/fd/${folder}/${basename(path)}`;
@@ -34,4 +34,10 @@ export function markIfRebooted(attemptDir: string, owner: number | null, started
   } finally {
     fs.closeSync(folder);
   }
+}
+
+/** A step of the clock can mislead a time stamp, so that serves only where the boot is unknown. */
+function hasRebooted(attemptDir: string, startedInBoot: string | undefined): boolean {
+  if (startedInBoot !== undefined) return startedInBoot !== readBootId();
+  return fs.existsSync(attemptDir) && isOfEarlierBoot(fs.statSync(attemptDir).ctimeMs);
 }
