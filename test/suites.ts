@@ -8,6 +8,7 @@ const TIMER_FILES = "daemon/**/*.timers.test.ts";
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const CI_FILES = "test/cluster/**/*.ci.test.ts";
 const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
+const DAMAGE_FILES = "test/cluster/damage/*.long.test.ts";
 const POWER_CUT_FILES = "test/journeys/power-cuts.test.ts";
 const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
 /** The MPI jobs that a new user runs first. */
@@ -277,6 +278,15 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 22,
   },
   {
+    name: "damaged files",
+    stage: "long",
+    include: [DAMAGE_FILES],
+    needs: [],
+    workers: 1,
+    testTimeoutMs: 300_000,
+    limitMinutes: 20,
+  },
+  {
     name: "power cuts",
     stage: "long",
     include: [POWER_CUT_FILES],
@@ -463,6 +473,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "variants",
     stage: "long",
     include: [VARIANT_FILES],
+    exclude: [DAMAGE_FILES],
     needs: [
       "root",
       "network namespaces",

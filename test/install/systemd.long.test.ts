@@ -70,7 +70,7 @@ it("repairs an emptied unit, and a program that systemd fails to start again and
 });
 
 it("comes back after a reboot, and starts its job again", async () => {
-  await machine.does("sudo rm /tmp/work");
+  await machine.does("sudo rm /tmp/work && sync /tmp");
   await machine.reboot();
   await machine.does("until [ -s /tmp/work ]; do sleep 0.1; done");
   await work();
