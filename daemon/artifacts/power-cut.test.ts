@@ -5,6 +5,7 @@ import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ContentStore } from "./chunks/content-store.ts";
 import { LogCopies } from "./logs/log-copies.ts";
+import { noticeOf } from "./logs/log-gap.ts";
 import { restoreLog } from "./logs/restore-log.ts";
 import { sendLogs } from "./logs/send-logs.ts";
 import { CoverageRecords } from "./results/coverage.ts";
@@ -70,7 +71,21 @@ describe.for(Object.entries(DAMAGES))("after a power cut that leaves files %s", 
     cut(path);
     await ship();
     const copy = fs.readFileSync(join(root, "n1/1.1/stdout.txt"));
-    await restoreLog(log, null, (offset) => Readable.from([{ offset, data: copy.subarray(offset) }]));
+    await restoreLog({ path: log, name: "task", owner: null }, (offset) =>
+      Readable.from([{ offset, data: copy.subarray(offset) }]),
+    );
     expect(fs.readFileSync(log)).toEqual(DATA);
   });
+});
+
+it("a log that gets its end from the copy of a long log says what lies between", async () => {
+  const path = join(root, "stdout.txt");
+  fs.writeFileSync(path, "first\n");
+  const notice = Buffer.from(noticeOf("copy", 9_000));
+  const pieces = [
+    { offset: 9_000 - notice.length, data: notice },
+    { offset: 9_000, data: Buffer.from("last\n") },
+  ];
+  await restoreLog({ path, name: "task", owner: null }, () => Readable.from(pieces));
+  expect(fs.readFileSync(path, "utf8")).toBe(`${noticeOf("task", 9_000).padEnd(9_000, "\0")}last\n`);
 });

@@ -51,8 +51,7 @@ export async function* heldLog(
   const stream = request.stream === "stderr" ? "stderr" : "stdout";
   const sinceMs = Number(request.sinceMs ?? 0);
   try {
-    if (wasRebooted)
-      await restoreLogs(logShipper, part, [stream === "stdout" ? log.stdoutPath : log.stderrPath]);
+    if (wasRebooted) await restoreLogs(logShipper, part, [log]);
     if (sinceMs > 0) offset = await agent.outputTimes.startSince(log, stream, sinceMs);
     const pieces = readHeldLog(current, {
       stream,

@@ -55,8 +55,7 @@ export class JobFilesService {
   async *#list(request: ListJobFilesRequest__Output): AsyncGenerator<JobFiles, void> {
     const part = this.#part(request);
     if (hasRebootMark(part.handle.dir)) {
-      const paths = part.logs().flatMap(({ stdoutPath, stderrPath }) => [stdoutPath, stderrPath]);
-      await restoreLogs(this.#shipper, part, paths);
+      await restoreLogs(this.#shipper, part, part.logs());
       yield { mayBeTruncated: true };
     }
     yield* listJobFiles(this.#places, part.entry);

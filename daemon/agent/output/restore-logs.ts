@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { LOGS_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
+import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { runScript } from "../part/hooks/run-script.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 
@@ -9,12 +10,16 @@ import type { PartRunner } from "../part/part-runner.ts";
 export async function restoreLogs(
   shipper: LogShipper,
   { entry, handle, owner }: PartRunner,
-  paths: readonly string[],
+  logs: readonly CommandLog[],
 ): Promise<void> {
   const folder = join(handle.dir, LOGS_FOLDER_NAME);
-  const shipped = [...new Set(paths)].filter((path) => dirname(path) === folder);
-  const absent = shipped.filter((path) => !existsSync(path));
+  const shipped = logs
+    .flatMap(({ name, stdoutPath, stderrPath }) =>
+      [...new Set([stdoutPath, stderrPath])].map((path) => ({ name, path, owner })),
+    )
+    .filter(({ path }) => dirname(path) === folder);
+  const absent = shipped.map(({ path }) => path).filter((path) => !existsSync(path));
   if (absent.length > 0) await runScript('touch "$@"', absent, owner?.toString());
   const attempt = { jobId: entry.job, attempt: entry.attempt.number };
-  await Promise.all(shipped.map((path) => shipper.restore(attempt, path, owner)));
+  await Promise.all(shipped.map((log) => shipper.restore(attempt, log)));
 }

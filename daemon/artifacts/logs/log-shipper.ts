@@ -9,7 +9,7 @@ import { LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
 import type { LogCopies } from "./log-copies.ts";
 import { sendLogs, type AppendLogs, type LogFolder } from "./send-logs.ts";
 import { hasRebootMark } from "../results/reboot-mark.ts";
-import { restoreLog, type ReadCopy } from "./restore-log.ts";
+import { restoreLog, type OwnLog, type ReadCopy } from "./restore-log.ts";
 
 const SHIP_EVERY_MS = 5_000;
 const CALL_MS_MAX = 10_000;
@@ -69,11 +69,8 @@ export class LogShipper {
   }
 
   /** Completes one of this node's logs from the holders that answer. Never rejects: the next reader tries again. */
-  async restore(
-    attempt: { readonly jobId: number; readonly attempt: number },
-    path: string,
-    owner: number | null,
-  ): Promise<void> {
+  async restore(attempt: { readonly jobId: number; readonly attempt: number }, own: OwnLog): Promise<void> {
+    const { path } = own;
     const { self, peers, log } = this.#options;
     if (this.#holders.size === 0) await this.#askForHolders().catch(() => undefined);
     const request = { ...attempt, copyOf: self, fileName: basename(path) };
@@ -82,7 +79,7 @@ export class LogShipper {
       if (peer === undefined) continue;
       const readCopy: ReadCopy = (offset) =>
         peer.readHeldLog({ ...request, offset }, { deadline: Date.now() + CALL_MS_MAX });
-      await restoreLog(path, owner, readCopy).catch((error: unknown) => {
+      await restoreLog(own, readCopy).catch((error: unknown) => {
         if (!hasErrorCode(error, status.NOT_FOUND))
           log(`cannot complete ${path} from its copy on ${holder}: ${errorMessage(error)}`, "warn");
       });
