@@ -1,5 +1,6 @@
 import { existsSync, lchownSync, mkdirSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { syncFolder } from "../agent/output/sync-files.ts";
 import type { KeptFolder, PartVolumes } from "../agent/part/hooks/volumes.ts";
 import { asUser, runAs } from "../executor/run-as.ts";
 import { attempt } from "./attempt.ts";
@@ -41,6 +42,8 @@ export async function keepOutputs({ root, user, kept }: PartVolumes): Promise<vo
     const script = names === null ? FOLDER : FILES;
     const argv = ["/bin/sh", "-c", script, "sh", folder, copies, String(BYTES_MAX), ...(names ?? [])];
     await attempt(as.kind === "user" ? asUser(as.user, argv) : argv, COPY_MS_MAX);
+    // Readers get these copies, so a power cut must not empty them. If the disk fails, the volume still has the files.
+    await syncFolder({ name: folder, path: copies }, user).catch(() => undefined);
   }
 }
 

@@ -71,11 +71,8 @@ export function reviewAbsences(view: StateView, job: JobRecord, next: Active, at
  * Whether a job whose ranks have succeeded still needs its nodes. They sync the files in its own folder, and replicate
  * the outputs of a map's task or of a job with `outputs.keep`.
  */
-export function savesOutputs(spec: JobSpec, attempt: Attempt): boolean {
-  const { items, outputs, code, workingDirectory } = spec;
-  if (items !== undefined || (outputs?.keep ?? 1) > 1) return true;
-  const hasOwnFolder = code !== undefined || workingDirectory === null;
-  return hasOwnFolder && supports(attempt, "syncedResults");
+export function savesOutputs({ items, outputs }: JobSpec, attempt: Attempt): boolean {
+  return supports(attempt, "syncedResults") || items !== undefined || (outputs?.keep ?? 1) > 1;
 }
 
 /** The attempt runs, or its ranks have succeeded and its nodes still save their outputs. */

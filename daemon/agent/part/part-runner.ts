@@ -331,9 +331,9 @@ export class PartRunner implements GpuHolder {
       const reading = this.#entry.kind === "started" ? await this.#metric?.finish(isWhole) : undefined;
       await this.#preparation.release(this.#entry);
       await gpus.release(this, hasFailed);
-      const fault = await this.#preparation.save({ ...this.#entry, exits: ended });
-      // The fault may have come before the hook that syncs.
-      if (fault !== null) await syncResults(this.#context, this.#entry);
+      const unsaved = await this.#preparation.save({ ...this.#entry, exits: ended });
+      const unsynced = await syncResults(this.#context, this.#entry);
+      const fault = unsaved ?? unsynced;
       const exits = fault === null ? ended : [...ended, notSaved(fault)];
       const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
       await this.#write({

@@ -16,7 +16,7 @@ function finishing(format: number, workingDirectory: string | null = null) {
 
 it.each([
   [6, null, "queued"],
-  [6, "/shared/project", "succeeded"],
+  [6, "/shared/project", "queued"],
   [5, null, "succeeded"],
 ])("at format %d, a reboot before the sync leaves a job in the folder %s %s", (format, folder, state) => {
   const { cluster, job } = finishing(format, folder);

@@ -13,7 +13,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
   {
     bug: "succeeds-before-sync",
     what: "a job succeeds although its node was lost before it had synced the results",
-    edits: [{ file: "scheduler/state/pause.ts", find: "return hasOwnFolder &&", put: "return false &&" }],
+    edits: [{ file: "scheduler/state/pause.ts", find: 'supports(attempt, "syncedResults") || ', put: "" }],
     unitTests: "scheduler/state/nodes/unsynced-results.test.ts",
   },
   {

@@ -2,7 +2,6 @@ import childProcess from "node:child_process";
 import { readlinkSync, writeFileSync } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
-import os from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
@@ -47,8 +46,23 @@ it("marks an attempt's files after a reboot, but not after a restart of the daem
   await node.part.start();
   (await node.restart()).part.adopt([]);
   expect(hasRebootMark(node.part.handle.dir)).toBe(false);
-  vi.spyOn(os, "uptime").mockReturnValue(-1);
-  syncBuiltinESMExports();
+  await node.context.ledger.write({ ...node.part.entry, bootId: "earlier" });
   (await node.restart()).part.adopt([]);
   expect(hasRebootMark(node.part.handle.dir)).toBe(true);
+});
+
+it("fails an attempt whose log the disk does not take", async () => {
+  const node = await nodeWith();
+  await node.part.start();
+  const { stdoutPath } = node.part.log("task-0")!;
+  writeFileSync(stdoutPath, "loss=1\n");
+  await using file = await open(stdoutPath);
+  vi.spyOn(Object.getPrototypeOf(file) as FileHandle, "sync").mockRejectedValue(
+    new Error("EIO: i/o error, fsync"),
+  );
+  await node.part.stop(0);
+  expect(node.part.entry.exits.at(-1)).toMatchObject({
+    command: "saving",
+    reason: expect.stringContaining("EIO"),
+  });
 });

@@ -11,12 +11,14 @@ import { READY, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 import { syncFolder, syncLogFolder } from "../../output/sync-files.ts";
 
+/** The errors of fsync(2), as Node and sync(1) word them. Any other is about a file that the job has locked or removed. */
+const DISK_ERRORS = /\b(?:EIO|ENOSPC|EDQUOT):|Input\/output error|No space left|quota exceeded/;
 /** The node fills these for every job. */
 const LOG_FOLDERS = new Set([LOGS_FOLDER_NAME, USAGE_FOLDER_NAME]);
 
-/** Flushes what the job has written, and copies it to other nodes if its file asks for that. */
+/** Copies what the job has written to other nodes if its file asks for that. */
 export function resultsOf(
-  context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs" | "log">,
+  context: Pick<PartContext, "storage" | "jobsDir" | "paths" | "runAs">,
 ): PreparationHook {
   let bytes: number | null = null;
   let problem = "";
@@ -25,7 +27,6 @@ export function resultsOf(
     save: async (entry) => {
       const { job, attempt, spec } = entry;
       const { keep = 1 } = spec.outputs ?? {};
-      await syncResults(context, entry);
       if (entry.kind === "assigned" || keep < 2) return null;
       const { folders, user } = writtenFolders(context, entry);
       bytes = 0;
@@ -48,11 +49,15 @@ export function resultsOf(
   };
 }
 
-/** Syncs the logs and files in an attempt's own folder, however it has ended. Before its start it has only logs. */
+/**
+ * Syncs the logs and files in an attempt's own folder, however it has ended. Before its start it has only logs.
+ * Returns why the disk did not take them, or null.
+ */
 export async function syncResults(
   context: JobPlaces & Pick<PartContext, "log">,
   entry: AssignedEntry,
-): Promise<void> {
+): Promise<string | null> {
+  let fault: string | null = null;
   const { dir, folders, user } = writtenFolders(context, entry);
   for (const folder of folders.filter(({ path }) => isOwn(path, dir)))
     try {
@@ -60,8 +65,11 @@ export async function syncResults(
       else if (entry.kind === "started" && (await mayHaveResults(folder, dir)))
         await syncFolder(folder, user);
     } catch (error) {
-      context.log(`cannot sync all files in ${folder.path}: ${errorMessage(error)}`, "warn");
+      const problem = `cannot sync all files in ${folder.path}: ${errorMessage(error)}`;
+      context.log(problem, "warn");
+      if (DISK_ERRORS.test(problem)) fault ??= problem;
     }
+  return fault;
 }
 
 /** As in the report that the attempt has stopped. */
