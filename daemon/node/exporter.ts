@@ -90,7 +90,8 @@ export class Exporter {
         ? ["--attempt", `${task.attempt}`]
         : ["--checkpoint", "--checkpoint-name", task.name]),
     ];
-    const listed = JSON.parse(await runCli(folder, [...which, "--output", "json"], signal)) as {
+    const listing = await runCli(folder, [...which, "--output", "json"], signal);
+    const listed = JSON.parse(listing.stdout) as {
       readonly size: number;
     }[];
     const bytes = listed.reduce((sum, { size }) => sum + size, 0);
@@ -107,6 +108,8 @@ export class Exporter {
         ["get", ...which, "--to", files, ...(task.kind === "results" && task.merge ? ["--merge"] : [])],
         signal,
       );
+    const warnings = listing.stderr.match(/^.* may be truncated .*\n/gm);
+    if (warnings !== null) writeDisposable(join(files, "MAY-BE-TRUNCATED.txt"), warnings.join(""), 0o644);
     return files;
   }
 
@@ -117,7 +120,11 @@ export class Exporter {
   }
 }
 
-function runCli(context: string, words: readonly string[], signal: AbortSignal): Promise<string> {
+function runCli(
+  context: string,
+  words: readonly string[],
+  signal: AbortSignal,
+): Promise<Record<"stdout" | "stderr", string>> {
   const env = { PATH: systemPath, HOME: context, GPUMESH_CONTEXT: context, GPUMESH_AGENT: "off" };
   return new Promise((resolve, reject) => {
     execFile(
@@ -126,7 +133,7 @@ function runCli(context: string, words: readonly string[], signal: AbortSignal):
       { env, signal, maxBuffer: 256 * 1024 * 1024 },
       (error, stdout, stderr) =>
         error === null
-          ? resolve(stdout)
+          ? resolve({ stdout, stderr })
           : reject(new Error((stderr.trim().split("\n").at(-1) || error.message).slice(0, 400))),
     );
   });

@@ -3,6 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
 import { LIST_TREE, TREE_CHANGES_NAME } from "../../../artifacts/results/find-files.ts";
+import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
@@ -38,6 +39,8 @@ export function trackTree({ handle: { dir }, setup: { user }, jobLaunch }: PartP
       return isOwn && existsSync(folder) && !existsSync(list) ? readyUnless(await run(BEGIN, signal)) : READY;
     },
     save: async () => {
+      // The list is disposable. By a torn one, all uploaded files would count as results.
+      if (hasRebootMark(dir)) return null;
       // A job may have removed or locked its folder, which is no failure.
       if (existsSync(list)) await run(SAVE, new AbortController().signal);
       return null;
