@@ -19,7 +19,7 @@ digest=${GPUMESH_DIGEST:-}
 top=/opt/gpumesh
 # Programs and their compiled code take 130 MB.
 needed_mb=300
-new='' version='' old_link=''
+new='' version='' old_link='' in_use=''
 
 fail() {
   echo "install.sh: $*" >&2
@@ -61,9 +61,12 @@ uninstall() {
   # An emptied program would do nothing, and succeed.
   if ! is_whole "$top/current"; then
     put_in_place
+    in_use=$(readlink "$top/current" || true)
     ln -sfn "$version" "$top/current"
   fi
   "$top/current/bin/gpumeshd" service "$@"
+  # It also succeeds with --help.
+  if [ -e "$top/node.json" ]; then exit; fi
   rm -rf "$top"
   echo "gpumesh is uninstalled."
   exit
@@ -92,6 +95,8 @@ digest_of() {
 # Leaves no program that no node uses.
 clean_up() {
   if [ -n "$new" ]; then rm -rf "$new"; fi
+  # An uninstall that did not happen must not change the node's version.
+  if [ -n "$in_use" ] && [ -e "$top/node.json" ]; then ln -sfn "$in_use" "$top/current"; fi
   if ! current=$(readlink "$top/current"); then
     if [ -e "$top/node.json" ]; then return; fi
     rm -rf "$top"

@@ -217,6 +217,13 @@ describe("upgrade", () => {
     await endJob(first, 2);
   });
 
+  it("changes nothing with an uninstall that does not happen, also on a version without checksums", async () => {
+    const look = "ls /opt/gpumesh/node.json; readlink /opt/gpumesh/current";
+    const before = await first.does(`sudo rm /opt/gpumesh/current/SHA256SUMS; ${look}`);
+    await first.does(`! ${install} uninstall --prge && ${install} uninstall --help`);
+    expect(await first.does(look)).toBe(before);
+  });
+
   it("starts a node whose installed files are empty, and really uninstalls one", async () => {
     await second.does(`sudo gpumeshd service stop && ${emptyAll}`);
     expect((await second.type(`${install} uninstall`)).output).toContain("node.json is empty or missing");
