@@ -73,6 +73,15 @@ const doubleUse = inserted(11, "130 wait 3 1 2 0 2 a 7001 GPU-a 1");
 
 it.each<[string, Partial<History>]>([
   ["a gang that resumes after the death of a node", {}],
+  [
+    "a death before a paused node is back",
+    {
+      disturbances: [
+        { ...death, effect: "loss", to: 106 },
+        { ...death, from: 110 },
+      ],
+    },
+  ],
   ["a rank that runs for a moment after a standstill", { ...zombie, ...fault({ effect: "standstill" }) }],
   ["two halves of a GPU", { journal: doubleUse.journal.map((entry) => ({ ...entry, gpuFraction: 0.5 })) }],
   ["an interruption without a majority of witnesses", fault({ nodes: ["c", "d", "e"] })],
@@ -111,6 +120,16 @@ it.each<[string, Rule, Partial<History>]>([
   ],
   ["an interruption before a fault", "survival", fault({ from: 115 })],
   ["a restart although the node came back in time", "waits", fault({ effect: "loss", from: 101, to: 106 })],
+  [
+    "such a restart, although the node died later",
+    "waits",
+    {
+      disturbances: [
+        { ...death, effect: "loss", to: 106 },
+        { ...death, from: 115 },
+      ],
+    },
+  ],
   ["a wait without a reason", "explanations", { explanations: [{ subject: "job 2 waited", reason: "" }] }],
   [
     "a correct program that fails",

@@ -84,7 +84,13 @@ export function* findInterruptions({
     const silent = witnesses.filter((witness) => near.some(({ nodes }) => nodes.includes(witness)));
     const hasNoMajority = 2 * silent.length >= witnesses.length;
     const starts = entries.filter(({ event }) => event === "start").map(({ at }) => at);
-    const causes = direct.length === 0 && hasNoMajority ? near : direct;
+    const first = direct.length === 0 && hasNoMajority ? near : direct;
+    // Paused ranks write nothing, so their node can die long after their last entry.
+    const pausedUntil = Math.min(restart, Math.max(...first.map((each) => each.to)) + RETURN_SECONDS);
+    const deathsInPause = disturbances
+      .filter((each) => each.effect === "death" && each.from > to && each.from <= pausedUntil)
+      .filter(({ nodes }) => nodes.some((node) => account.nodes.includes(node)));
+    const causes = [...first, ...deathsInPause];
     yield {
       name,
       reason: account.reason,
