@@ -1,17 +1,18 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { TestMesh } from "../harness/test-mesh.ts";
-import { repositoryRoot } from "../machine.ts";
-import { installRelease } from "../release/release.ts";
+import type { TestMesh } from "../harness/test-mesh.ts";
+import { BASELINE, sideBySide } from "../release/side-by-side.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 
-const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
 const JOBS_PER_ROUND = 30;
 const GOAL = 1.1;
+const MESH = {
+  daemons: VOTERS + 1,
+  slots: 2,
+  spot: (number: number) => number > VOTERS,
+  pool: (number: number) => (number > VOTERS ? "default" : "voters"),
+};
 
 /**
  * The CPU time of a job that runs `true`, in this checkout and in a release. Each has a mesh of three voters and one
@@ -25,35 +26,21 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const rounds = Number(values.rounds);
   if (!Number.isInteger(rounds) || rounds < 1)
     throw new Error(`--rounds wants a whole number above 0: ${values.rounds}`);
-  const folder = mkdtempSync(join(tmpdir(), "gm-release-"));
-  const sides: { readonly mesh: TestMesh; cpuMs: number }[] = [];
-  try {
-    installRelease(join(folder, RELEASE), RELEASE);
-    for (const root of [join(folder, RELEASE), repositoryRoot])
-      sides.push({ mesh: await startMesh(root), cpuMs: 0 });
-    for (const { mesh } of sides) await runRound(mesh);
-    for (let round = 0; round < rounds; round++)
-      for (const side of sides) side.cpuMs += (await runRound(side.mesh)) / rounds;
-  } finally {
-    await Promise.all(sides.map(({ mesh }) => mesh.stop()));
-    rmSync(folder, { recursive: true });
-  }
-  const [releasedMs = NaN, presentMs = NaN] = sides.map(({ cpuMs }) => Math.round(cpuMs));
+  const sums = { released: 0, present: 0 };
+  await sideBySide(MESH, async (released, present) => {
+    for (const mesh of [released, present]) await runRound(mesh);
+    for (let round = 0; round < rounds; round++) {
+      sums.released += await runRound(released);
+      sums.present += await runRound(present);
+    }
+  });
+  const releasedMs = Math.round(sums.released / rounds);
+  const presentMs = Math.round(sums.present / rounds);
   const ratio = Number((presentMs / releasedMs).toFixed(2));
   return {
-    table: `CPU time of an empty job: ${presentMs} ms, and ${releasedMs} ms in ${RELEASE}; ratio ${ratio} (goal: ${GOAL})`,
+    table: `CPU time of an empty job: ${presentMs} ms, and ${releasedMs} ms in ${BASELINE}; ratio ${ratio} (goal: ${GOAL})`,
     result: { jobs: rounds * JOBS_PER_ROUND, presentMs, releasedMs, ratio },
   };
-}
-
-function startMesh(root: string): Promise<TestMesh> {
-  return TestMesh.start({
-    daemons: VOTERS + 1,
-    slots: 2,
-    spot: (number) => number > VOTERS,
-    pool: (number) => (number > VOTERS ? "default" : "voters"),
-    program: () => join(root, "daemon/main.js"),
-  });
 }
 
 /** Returns the CPU time (ms) per job. */

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { TestMesh } from "../harness/test-mesh.ts";
+import type { TestMesh } from "../harness/test-mesh.ts";
+import { BASELINE, sideBySide } from "../release/side-by-side.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { percentile } from "./percentile.ts";
 import { durationsMs, monotonicNs, RawLog, readRawLog, unanswered } from "./raw-log.ts";
@@ -17,7 +18,7 @@ const PERCENTS = [50, 90, 99, 100] as const;
 /**
  * The time from the call to submit a job until its only rank runs, on an idle mesh of three daemons, one job after
  * another. The rank itself reports the time: its first action is to start date(1), so the start of that program is
- * included.
+ * included. A mesh of the last release takes turns with it.
  *
  *   --jobs N   how many are measured (100); five more go before them
  */
@@ -26,18 +27,26 @@ export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResu
   const jobs = Number(values.jobs ?? JOBS_DEFAULT);
   if (!Number.isInteger(jobs) || jobs < 1)
     throw new Error(`--jobs wants a whole number above 0: ${values.jobs}`);
-  const mesh = await TestMesh.start({ daemons: DAEMONS, slots: 2 });
-  try {
-    const raw = new RawLog(rawFile);
-    for (let number = 1 - WARM_UP_JOBS; number <= jobs; number += 1) {
-      await measureOne(mesh, number, raw);
-      await sleep(REST_MS);
-    }
-    raw.close();
-  } finally {
-    await mesh.stop();
-  }
-  return metricsOf(rawFile);
+  const releasedFile = `${rawFile}.${BASELINE}`;
+  await sideBySide({ daemons: DAEMONS, slots: 2 }, async (released, present) => {
+    const logs = new Map([
+      [released, new RawLog(releasedFile)],
+      [present, new RawLog(rawFile)],
+    ]);
+    for (let number = 1 - WARM_UP_JOBS; number <= jobs; number += 1)
+      for (const [mesh, raw] of logs) {
+        await measureOne(mesh, number, raw);
+        await sleep(REST_MS);
+      }
+    for (const raw of logs.values()) raw.close();
+  });
+  const { table, result } = metricsOf(rawFile);
+  const releasedP50Ms = metricsOf(releasedFile).result.p50Ms;
+  const ratio = Number((result.p50Ms / releasedP50Ms).toFixed(2));
+  return {
+    table: `${table}\np50 in ${BASELINE}: ${releasedP50Ms} ms; ratio ${ratio}`,
+    result: { ...result, releasedP50Ms, ratio },
+  };
 }
 
 async function measureOne(mesh: TestMesh, number: number, raw: RawLog): Promise<void> {
@@ -56,7 +65,7 @@ async function measureOne(mesh: TestMesh, number: number, raw: RawLog): Promise<
   raw.add("start", { job: id }, Math.round(Number(readFileSync(told, "utf8")) - wallAheadNs));
 }
 
-function metricsOf(rawFile: string): BenchResult {
+function metricsOf(rawFile: string) {
   const events = readRawLog(rawFile);
   const missing = unanswered(events, { from: "submit", to: "start", by: "job" });
   if (missing.length > 0)
