@@ -6,7 +6,8 @@ import {
 } from "./nvidia-smi-parser/compute-apps.ts";
 import type { ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import { readGpus } from "./nvidia-smi.ts";
-import { type CommandOptions, runCommand } from "../../runtime/run-command.ts";
+import { queryGpus } from "./query-gpus.ts";
+import type { CommandOptions } from "../../runtime/run-command.ts";
 
 /** The compute processes on the GPUs of this machine. `unknown` proves nothing: a GPU may be in use or free. */
 export type GpuProcesses =
@@ -19,13 +20,13 @@ export type GpuOccupancy = Pick<ParsedGpu, "uuid" | "memoryUsedMiB" | "processes
 const TIMEOUT_MS = 30_000;
 
 /**
- * Lists the compute processes on all GPUs of this machine, of every user, in at most `timeoutMs`. Processes in
+ * Lists the compute processes on all GPUs of this machine that are not lost, of every user. Processes in
  * other containers are listed too, under their pid on the host. Never rejects.
  */
 export async function computeProcesses(
   options: CommandOptions = { timeoutMs: TIMEOUT_MS },
 ): Promise<GpuProcesses> {
-  const end = await runCommand("nvidia-smi", COMPUTE_APPS_QUERY, options);
+  const { end } = await queryGpus(COMPUTE_APPS_QUERY, options);
   // An incomplete list could make a busy GPU look free.
   if (end.kind !== "exited" || !isComplete(end.exitCode)) {
     const { reason, nextStep } = whyNothing(end, null);

@@ -2,6 +2,7 @@ import { totalmem } from "node:os";
 import { defined } from "../../scheduler/model/defined.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { checkFabricManager } from "./fabric-manager.ts";
+import { LOST_REASON } from "./nvidia-smi-parser/health.ts";
 import type { NvidiaSmiReport, ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
 import { withXids, type Xid } from "./nvidia-smi-parser/xid.ts";
@@ -15,6 +16,8 @@ export interface GpuInventory {
   readonly driver: string | null;
   /** A GPU has `healthy: false` if no job may run on it, or if it is in MIG mode without devices. */
   readonly gpus: readonly Gpu[];
+  /** The PCI bus ids of the GPUs that nvidia-smi cannot describe because they have fallen off the bus. */
+  readonly lost?: readonly string[];
   /** The NVLink domain that the GPUs share with other machines. */
   readonly nvlinkDomain?: string;
   /** What could not be read and what to do about it, written for an operator. */
@@ -29,8 +32,20 @@ export interface ReadGpuInventoryOptions extends CommandOptions {
 /** Never rejects. */
 export async function readGpuInventory(options: ReadGpuInventoryOptions): Promise<GpuInventory> {
   const reading = await readGpus(options);
-  if (reading.kind !== "gpus") return gpuInventoryOf(reading);
-  return offeredOf(await checkFabricManager(withXids(reading.report, options.xids?.() ?? [])));
+  if (reading.kind !== "gpus") return withLost(gpuInventoryOf(reading), reading.lost);
+  const report = await checkFabricManager(withXids(reading.report, options.xids?.() ?? []));
+  return withLost(offeredOf(report), reading.lost);
+}
+
+/** Lost GPUs count in the indexes of the others, so that a daemon which starts after the loss numbers them as before. */
+function withLost(told: GpuInventory, lost: readonly string[]): GpuInventory {
+  if (lost.length === 0) return told;
+  const gpus = told.gpus.map((gpu) => {
+    const lostBefore = lost.filter((pciBusId) => pciBusId < gpu.pciBusId);
+    return { ...gpu, index: gpu.index + lostBefore.length };
+  });
+  const losses = lost.map((pciBusId) => `${pciBusId}: ${LOST_REASON}`);
+  return { ...told, gpus, lost, problems: [...told.problems, ...losses] };
 }
 
 export function gpuInventoryOf(reading: GpuReading): GpuInventory {
@@ -51,18 +66,25 @@ export function gpuInventoryOf(reading: GpuReading): GpuInventory {
  * keeps its index, because nvidia-smi numbers only the GPUs that are left.
  */
 export function withMissing(known: readonly Gpu[], { gpus, ...told }: GpuInventory): GpuInventory {
-  const reason =
-    told.state === "failed"
-      ? (told.problems[0] ?? "")
-      : "nvidia-smi no longer lists it: look for Xid 79 in the kernel log, and reboot the node";
   const missing = known
     .filter(({ uuid }) => !gpus.some((gpu) => gpu.uuid === uuid))
-    .map((gpu) => ({ ...gpu, healthy: false, reasons: [reason], ...lostIf(told.state !== "failed") }));
+    .map((gpu) => ({ ...gpu, healthy: false, ...whyMissing(gpu, told) }));
   const indexed = gpus.map((gpu) => ({
     ...gpu,
     index: known.find(({ uuid }) => uuid === gpu.uuid)?.index ?? gpu.index,
   }));
   return { ...told, gpus: [...indexed, ...missing].toSorted((a, b) => a.index - b.index) };
+}
+
+/** A reading that has failed proves the loss only of the GPUs that it names. */
+function whyMissing(
+  { pciBusId }: Gpu,
+  { state, lost = [], problems }: Omit<GpuInventory, "gpus">,
+): Pick<Gpu, "reasons" | "isLost"> {
+  if (lost.includes(pciBusId)) return { reasons: [LOST_REASON], isLost: true };
+  if (state === "failed") return { reasons: problems.slice(0, 1) };
+  const reason = "nvidia-smi no longer lists it: look for Xid 79 in the kernel log, and reboot the node";
+  return { reasons: [reason], isLost: true };
 }
 
 /** Jobs get GPUs by uuid, so a GPU without a uuid, or with the uuid of another one, is left out. */
@@ -88,10 +110,6 @@ function unifiedMemoryMiB(name: string | null): number | null {
   return /\bGB10\b/.test(name ?? "") ? Math.floor(totalmem() / 2 ** 20) : null;
 }
 
-function lostIf(isLost: boolean): Pick<Gpu, "isLost"> {
-  return isLost ? { isLost } : {};
-}
-
 function gpuOf(parsed: ParsedGpu, uuid: string): Gpu {
   const { index, name, memoryMiB, pciBusId, minorNumber, mig, health, isLost } = parsed;
   const devices = mig.devices.flatMap(({ uuid: device, profile, memoryMiB: size }) =>
@@ -114,7 +132,7 @@ function gpuOf(parsed: ParsedGpu, uuid: string): Gpu {
     minorNumber,
     healthy: health.verdict !== "unhealthy" && split.length === 0,
     reasons: [...health.reasons, ...split],
-    ...lostIf(isLost),
+    ...(isLost && { isLost }),
     withheld: null,
     ...(isSplit && devices.length > 0 ? { mig: devices } : {}),
   };

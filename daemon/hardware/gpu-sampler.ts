@@ -68,6 +68,7 @@ export class GpuSampler {
   readonly #latest = new Map<string, Latest>();
   #state: State = { kind: "stopped" };
   #fields = SAMPLE_FIELDS;
+  #only: readonly string[] = [];
   /** The GPUs of the last complete round. */
   #present: ReadonlySet<string> | null = null;
   #isSilent = false;
@@ -80,8 +81,14 @@ export class GpuSampler {
     this.#delayMs = this.#timing.restartDelayMinMs;
   }
 
-  /** Does nothing if it is already started. */
-  start(): void {
+  /**
+   * Does nothing if it already samples these GPUs.
+   *
+   * @param only their PCI bus ids; none for all, which nvidia-smi refuses while a GPU is lost
+   */
+  start(only: readonly string[] = []): void {
+    if (only.join() !== this.#only.join()) this.stop();
+    this.#only = only;
     if (this.#state.kind === "stopped") this.#run();
   }
 
@@ -112,7 +119,14 @@ export class GpuSampler {
 
   #run(): void {
     const { intervalS, silenceMaxMs } = this.#timing;
-    const args = [`--query-gpu=${this.#fields.join(",")}`, "--format=csv", "-l", String(intervalS)];
+    const chosen = this.#only.length === 0 ? [] : ["-i", this.#only.join(",")];
+    const args = [
+      `--query-gpu=${this.#fields.join(",")}`,
+      "--format=csv",
+      ...chosen,
+      "-l",
+      String(intervalS),
+    ];
     const gone = Promise.withResolvers<null>();
     this.#gone = gone.promise;
     const stop = followCommand("nvidia-smi", args, {

@@ -151,8 +151,9 @@ export class InventoryWatch {
 
   #goOn(): void {
     const { readGapMs, readIntervalMs, retryMs } = this.#timing;
-    const { gpus } = this.#known;
-    if (gpus.length > 0) this.#sampler.start();
+    const { gpus, lost } = this.#known;
+    const answering = gpus.filter(({ isLost }) => isLost !== true).map(({ pciBusId }) => pciBusId);
+    if (gpus.length > 0) this.#sampler.start(lost === undefined ? [] : answering);
     const regularMs = gpus.length > 0 && gpus.every(({ healthy }) => healthy) ? readIntervalMs : retryMs;
     this.#readIn(this.#isStale ? readGapMs : regularMs);
   }

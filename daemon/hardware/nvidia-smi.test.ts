@@ -82,12 +82,22 @@ describe("readGpus", () => {
   ])("explains exit code %i with the command's own text and a next step", async (exitCode, text, step) => {
     await install(`echo "${text}" >&2; exit ${exitCode}`);
     const reading = await read();
-    expect(reading).toEqual({
+    expect(reading).toMatchObject({
       kind: "failed",
       exitCode,
       reason: expect.stringContaining(text),
       nextStep: expect.stringContaining(step),
     });
+  });
+
+  it.each([
+    ["gpu 0000:13:00.0: GPU is lost.  Reboot the system to recover this GPU", ["00000000:13:00.0"]],
+    ["GPU0000:0B:00.0: Unknown Error", ["00000000:0B:00.0"]],
+    ["GPU1: 0000:04:00.0: Unknown Error", ["00000000:04:00.0"]],
+    ["GPU 0000:04:00.0: Insufficient Permissions", []],
+  ])("tells whether a GPU is lost that has no handle: %s", async (words, lost) => {
+    await install(`echo "Unable to determine the device handle for ${words}"; exit 15`);
+    expect(await read()).toMatchObject({ kind: "failed", lost });
   });
 
   it("fails on an output that is not a document", async () => {

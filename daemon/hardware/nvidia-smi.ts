@@ -1,22 +1,29 @@
 import type { LinkStrengths } from "../../scheduler/model/node/inventory.ts";
 import { whyNothing } from "./nvidia-smi-answer.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
-import { type CommandOptions, runCommand } from "../../runtime/run-command.ts";
+import { joinMigUuids } from "./nvidia-smi-parser/list.ts";
+import { queryGpus } from "./query-gpus.ts";
+import { type CommandEnd, type CommandOptions, runCommand } from "../../runtime/run-command.ts";
 
 /** `timeoutMs` limits each command. A healthy machine answers in about a second; a broken driver may never answer. */
 export type ReadGpusOptions = CommandOptions;
 
 /**
  * Reads the GPUs of this machine with `nvidia-smi -q -x`. If one is split into MIG devices, it also runs `nvidia-smi -L`,
- * because only the list contains their uuids. Never rejects.
+ * because only the list contains their uuids. `lost` is as in `queryGpus`. Never rejects.
  */
-export async function readGpus(options: ReadGpusOptions): Promise<GpuReading> {
-  const end = await runCommand("nvidia-smi", ["-q", "-x"], options);
+export async function readGpus(
+  options: ReadGpusOptions,
+): Promise<GpuReading & { readonly lost: readonly string[] }> {
+  const { end, lost } = await queryGpus(["-q", "-x"], options);
+  return { ...(await readingOf(end, options)), lost };
+}
+
+async function readingOf(end: CommandEnd, options: ReadGpusOptions): Promise<GpuReading> {
   if (end.kind !== "exited") return whyNothing(end, null);
 
   // The parser is loaded on first use, because a machine without GPUs does not need it.
   const { gpusIn, listIn } = await import("./nvidia-smi-output.ts");
-  const { joinMigUuids } = await import("./nvidia-smi-parser/list.ts");
   const reading = gpusIn(end);
   if (reading.kind !== "gpus") return reading;
   if (reading.report.gpus.every(({ mig }) => mig.mode !== "enabled" && mig.devices.length === 0))

@@ -1,4 +1,4 @@
-import { access, chmod, mkdir, rename, writeFile } from "node:fs/promises";
+import { access, chmod, mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 
 export interface FakeNvidiaSmi {
@@ -21,6 +21,8 @@ export interface FakeNvidiaSmi {
   readonly samples?: string | undefined;
   /** File with the answer to queries of single GPUs (`-i`). Without it the fake refuses them. */
   readonly single?: string | undefined;
+  /** The indexes of the GPUs in `xml` that have fallen off the bus. */
+  readonly lost?: readonly number[] | undefined;
   /** Exit code after each answer; 0 by default. */
   readonly exitCode?: number | undefined;
 }
@@ -33,7 +35,9 @@ export interface FakeNvidiaSmi {
  * missing.
  */
 export async function writeFakeNvidiaSmi(dir: string, fake: FakeNvidiaSmi): Promise<void> {
+  await mkdir(dir, { recursive: true });
   const answers = [
+    ...(await answersAfterLoss(dir, fake)),
     await answer('"-q -x"', fake.xml),
     fake.list === undefined ? "" : await answer('"-L"', fake.list),
     fake.topo === undefined ? "" : await answer('"topo -m"', fake.topo),
@@ -50,11 +54,47 @@ export async function writeFakeNvidiaSmi(dir: string, fake: FakeNvidiaSmi): Prom
     `exit ${fake.exitCode ?? 0}`,
     "",
   ].join("\n");
-  await mkdir(dir, { recursive: true });
   const draft = join(dir, ".nvidia-smi.new");
   await writeFile(draft, script);
   await chmod(draft, 0o755);
   await rename(draft, join(dir, "nvidia-smi"));
+}
+
+/** As nvidia-smi 550.163.01: it lists the other GPUs, and refuses each query that does not select them. */
+async function answersAfterLoss(
+  dir: string,
+  { xml, apps, lost = [] }: FakeNvidiaSmi,
+): Promise<readonly string[]> {
+  if (lost.length === 0) return [];
+  const document = await readFile(xml, "utf8");
+  const gpus = [
+    ...document.matchAll(/<gpu id="(.*?)">.*?<product_name>(.*?)<.*?<uuid>(.*?)<.*?<\/gpu>/gs),
+  ].map(([element, busId = "", name, uuid], index) => ({ element, busId, name, uuid, index }));
+  const gone = gpus.filter(({ index }) => lost.includes(index));
+  const others = gpus.filter((gpu) => !gone.includes(gpu));
+  const rest = join(dir, `without-${lost.join("-")}.xml`);
+  await writeFile(
+    rest,
+    gone.reduce((text, { element }) => text.replace(element, ""), document),
+  );
+  const list = gpus.map(({ index, busId, name, uuid }) =>
+    lost.includes(index) ? lostLine("gpu ", busId) : `GPU ${index}: ${name} (UUID: ${uuid})`,
+  );
+  const indexes = others.map(({ index }) => index).join(",");
+  const busIds = others.map(({ busId }) => busId).join(",");
+  return [
+    `-L) echo ${quoted(list.join("\n"))}; exit 15 ;;`,
+    await answer(`"-q -x -i ${indexes}"`, rest),
+    await answer(`--query-compute-apps=*" -i ${indexes}"`, apps ?? "/dev/null"),
+    samples({ xml: rest }, ` -i ${busIds}`),
+    '"topo -m") echo "Failed to run topology matrix"; exit 255 ;;',
+    `-q* | --query-*) echo ${quoted(lostLine("GPU", gone[0]?.busId))}; exit 15 ;;`,
+  ];
+}
+
+function lostLine(word: string, busId = ""): string {
+  const device = `${word}${busId.replace(/^0000(?=\w)/, "")}`;
+  return `Unable to determine the device handle for ${device}: GPU is lost.  Reboot the system to recover this GPU\n\n`;
 }
 
 async function answer(pattern: string, file: string): Promise<string> {
@@ -67,12 +107,12 @@ async function answer(pattern: string, file: string): Promise<string> {
  * Each round runs the script again, because it may have been replaced. The loop ends when nothing reads its output
  * any more.
  */
-function samples({ xml, samples }: FakeNvidiaSmi): string {
+function samples({ xml, samples }: FakeNvidiaSmi, selection = ""): string {
   const round =
     samples === undefined
       ? samplesOf(xml)
       : `while read -r line; do echo "$line"; done <${quoted(resolve(samples))}`;
-  return `"--query-gpu="*" -l "*) ${round}; for interval; do :; done; sleep "$interval"; exec "$0" "$@" ;;`;
+  return `"--query-gpu="*"${selection} -l "*) ${round}; for interval; do :; done; sleep "$interval"; exec "$0" "$@" ;;`;
 }
 
 function samplesOf(xml: string): string {

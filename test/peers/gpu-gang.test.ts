@@ -197,9 +197,7 @@ describe("gangs on three nodes with GPUs", () => {
     const commandLine = `while [ ! -e ${finish} ]; do sleep 0.05; done`;
     const job = await mesh.submit({ name: "loses", gpusPerNode: 2, customToolkitSettings: { commandLine } });
     await mesh.inState(job, "running");
-    const failing = join(folder, "failing.xml");
-    writeFileSync(failing, readSample(twoGpus).replace(/(?<=<gpu_util>)[^<]*/, "GPU is lost"));
-    await writeFakeNvidiaSmi(join(folder, "bin-3"), { xml: failing });
+    await writeFakeNvidiaSmi(join(folder, "bin-3"), { xml: samplePath(twoGpus), lost: [0] });
     await vi.waitFor(async () => expect(await gpusOfThird()).toMatchObject([{ healthy: false }, {}]), {
       timeout: 60_000,
       interval: 250,

@@ -26,10 +26,14 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
   });
   afterEach(() => harness.close());
 
-  async function plan(more: Partial<Attempt>): Promise<ReturnType<typeof constrainGpus>> {
+  async function plan(
+    more: Partial<Attempt>,
+    known = gpus,
+    own = ["GPU-2"],
+  ): Promise<ReturnType<typeof constrainGpus>> {
     const entry = await assignedEntry();
-    const parts = entry.attempt.parts.map((part) => ({ ...part, gpus: ["GPU-2"], gpuIndexes: [2] }));
-    return constrainGpus({ ...entry, attempt: { ...entry.attempt, parts, ...more } }, gpus, prefix);
+    const parts = entry.attempt.parts.map((part) => ({ ...part, gpus: own, gpuIndexes: [2] }));
+    return constrainGpus({ ...entry, attempt: { ...entry.attempt, parts, ...more } }, known, prefix);
   }
 
   it.each(["root", "nobody"])("can open only that one as %s, and knows it as number 0", async (user) => {
@@ -45,6 +49,21 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
     await harness.executor.wait(part, command.name);
     expect(harness.output(command)).toBe("nvidia0\n");
     expect(readFileSync(`${prefix}1`, "utf8")).toBe("");
+  });
+
+  it("cannot open a lost GPU that the daemon has never seen", async () => {
+    const { deniedDevices } = await plan({ format: 3 }, gpus.slice(1));
+    expect(deniedDevices.toSorted()).toEqual([`${prefix}1`, `${prefix}2`]);
+  });
+
+  it("is refused beside a lost GPU only if it has a second GPU and can open the lost one", async () => {
+    const known = gpus.map((one) => (one.index === 0 ? { ...one, isLost: true as const } : one));
+    const open = { format: 3, pool: { version: 1, constrainGpus: false } } as const;
+    const two = ["GPU-1", "GPU-2"];
+    expect((await plan(open, known, two)).refusal).toMatch(/^GPU 0 is lost and cannot be hidden/);
+    expect((await plan(open, known)).refusal).toBeNull();
+    expect((await plan(open, gpus, two)).refusal).toBeNull();
+    expect((await plan({ format: 3 }, known, two)).refusal).toBeNull();
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import type { LaunchInput } from "../../../scheduler/launch/launch-input.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
@@ -11,6 +11,8 @@ interface Constrained {
   /** With the part's GPUs numbered from 0 if others are denied: CUDA counts only those that it can open. */
   readonly attempt: Attempt;
   readonly gpus: NonNullable<LaunchInput["gpus"]>;
+  /** Why the part would fail on this node; null if it may start. */
+  readonly refusal: string | null;
 }
 
 /**
@@ -26,10 +28,7 @@ export function constrainGpus(
   const { spec, attempt, partIndex } = entry;
   const part = attempt.parts[partIndex];
   const own = gpus.filter((gpu) => part?.gpus.some((device) => isOn(gpu, device)));
-  const others = gpus
-    .filter((gpu) => !own.includes(gpu) && gpu.minorNumber !== null)
-    .map(({ minorNumber }) => `${prefix}${minorNumber}`)
-    .filter((path) => existsSync(path));
+  const others = otherDevices(gpus, own, prefix);
   const deniedDevices = others.length > 0 && canConstrain(entry) ? others : [];
   const gpuIndexes = cudaIndexes(deniedDevices.length > 0 ? own : gpus, part?.gpus ?? []);
   // A MIG device has no number.
@@ -43,7 +42,25 @@ export function constrainGpus(
         ? { ...attempt, parts: attempt.parts.with(partIndex, { ...part, gpuIndexes }) }
         : attempt,
     gpus: { count: gpus.length, indexes: mayNumber ? gpuIndexes : undefined },
+    refusal: deniedDevices.length > 0 ? null : whyNcclFails(entry, gpus, prefix),
   };
+}
+
+/** The files decide, because the inventory lacks a GPU that was lost before the daemon started. */
+function otherDevices(gpus: readonly Gpu[], own: readonly Gpu[], prefix: string): readonly string[] {
+  if (gpus.length === 0 || own.some(({ minorNumber }) => minorNumber === null)) return [];
+  const allowed = new Set(own.map(({ minorNumber }) => `${prefix}${minorNumber}`));
+  return globSync(`${prefix}[0-9]*`).filter((path) => !allowed.has(path));
+}
+
+/** NCCL 2.22 asks NVML for every GPU that it can open, and gives up at a lost one: "nvmlDeviceGetHandleByIndex failed". */
+function whyNcclFails({ spec, attempt }: AssignedEntry, gpus: readonly Gpu[], prefix: string): string | null {
+  const hasSeveralGpus = attempt.parts.flatMap((part) => part.gpus).length > 1;
+  const lost = gpus.find(
+    ({ isLost, minorNumber }) => isLost === true && existsSync(`${prefix}${minorNumber}`),
+  );
+  if (lost === undefined || !hasSeveralGpus || spec.container !== undefined) return null;
+  return `GPU ${lost.index} is lost and cannot be hidden from this job, so NCCL would fail: reboot the node`;
 }
 
 function canConstrain({ spec, attempt }: AssignedEntry): boolean {

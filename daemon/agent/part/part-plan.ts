@@ -52,6 +52,8 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   /** The ids of the output directories of which this node keeps copies, if they are on volumes: the first node's. */
   readonly outputs: readonly string[];
   readonly hasPoolSettings: boolean;
+  /** Why the part cannot use its GPUs even if they are free; null if it can. */
+  readonly gpuRefusal: string | null;
   /** All nodes move the bytes of their folders on raw streams. */
   readonly hasRawStreams: boolean;
   /** The folders that are linked to their paths, because this node cannot mount. */
@@ -63,7 +65,10 @@ export function planPart(
   entry: AssignedEntry,
 ): PartPlan {
   const { job, spec, partIndex } = entry;
-  const { attempt, deniedDevices, gpus } = constrainGpus(entry, context.gpus?.facts().inventory.gpus ?? []);
+  const { attempt, deniedDevices, gpus, refusal } = constrainGpus(
+    entry,
+    context.gpus?.facts().inventory.gpus ?? [],
+  );
   const dir = join(context.jobsDir, entryKey(entry));
   const node = attempt.parts[partIndex]?.node ?? "";
   const handle = { id: entryKey(entry), dir, token: `${attempt.launch.token}.${node}` };
@@ -148,6 +153,7 @@ export function planPart(
     mountRoot,
     outputs,
     links,
+    gpuRefusal: refusal,
     hasRawStreams: supports(attempt, "sharedFolder"),
     hasPoolSettings: attempt.pool !== undefined,
   };

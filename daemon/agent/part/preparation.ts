@@ -49,7 +49,9 @@ export class Preparation {
     const freeGpus: PreparationHook = {
       // Commands of an earlier daemon may use the GPUs now. They began after it had proven them free.
       begin: async (_, signal) =>
-        readyUnless(commands.wereBegun ? null : await context.gpus.refusal(holder, signal)),
+        readyUnless(
+          commands.wereBegun ? null : (plan.gpuRefusal ?? (await context.gpus.refusal(holder, signal))),
+        ),
     };
     const network: PreparationHook = { begin: context.findNetwork };
     const rest = [freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network];

@@ -22,6 +22,7 @@ import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/expl
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { describeExport } from "../../../scheduler/state/files/exports.ts";
 import { goodputUntil } from "../../../scheduler/state/goodput.ts";
+import { gpuFailure } from "../../../scheduler/state/nodes/gpu-failure.ts";
 import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
 import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
@@ -66,7 +67,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     startedAtMs: times.startedAt,
     endedAtMs: times.endedAt,
     exitCode: state.kind === "failed" ? state.exitCode : 0,
-    reason: waits === null ? reasonOf(record, checkpoint) : waits.summary,
+    reason: waits === null ? reasonOf(view, record, checkpoint) : waits.summary,
     wait: waits?.kind === "resources" ? presentWait(waits) : null,
     attempts: attemptsOf(view, record),
     specJson: JSON.stringify(withoutSealed(spec)),
@@ -160,7 +161,7 @@ function describeReplication(checkpoint: CheckpointStatus | null): string {
     : `no checkpoint yet in ${checkpoint.directory}`;
 }
 
-function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): string {
+function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStatus | null): string {
   const { state } = record;
   const cure = checkpoint?.resumableUntilMs
     ? `; to continue from its checkpoint: gpumesh job rerun ${record.id} --resume`
@@ -179,6 +180,7 @@ function reasonOf(record: JobRecord, checkpoint: CheckpointStatus | null): strin
     case "running": {
       const [until, up] = [runsUntil(record), movesUpFrom(record)];
       return [
+        gpuFailure(view, state.attempt) ?? "",
         describeReplication(checkpoint),
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
         up === null

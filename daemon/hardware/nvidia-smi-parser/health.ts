@@ -74,13 +74,12 @@ function recoveryReasons(action: string | null, target: string): readonly string
   }
 }
 
+export const LOST_REASON =
+  "the GPU is lost: it has fallen off the PCI bus; reboot the node, and replace the GPU if it recurs";
+
 function lostReasons({ faults }: HealthFacts, target: string): readonly string[] {
   const reasons: string[] = [];
-  if (faults.some(({ fault }) => fault === "GPU is lost")) {
-    reasons.push(
-      "the GPU is lost: it has fallen off the PCI bus; reboot the node, and replace the GPU if it recurs",
-    );
-  }
+  if (faults.some(({ fault }) => fault === "GPU is lost")) reasons.push(LOST_REASON);
   if (faults.some(({ fault }) => fault === "GPU requires reset")) {
     reasons.push(`the GPU requires a reset: run gpumesh node reset-gpu NODE ${target}, or reboot the node`);
   }
