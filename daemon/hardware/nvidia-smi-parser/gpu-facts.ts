@@ -169,11 +169,14 @@ function readFabric(gpu: Tree): Fabric {
   const fabric = childOf(gpu, "fabric");
   const cluster = wordOf(leafAt(fabric, "clusterUuid")) ?? "";
   const domain = `${cluster}.${wordOf(leafAt(fabric, "cliqueId"))}`;
+  const state = wordOf(leafAt(fabric, "state"));
+  // Here `Not Supported` and `Unknown Error` are no missing values: NVML 550 names some failures of the fabric so.
+  const status = leafAt(fabric, "status")?.slice(0, REPORT_LIMITS.wordCharsMax) ?? null;
   return {
     // NCCL takes a UUID of zeros for no domain (src/mnnvl.cc).
     ...(/[^0-]/.test(cluster) && /^[\da-f-]{36}\.\d{1,10}$/.test(domain) && { domain }),
-    state: wordOf(leafAt(fabric, "state")),
-    status: wordOf(leafAt(fabric, "status")),
+    state,
+    status: state === "Completed" ? status : wordOf(status),
     summary: wordOf(leafAt(fabric, "health", "summary")),
     bandwidth: wordOf(leafAt(fabric, "health", "bandwidth")),
     routeUnhealthy: flagOf(leafAt(fabric, "health", "route_unhealthy")),

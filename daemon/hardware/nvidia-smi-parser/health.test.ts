@@ -132,6 +132,15 @@ describe("assessGpuHealth", () => {
     expect(health.reasons.join("; ")).toContain(words);
   });
 
+  it.each(["Timeout", "Not Supported", "Unknown Error"])(
+    "finds a fabric that completed with %s",
+    (status) => {
+      const { verdict, reasons } = healthOf(fabric(`<state>Completed</state><status>${status}</status>`));
+      expect(verdict).toBe("unhealthy");
+      expect(reasons[0]).toContain(`fabric failed with status "${status}"`);
+    },
+  );
+
   it.each<[string, Record<string, string>]>([
     [
       "values that are not available",
