@@ -41,6 +41,7 @@ export function readGpu(
     slowdowns: readSlowdowns(gpu),
   };
   const faults = readFaults(gpu);
+  const computeMode = wordOf(leafAt(gpu, "compute_mode"));
   return {
     ...facts,
     name: wordOf(leafAt(gpu, "product_name")),
@@ -57,7 +58,7 @@ export function readGpu(
     },
     power: readPower(gpu),
     processes: readProcesses(gpu),
-    health: assessGpuHealth({ ...facts, flaw, remarks, faults }),
+    health: assessGpuHealth({ ...facts, flaw, remarks, faults, computeMode }),
     isLost: faults.some(({ fault }) => fault === "GPU is lost"),
   };
 }

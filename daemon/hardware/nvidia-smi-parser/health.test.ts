@@ -28,6 +28,13 @@ describe("assessGpuHealth", () => {
       "degraded",
       "nvidia-smi reports Unknown Error for 1 values (fan_speed)",
     ],
+    [
+      "a mode without processes",
+      { compute_mode: "Prohibited" },
+      "unhealthy",
+      "-i 00000000:06:00.0 -c DEFAULT",
+    ],
+    ["a mode for one process", { compute_mode: "Exclusive_Process" }, "degraded", "a second process fails"],
     ["recovery by reset", { gpu_recovery_action: "Reset" }, "unhealthy", "reset-gpu NODE 00000000:06:00.0"],
     ["recovery by reboot", { gpu_recovery_action: "Reboot" }, "unhealthy", "reboot"],
     ["recovery by drain", { gpu_recovery_action: "Drain and Reset" }, "unhealthy", "let the GPU's jobs end"],

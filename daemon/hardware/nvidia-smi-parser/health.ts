@@ -12,6 +12,8 @@ export interface HealthFacts {
   readonly recoveryAction: string | null;
   readonly fabric: Fabric;
   readonly slowdowns: readonly string[];
+  /** `Default`, `Exclusive_Process` or `Prohibited`. */
+  readonly computeMode: string | null;
   /** The failures that nvidia-smi wrote in place of values, each with the path of its element. */
   readonly faults: readonly { readonly path: string; readonly fault: LeafFault }[];
   /** Why the GPU's description may be incomplete, or null. */
@@ -36,10 +38,12 @@ export function assessGpuHealth(facts: HealthFacts): GpuHealth {
     ...unknownReasons(facts),
     ...brokenMemoryReasons(facts),
     ...brokenFabricReasons(facts.fabric),
+    ...prohibitedReasons(facts, target),
   ];
   const degraded = [
     ...pendingReasons(facts),
     ...limitedReasons(facts),
+    ...exclusiveReasons(facts, target),
     ...unknownErrorReasons(facts),
     ...facts.remarks.map((line) => `nvidia-smi says: ${line}`),
   ];
@@ -132,6 +136,19 @@ function brokenFabricReasons({ state, status, summary, routeUnhealthy }: Fabric)
     ];
   }
   return [];
+}
+
+function prohibitedReasons({ computeMode }: HealthFacts, target: string): readonly string[] {
+  if (computeMode !== "Prohibited") return [];
+  return [`its compute mode is Prohibited: run sudo nvidia-smi -i ${target} -c DEFAULT on the node`];
+}
+
+/** Such a GPU allows one context (nvidia-smi(1)). It stays in use, also in parts: the clients of MPS share a context. */
+function exclusiveReasons({ computeMode }: HealthFacts, target: string): readonly string[] {
+  if (computeMode !== "Exclusive_Process") return [];
+  return [
+    `its compute mode is Exclusive_Process, so a second process fails without MPS: to share it, run sudo nvidia-smi -i ${target} -c DEFAULT on the node`,
+  ];
 }
 
 function pendingReasons(facts: HealthFacts): readonly string[] {
