@@ -1,6 +1,7 @@
 import { runCommand } from "../../runtime/run-command.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { isComplete, whyNothing } from "./nvidia-smi-answer.ts";
+import { readGpus } from "./nvidia-smi.ts";
 
 const TIMEOUT_MS = 120_000;
 const OUTPUT_LENGTH_MAX = 1_000;
@@ -16,6 +17,22 @@ export async function resetGpus(gpus: readonly Gpu[], mig: boolean | undefined):
   const chosen = gpus.length === 0 ? [] : ["-i", gpus.map(({ uuid }) => uuid).join(",")];
   if (mig !== undefined) await run(["-mig", mig ? "1" : "0", ...chosen]);
   await run(["--gpu-reset", ...chosen]);
+  if (mig !== undefined) await checkMigMode(gpus, mig);
+}
+
+/** For a GPU without MIG, `nvidia-smi -mig` 550 says "Treating as warning and moving on", and exits with 0. */
+async function checkMigMode(gpus: readonly Gpu[], mig: boolean): Promise<void> {
+  const reading = await readGpus({ timeoutMs: TIMEOUT_MS });
+  if (reading.kind !== "gpus")
+    throw new Error(`cannot read the MIG mode after the reset: ${reading.reason}; ${reading.nextStep}`);
+  const chosen = reading.report.gpus.filter(
+    (gpu) => gpus.length === 0 || gpus.some(({ uuid }) => uuid === gpu.uuid),
+  );
+  const wrong = chosen.find((gpu) => (gpu.mig.mode === "enabled") !== mig);
+  if (wrong === undefined) return;
+  const { mode } = wrong.mig;
+  const next = mode === "unsupported" ? "leave out --mig, or name other GPUs" : "reboot the node";
+  throw new Error(`MIG is ${mode} on the GPU at ${wrong.pciBusId}: ${next}`);
 }
 
 async function run(args: readonly string[]): Promise<void> {
