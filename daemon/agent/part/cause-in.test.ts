@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { causeIn } from "./cause-in.ts";
 
 const traceback = `Traceback (most recent call last):
@@ -153,4 +153,29 @@ it.each([
   ],
 ])("does not try all combinations in %s, which would block the whole daemon", (_, stderr, cause) => {
   expect(causeIn(stderr)).toBe(cause);
+});
+
+describe("an error of NCCL", () => {
+  const raised = "torch.distributed.DistBackendError: NCCL error";
+  const invalid = `${raised} in: /build/c10d/NCCLUtils.cpp:93, invalid usage (run with NCCL_DEBUG=WARN for details), NCCL version 2.29.7`;
+  const heading = "ncclInvalidUsage: This usually reflects invalid usage of NCCL library.\nLast error:";
+  const reason = "Duplicate GPU detected : rank 1 and rank 0 both on CUDA device 12000";
+
+  it.each(["", "[rank1]: "])("has NCCL's own reason, in lines that begin with %j", (prefix) => {
+    const stderr = [invalid, heading, reason].join("\n").replaceAll(/^/gm, prefix);
+    expect(causeIn(`${stderr}\n${torchrun(1)}`)).toBe(`${prefix}${raised}: invalid usage: ${reason}`);
+  });
+
+  it("keeps its hint if NCCL gives no reason", () => {
+    expect(causeIn(`${invalid}\n${heading}\n\n${torchrun(1)}`)).toBe(invalid);
+  });
+
+  it("is not blamed if it only says that another rank is gone", () => {
+    const lost = `  what():  NCCL error: remote process exited or there was a network error, NCCL version 2.29.7
+ncclRemoteError: A call failed possibly due to a network error or a remote process exiting prematurely.
+Last error:
+connect to 10.0.0.4<4000> returned Connection refused`;
+    expect(causeIn(lost)).toMatch(/network error: connect to 10\.0\.0\.4/);
+    expect(causeIn(traceback + lost)).toBe("ValueError: the shapes differ");
+  });
 });

@@ -4,6 +4,9 @@
  */
 const EXCEPTION =
   /^(?:\[rank\d+\]: ?)?(?:what\(\): |(?:[A-Za-z_]\w*\.)*[A-Z]\w*(?:Error|Exception|Exit|Interrupt)(?:: |$))/;
+const RANK_PREFIX = /^\[rank\d+\]: ?/;
+/** PyTorch's words around the kind of an NCCL error: the path of its own source, a hint, and NCCL's version. */
+const NCCL_ERROR = /NCCL error(?: in: \S+,|:) ([\w ]*\w).*/;
 /** What launchers raise after one of their processes has failed. That process has said more before. */
 const CONSEQUENCE = /ChildFailedError|CalledProcessError/;
 /** How gloo, NCCL, Horovod and Python say that another rank is gone. */
@@ -27,8 +30,10 @@ const OWN_WARNING = /^gpumesh: warning: .*/gm;
 /** Why a command has failed, in one line, by its standard error and the signal; null if they do not say. */
 export function causeIn(text: string, signal: NodeJS.Signals | null = null): string | null {
   const stderr = text.replaceAll(NO_CAUSE, "").replaceAll(OWN_WARNING, "");
-  const lines = stderr.split(/[\r\n]+/).map((line) => line.trim());
-  const exceptions = lines.filter((line) => EXCEPTION.test(line) && !CONSEQUENCE.test(line));
+  const lines = stderr.split(/\r?\n|\r/).map((line) => line.trim());
+  const exceptions = lines.flatMap((line, index) =>
+    EXCEPTION.test(line) && !CONSEQUENCE.test(line) ? withNcclReason(lines.slice(index, index + 4)) : [],
+  );
   const first = matchInOrder(stderr, FIRST_RANK);
   // A rank that has lost another one may exit before it. So the rank that exited first is not always to blame.
   const rank = first === null || exceptions.some(saysPeerIsLost) ? "" : `rank ${first[0]}: `;
@@ -69,6 +74,16 @@ export function exceptionAtEnd(text: string): string | null {
 /** Whether a rank has failed only because another one was gone. Then the other one is to blame. */
 export function saysPeerIsLost(cause: string): boolean {
   return LOST_PEER.test(cause);
+}
+
+/**
+ * The exception in the first line, with NCCL's own reason if that follows. PyTorch puts it in the fourth line, which may
+ * be empty (`getNcclErrorDetailStr` in torch/csrc/distributed/c10d/NCCLUtils.cpp).
+ */
+function withNcclReason([exception = "", ...below]: readonly string[]): string {
+  const [, heading, reason] = below.map((line) => line.replace(RANK_PREFIX, ""));
+  if (heading !== "Last error:" || !reason) return exception;
+  return `${exception.replace(NCCL_ERROR, "NCCL error: $1")}: ${reason}`;
 }
 
 /**
