@@ -12,8 +12,8 @@ set -eu
 # sudo keeps the stricter mask of a hardened image, under which only root could run gpumesh.
 umask 022
 
-# A daemon that serves this script writes into these where it is, the digest of its key, and its build.
-from=${GPUMESH_FROM:-} pin=${GPUMESH_PIN:-} build=${GPUMESH_BUILD:-}
+# A daemon that serves this script writes into these where it is, the digest of its key, its build and architecture.
+from=${GPUMESH_FROM:-} pin=${GPUMESH_PIN:-} build=${GPUMESH_BUILD:-} served_arch=${GPUMESH_ARCH:-}
 # gpumesh mesh upgrade knows which files have to arrive.
 digest=${GPUMESH_DIGEST:-}
 top=/opt/gpumesh
@@ -149,6 +149,8 @@ get_copy() {
     fail "the disk of $top has $free_mb MB free, and gpumesh needs $needed_mb MB. Remove some files there"
   new=$(mktemp -d "$top/new.XXXXXX")
   if [ -n "$from" ]; then
+    [ "${served_arch:-$arch}" = "$arch" ] ||
+      fail "$from has gpumesh for $served_arch, but this machine is $arch. Unpack gpumesh-${build%% *}-linux-$arch.tar.gz here, and run its install.sh with the same arguments"
     echo "Fetching gpumesh from $from"
     fetch "$from/archive?arch=$arch" | tar -xz --no-same-owner --strip-components=1 -C "$new" ||
       fail "the archive did not arrive whole from $from. Type the same line again"

@@ -93,6 +93,24 @@ describe("the HTTPS port", () => {
     expect(stdout).toBe(`${place.url} ${place.pin} join gpumesh1/token\n`);
   });
 
+  it("tells a machine of another architecture which archive it needs", async () => {
+    const script = readFileSync(new URL("../../install.sh", import.meta.url), "utf8");
+    const [machine, arch] = process.arch === "x64" ? ["aarch64", "arm64"] : ["x86_64", "x64"];
+    const onOtherMachine = `top=${dir}/opt
+      id() { echo 0; }
+      uname() { if [ "$1" = -s ]; then echo Linux; else echo ${machine}; fi; }
+      main "$@"`;
+    writeFileSync(
+      join(installed, "install.sh"),
+      script.slice(0, script.lastIndexOf("main ")) + onOtherMachine,
+    );
+    const line = joinLine(await served(), "gpumesh1/token").replace("sudo ", "");
+    await expect(run("sh", ["-c", line])).rejects.toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(`^install.sh: .* Unpack gpumesh-1.2.3-linux-${arch}.tar.gz here.*\n$`),
+    });
+  });
+
   it("gives nothing to a caller that expects another key", async () => {
     const { url } = await served();
     const pin = `sha256//${Buffer.alloc(32).toString("base64")}`;

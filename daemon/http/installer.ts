@@ -57,9 +57,9 @@ export function installerRoutes(
 /** Puts the variables after the script's first line, by which the system finds its shell. */
 function withHead(script: string, { url, pin }: InstallerEndpoint, build: string): string {
   const [first = "", ...rest] = script.split("\n");
-  return [first, `GPUMESH_FROM='${url}'`, `GPUMESH_PIN='${pin}'`, `GPUMESH_BUILD='${build}'`, ...rest].join(
-    "\n",
-  );
+  const variables = { GPUMESH_FROM: url, GPUMESH_PIN: pin, GPUMESH_BUILD: build, GPUMESH_ARCH: process.arch };
+  const head = Object.entries(variables).map(([name, value]) => `${name}='${value}'`);
+  return [first, ...head, ...rest].join("\n");
 }
 
 export function sendLine(response: ServerResponse, code: number, line: string): void {
