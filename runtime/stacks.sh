@@ -20,11 +20,17 @@ main() {
 # While NCCL waits for other ranks, the GPU is in use all the time, but takes little power.
 print_gpus() {
   case $NVIDIA_VISIBLE_DEVICES in "" | void) return ;; esac
-  fields=index,utilization.gpu,power.draw,power.limit
-  timeout 30 nvidia-smi -i "$NVIDIA_VISIBLE_DEVICES" "--query-gpu=$fields" --format=csv,noheader 2>/dev/null |
-    while IFS=, read -r index use power limit; do
-      [ -z "$limit" ] || echo "GPU $index:$use in use,$power of$limit"
+  fields=uuid,utilization.gpu,power.draw,power.limit
+  rows=$(timeout 30 nvidia-smi -i "$NVIDIA_VISIBLE_DEVICES" "--query-gpu=$fields" --format=csv,noheader 2>/dev/null)
+  # nvidia-smi's own index counts only the GPUs that the job can open.
+  indexes=$GPUMESH_GPU_INDEXES
+  for uuid in $(echo "$NVIDIA_VISIBLE_DEVICES" | tr , ' '); do
+    index=${indexes%%,*}
+    indexes=${indexes#*,}
+    echo "$rows" | while IFS=, read -r device use power limit; do
+      [ "$device" != "$uuid" ] || echo "GPU ${index:-$uuid}:$use in use,$power of$limit"
     done
+  done
 }
 
 is_of_job() {

@@ -73,7 +73,7 @@ function sourcesOf(input: LaunchInput): Sources {
     ...gangFacts(input, layout),
     ...batchAiTorchEnvironment(input),
     ...tensorFlowEnvironment(input),
-    ...gpuEnvironment(partAt(input.attempt, input.partIndex), input.spec),
+    ...gpuEnvironment(input),
   };
   return { settings, facts, expand: expander({ ...settings, ...facts }, definitionsOf(input, layout)) };
 }

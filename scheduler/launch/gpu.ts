@@ -7,13 +7,18 @@ import type { LaunchInput } from "./launch-input.ts";
  * Shows the part's GPUs to its processes, and no others. An empty list hides all GPUs, and `void` hides them from
  * containers that the processes start. In PCI bus order, CUDA's numbers are those of nvidia-smi.
  */
-export function gpuEnvironment(part: Part, spec: JobSpec): Readonly<Record<string, string>> {
+export function gpuEnvironment(input: LaunchInput): Readonly<Record<string, string>> {
+  const { spec, attempt, partIndex, nodeGpus = [] } = input;
+  const part = partAt(attempt, partIndex);
+  const indexes = part.gpus.map((device) => nodeGpus.find(({ uuid }) => uuid === device)?.index);
+  const hasIndexes = indexes.length > 0 && !indexes.includes(undefined);
   const uuids = part.gpus.join(",");
   const gpuPart = gpuPartOf(spec.shape);
   return {
     CUDA_VISIBLE_DEVICES: visibleDevices(part, spec).join(","),
     CUDA_DEVICE_ORDER: "PCI_BUS_ID",
     NVIDIA_VISIBLE_DEVICES: uuids === "" ? "void" : uuids,
+    ...(hasIndexes && { GPUMESH_GPU_INDEXES: indexes.join(",") }),
     ...(gpuPart?.kind === "fraction" ? { GPUMESH_GPU_FRACTION: describeGpuPart(gpuPart) } : {}),
   };
 }

@@ -1,5 +1,6 @@
 import type { JobId } from "../model/ids.ts";
 import type { Attempt, JobSpec } from "../model/job/job.ts";
+import type { Gpu } from "../model/node/inventory.ts";
 
 /** One node's part of a placed gang, and the paths on that node. */
 export interface LaunchInput {
@@ -11,6 +12,8 @@ export interface LaunchInput {
   readonly paths: NodePaths;
   /** Only the node knows these: how many GPUs it has, and CUDA's numbers of the part's, unless they must go by UUID. */
   readonly gpus?: { readonly count: number; readonly indexes: readonly number[] | undefined };
+  /** The node's GPUs, as `node show` lists them. */
+  readonly nodeGpus?: readonly Gpu[];
 }
 
 /** All paths are absolute. */

@@ -65,10 +65,8 @@ export function planPart(
   entry: AssignedEntry,
 ): PartPlan {
   const { job, spec, partIndex } = entry;
-  const { attempt, deniedDevices, gpus, refusal } = constrainGpus(
-    entry,
-    context.gpus?.facts().inventory.gpus ?? [],
-  );
+  const nodeGpus = context.gpus?.facts().inventory.gpus ?? [];
+  const { attempt, deniedDevices, gpus, refusal } = constrainGpus(entry, nodeGpus);
   const dir = join(context.jobsDir, entryKey(entry));
   const node = attempt.parts[partIndex]?.node ?? "";
   const handle = { id: entryKey(entry), dir, token: `${attempt.launch.token}.${node}` };
@@ -104,7 +102,7 @@ export function planPart(
     ...(volumes.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };
   const forbidden = whyForbidden(spec, context.runAs, user);
-  const input = { job, spec, attempt, partIndex, paths, gpus };
+  const input = { job, spec, attempt, partIndex, paths, gpus, nodeGpus };
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
   const firstDir = partIndex === 0 ? dir : join(mountRoot, FIRST_PART_FOLDER);
