@@ -535,7 +535,7 @@ function prepareExecution(folder: DataFolder, config: DaemonConfig, facts: OwnFa
   // Only root can run jobs as others.
   if (process.getuid?.() === 0) folder.openForJobs();
   const processes = processesOf(folder, config);
-  const { paths, containerFolders } = jobPaths(folder, config.meshId, facts.current().inventory.topologyFile);
+  const { paths, containerFolders } = jobPaths(folder, config.meshId, facts);
   return {
     processes,
     executor: new BlamingExecutor({ ...processes, containerFolders }),

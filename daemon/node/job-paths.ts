@@ -3,11 +3,13 @@ import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { writeDisposable } from "../../runtime/node-files.ts";
 import { HANG_MODULES_NAME } from "../../scheduler/model/job/hang.ts";
+import { activeLinks } from "../agent/network/active-links.ts";
 import type { PartContext } from "../agent/part/part-context.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
 import { shortPaths, shortPathTo } from "../executor/short-path.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import { installNodeProgram } from "./node-program.ts";
+import type { OwnFacts } from "./own-facts.ts";
 import { readNcclConf } from "../hardware/nccl-files.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
 
@@ -21,7 +23,7 @@ const HANG_HOOK = new URL("./sitecustomize.py", import.meta.url);
 export function jobPaths(
   folder: DataFolder,
   meshId: string,
-  topologyFile: string | undefined,
+  facts: OwnFacts,
 ): { readonly paths: PartContext["paths"]; readonly containerFolders: readonly string[] } {
   const { pythonModules } = programsIn(folder.bin);
   installPythonModule(PYTHON_CLIENT, pythonModules);
@@ -43,7 +45,10 @@ export function jobPaths(
     meshId,
     dataSets: folder.dataSets,
     ...(canMount() && { dataMounts: join(folder.scratch, "data-mounts") }),
-    topologyFile,
+    topologyFile: facts.current().inventory.topologyFile,
+    get rdmaLinks() {
+      return activeLinks(facts.rdmaReadings());
+    },
     // Read for each attempt, because the pool's set-up task may write the file.
     get ncclConf() {
       return readNcclConf();

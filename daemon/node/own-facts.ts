@@ -33,7 +33,7 @@ import { findLocalHost } from "../setup/listen-address.ts";
 import { mountableKinds } from "../volumes/kinds.ts";
 import { DataFolder, type DaemonConfig } from "../setup/data-folder.ts";
 import { VERSION } from "../setup/version.ts";
-import { readRdmaPorts, toRdmaPorts } from "../hardware/rdma.ts";
+import { readRdmaPorts, toRdmaPorts, type RdmaReading } from "../hardware/rdma.ts";
 import { RdmaFlaps } from "../hardware/rdma-flaps.ts";
 import type { GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
 import { toGpuReading } from "./gpu-reading.ts";
@@ -59,6 +59,7 @@ export class OwnFacts {
   #gpus: GpuInventory;
   #facts: NodeFacts;
   readonly #flaps = new RdmaFlaps();
+  #rdma: readonly RdmaReading[] = [];
   #clockAheadMs = 0;
   #links: Links = { whyUnreachable: null, site: FIRST_SITE };
   #linkFaults: readonly NodeFault[] = [];
@@ -139,6 +140,11 @@ export class OwnFacts {
   /** How long the samples have shown the GPU idle; 0 if there are none. */
   gpuIdleMs(uuid: string): number {
     return this.#watch?.latest(uuid)?.idleMs ?? 0;
+  }
+
+  /** As of the last health check. */
+  rdmaReadings(): readonly RdmaReading[] {
+    return this.#rdma;
   }
 
   /** Takes the time that the leader's wall clock showed a moment ago (Unix ms). */
@@ -296,6 +302,7 @@ export class OwnFacts {
   /** Reports the RDMA ports if they have changed, and returns the faults of their links. */
   async #checkRdma(): Promise<readonly NodeFault[]> {
     const readings = await readRdmaPorts();
+    this.#rdma = readings;
     const rdma = toRdmaPorts(readings);
     const { rdma: known = [], ...inventory } = this.#facts.inventory;
     if (!isDeepStrictEqual(rdma, known)) {

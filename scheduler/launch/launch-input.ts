@@ -1,6 +1,7 @@
 import type { JobId } from "../model/ids.ts";
 import type { Attempt, JobSpec } from "../model/job/job.ts";
 import type { Gpu } from "../model/node/inventory.ts";
+import type { RdmaLink } from "./rdma.ts";
 
 /** One node's part of a placed gang, and the paths on that node. */
 export interface LaunchInput {
@@ -52,6 +53,8 @@ export interface NodePaths {
   readonly topologyFile?: string | undefined;
   /** The variables in the node's /etc/nccl.conf. */
   readonly ncclConf?: ReadonlyMap<string, string>;
+  /** The node's active RDMA ports. */
+  readonly rdmaLinks?: readonly RdmaLink[];
 }
 
 /** What one node needs to start its part. */

@@ -1,8 +1,8 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { ncclEnvironment, ncclFiles } from "./nccl.ts";
+import { ncclEnvironment, ncclFiles, oldNcclWords } from "./nccl.ts";
 
 it("lets the ranks meet and communicate on the network that was found", () => {
   const toolkit = { kind: "customMpi", commandLine: "./a.out", processCount: 2 } as const;
@@ -98,4 +98,27 @@ it.each([
   const input = launchInput({ toolkit: { kind: "customToolkit", commandLine: ":" }, gpusOnEach, spec });
   const paths = { ...input.paths, ncclConf: new Map([["NCCL_GRAPH_FILE", "/graph.xml"]]) };
   expect(ncclEnvironment({ ...input, paths, gpus: { count: 4, indexes: [] } })["NCCL_GRAPH_FILE"]).toBe(file);
+});
+
+describe("a node with a fast and a slow RoCE port", () => {
+  const fast = { name: "fast:1", kind: "RoCE", rateGbps: 400, partitionKeys: [], gidIndex: 3 } as const;
+  const rdmaLinks = [fast, { ...fast, name: "slow:1", rateGbps: 25, gidIndex: 5 }];
+  const part = (nodes: number, attempt = {}) => {
+    const input = launchInput({ toolkit: { kind: "customToolkit", commandLine: ":" }, nodes, attempt });
+    return { ...input, paths: { ...input.paths, rdmaLinks } };
+  };
+
+  it("chooses its port and GID index itself if the network test gave no result", () => {
+    expect(ncclEnvironment(part(2))).toMatchObject({ NCCL_IB_HCA: "=fast:1", GPUMESH_ROCE_GID_INDEX: "3" });
+    expect(oldNcclWords(part(2))).not.toEqual([]);
+  });
+
+  it("follows the gang's choice if there is one", () => {
+    const interfaces = [{ ...network("eth0", "10.0.0.4"), rdma: [] }];
+    expect(ncclEnvironment(part(2, { interfaces }))).toMatchObject({ NCCL_IB_DISABLE: "1" });
+  });
+
+  it("chooses none for a job of one node", () => {
+    expect(ncclEnvironment(part(1))).not.toHaveProperty("NCCL_IB_HCA");
+  });
 });

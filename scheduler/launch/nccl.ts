@@ -1,16 +1,17 @@
-import type { Part } from "../model/job/job.ts";
 import { partAt } from "./gang.ts";
-import type { LaunchFile, LaunchInput, NodePaths } from "./launch-input.ts";
+import type { LaunchFile, LaunchInput } from "./launch-input.ts";
 import type { GangInterface } from "../model/node/network-survey.ts";
+import { networkNeed } from "./needs-network.ts";
+import { chooseRdma, gidIndexForAll } from "./rdma.ts";
 
 /**
  * The settings for NCCL and its relatives. The operator's nccl.conf overrides those that gpumesh has found. NCCL reads
  * the rest of that file itself, after the user's own (src/misc/param.cc), but cannot see it in a container.
  */
 export function ncclEnvironment(input: LaunchInput): Readonly<Record<string, string>> {
-  const { spec, attempt, partIndex, paths } = input;
+  const { spec, paths } = input;
   const { ncclConf = new Map<string, string>() } = paths;
-  const found = new Map(Object.entries(foundSettings(partAt(attempt, partIndex), paths)));
+  const found = new Map(Object.entries(foundSettings(input)));
   // The operator's interface may have no address of that family.
   if (ncclConf.has("NCCL_SOCKET_IFNAME")) found.delete("NCCL_SOCKET_FAMILY");
   const configured = [...ncclConf].filter(([name]) => spec.container !== undefined || found.has(name));
@@ -47,13 +48,13 @@ export function ncclFiles(environment: Readonly<Record<string, string>>): readon
  * interface that is up, and may hang on one that leads nowhere. NCCL's `=` asks for the exact name; the others accept
  * only exact names. If the node has GPUs and a topology file, NCCL also learns how they are linked.
  */
-function foundSettings(
-  { network, gpus }: Part,
-  { topologyFile }: Pick<NodePaths, "topologyFile">,
-): Readonly<Record<string, string>> {
+function foundSettings(input: LaunchInput): Readonly<Record<string, string>> {
+  const { network, gpus } = partAt(input.attempt, input.partIndex);
+  const { topologyFile } = input.paths;
   const topology: Readonly<Record<string, string>> =
     topologyFile === undefined || gpus.length === 0 ? {} : { NCCL_TOPO_FILE: topologyFile };
   if (network === null) return topology;
+  const { rdma, gidIndex } = findRdma(input);
   return {
     ...topology,
     NCCL_SOCKET_IFNAME: `=${network.name}`,
@@ -61,10 +62,26 @@ function foundSettings(
     GLOO_SOCKET_IFNAME: network.name,
     TP_SOCKET_IFNAME: network.name,
     HOROVOD_GLOO_IFACE: network.name,
-    ...rdmaSettings(network.rdma),
+    ...rdmaSettings(rdma),
     // From 2.21 on, NCCL_IB_GID_INDEX should stay unset (nccl, networking_troubleshooting.rst).
-    ...(network.gidIndex === undefined ? {} : { GPUMESH_ROCE_GID_INDEX: String(network.gidIndex) }),
+    ...(gidIndex === undefined ? {} : { GPUMESH_ROCE_GID_INDEX: String(gidIndex) }),
   };
+}
+
+interface PartRdma {
+  readonly rdma?: GangInterface["rdma"];
+  readonly gidIndex?: GangInterface["gidIndex"];
+}
+
+/** The gang's choice of ports. If the network test gave none, the node chooses as if all nodes were like itself. */
+function findRdma({ spec, attempt, partIndex, paths }: LaunchInput): PartRdma {
+  const chosen = attempt.interfaces?.[partIndex];
+  if (chosen !== undefined) return chosen;
+  const { node, network } = partAt(attempt, partIndex);
+  const links = paths.rdmaLinks;
+  if (network === null || links === undefined || networkNeed(spec, attempt) === "none") return network ?? {};
+  const rdma = chooseRdma([{ name: node, links }]).ports?.[0];
+  return { rdma, gidIndex: gidIndexForAll(links, rdma) };
 }
 
 function rdmaSettings(ports: GangInterface["rdma"]): Readonly<Record<string, string>> {
@@ -79,10 +96,8 @@ function rdmaSettings(ports: GangInterface["rdma"]): Readonly<Record<string, str
  * Words in front of a command that give NCCL before 2.21 its GID index on RoCE. NVIDIA's images have the version in a
  * variable, and PyTorch's wheels in the name of a package.
  */
-export function oldNcclWords({ attempt, partIndex }: LaunchInput): readonly string[] {
-  return attempt.interfaces?.[partIndex]?.gidIndex === undefined
-    ? []
-    : ["/bin/sh", "-c", OLD_NCCL_SCRIPT, "sh"];
+export function oldNcclWords(input: LaunchInput): readonly string[] {
+  return findRdma(input).gidIndex === undefined ? [] : ["/bin/sh", "-c", OLD_NCCL_SCRIPT, "sh"];
 }
 
 const OLD_NCCL_SCRIPT = `is_old() (

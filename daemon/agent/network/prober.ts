@@ -4,8 +4,9 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
 import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
 import { readInterfacesNow } from "../../hardware/interfaces-now.ts";
-import { portName, readRdmaPorts } from "../../hardware/rdma.ts";
+import { readRdmaPorts } from "../../hardware/rdma.ts";
 import { describeSocketError } from "../../mesh/dial.ts";
+import { activeLinks } from "./active-links.ts";
 
 /** Sent in both directions. It needs more than one packet of the largest size: a link may lose only large ones. */
 const PAYLOAD = Buffer.alloc(32_768);
@@ -84,16 +85,7 @@ export class Prober implements NodeProber {
     const { port } = server.address() as AddressInfo;
     const listener = { port, identity: identity.toString("hex") };
     const [interfaces, ports] = await Promise.all([readInterfacesNow(), readRdmaPorts()]);
-    const rdma = ports
-      .filter(({ state }) => state === "ACTIVE")
-      .map((one) => ({
-        name: portName(one),
-        kind: one.isSwitchManager ? null : one.kind,
-        rateGbps: one.rateGbps ?? 0,
-        partitionKeys: one.partitionKeys,
-        gidIndex: one.gidIndex ?? 0,
-      }));
-    return new Prober(listener, { interfaces, rdma }, server, sockets);
+    return new Prober(listener, { interfaces, rdma: activeLinks(ports) }, server, sockets);
   }
 
   call(calls: readonly ProbeCall[]): Promise<readonly (string | null)[]> {
