@@ -51,20 +51,22 @@ describe.skipIf(!openMpi.includes("Open MPI"))("mpirun (skipped where no Open MP
     expect(calls.toSorted()).toEqual(result.hosts.slice(1).toSorted());
   });
 
-  it.skipIf(!hasMpi4py)(
-    "leaves it to Open MPI what ranks talk over: UCX for InfiniBand and RoCE (skipped without mpi4py)",
-    () => {
-      // As on a machine with such adapters: ompi/mca/pml/ucx/pml_ucx_component.c, mca_pml_ucx_component_init, checks
-      // these two.
-      const anyDevice = { OMPI_MCA_opal_common_ucx_tls: "any", OMPI_MCA_opal_common_ucx_devices: "any" };
-      // Debian's own settings leave UCX out.
-      const settings = { OMPI_MCA_mca_base_param_files: "/dev/null", OMPI_MCA_pml_base_verbose: "10" };
-      const line = `exec ${python} -c "from mpi4py import MPI"`;
-      const { status, stderr } = run(root, ["gm1"], line, { variables: { ...anyDevice, ...settings } });
-      expect(stderr).toContain("component ucx selected");
-      expect(status).toBe(0);
-    },
-  );
+  it
+    .skipIf(!hasMpi4py)
+    .each([{ OMPI_MCA_mca_base_param_files: "/dev/null" }, { OMPI_MCA_pml: "ucx" }] as Record<
+      string,
+      string
+    >[])("lets Open MPI take UCX for InfiniBand and RoCE, with %j (skipped without mpi4py)", (override) => {
+    // As on a machine with such adapters: ompi/mca/pml/ucx/pml_ucx_component.c, mca_pml_ucx_component_init, checks
+    // these two.
+    const anyDevice = { OMPI_MCA_opal_common_ucx_tls: "any", OMPI_MCA_opal_common_ucx_devices: "any" };
+    // Debian's own settings leave UCX out.
+    const settings = { ...override, OMPI_MCA_pml_base_verbose: "10" };
+    const line = `exec ${python} -c "from mpi4py import MPI"`;
+    const { status, stderr } = run(root, ["gm1"], line, { variables: { ...anyDevice, ...settings } });
+    expect(stderr).toContain("component ucx selected");
+    expect(status).toBe(0);
+  });
 
   it.skipIf(!hasMpi4py).each(["the image's variables", "a file"])(
     "runs with interfaces that are excluded in %s (skipped without mpi4py)",

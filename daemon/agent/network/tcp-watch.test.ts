@@ -39,7 +39,7 @@ it.each([
 ])("warns of %s: %s", async (_, warns, change) => {
   const { warningAfter } = watchNode({ [`${PORT}/link_layer`]: "InfiniBand", ...words(100) });
   expect(await warningAfter(change)).toEqual(
-    warns ? expect.stringContaining("uses TCP, not InfiniBand") : null,
+    warns ? expect.stringMatching(/^uses TCP, not InfiniBand: .*OMPI_MCA_pml=ucx/) : null,
   );
 });
 

@@ -45,7 +45,7 @@ export class TcpWatch {
     const [port] = toRdmaPorts(readings)
       .filter(({ up }) => up)
       .toSorted((a, b) => b.rateGbps - a.rateGbps);
-    const library = port?.kind === "EFA" ? "aws-ofi-nccl" : "libibverbs";
+    const library = port?.kind === "EFA" ? "aws-ofi-nccl" : "libibverbs, or OMPI_MCA_pml=ucx for Open MPI";
     this.#warning =
       port === undefined
         ? null
