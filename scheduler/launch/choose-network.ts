@@ -48,6 +48,17 @@ export function surveyWithoutAnswer(
   return [{ name: MESH_ADDRESSES, speedMbps: null, ...objection(nodes, cut) }];
 }
 
+/** Says that NCCL will not connect, although the chosen network does. */
+export function warnOfNcclAddresses(
+  nodes: readonly Pick<NodeInterfaces, "name">[],
+  { network: { name, speedMbps, interfaces }, cut }: TriedNetwork,
+): SurveyedNetwork {
+  const addressed = nodes.map((node, index) => ({ name: `${node.name} at ${interfaces[index]?.address}` }));
+  const cure =
+    "NCCL takes an interface's first address, so put the one that connects first (docs/jobs/networking.md)";
+  return { name, speedMbps, reason: `${objection(addressed, cut).reason}; ${cure}` };
+}
+
 function objection(
   nodes: readonly Pick<NodeInterfaces, "name">[],
   cut: readonly CutPair[],

@@ -1,6 +1,6 @@
 import type { JobId } from "../model/ids.ts";
 import type { Attempt, JobSpec } from "../model/job/job.ts";
-import type { Gpu } from "../model/node/inventory.ts";
+import type { Gpu, NetworkInterface } from "../model/node/inventory.ts";
 import type { RdmaLink } from "./rdma.ts";
 
 /** One node's part of a placed gang, and the paths on that node. */
@@ -15,6 +15,8 @@ export interface LaunchInput {
   readonly gpus?: { readonly count: number; readonly indexes: readonly number[] | undefined };
   /** The node's GPUs, as `node show` lists them. */
   readonly nodeGpus?: readonly Gpu[];
+  /** The node's current addresses. They matter only if the part's own has a label, such as `eth0:1`. */
+  readonly addresses?: readonly NetworkInterface[];
 }
 
 /** All paths are absolute. */

@@ -1,6 +1,7 @@
 import { partAt } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
 import type { GangInterface } from "../model/node/network-survey.ts";
+import { selectForNccl } from "./nccl-interface.ts";
 import { networkNeed } from "./needs-network.ts";
 import { chooseRdma, gidIndexForAll } from "./rdma.ts";
 
@@ -57,7 +58,7 @@ function foundSettings(input: LaunchInput): Readonly<Record<string, string>> {
   const { rdma, gidIndex } = findRdma(input);
   return {
     ...topology,
-    NCCL_SOCKET_IFNAME: `=${network.name}`,
+    NCCL_SOCKET_IFNAME: selectForNccl(network, input.addresses ?? []).pattern,
     NCCL_SOCKET_FAMILY: network.address.includes(":") ? "AF_INET6" : "AF_INET",
     GLOO_SOCKET_IFNAME: network.name,
     TP_SOCKET_IFNAME: network.name,

@@ -75,3 +75,10 @@ it("job show warns of RDMA that the job cannot use", () => {
   const shown = describeJob(job({ attempts: [attemptOn([used, cut, unused])] }));
   expect(shown.match(/^Warning.*/gm)).toEqual(["Warning: it cannot use InfiniBand: n2 has no active port"]);
 });
+
+it("job show warns if NCCL takes addresses that do not connect", () => {
+  const taken = { ...cut, name: "the addresses that NCCL takes", cuts: [] };
+  expect(describeJob(job({ attempts: [attemptOn([used, taken])] }))).toContain(
+    "Warning: it cannot use the addresses that NCCL takes: n1 does not reach n2",
+  );
+});

@@ -1,6 +1,7 @@
 import type { Attempt, Job } from "../../client/client.ts";
 import { table } from "../../output/table.ts";
 import { visible } from "../../output/visible.ts";
+import { NCCL_ADDRESSES } from "../../../scheduler/model/node/network-survey.ts";
 import { RDMA_KINDS } from "../../../scheduler/model/node/rdma.ts";
 
 /**
@@ -34,14 +35,14 @@ const NONE_TRIED =
   "The ranks connect through the nodes' mesh addresses.\n";
 
 /**
- * The connections that the last attempt lacks: the RDMA that it cannot use, and, if no network connects all nodes, which
- * nodes do not reach each other.
+ * The connections that the last attempt lacks: the RDMA or NCCL addresses that it cannot use, and, if no network
+ * connects all nodes, which nodes do not reach each other.
  */
 export function describeCuts({ attempts }: Job): readonly string[] {
   const last = attempts.at(-1);
   if (last === undefined) return [];
   const warnings = last.networks
-    .filter(({ name }) => RDMA_KINDS.some((kind) => kind === name))
+    .filter(({ name }) => [...RDMA_KINDS, NCCL_ADDRESSES].includes(name))
     .map(({ name, reason }) => `Warning: it cannot use ${name}: ${visible(reason)}\n`);
   if (last.networkWarning) warnings.push(`Warning: ${visible(last.networkWarning)}\n`);
   return [...warnings, ...(last.networks.some(({ reason }) => reason === "") ? [] : matrices(last))];

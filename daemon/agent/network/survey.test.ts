@@ -54,3 +54,23 @@ describe("a gang of a thousand nodes", () => {
     expect(cutOffPart(survey)).toBe(2 * 256 + 7);
   });
 });
+
+describe("a gang whose network has the second address of a card", () => {
+  const first = { name: "eth1", address: "192.0.2.1", cidr: "192.0.2.0/24", speedMbps: null, up: true };
+  async function surveyWith(isReached: Parameters<typeof gang>[0]) {
+    const [one, other] = gang(isReached).nodes;
+    const prober = { ...one!.prober, interfaces: [first, ...one!.prober.interfaces] };
+    return (await surveyNetworks([{ ...one!, prober }, other!])).survey;
+  }
+
+  it("keeps the network, and is warned if the first address, which NCCL takes, does not connect", async () => {
+    const survey = await surveyWith(({ to }) => to !== first.address);
+    expect(chosenNetwork(survey)?.name).toBe(fast);
+    expect(survey.at(-1)?.reason).toMatch(/^n1 at 10.1.0.1 does not reach n0 at 192.0.2.1 .*NCCL/);
+  });
+
+  it("is not warned if that connects, even at the second try", async () => {
+    const survey = await surveyWith((_, round) => round !== 2);
+    expect(survey.map(({ name }) => name)).toEqual([fast, slow]);
+  });
+});

@@ -1,10 +1,16 @@
-import { chooseNetwork, type TriedNetwork } from "../../../scheduler/launch/choose-network.ts";
+import {
+  chooseNetwork,
+  warnOfNcclAddresses,
+  type TriedNetwork,
+} from "../../../scheduler/launch/choose-network.ts";
+import { selectForNccl } from "../../../scheduler/launch/nccl-interface.ts";
 import { networksOf, type Network, type NodeInterfaces } from "../../../scheduler/launch/networks.ts";
 import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
 import { chooseRdma, gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
 import {
   chosenNetwork,
   NAT_ADDRESSES,
+  NCCL_ADDRESSES,
   type GangInterface,
   type NetworkSurvey,
 } from "../../../scheduler/model/node/network-survey.ts";
@@ -31,11 +37,30 @@ export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Su
   const pairs = probePlan(nodes.length, Math.max(1, networks.usable.length));
   const trials = networks.usable.map((network) => ({ network, pairs }));
   const first = await tryNetworks(nodes, trials.slice(0, 1));
-  const failed = first.flatMap(({ network, cut }) => (cut.length === 0 ? [] : { network, pairs: cut }));
+  const failed = failedTrials(first);
   const tried = failed.length === 0 ? first : await tryNetworks(nodes, [...failed, ...trials.slice(1)]);
   const survey = chooseNetwork(nodes, networks, tried);
   const chosen = networks.usable.find(({ name }) => name === chosenNetwork(survey)?.name);
-  return chosen === undefined ? { survey, interfaces: null } : withRdma(nodes, survey, chosen.interfaces);
+  if (chosen === undefined) return { survey, interfaces: null };
+  const warnings = await surveyNcclAddresses(nodes, { network: chosen, pairs });
+  return withRdma(nodes, [...survey, ...warnings], chosen.interfaces);
+}
+
+/** Tests the addresses that NCCL takes instead of the network's. A failure only warns, because Open MPI still connects. */
+async function surveyNcclAddresses(
+  nodes: readonly SurveyedNode[],
+  { network, pairs }: Trial,
+): Promise<NetworkSurvey> {
+  const interfaces = network.interfaces.map(
+    (one, index) => selectForNccl(one, nodes[index]?.prober.interfaces ?? []).taken,
+  );
+  const areTested = interfaces.every(({ address }, index) => address === network.interfaces[index]?.address);
+  if (areTested || network.name === NAT_ADDRESSES) return [];
+  const first = await tryNetworks(nodes, [
+    { network: { ...network, name: NCCL_ADDRESSES, interfaces }, pairs },
+  ]);
+  const again = await tryNetworks(nodes, failedTrials(first));
+  return again.filter(({ cut }) => cut.length > 0).map((tried) => warnOfNcclAddresses(nodes, tried));
 }
 
 /** For a job that names its network: makes no calls, and adds the RDMA ports to the interfaces of the mesh. */
@@ -66,6 +91,10 @@ function withRdma(
 interface Trial {
   readonly network: Network;
   readonly pairs: readonly Pair[];
+}
+
+function failedTrials(tried: readonly TriedNetwork[]): readonly Trial[] {
+  return tried.flatMap(({ network, cut }) => (cut.length === 0 ? [] : { network, pairs: cut }));
 }
 
 /** Every node makes all of its calls at the same time. */

@@ -1,3 +1,4 @@
+import { networkInterfaces } from "node:os";
 import { dirname, join } from "node:path";
 import { COMPILE_CACHE_NAME } from "../../../scheduler/launch/environment.ts";
 import { gangHosts, mergeHosts } from "../../../scheduler/launch/gang-hosts.ts";
@@ -10,6 +11,9 @@ import {
   sharesCode,
 } from "../../../scheduler/launch/shared-folder.ts";
 import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
+import { isLabel } from "../../../scheduler/launch/nccl-interface.ts";
+import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
+import { interfacesOf, reachable } from "../../hardware/host.ts";
 import { isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
@@ -102,7 +106,7 @@ export function planPart(
     ...(volumes.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };
   const forbidden = whyForbidden(spec, context.runAs, user);
-  const input = { job, spec, attempt, partIndex, paths, gpus, nodeGpus };
+  const input = { job, spec, attempt, partIndex, paths, gpus, nodeGpus, addresses: readAddresses(entry) };
   const launch: LaunchResult =
     forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
   const firstDir = partIndex === 0 ? dir : join(mountRoot, FIRST_PART_FOLDER);
@@ -155,6 +159,11 @@ export function planPart(
     hasRawStreams: supports(attempt, "sharedFolder"),
     hasPoolSettings: attempt.pool !== undefined,
   };
+}
+
+function readAddresses({ attempt, partIndex }: AssignedEntry): readonly NetworkInterface[] {
+  const own = attempt.interfaces?.[partIndex] ?? attempt.parts[partIndex]?.network;
+  return own && isLabel(own.name) ? reachable(interfacesOf(networkInterfaces(), new Map())) : [];
 }
 
 function planHosts({ spec, attempt }: AssignedEntry): string | undefined {

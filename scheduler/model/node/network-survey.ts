@@ -14,6 +14,9 @@ export const MESH_ADDRESSES = "the addresses of the mesh";
 /** The name of the network of advertised addresses, if some nodes do not have theirs. */
 export const NAT_ADDRESSES = "the addresses behind NAT";
 
+/** The name of the first addresses of the chosen interfaces, if these differ from the chosen ones. */
+export const NCCL_ADDRESSES = "the addresses that NCCL takes";
+
 /** These libraries tell each other their own addresses. */
 export const NAT_WARNING =
   "the job's nodes reach each other only through NAT, which MPI, NCCL and Gloo cannot cross: connect them by a VPN (docs/operating/networks.md)";
