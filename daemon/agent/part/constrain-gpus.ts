@@ -1,4 +1,5 @@
-import { existsSync, globSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { LaunchInput } from "../../../scheduler/launch/launch-input.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
@@ -50,7 +51,11 @@ export function constrainGpus(
 function otherDevices(gpus: readonly Gpu[], own: readonly Gpu[], prefix: string): readonly string[] {
   if (gpus.length === 0 || own.some(({ minorNumber }) => minorNumber === null)) return [];
   const allowed = new Set(own.map(({ minorNumber }) => `${prefix}${minorNumber}`));
-  return globSync(`${prefix}[0-9]*`).filter((path) => !allowed.has(path));
+  const folder = dirname(`${prefix}0`);
+  const paths = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+  const isDevice = (path: string): boolean =>
+    path.startsWith(prefix) && /^\d+$/.test(path.slice(prefix.length));
+  return paths.filter((path) => isDevice(path) && !allowed.has(path));
 }
 
 /** NCCL 2.22 asks NVML for every GPU that it can open, and gives up at a lost one: "nvmlDeviceGetHandleByIndex failed". */
