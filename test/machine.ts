@@ -23,6 +23,9 @@ export const TOOLS_PREFIX = "/var/cache/gpumesh-tests/tools";
 /** The conda environment that test/set-up.sh makes from test/slurm/tools/environment.yml. */
 export const SLURM_TOOLS_PREFIX = "/var/cache/gpumesh-tests/slurm-tools";
 
+/** Where test/set-up.sh puts the nvidia-smi, NVML and NCCL of Debian 13. */
+export const NVIDIA_STACK = "/var/cache/gpumesh-tests/nvidia";
+
 const compatibilityLists = join(repositoryRoot, "test/compatibility/environments");
 
 /** The conda environments that test/set-up.sh makes from those lists, by name. */
@@ -87,6 +90,13 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     works(SYSTEM_PYTHON, ["-c", "import torch"])
       ? undefined
       : `${SYSTEM_PYTHON} lacks torch (install python3-torch)`,
+  nvidia: () => {
+    if (works("grep", ["-E", "^(195|509|510) ", "/proc/devices"]))
+      return "a real driver has the device numbers of the stand-in for NVIDIA's (use a machine without GPUs)";
+    return isInstalled("test/nvidia", NVIDIA_STACK, "install.sh")
+      ? undefined
+      : "nvidia-smi and NCCL are missing or outdated (test/set-up.sh all gets them on Debian for x86-64)";
+  },
   frameworks: () => {
     if (!works("micromamba", ["--version"]))
       return "no micromamba to install the training frameworks with (install micromamba)";
@@ -157,10 +167,10 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       : "a released commit is not in this clone (git fetch --unshallow)",
 };
 
-/** Whether test/set-up.sh has made the conda environment at `prefix` from the current list in the folder `source`. */
-function isInstalled(source: string, prefix: string): boolean {
-  const lists = [source, prefix].map((folder) => resolve(repositoryRoot, folder, "environment.yml"));
-  return works("cmp", lists);
+/** Whether test/set-up.sh has filled `prefix` from the current `recipe` in the folder `source`. */
+function isInstalled(source: string, prefix: string, recipe = "environment.yml"): boolean {
+  const copies = [source, prefix].map((folder) => resolve(repositoryRoot, folder, recipe));
+  return works("cmp", copies);
 }
 
 function whyNoBusybox(): string | undefined {

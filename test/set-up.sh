@@ -1,7 +1,8 @@
 #!/bin/sh
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
-# Docker, tools for networks and processes, and with micromamba the linters, Open MPI 5 and the frameworks of test/journeys.
+# Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba the linters, Open MPI 5 and the frameworks
+# of test/journeys.
 # `long` adds qemu, XFS, Prometheus, Slurm and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
@@ -65,6 +66,7 @@ if [ "$level" != demo ]; then
 fi
 if wants_all; then
   want python3-torch /usr/bin/python3 -c "import torch"
+  want g++ command -v g++
   want docker.io command -v dockerd
   want debootstrap command -v debootstrap
   want busybox-static sh -c "/usr/bin/busybox true && ! ldd /usr/bin/busybox"
@@ -142,4 +144,5 @@ install_missing() {
 }
 if wants_all; then
   "$node" test/make-images.ts || say "could not make the images of test hosts and containers"
+  sh test/nvidia/install.sh trixie /var/cache/gpumesh-tests/nvidia || say "could not get nvidia-smi and NCCL"
 fi

@@ -41,6 +41,9 @@ const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
 /** Programs with a back end for Slurm. */
 const SLURM_TOOL_FILES = "test/slurm/tools.long.test.ts";
 
+/** NVIDIA's real programs, in scenarios that wait for several samples of the GPUs or need a mesh of their own. */
+const LONG_NVIDIA_FILES = "test/nvidia/*.long.test.ts";
+
 /** Static checks of the whole project. */
 const PROJECT_FILES = "test/{tidy,docs}.test.ts";
 /** A gang loses a node, and resumes from its checkpoint. */
@@ -180,6 +183,26 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     cores: 0.3,
     testTimeoutMs: 120_000,
     limitMinutes: 20,
+  },
+  {
+    name: "nvidia",
+    stage: "ci",
+    include: ["test/nvidia/*.test.ts"],
+    exclude: [LONG_NVIDIA_FILES],
+    needs: ["root", "network namespaces", "gcc", "mpi", "nvidia"],
+    workers: 1,
+    cores: 0.6,
+    testTimeoutMs: 120_000,
+    limitMinutes: 10,
+  },
+  {
+    name: "long nvidia",
+    stage: "long",
+    include: [LONG_NVIDIA_FILES],
+    needs: ["root", "network namespaces", "gcc", "mpi", "nvidia"],
+    workers: 1,
+    testTimeoutMs: 300_000,
+    limitMinutes: 15,
   },
   {
     name: "traces",

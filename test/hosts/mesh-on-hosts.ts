@@ -12,6 +12,8 @@ export interface MeshOnHosts {
 interface OnHostsOptions {
   /** The command line that runs another command on the host with that number. Hosts are numbered from 1. */
   readonly wrap?: (hosts: Hosts, number: number) => readonly string[];
+  /** Called for each host before any daemon is set up. */
+  readonly prepare?: (hosts: Hosts, number: number) => Promise<void>;
   /** See `TestMesh`, as the next one. */
   readonly image?: string | undefined;
   readonly beforeStart?: TestMeshOptions["beforeStart"];
@@ -24,10 +26,11 @@ interface OnHostsOptions {
 export async function startOnHosts(
   count: number,
   slots: number,
-  { wrap = (hosts, number) => hosts.wrap(number), image, beforeStart }: OnHostsOptions = {},
+  { wrap = (hosts, number) => hosts.wrap(number), prepare, image, beforeStart }: OnHostsOptions = {},
 ): Promise<MeshOnHosts> {
   const hosts = Hosts.make(count);
   try {
+    for (let number = 1; number <= count; number += 1) await prepare?.(hosts, number);
     const mesh = await TestMesh.start({
       daemons: count,
       slots,

@@ -7,6 +7,7 @@ export type Need =
   | "mpi"
   | "open mpi 5"
   | "torch"
+  | "nvidia"
   | "frameworks"
   | "compatibility"
   | "tools"

@@ -1,0 +1,49 @@
+#!/bin/sh
+# install.sh RELEASE STACK: fills the folder STACK with the nvidia-smi, NVML and NCCL of that release of Debian.
+# They come from the mirror that apt uses here, with package lists of their own: the machine's apt stays as it is.
+# The copy of this script marks a finished installation.
+set -eu
+release=$1 stack=$2 script=$(realpath "$0")
+if cmp -s "$script" "$stack/install.sh"; then exit; fi
+
+fail() { echo "$*" >&2; exit 1; }
+[ "$(uname -m)" = x86_64 ] || fail "the stand-in for NVIDIA's driver is for x86-64"
+# shellcheck disable=SC2016 # apt expands it.
+mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep -m 1 '/debian/$') ||
+  fail "apt has no mirror of Debian on this machine"
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+mkdir -p lists/partial stack/bin stack/lib
+chown _apt .
+echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $release contrib non-free" >sources.list
+own_apt() {
+  apt-get -qq -o Dir::Etc::sourcelist="$work/sources.list" -o Dir::Etc::sourceparts=- \
+    -o Dir::State::lists="$work/lists" -o Dir::Cache="$work" "$@"
+}
+own_apt update
+own_apt download nvidia-smi libnvidia-ml1 libnccl-dev
+for package in *.deb; do dpkg -x "$package" files; done
+
+nvml=$(find files -type f -name 'libnvidia-ml.so.*')
+cp "$nvml" stack/lib/libnvidia-ml.so.1
+printf %s "${nvml##*.so.}" >stack/driver-version
+cp "$(find files -type f -executable -name nvidia-smi)" stack/bin
+
+# Debian's static NCCL leaves the CUDA runtime to whoever links it. Here that is an empty libcuda, and later cuda.c.
+nccl=$(find files -name libnccl_static.a)
+ar d "$nccl" enhcompat.o # placeholders for functions that old runtimes lack
+nm -u "$nccl" | awk '{ print $2 }' | sort -u >wanted
+grep -E '^(__)?cuda' wanted | grep -v LinkedBinary >stack/cuda-functions
+sed 's/.*/void &(void) {}/' stack/cuda-functions | gcc -shared -fPIC -Wl,-soname,libcuda.so.1 -o libcuda.so.1 -x c -
+# It also expects the C23 names of glibc 2.38.
+sed -n 's/^__isoc23_\(.*\)/.globl &; .type &, @function; &: jmp \1@PLT/p' wanted >c23.s
+# Without --no-relax, the linker of Debian 12 turns a push of the newer compiler into a call.
+g++ -shared -Wl,-soname,libnccl.so.2,--no-undefined,--no-relax,-z,noexecstack -o stack/lib/libnccl.so.2 \
+  c23.s -Wl,--whole-archive "$nccl" -Wl,--no-whole-archive libcuda.so.1
+
+rm -rf "$stack"
+mkdir -p "$(dirname "$stack")"
+mv stack "$stack"
+cp "$script" "$stack"
