@@ -7,7 +7,7 @@ import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { DEFAULT_POOL } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
-import { TestCluster, testSpec, type TestMachine } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts, testSpec, type TestMachine } from "./state/testing/cluster.fixture.ts";
 
 function part(thousandths: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {
   return { shape: { kind: "share", gpus: 1, slots: 0, part: { kind: "fraction", thousandths } }, ...more };
@@ -54,6 +54,22 @@ describe("parts of a GPU", () => {
     cluster.cancel(first);
     cluster.stop(first);
     expect(given(cluster)).toEqual(["3: GPU-a-0"]);
+  });
+
+  it("are given to one job only if the GPU's compute mode admits one process", () => {
+    const cluster = nodeWith({ gpus: 2 });
+    const facts = testFacts("a", { gpus: 2 });
+    const gpus = facts.inventory.gpus.map((gpu) =>
+      gpu.index === 0 ? { ...gpu, isExclusive: true as const } : gpu,
+    );
+    cluster.must({
+      kind: "registerNode",
+      at: cluster.now,
+      facts: { ...facts, inventory: { ...facts.inventory, gpus } },
+    });
+    for (let job = 1; job <= 4; job++) cluster.submit(part(500));
+    expect(given(cluster)).toEqual(["1: GPU-a-0", "2: GPU-a-1", "3: GPU-a-1"]);
+    expect(whyWaits(cluster, 4)).toContain("Exclusive_Process takes one job");
   });
 
   it("come from a GPU that is already shared, the one with the smallest rest, so that others stay whole", () => {

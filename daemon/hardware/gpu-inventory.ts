@@ -1,7 +1,7 @@
 import { totalmem } from "node:os";
 import { defined } from "../../scheduler/model/defined.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
-import { checkFabricManager } from "./fabric-manager.ts";
+import { checkFabricManager, checkMps } from "./nvidia-services.ts";
 import { LOST_REASON } from "./nvidia-smi-parser/health.ts";
 import type { NvidiaSmiReport, ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
@@ -34,7 +34,7 @@ export async function readGpuInventory(options: ReadGpuInventoryOptions): Promis
   const reading = await readGpus(options);
   if (reading.kind !== "gpus") return withLost(gpuInventoryOf(reading), reading.lost);
   const report = await checkFabricManager(withXids(reading.report, options.xids?.() ?? []));
-  return withLost(offeredOf(report), reading.lost);
+  return withLost(offeredOf(await checkMps(report)), reading.lost);
 }
 
 /** Lost GPUs count in the indexes of the others, so that a daemon which starts after the loss numbers them as before. */
@@ -111,7 +111,7 @@ function unifiedMemoryMiB(name: string | null): number | null {
 }
 
 function gpuOf(parsed: ParsedGpu, uuid: string): Gpu {
-  const { index, name, memoryMiB, pciBusId, minorNumber, mig, health, isLost } = parsed;
+  const { index, name, memoryMiB, pciBusId, minorNumber, mig, health, isLost, isExclusive } = parsed;
   const devices = mig.devices.flatMap(({ uuid: device, profile, memoryMiB: size }) =>
     device === null || profile === null ? [] : [{ uuid: device, profile, memoryMiB: size }],
   );
@@ -133,6 +133,7 @@ function gpuOf(parsed: ParsedGpu, uuid: string): Gpu {
     healthy: health.verdict !== "unhealthy" && split.length === 0,
     reasons: [...health.reasons, ...split],
     ...(isLost && { isLost }),
+    ...(isExclusive && { isExclusive }),
     withheld: null,
     ...(isSplit && devices.length > 0 ? { mig: devices } : {}),
   };

@@ -58,6 +58,8 @@ export const gpu = z.object({
   reasons: z.array(text).max(100),
   /** The GPU no longer answers, so what runs on it is lost. On any other unhealthy GPU, the running job may finish. */
   isLost: z.literal(true).exactOptional(),
+  /** Its compute mode admits one process, so a job with a fraction of it gets no neighbour. */
+  isExclusive: z.literal(true).exactOptional(),
   /** Why the GPU is not offered although it may be healthy; null while a job holds it, or once it is proven free. */
   withheld: z
     .object({

@@ -70,6 +70,8 @@ export interface FreeCapacity {
 export interface FreePart {
   readonly uuid: string;
   readonly part: GpuPart;
+  /** No further process can use it: see `Gpu.isExclusive`. */
+  readonly isExclusive?: boolean;
 }
 
 /**
@@ -100,9 +102,14 @@ function freeParts(
     if (part?.kind !== "fraction") continue;
     for (const uuid of uuids) free.set(uuid, (free.get(uuid) ?? WHOLE_GPU) - part.thousandths);
   }
-  return gpus.filter(isOffered).flatMap(({ uuid, mig }): readonly FreePart[] => {
+  return gpus.filter(isOffered).flatMap(({ uuid, mig, isExclusive }): readonly FreePart[] => {
     const thousandths = free.get(uuid) ?? 0;
-    if (mig === undefined) return thousandths > 0 ? [{ uuid, part: { kind: "fraction", thousandths } }] : [];
+    const rest = {
+      uuid,
+      part: { kind: "fraction", thousandths },
+      ...(isExclusive && { isExclusive }),
+    } as const;
+    if (mig === undefined) return thousandths > 0 ? [rest] : [];
     // An attempt that holds the whole GPU had it before the GPU was split.
     return mig
       .filter((device) => !held.has(device.uuid) && !held.has(uuid))

@@ -60,6 +60,7 @@ export function readGpu(
     processes: readProcesses(gpu),
     health: assessGpuHealth({ ...facts, flaw, remarks, faults, computeMode }),
     isLost: faults.some(({ fault }) => fault === "GPU is lost"),
+    isExclusive: computeMode === "Exclusive_Process",
   };
 }
 

@@ -143,7 +143,6 @@ function prohibitedReasons({ computeMode }: HealthFacts, target: string): readon
   return [`its compute mode is Prohibited: run sudo nvidia-smi -i ${target} -c DEFAULT on the node`];
 }
 
-/** Such a GPU allows one context (nvidia-smi(1)). It stays in use, also in parts: the clients of MPS share a context. */
 function exclusiveReasons({ computeMode }: HealthFacts, target: string): readonly string[] {
   if (computeMode !== "Exclusive_Process") return [];
   return [

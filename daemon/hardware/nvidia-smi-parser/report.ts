@@ -45,6 +45,8 @@ export interface ParsedGpu {
   readonly health: GpuHealth;
   /** The GPU has fallen off the bus, and everything that ran on it is lost. */
   readonly isLost: boolean;
+  /** Its compute mode allows one context (nvidia-smi(1)). */
+  readonly isExclusive: boolean;
 }
 
 export type MigMode = "enabled" | "disabled" | "unsupported";

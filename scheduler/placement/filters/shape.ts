@@ -78,7 +78,9 @@ function partLack(node: FreeCapacity, part: GpuPart, view: StateView): string[] 
   );
   if (isHeld.length === 0) return notOffered(node.record.facts?.inventory.gpus ?? []);
   const what = part.kind === "mig" ? `no MIG device ${size} is free` : `no GPU has a free share of ${size}`;
-  return [`${what}: in use by ${holders(isHeld, view)}`];
+  const hasExclusive = node.freeParts.some(({ isExclusive }) => isExclusive);
+  const mode = hasExclusive ? ["a GPU in the compute mode Exclusive_Process takes one job"] : [];
+  return [`${what}: in use by ${holders(isHeld, view)}`, ...mode];
 }
 
 /** `1 of 8 GPUs is not healthy`, then the GPUs that others use, those in quarantine, and those that MIG splits. */

@@ -28,7 +28,7 @@ import { reservedForOthers } from "../reservation.ts";
 import { nextCheckpoint } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
-import { gpusFor, type FreeCapacity } from "../planning/free-capacity.ts";
+import { gpusWithCapacity, type FreeCapacity } from "../planning/free-capacity.ts";
 import { locateInputs } from "../files/results.ts";
 
 /**
@@ -218,7 +218,7 @@ function capacityFault(freeCapacity: FreeCapacity, planned: PlannedPart, shape: 
 
   if (new Set(planned.gpus).size !== planned.gpus.length)
     return `a GPU of node ${node.id} stands twice in the plan`;
-  const free = gpusFor(freeCapacity, gpuPartOf(shape));
+  const free = gpusWithCapacity(freeCapacity, gpuPartOf(shape));
   const taken = planned.gpus.find((uuid) => !free.includes(uuid));
   if (taken !== undefined) return `GPU ${taken} of node ${node.id} ${whyNotFree(freeCapacity, taken)}`;
   if (planned.slots > traits.freeSlots) {

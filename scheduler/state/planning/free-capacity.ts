@@ -38,7 +38,7 @@ export interface Traits {
   /** The users whose jobs alone it takes now, as in `Reservation`; null if it takes everybody's. */
   readonly reservedFor: readonly string[] | null;
   readonly freeGpus: number;
-  /** All fractions in `freeParts`, the largest first, and each MIG profile once. */
+  /** All usable fractions in `freeParts`, the largest first, and each MIG profile once. */
   readonly parts: readonly GpuPart[];
   readonly freeSlots: number;
   readonly freeMemoryMiB: number;
@@ -88,12 +88,24 @@ export function freeFor(
  * shared come first, the smallest rest before others, so that other GPUs stay whole.
  */
 export function gpusFor({ freeGpus, freeParts }: FreeCapacity, part: GpuPart | null): readonly string[] {
+  return gpusWithCapacity({ freeGpus, freeParts: usable(freeParts) }, part);
+}
+
+/** As `gpusFor`, in any compute mode. A commit checks only this, because voters before format 6 know no modes. */
+export function gpusWithCapacity(
+  { freeGpus, freeParts }: Pick<FreeCapacity, "freeGpus" | "freeParts">,
+  part: GpuPart | null,
+): readonly string[] {
   const whole = part?.kind === "mig" ? [] : freeGpus.map(({ uuid }) => uuid);
   if (part === null) return whole;
   const begun = freeParts
     .filter((free) => covers(free.part, part))
     .toSorted((a, b) => freeThousandths(a) - freeThousandths(b));
   return [...begun.map(({ uuid }) => uuid), ...whole];
+}
+
+function usable(parts: readonly FreePart[]): readonly FreePart[] {
+  return parts.filter(({ isExclusive }) => isExclusive !== true);
 }
 
 function freeThousandths({ part }: FreePart): number {
@@ -125,7 +137,7 @@ function describe(
     keepsFailing: keepsFailing(record),
     reservedFor: reservation?.hasBegun === true ? reservation.forWhom : null,
     freeGpus: freeGpus.length,
-    parts: freeParts.length === 0 ? NO_PARTS : kindsOf(freeParts),
+    parts: freeParts.length === 0 ? NO_PARTS : kindsOf(usable(freeParts)),
     freeSlots,
     freeMemoryMiB,
     use: holders.length === 0 ? "idle" : holders.some(({ wholeNode }) => wholeNode) ? "whole" : "shared",
