@@ -3,10 +3,11 @@ import { plan, secrets } from "./cycle.fixture.ts";
 import { cycle } from "./cycle.ts";
 import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
+import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
 import { jobId } from "./model/ids.ts";
 import { activeAttempt, type JobSpec } from "./model/job/job.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "./state/testing/cluster.fixture.ts";
 
 const a100: Partial<JobSpec> = {
   gpu: { kind: "name", name: "A100" },
@@ -147,4 +148,24 @@ describe("a gang with a shared folder", () => {
     step(cluster);
     expect(attemptOf(cluster, 1)?.parts[0]?.node).toBe("d");
   });
+});
+
+it("keeps an uploaded environment off nodes of another architecture, and holds back no other job", () => {
+  const cluster = new TestCluster();
+  for (const architecture of ["arm64", "x64"]) {
+    cluster.register(architecture);
+    cluster.must({
+      kind: "registerNode",
+      at: cluster.now,
+      facts: { ...testFacts(architecture), architecture },
+    });
+  }
+  const uploadedEnvironment = { architecture: "x64", owner: "ann", folders: [], importPaths: [] };
+  for (const spec of [{ uploadedEnvironment }, { uploadedEnvironment }, {}])
+    cluster.submit({ ...spec, shape: { kind: "share", gpus: 8, slots: 0 } });
+  expect(step(cluster)).toEqual(["1 on x64", "3 on arm64"]);
+  expect(explainWait(cluster.state, jobId(2), cluster.now)?.summary).toContain("has arm64 CPUs");
+  const { spec } = cluster.job(2);
+  expect(feasibility(cluster.state, spec)).toEqual([]);
+  expect(feasibility(cluster.state, { ...spec, nodeCount: 2 })).toMatchObject([{ path: "--upload-env" }]);
 });

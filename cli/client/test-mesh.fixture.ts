@@ -235,6 +235,7 @@ export function node(fields: Partial<Node> = {}): Node {
     ...words,
     drain: null,
     shares: [],
+    architecture: "x64",
     raftRole: "voter",
     ...fields,
   };

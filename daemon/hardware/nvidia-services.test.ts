@@ -33,7 +33,9 @@ it.each([
   ["without MPS", true, host],
   ["with MPS", false, { ...host, "90/comm": "nvidia-cuda-mps\n" }],
 ])("a GPU in the mode Exclusive_Process %s takes one job only: %s", async (_, isExclusive, files) => {
-  const report = parseNvidiaSmiQuery(sampleDocument([{ compute_mode: "Exclusive_Process" }, {}]));
+  const report = parseNvidiaSmiQuery(
+    sampleDocument([{ elements: { compute_mode: "Exclusive_Process" } }, {}]),
+  );
   const { gpus } = await checkMps(report, procWith(files));
   expect(gpus.map((gpu) => gpu.isExclusive)).toEqual([isExclusive, false]);
 });

@@ -1318,6 +1318,10 @@ interface Node__Output {
    * Whether the daemon is root and may mount; absent for an older one.
    */
   'canMount'?: (boolean);
+  /**
+   * Of its CPUs: x64 or arm64. Empty if its daemon does not say.
+   */
+  'architecture': (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
 }

@@ -34,7 +34,8 @@ export class Demands {
     const { workspace, pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, after } = spec;
     const nodes = [pool, nodeCount, shape, gpu, spot, nodeLabels, nodeNames, sameLabel];
     const others = spec.alternatives?.map((one) => ({ ...one, toolkit: null }));
-    const demand = JSON.stringify([submittedBy, workspace, after, nodes, others]);
+    const platform = [spec.uploadedEnvironment?.architecture, spec.confined];
+    const demand = JSON.stringify([submittedBy, workspace, after, nodes, platform, others]);
     const faults = this.#known.get(demand) ?? feasibility(this.#view, spec, submittedBy);
     this.#known.set(demand, faults);
     return faults;

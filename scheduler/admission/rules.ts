@@ -1,5 +1,4 @@
 import { missingDataSets } from "../explain/data-sets.ts";
-import { environmentFaults } from "../explain/environment-faults.ts";
 import { deadlineFaults } from "../explain/feasibility.ts";
 import { missingFileServers } from "../explain/file-servers.ts";
 import { formatFaults } from "../explain/format-faults.ts";
@@ -61,7 +60,6 @@ export const RULES = {
 /** The same for faults of today's nodes and quotas. These may pass, so work that was accepted waits in the queue instead. */
 export const CAPACITY_RULES = {
   exporter: ({ view, spec }) => exporterFaults(view, spec),
-  environment: ({ view, spec }) => environmentFaults(view, spec),
   copies: ({ view, spec }) => faultsOfCopies(view, spec),
   feasibility: ({ demands, spec, submittedBy }) => demands.check(spec, submittedBy),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;

@@ -8,6 +8,7 @@ import { formatInstant } from "../model/text/instant.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { describeHolder, gpusRequestedBy, quotasOf, type Asker } from "../model/queueing/quota.ts";
 import { emptyNode } from "../placement/draft.ts";
+import { environment } from "../placement/filters/environment.ts";
 import { kind } from "../placement/filters/kind.ts";
 import { shape } from "../placement/filters/shape.ts";
 import { memoryRequestedBy } from "../state/capacity.ts";
@@ -73,10 +74,23 @@ function faultsOf(view: StateView, job: Asker, registered: readonly FreeCapacity
   if (capable.length === 0) return [...countFaults(view, suitable, spec, ""), ...shapeFaults(suitable, spec)];
   const each = describeShape(spec);
   const tooFew = countFaults(view, capable, spec, each === "" ? "" : ` with ${each}`);
-  if (tooFew.length > 0 || spec.shape.kind !== "wholeNode") return tooFew;
+  if (tooFew.length > 0) return tooFew;
+  const unfit = environmentFaults(view, capable, spec);
+  if (unfit.length > 0 || spec.shape.kind !== "wholeNode") return unfit;
   const smallest = capable.map(({ traits }) => traits.freeGpus).toSorted((a, b) => a - b);
   const held = smallest.slice(0, spec.nodeCount).reduce((sum, gpus) => sum + gpus, 0);
   return quotaFaults(view, job, held, "on whole nodes");
+}
+
+/** A fault if too few of the nodes can run the job's uploaded environment. */
+function environmentFaults(view: StateView, nodes: readonly FreeCapacity[], spec: JobSpec): Fault[] {
+  const anyone = { spec, submittedBy: "" };
+  const isFit = ({ traits }: FreeCapacity): boolean => environment.check(traits, anyone);
+  const unfit = nodes.find((node) => !isFit(node));
+  if (unfit === undefined || countFaults(view, nodes.filter(isFit), spec, "").length === 0) return [];
+  const found = `node ${unfit.record.id}, which ${environment.explain(unfit, anyone, view)}`;
+  const allowed = "another pool, or --setup 'pip install -r requirements.txt' instead";
+  return [{ path: "--upload-env", found, allowed }];
 }
 
 function quotaFaults(view: StateView, job: Asker, held: number, where: string): Fault[] {

@@ -2,6 +2,7 @@ import type { Applicant } from "../state/reservation.ts";
 import type { Traits } from "../state/planning/free-capacity.ts";
 import type { Filter } from "./filter.ts";
 import { drained } from "./filters/drained.ts";
+import { environment } from "./filters/environment.ts";
 import { kind } from "./filters/kind.ts";
 import { pool } from "./filters/pool.ts";
 import { ports } from "./filters/ports.ts";
@@ -11,7 +12,17 @@ import { shape } from "./filters/shape.ts";
 import { volumes } from "./filters/volumes.ts";
 
 /** In the order in which they check a node. The first filter that refuses gives the reason. */
-export const FILTERS: readonly Filter[] = [pool, kind, volumes, ready, drained, reserved, shape, ports];
+export const FILTERS: readonly Filter[] = [
+  pool,
+  kind,
+  environment,
+  volumes,
+  ready,
+  drained,
+  reserved,
+  shape,
+  ports,
+];
 
 /** Whether such a node takes jobs like this one, even if it is full now. */
 export function isOpenTo(node: Traits, job: Applicant): boolean {

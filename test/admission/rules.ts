@@ -92,7 +92,8 @@ export const ROWS: Record<
   dataSets: [{ job: { data: [{ name: "unknown", path: "/data" }] }, says: /no data set unknown/ }],
   fileServers: [{ job: { volumes: { v: "fileserver://unknown" } }, says: /no file server unknown/ }],
   exporter: [{ job: { export: "s3://models" }, says: /rclone/ }],
-  environment: [
+  copies: [{ job: { outputs: { keep: 4 } }, says: /outputs.keep/ }],
+  feasibility: [
     {
       job: { pool: "strict", time: "1h" },
       uploadsEnvironment: true,
@@ -100,9 +101,6 @@ export const ROWS: Record<
       notBy: /resubmitted/,
       update: MOVED,
     },
-  ],
-  copies: [{ job: { outputs: { keep: 4 } }, says: /outputs.keep/ }],
-  feasibility: [
     {
       job: { pool: "strict", time: "1h", nodes: 2 },
       says: /nodeCount/,

@@ -22,6 +22,7 @@ export function describeNode(node: Node, leftovers: Leftovers | null = null): st
     ["pool", node.spot ? `${node.pool} (spot)` : node.pool],
     ["labels", node.labels.join(", ")],
     ["CPUs", String(node.cpus)],
+    ["architecture", node.architecture],
     ["slots", `${node.exactSlotsUsed ?? node.slotsUsed}/${node.slots} used`],
     ["memory", `${memoryUsed(node)} used`],
     ["lockable memory", lockableMemory(node)],

@@ -60,6 +60,7 @@ export function presentNode(
     version: facts?.version ?? "",
     raftRole: consensus.members.get(record.id)?.raftRole ?? "client",
     leader: consensus.leader === record.id,
+    architecture: facts?.architecture ?? "",
     cpus: facts?.inventory.cpus ?? 0,
     memoryMib: facts?.inventory.memoryMiB ?? 0,
     slots: facts?.inventory.slots ?? 0,

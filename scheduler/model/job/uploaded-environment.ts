@@ -2,10 +2,13 @@ import { supports } from "../format.ts";
 import type { NodeFacts } from "../node/node.ts";
 import type { JobSpec } from "./job.ts";
 
+/** What an uploaded environment depends on. */
+export type Platform = Pick<NodeFacts, "architecture" | "canMount" | "format">;
+
 /** Why a node cannot run the job in its uploaded environment, as words that follow the node's name; null if it can. */
 export function whyNotInEnvironment(
   { uploadedEnvironment: uploaded, confined }: Pick<JobSpec, "uploadedEnvironment" | "confined">,
-  { architecture, canMount, format = 0 }: Pick<NodeFacts, "architecture" | "canMount" | "format">,
+  { architecture, canMount, format = 0 }: Platform,
 ): string | null {
   if (uploaded === undefined) return null;
   // For an operator's job, a link stands in for the mount.

@@ -95,6 +95,8 @@ export interface MachineShape {
   readonly gpuName: string;
   readonly cpus: number;
   readonly memoryMiB: number;
+  /** Known once a machine has joined. Format 6. */
+  readonly architecture?: string;
   /** In the currency of the user's bill; null if it is not known. */
   readonly pricePerHour: number | null;
   /** Absent if it is the same. Format 5. */

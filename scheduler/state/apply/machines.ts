@@ -104,7 +104,10 @@ export function noteMachine(
         const learnt = updateChoice(plan, machine.choice, (chosen) => {
           const lacksGpus =
             supports(state, "probation") && facts.inventory.gpus.length < expectedGpus(chosen);
-          return { ...relieved(chosen, machine), ...(!lacksGpus && { seen: shapeSeen(chosen, facts) }) };
+          return {
+            ...relieved(chosen, machine),
+            ...(!lacksGpus && { seen: shapeSeen(state, chosen, facts) }),
+          };
         });
         const joins = [...joinedAfterMs, ...took].slice(-JOINS_REMEMBERED_MAX);
         state.cloud.put({ kind: "plan", plan: { ...learnt, joinedAfterMs: joins } });

@@ -1,3 +1,5 @@
+import { defined } from "../../model/defined.ts";
+import { supports } from "../../model/format.ts";
 import { findPlan, listChoices, type ChosenPlan } from "../../model/pool/choice.ts";
 import { takesPlace, type Machine } from "../../model/pool/machine.ts";
 import type { MachineShape, PoolPlan } from "../../model/pool/pool-plan.ts";
@@ -8,14 +10,19 @@ import type { PlanView } from "../planning/what-if.ts";
 import { expectedGpus, workingGpus } from "./probation.ts";
 
 /** What a machine of the pool really has. It counts from then on, because the plan may promise more. */
-export function shapeSeen({ machine }: PoolPlan, { inventory }: NodeFacts): MachineShape {
+export function shapeSeen(
+  view: Pick<PlanView, "mesh">,
+  { machine }: PoolPlan,
+  { inventory, architecture }: NodeFacts,
+): MachineShape {
   const { gpus, slots: cpus, memoryMiB } = inventory;
-  return { ...machine, gpus: gpus.length, gpuName: gpus[0]?.name ?? machine.gpuName, cpus, memoryMiB };
+  const seen = { ...machine, gpus: gpus.length, gpuName: gpus[0]?.name ?? machine.gpuName, cpus, memoryMiB };
+  return supports(view, "machineArchitecture") ? { ...seen, ...defined({ architecture }) } : seen;
 }
 
 /** The node that a machine of the pool will be once it has joined and is ready. */
 export function expectedNode(plan: ChosenPlan, id: NodeId, spot: boolean): NodeRecord {
-  const { gpus, gpuName: name, cpus, memoryMiB } = plan.seen ?? plan.machine;
+  const { gpus, gpuName: name, cpus, memoryMiB, architecture } = plan.seen ?? plan.machine;
   const gpu = (index: number): Gpu => ({
     uuid: `${id}-${index}`,
     index,
@@ -35,6 +42,7 @@ export function expectedNode(plan: ChosenPlan, id: NodeId, spot: boolean): NodeR
     spot,
     failureDomain: null,
     ...(plan.choice && { choice: plan.choice.name }),
+    ...defined({ architecture }),
     bootId: "",
     version: "",
     inventory: {

@@ -33,6 +33,8 @@ export type ResourceRequest = Pick<
   | "sameLabel"
   | "volumes"
   | "shared"
+  | "uploadedEnvironment"
+  | "confined"
   | "maxRunSeconds"
   | "alternatives"
 >;
@@ -240,5 +242,8 @@ export function requestOf(request: ResourceRequest): string {
   const kinds = new Set<string>(volumes?.map((volume) => volume.kind));
   if (needsSharing(request)) kinds.add(SHARED_KIND);
   const mounts = kinds.size === 0 ? "" : ` ${[...kinds].toSorted().join(",")}`;
-  return `${pool} ${nodeCount} ${each} ${shape.memoryMiB ?? 0} ${kind}${names}${mounts}${others}`;
+  const { uploadedEnvironment, confined = false } = request;
+  const platform =
+    uploadedEnvironment === undefined ? "" : ` ${uploadedEnvironment.architecture} ${confined}`;
+  return `${pool} ${nodeCount} ${each} ${shape.memoryMiB ?? 0} ${kind}${names}${mounts}${platform}${others}`;
 }

@@ -1,6 +1,7 @@
 import { defined } from "../../model/defined.ts";
 import { areOfKind, describeGpuKind, gpuTraitsOf, type GpuTraits } from "../../model/job/gpu-kind.ts";
 import type { JobSpec } from "../../model/job/job.ts";
+import type { Platform } from "../../model/job/uploaded-environment.ts";
 import type { Volume } from "../../model/job/volume.ts";
 import { FIRST_SITE, type NodeFacts } from "../../model/node/node.ts";
 import { domainsOf } from "../../model/node/node-label.ts";
@@ -19,6 +20,7 @@ export interface NodeKind {
   readonly domains: ReadonlyMap<string, string>;
   /** The kinds of volumes that it cannot mount, each with the reason as in `VolumeSupport`. */
   readonly missing: ReadonlyMap<string, string>;
+  readonly platform: Platform;
   /** Equal for equal kinds only. */
   readonly key: string;
 }
@@ -30,7 +32,8 @@ export function kindOf(facts: NodeFacts): NodeKind {
   const before = known.get(facts);
   if (before !== undefined) return before;
   const gpus = gpuTraitsOf(facts.inventory.gpus);
-  const { labels = [], site = FIRST_SITE, choice } = facts;
+  const { labels = [], site = FIRST_SITE, choice, architecture, canMount, format } = facts;
+  const platform = defined({ architecture, ...(canMount === false && { canMount, format }) });
   const missing = new Map<string, string>();
   for (const volumes of facts.volumes ?? [])
     if (volumes.missing !== undefined) missing.set(volumes.kind, volumes.missing);
@@ -42,6 +45,7 @@ export function kindOf(facts: NodeFacts): NodeKind {
     site,
     labels,
     [...missing.keys()],
+    platform,
     ...(choice === undefined ? [] : [choice]),
   ]);
   const kind = {
@@ -51,6 +55,7 @@ export function kindOf(facts: NodeFacts): NodeKind {
     labels,
     domains: domainsOf(labels),
     missing,
+    platform,
     key,
     ...defined({ choice }),
   };

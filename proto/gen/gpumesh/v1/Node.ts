@@ -82,6 +82,10 @@ export interface Node {
    * Whether the daemon is root and may mount; absent for an older one.
    */
   'canMount'?: (boolean);
+  /**
+   * Of its CPUs: x64 or arm64. Empty if its daemon does not say.
+   */
+  'architecture'?: (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
 }
@@ -158,6 +162,10 @@ export interface Node__Output {
    * Whether the daemon is root and may mount; absent for an older one.
    */
   'canMount'?: (boolean);
+  /**
+   * Of its CPUs: x64 or arm64. Empty if its daemon does not say.
+   */
+  'architecture': (string);
   '_exactSlotsUsed'?: "exactSlotsUsed";
   '_canMount'?: "canMount";
 }
