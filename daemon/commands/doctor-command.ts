@@ -7,6 +7,7 @@ import type { Finding } from "../../scheduler/model/node/finding.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { findProgram } from "../executor/processes/system-programs.ts";
+import { readInterfacesNow } from "../hardware/interfaces-now.ts";
 import { runCommand } from "../../runtime/run-command.ts";
 import { DataFolder } from "../setup/data-folder.ts";
 import { checkAddress } from "../setup/free-address.ts";
@@ -112,6 +113,7 @@ async function standingOf(folder: DataFolder, isService: boolean): Promise<NodeS
   return {
     name,
     advertise,
+    interfaces: await readInterfacesNow(),
     isRunning: daemonOf(folder) !== null,
     startCommand: isService ? "sudo gpumeshd service start" : `gpumeshd run --data ${shellWord(folder.path)}`,
     certificate: lifeOf(credentials.certificatePem),

@@ -9,7 +9,11 @@ import { interfacesOf, reachable } from "./host.ts";
  * have been lost since. Only the kernel is asked.
  */
 export async function readInterfacesNow(): Promise<readonly NetworkInterface[]> {
-  const interfaces = reachable(interfacesOf(networkInterfaces(), new Map()));
+  const addresses = networkInterfaces();
+  const interfaces = reachable(interfacesOf(addresses, new Map())).map((one): NetworkInterface => {
+    const ipv6 = addresses[one.name]?.find(({ family }) => family === "IPv6");
+    return ipv6?.scopeid ? { ...one, linkLocal: { address: ipv6.address, scopeId: ipv6.scopeid } } : one;
+  });
   return Promise.all(
     interfaces.map(async (one) => {
       // `eth0:1` is a further address of eth0.

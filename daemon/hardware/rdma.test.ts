@@ -87,7 +87,15 @@ describe("readRdmaPorts", () => {
         gidIndex: null,
         interfaces: ["ib0"],
       },
-      { device: "mlx5_3", port: 1, state: null, ...unknown, linkLayer: "Ethernet", gidIndex: 4 },
+      {
+        device: "mlx5_3",
+        port: 1,
+        state: null,
+        ...unknown,
+        linkLayer: "Ethernet",
+        gidIndex: 4,
+        address: "10.1.0.4",
+      },
       { device: "mlx5_10", port: 1, state: "DOWN", ...unknown },
     ]);
   });

@@ -23,6 +23,8 @@ export interface RdmaReading {
   readonly numaNode: number | null;
   /** The index of the port's RoCE v2 address in its GID table, as `show_gids` lists it; null if it has none. */
   readonly gidIndex: number | null;
+  /** That address, e.g. `10.1.0.4`. */
+  readonly address?: string;
   /** The network interfaces on the same adapter. */
   readonly interfaces: readonly string[];
 }
@@ -99,7 +101,7 @@ async function portsOf(folder: string, device: string): Promise<readonly RdmaRea
         rateGbps: numberAtStart(rate ?? null),
         // The kernel gives -1 if the firmware does not say.
         numaNode: numa?.startsWith("-") === true ? null : numberAtStart(numa),
-        gidIndex: linkLayer === "Ethernet" ? await gidIndexOf(join(path, "ports", port)) : null,
+        ...(linkLayer === "Ethernet" ? await readRoceAddress(join(path, "ports", port)) : { gidIndex: null }),
         interfaces,
       };
     }),
@@ -130,16 +132,18 @@ async function readPartitionKeys(table: string): Promise<readonly number[]> {
 }
 
 /**
- * The index of the port's first IPv4 address for RoCE v2. Link-local addresses reach no other subnet, so they do not
+ * The port's first IPv4 address for RoCE v2. Link-local addresses reach no other subnet, so they do not
  * count. The table has each address for RoCE v1 too.
  */
-async function gidIndexOf(port: string): Promise<number | null> {
+async function readRoceAddress(port: string): Promise<Pick<RdmaReading, "gidIndex" | "address">> {
   for (const index of await namesIn(join(port, "gids"))) {
-    const address = await wordIn(join(port, "gids", index));
-    if (address?.startsWith("0000:0000:0000:0000:0000:ffff:") !== true) continue;
-    if ((await wordIn(join(port, "gid_attrs/types", index))) === "RoCE v2") return Number(index);
+    const gid = await wordIn(join(port, "gids", index));
+    if (gid?.startsWith("0000:0000:0000:0000:0000:ffff:") !== true) continue;
+    if ((await wordIn(join(port, "gid_attrs/types", index))) !== "RoCE v2") continue;
+    const bytes = Buffer.from(gid.replaceAll(":", ""), "hex");
+    return { gidIndex: Number(index), address: bytes.subarray(-4).join(".") };
   }
-  return null;
+  return { gidIndex: null };
 }
 
 async function namesIn(folder: string): Promise<readonly string[]> {

@@ -2,6 +2,7 @@ import {
   chosenNetwork,
   FIREWALL_CURE,
   MESH_ADDRESSES,
+  NCCL_ADDRESSES,
   type NetworkSurvey,
   type SurveyedNetwork,
 } from "../model/node/network-survey.ts";
@@ -48,18 +49,18 @@ export function surveyWithoutAnswer(
   return [{ name: MESH_ADDRESSES, speedMbps: null, ...objection(nodes, cut) }];
 }
 
-/** Says that NCCL will not connect, although the chosen network does. */
+/** Says that the first addresses of the chosen interfaces do not connect, although the chosen ones do. */
 export function warnOfNcclAddresses(
   nodes: readonly Pick<NodeInterfaces, "name">[],
-  { network: { name, speedMbps, interfaces }, cut }: TriedNetwork,
+  { network: { speedMbps }, cut }: TriedNetwork,
+  hasLinkLocal: boolean,
 ): SurveyedNetwork {
-  const addressed = nodes.map((node, index) => ({ name: `${node.name} at ${interfaces[index]?.address}` }));
-  const cure =
-    "NCCL takes an interface's first address, so put the one that connects first (docs/jobs/networking.md)";
-  return { name, speedMbps, reason: `${objection(addressed, cut).reason}; ${cure}` };
+  const outcome = hasLinkLocal ? "NCCL uses link-local IPv6 instead, but Gloo will fail" : "NCCL will fail";
+  const cure = "Put the address that connects first (docs/jobs/networking.md)";
+  return { name: NCCL_ADDRESSES, speedMbps, reason: `${objection(nodes, cut).reason}; ${outcome}. ${cure}` };
 }
 
-function objection(
+export function objection(
   nodes: readonly Pick<NodeInterfaces, "name">[],
   cut: readonly CutPair[],
 ): Pick<SurveyedNetwork, "reason" | "cut"> {

@@ -1,4 +1,5 @@
 import type { NetworkInterface } from "../model/node/inventory.ts";
+import type { Network, NodeInterfaces } from "./networks.ts";
 
 /** NCCL reads no more names than this (`MAX_IFS`). */
 const NAMES_MAX = 16;
@@ -25,6 +26,30 @@ export function selectForNccl(wanted: NetworkInterface, all: readonly NetworkInt
   if (isLabel(wanted.name) && canExclude)
     return { pattern: `^=${others.join(",")}`, taken: first(wanted.name) };
   return { pattern: `=${wanted.name}`, taken: first(wanted.name.replace(/:.*/, "")) };
+}
+
+/** The addresses that NCCL takes instead of the network's; null if it takes the network's own. */
+export function divertedByNccl(
+  network: Network,
+  nodes: readonly Pick<NodeInterfaces, "interfaces">[],
+): Network | null {
+  const interfaces = network.interfaces.map(
+    (one, index) => selectForNccl(one, nodes[index]?.interfaces ?? []).taken,
+  );
+  const areSame = interfaces.every(({ address }, index) => address === network.interfaces[index]?.address);
+  return areSame ? null : { ...network, interfaces };
+}
+
+/**
+ * The link-local addresses that NCCL takes on the network's interfaces with `AF_INET6`; null if they cannot work. A rank
+ * sends its address with the index of its interface (`ncclSocketAddress`), so all nodes must have the same index.
+ */
+export function linkLocalForNccl(network: Network): Network | null {
+  const scopeId = network.interfaces[0]?.linkLocal?.scopeId;
+  const interfaces = network.interfaces.flatMap(({ linkLocal, ...one }) =>
+    linkLocal && linkLocal.scopeId === scopeId ? { ...one, address: `${linkLocal.address}%${one.name}` } : [],
+  );
+  return interfaces.length === network.interfaces.length ? { ...network, interfaces } : null;
 }
 
 /** Whether the name is that of a further address, such as `eth0:1`. */

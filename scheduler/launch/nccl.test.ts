@@ -25,6 +25,7 @@ it.each([
     { NCCL_IB_HCA: "=mlx5_0:1,mlx5_3:1", UCX_NET_DEVICES: "mlx5_0:1,mlx5_3:1" },
   ],
   [{ rdma: [] }, { NCCL_IB_DISABLE: "1", NCCL_IBEXT_DISABLE: "1" }],
+  [{ ncclLinkLocal: true as const }, { NCCL_SOCKET_IFNAME: "=eth0", NCCL_SOCKET_FAMILY: "AF_INET6" }],
   [{ gidIndex: 3 }, { GPUMESH_ROCE_GID_INDEX: "3" }],
 ])("tells the ranks about %j", (rdma, environment) => {
   const parts = [{ network: { ...network("eth0", "10.0.0.4"), ...rdma } }];

@@ -59,7 +59,7 @@ function foundSettings(input: LaunchInput): Readonly<Record<string, string>> {
   return {
     ...topology,
     NCCL_SOCKET_IFNAME: selectForNccl(network, input.addresses ?? []).pattern,
-    NCCL_SOCKET_FAMILY: network.address.includes(":") ? "AF_INET6" : "AF_INET",
+    NCCL_SOCKET_FAMILY: network.ncclLinkLocal || network.address.includes(":") ? "AF_INET6" : "AF_INET",
     GLOO_SOCKET_IFNAME: network.name,
     TP_SOCKET_IFNAME: network.name,
     HOROVOD_GLOO_IFACE: network.name,

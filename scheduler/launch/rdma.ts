@@ -13,14 +13,16 @@ export interface RdmaLink {
   readonly partitionKeys: readonly number[];
   /** The index of its RoCE address in the port's table of addresses (GID index); 0 if it has none. */
   readonly gidIndex: number;
+  /** That address, e.g. `10.1.0.4`; empty or absent if unknown. */
+  readonly address?: string;
 }
 
-interface RdmaNode {
+export interface RdmaNode {
   readonly name: string;
   readonly links: readonly RdmaLink[];
 }
 
-interface RdmaChoice {
+export interface RdmaChoice {
   /** The ports that NCCL must use on each node; null if its own choice is right. */
   readonly ports: readonly (readonly string[])[] | null;
   /** The kinds that would be faster, and why they do not connect the gang. */

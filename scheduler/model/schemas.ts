@@ -34,6 +34,8 @@ export const networkInterface = z.object({
   up: z.boolean(),
   /** No network card is below it, as with a VPN. Set only while a gang searches its network. */
   virtual: z.literal(true).exactOptional(),
+  /** The interface's first IPv6 address, if that is link-local. Set only while a gang searches its network. */
+  linkLocal: z.object({ address: name, scopeId: count }).exactOptional(),
 });
 
 export const gangInterface = networkInterface.extend({
@@ -41,6 +43,8 @@ export const gangInterface = networkInterface.extend({
   rdma: z.array(name).max(RDMA_PORTS_MAX).exactOptional(),
   /** The GID index of the ports' RoCE addresses; absent if they have no common one. */
   gidIndex: count.exactOptional(),
+  /** NCCL must use the interface's link-local IPv6 address. */
+  ncclLinkLocal: z.literal(true).exactOptional(),
 });
 const interfaces = z.array(gangInterface).max(LIST_ENTRIES_MAX);
 
@@ -232,7 +236,7 @@ const stopped = z.object({
 export const survey = z
   .array(
     z.object({
-      /** Its subnet, e.g. `10.1.0.0/24`, `MESH_ADDRESSES`, or an `RdmaKind` that the gang cannot use. */
+      /** Its subnet, e.g. `10.1.0.0/24`, `MESH_ADDRESSES`, or the RDMA ports that the gang cannot use. */
       name,
       /** The speed of its slowest interface; null if a driver does not report it. */
       speedMbps: z.number().nullable(),

@@ -42,7 +42,7 @@ export function describeCuts({ attempts }: Job): readonly string[] {
   const last = attempts.at(-1);
   if (last === undefined) return [];
   const warnings = last.networks
-    .filter(({ name }) => [...RDMA_KINDS, NCCL_ADDRESSES].includes(name))
+    .filter(({ name }) => [...RDMA_KINDS, NCCL_ADDRESSES].some((subject) => name.includes(subject)))
     .map(({ name, reason }) => `Warning: it cannot use ${name}: ${visible(reason)}\n`);
   if (last.networkWarning) warnings.push(`Warning: ${visible(last.networkWarning)}\n`);
   return [...warnings, ...(last.networks.some(({ reason }) => reason === "") ? [] : matrices(last))];

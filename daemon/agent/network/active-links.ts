@@ -11,5 +11,6 @@ export function activeLinks(ports: readonly RdmaReading[]): readonly RdmaLink[] 
       rateGbps: one.rateGbps ?? 0,
       partitionKeys: one.partitionKeys,
       gidIndex: one.gidIndex ?? 0,
+      address: one.address ?? "",
     }));
 }

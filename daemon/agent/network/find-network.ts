@@ -2,6 +2,7 @@ import type { Logger } from "../../../runtime/logger.ts";
 import { surveyWithoutAnswer, whyNoNetwork } from "../../../scheduler/launch/choose-network.ts";
 import { hostOf } from "../../../scheduler/launch/gang.ts";
 import { mustTalk, networkNeed } from "../../../scheduler/launch/needs-network.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import {
@@ -70,10 +71,11 @@ export async function findNetwork(
 
 async function surveyGang(
   peers: Peers,
-  { parts }: Attempt,
+  attempt: Attempt,
   { need, rounds }: { readonly need: "all" | "rdma"; readonly rounds: number },
   signal: AbortSignal,
 ): Promise<Surveyed> {
+  const { parts } = attempt;
   const gang: readonly string[] = parts.map(({ node }) => node);
   const helpers = peers.relays().filter((name) => !gang.includes(name));
   const own = await Prober.open();
@@ -89,7 +91,8 @@ async function surveyGang(
       const prober = probers[index];
       return prober === undefined ? [] : { ...node, prober };
     });
-    return need === "all" ? await surveyNetworks(surveyed) : surveyRdma(surveyed);
+    if (need === "rdma") return await surveyRdma(surveyed);
+    return await surveyNetworks(surveyed, supports(attempt, "preparationLimits"));
   } finally {
     own.close();
   }
@@ -98,7 +101,7 @@ async function surveyGang(
 /** Whether these are the interfaces that the attempt names already. */
 function areOwn({ parts }: Attempt, interfaces: readonly GangInterface[]): boolean {
   return interfaces.every((one, index) => {
-    const isPlain = one.rdma === undefined && one.gidIndex === undefined;
+    const isPlain = one.rdma === undefined && one.gidIndex === undefined && !one.ncclLinkLocal;
     const part = parts[index];
     return one.address === part?.network?.address && one.address === hostOf(part) && isPlain;
   });

@@ -144,9 +144,10 @@ export function closeAll(probers: readonly Promise<NodeProber>[]): void {
     );
 }
 
-function encodeLink({ kind, partitionKeys, ...link }: RdmaLink): WireLink {
+function encodeLink({ kind, partitionKeys, address = "", ...link }: RdmaLink): WireLink {
   return {
     ...link,
+    address,
     kind: kind ?? "none",
     infiniBand: kind === "InfiniBand",
     partitionKeys: [...partitionKeys],

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { chosenNetwork, cutOffPart } from "../../../scheduler/model/node/network-survey.ts";
 import type { ProbeCall } from "./prober.ts";
-import { surveyNetworks, type SurveyedNode } from "./survey.ts";
+import { surveyNetworks, surveyRdma, type SurveyedNode } from "./survey.ts";
 
 const fast = "10.1.0.0/16";
 const slow = "10.0.0.0/16";
@@ -57,20 +57,97 @@ describe("a gang of a thousand nodes", () => {
 
 describe("a gang whose network has the second address of a card", () => {
   const first = { name: "eth1", address: "192.0.2.1", cidr: "192.0.2.0/24", speedMbps: null, up: true };
-  async function surveyWith(isReached: Parameters<typeof gang>[0]) {
-    const [one, other] = gang(isReached).nodes;
-    const prober = { ...one!.prober, interfaces: [first, ...one!.prober.interfaces] };
-    return (await surveyNetworks([{ ...one!, prober }, other!])).survey;
+  function pair(isReached: Parameters<typeof gang>[0], scopeIds = [2, 2]) {
+    const { nodes } = gang(isReached);
+    return scopeIds.map((scopeId, index) => {
+      const { prober, ...node } = nodes[index]!;
+      const linkLocal = { address: `fe80::${index}`, scopeId };
+      const own = prober.interfaces.map((one) => ({ ...one, linkLocal }));
+      return { ...node, prober: { ...prober, interfaces: index === 0 ? [first, ...own] : own } };
+    });
   }
+  const allBut =
+    (...addresses: string[]) =>
+    ({ to }: ProbeCall) =>
+      !addresses.includes(to);
+  const noOtherSubnet = allBut(first.address, "10.0.0.0");
 
-  it("keeps the network, and is warned if the first address, which NCCL takes, does not connect", async () => {
-    const survey = await surveyWith(({ to }) => to !== first.address);
-    expect(chosenNetwork(survey)?.name).toBe(fast);
-    expect(survey.at(-1)?.reason).toMatch(/^n1 at 10.1.0.1 does not reach n0 at 192.0.2.1 .*NCCL/);
+  it("keeps it if the first address, which NCCL takes, connects, even at the second try", async () => {
+    const { survey } = await surveyNetworks(pair((_, round) => round !== 2));
+    expect(survey).toMatchObject([{ name: fast, reason: null }, { name: slow }]);
   });
 
-  it("is not warned if that connects, even at the second try", async () => {
-    const survey = await surveyWith((_, round) => round !== 2);
-    expect(survey.map(({ name }) => name)).toEqual([fast, slow]);
+  it("takes the next network if the first address does not connect", async () => {
+    const { survey, interfaces } = await surveyNetworks(pair(allBut(first.address)));
+    expect(chosenNetwork(survey)?.name).toBe(slow);
+    expect(interfaces).toMatchObject([{ cidr: slow }, { cidr: slow }]);
+    expect(survey[0]?.reason).toMatch(/^n1 does not reach n0 .*NCCL.*192.0.2.1/);
+  });
+
+  it("points NCCL at link-local addresses if no other network connects", async () => {
+    const { survey, interfaces } = await surveyNetworks(pair(noOtherSubnet));
+    expect(interfaces).toMatchObject([{ cidr: fast, ncclLinkLocal: true }, { ncclLinkLocal: true }]);
+    expect(survey.at(-1)?.reason).toContain("link-local");
+  });
+
+  it.each([
+    ["those do not connect", pair(allBut(first.address, "10.0.0.0", "fe80::1")), true],
+    ["the interfaces have different indexes", pair(noOtherSubnet, [2, 3]), true],
+    ["the mesh has older daemons", pair(noOtherSubnet), false],
+  ])("only warns if %s", async (_, nodes, allowsLinkLocal) => {
+    const { survey, interfaces } = await surveyNetworks(nodes, allowsLinkLocal);
+    expect(chosenNetwork(survey)?.name).toBe(fast);
+    expect(JSON.stringify(interfaces)).not.toMatch(/linkLocal/i);
+    expect(survey.at(-1)?.reason).toContain("NCCL will fail");
+  });
+});
+
+describe("a gang with RoCE ports", () => {
+  type Wiring = (node: number, port: number) => { cidr?: string; address?: string; rateGbps?: number };
+  /** Port P of node N has the address 10.2.P.N. */
+  function wire(isReached: Parameters<typeof gang>[0], wiring: Wiring = () => ({}), ports = 2) {
+    const { nodes, calls } = gang(isReached);
+    const wired = nodes.slice(0, 40).map(({ prober, ...node }, index) => {
+      const cards = Array.from({ length: ports }, (_, port) => {
+        const place = { address: `10.2.${port}.${index}`, cidr: `10.2.${port}.0/24`, ...wiring(index, port) };
+        return { name: `r${port}:1`, rateGbps: 100, speedMbps: null, up: true, ...place };
+      });
+      const rdma = cards.map((card) => ({ ...card, kind: "RoCE" as const, partitionKeys: [], gidIndex: 3 }));
+      const interfaces = [...prober.interfaces, ...cards.filter(({ address }) => address !== "")];
+      return { ...node, prober: { ...prober, rdma, interfaces } };
+    });
+    return { nodes: wired, calls };
+  }
+  const oneDead = (call: ProbeCall) => !concerns("10.2.1.7", call);
+
+  it.each([surveyNetworks, surveyRdma])(
+    "loses a rail on all nodes if one port is dead: $name",
+    async (search) => {
+      const { survey, interfaces } = await search(wire(oneDead).nodes);
+      expect(new Set(interfaces?.map(({ rdma }) => rdma?.join()))).toEqual(new Set(["r0:1"]));
+      expect(survey.at(-1)).toMatchObject({
+        name: "RoCE on 10.2.1.0/24",
+        reason: expect.stringContaining("n7"),
+      });
+    },
+  );
+
+  it.each([
+    ["a node was only busy", wire((call, round) => round > 1 || oneDead(call)), 0],
+    ["each has a subnet of its own", wire(oneDead, (node, port) => ({ cidr: `10.2.${port}.${node}/32` })), 0],
+    ["all share one subnet", wire(oneDead, () => ({ cidr: "10.2.0.0/16" })), 0],
+    ["an older daemon names no addresses", wire(oneDead, (node) => (node === 3 ? { address: "" } : {})), 0],
+    ["a firewall may close all rails", wire(() => false), 2],
+    ["only a slower rail passes", wire(oneDead, (_, port) => ({ rateGbps: port === 0 ? 100 : 400 })), 1],
+  ])("keeps all ports if %s", async (_, { nodes }, warnings) => {
+    const { survey, interfaces } = await surveyRdma(nodes);
+    expect(interfaces?.filter(({ rdma }) => rdma !== undefined)).toEqual([]);
+    expect(survey).toHaveLength(warnings);
+  });
+
+  it("stays within a node's number of calls", async () => {
+    const { nodes, calls } = wire(() => true, undefined, 20);
+    await surveyRdma(nodes);
+    expect(calls.most).toBe(32);
   });
 });

@@ -3,14 +3,18 @@ import {
   warnOfNcclAddresses,
   type TriedNetwork,
 } from "../../../scheduler/launch/choose-network.ts";
-import { selectForNccl } from "../../../scheduler/launch/nccl-interface.ts";
-import { networksOf, type Network, type NodeInterfaces } from "../../../scheduler/launch/networks.ts";
-import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
-import { chooseRdma, gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
+import { divertedByNccl, linkLocalForNccl } from "../../../scheduler/launch/nccl-interface.ts";
 import {
-  chosenNetwork,
+  networksOf,
+  type Network,
+  type Networks,
+  type NodeInterfaces,
+} from "../../../scheduler/launch/networks.ts";
+import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
+import { chooseTestedRdma, findRails } from "../../../scheduler/launch/rails.ts";
+import { gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
+import {
   NAT_ADDRESSES,
-  NCCL_ADDRESSES,
   type GangInterface,
   type NetworkSurvey,
 } from "../../../scheduler/model/node/network-survey.ts";
@@ -30,8 +34,13 @@ export interface Surveyed {
 /**
  * Has the nodes call each other on the network that is probably the best. If it does not connect them, they repeat the
  * calls that failed, because a node may have been busy. At the same time they try all other networks.
+ *
+ * @param allowsLinkLocal whether all daemons know `ncclLinkLocal`
  */
-export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Surveyed> {
+export async function surveyNetworks(
+  nodes: readonly SurveyedNode[],
+  allowsLinkLocal = true,
+): Promise<Surveyed> {
   const known = nodes.map(({ prober, ...node }) => ({ ...node, interfaces: prober.interfaces }));
   const networks = networksOf(known);
   const pairs = probePlan(nodes.length, Math.max(1, networks.usable.length));
@@ -39,44 +48,79 @@ export async function surveyNetworks(nodes: readonly SurveyedNode[]): Promise<Su
   const first = await tryNetworks(nodes, trials.slice(0, 1));
   const failed = failedTrials(first);
   const tried = failed.length === 0 ? first : await tryNetworks(nodes, [...failed, ...trials.slice(1)]);
+  return withRdma(nodes, await chooseForNccl(nodes, networks, tried, allowsLinkLocal));
+}
+
+/**
+ * Chooses the best network that connects, unless NCCL takes other addresses there that do not. Then it is the next one
+ * whose addresses NCCL takes. Without one the best stays, because Open MPI still connects, and NCCL may by link-local
+ * addresses.
+ */
+async function chooseForNccl(
+  nodes: readonly SurveyedNode[],
+  networks: Networks,
+  tried: readonly TriedNetwork[],
+  allowsLinkLocal: boolean,
+): Promise<Surveyed> {
   const survey = chooseNetwork(nodes, networks, tried);
-  const chosen = networks.usable.find(({ name }) => name === chosenNetwork(survey)?.name);
-  if (chosen === undefined) return { survey, interfaces: null };
-  const warnings = await surveyNcclAddresses(nodes, { network: chosen, pairs });
-  return withRdma(nodes, [...survey, ...warnings], chosen.interfaces);
+  const best = tried.find(connects)?.network;
+  if (best === undefined) return { survey, interfaces: null };
+  const cut = await tryNcclAddresses(nodes, best);
+  if (cut.length === 0) return { survey, interfaces: best.interfaces };
+
+  const probers = nodes.map(({ prober }) => prober);
+  const worse = networks.usable.slice(networks.usable.indexOf(best) + 1);
+  const suitable = worse.filter((one) => one.name !== NAT_ADDRESSES && divertedByNccl(one, probers) === null);
+  const others = await tryTwice(nodes, suitable);
+  const next = others.find(connects)?.network;
+  const unsuitable = { network: best, cut };
+  if (next !== undefined) {
+    const newestFirst = [unsuitable, ...others, ...tried];
+    return { survey: chooseNetwork(nodes, networks, newestFirst), interfaces: next.interfaces };
+  }
+
+  const linkLocal = allowsLinkLocal ? linkLocalForNccl(best) : null;
+  const hasLinkLocal = linkLocal !== null && (await tryTwice(nodes, [linkLocal])).every(connects);
+  return {
+    survey: [...survey, warnOfNcclAddresses(nodes, unsuitable, hasLinkLocal)],
+    interfaces: best.interfaces.map((one) => (hasLinkLocal ? { ...one, ncclLinkLocal: true } : one)),
+  };
 }
 
-/** Tests the addresses that NCCL takes instead of the network's. A failure only warns, because Open MPI still connects. */
-async function surveyNcclAddresses(
+/** The pairs that NCCL would not connect, on a network whose own addresses connect all. */
+async function tryNcclAddresses(
   nodes: readonly SurveyedNode[],
-  { network, pairs }: Trial,
-): Promise<NetworkSurvey> {
-  const interfaces = network.interfaces.map(
-    (one, index) => selectForNccl(one, nodes[index]?.prober.interfaces ?? []).taken,
-  );
-  const areTested = interfaces.every(({ address }, index) => address === network.interfaces[index]?.address);
-  if (areTested || network.name === NAT_ADDRESSES) return [];
-  const first = await tryNetworks(nodes, [
-    { network: { ...network, name: NCCL_ADDRESSES, interfaces }, pairs },
-  ]);
-  const again = await tryNetworks(nodes, failedTrials(first));
-  return again.filter(({ cut }) => cut.length > 0).map((tried) => warnOfNcclAddresses(nodes, tried));
+  network: Network,
+): Promise<TriedNetwork["cut"]> {
+  const probers = nodes.map(({ prober }) => prober);
+  const taken = divertedByNccl(network, probers);
+  if (taken === null || network.name === NAT_ADDRESSES) return [];
+  const [tried] = await tryTwice(nodes, [taken]);
+  return (tried?.cut ?? []).map(({ from, to, why }) => {
+    const addresses = [from, to].map((index) => taken.interfaces[index]?.address).join(" and ");
+    return { from, to, why: `NCCL takes the first addresses, ${addresses}: ${why}` };
+  });
 }
 
-/** For a job that names its network: makes no calls, and adds the RDMA ports to the interfaces of the mesh. */
-export function surveyRdma(nodes: readonly SurveyedNode[]): Surveyed {
+/** For a job that names its network: adds the RDMA ports to the interfaces of the mesh. */
+export function surveyRdma(nodes: readonly SurveyedNode[]): Promise<Surveyed> {
   const own = nodes.flatMap((node) => node.own ?? []);
-  return own.length < nodes.length ? { survey: [], interfaces: null } : withRdma(nodes, [], own);
+  return withRdma(nodes, { survey: [], interfaces: own.length < nodes.length ? null : own });
 }
 
-function withRdma(
+async function withRdma(
   nodes: readonly SurveyedNode[],
-  survey: NetworkSurvey,
-  chosen: Network["interfaces"],
-): Surveyed {
-  const rdma = chooseRdma(nodes.map(({ name, prober }) => ({ name, links: prober.rdma })));
+  { survey, interfaces: chosen }: Surveyed,
+): Promise<Surveyed> {
+  if (chosen === null) return { survey, interfaces: null };
+  const known = nodes.map(({ name, prober }) => ({
+    name,
+    links: prober.rdma,
+    interfaces: prober.interfaces,
+  }));
+  const rdma = chooseTestedRdma(known, await tryTwice(nodes, findRails(known)));
   const interfaces = chosen.map((probed, index) => {
-    const { virtual: _, ...one } = probed;
+    const { virtual: _, linkLocal: __, ...one } = probed;
     const ports = rdma.ports?.[index];
     const gidIndex = gidIndexForAll(nodes[index]?.prober.rdma ?? [], ports);
     return {
@@ -95,6 +139,23 @@ interface Trial {
 
 function failedTrials(tried: readonly TriedNetwork[]): readonly Trial[] {
   return tried.flatMap(({ network, cut }) => (cut.length === 0 ? [] : { network, pairs: cut }));
+}
+
+function connects({ cut }: TriedNetwork): boolean {
+  return cut.length === 0;
+}
+
+/** Repeats the calls that fail, because a node may have been busy. */
+async function tryTwice(
+  nodes: readonly SurveyedNode[],
+  networks: readonly Network[],
+): Promise<readonly TriedNetwork[]> {
+  if (networks.length === 0) return [];
+  const pairs = probePlan(nodes.length, networks.length);
+  const trials = networks.map((network) => ({ network, pairs }));
+  const first = await tryNetworks(nodes, trials);
+  const repeats = first.map(({ network, cut }) => ({ network, pairs: cut }));
+  return tryNetworks(nodes, repeats);
 }
 
 /** Every node makes all of its calls at the same time. */
@@ -125,5 +186,7 @@ function callOf(
   const address = (index: number): string => network.interfaces[index]?.address ?? "";
   const { port = 0, identity = "" } = nodes[to]?.prober.listener ?? {};
   const behindNat = network.name === NAT_ADDRESSES ? nodes[from]?.own?.address : undefined;
-  return { from: behindNat ?? address(from), to: address(to), port, identity };
+  // The zone of a link-local address, `%eth0`, has a meaning only on its own node.
+  const target = address(to).replace(/%.*/, "");
+  return { from: behindNat ?? address(from), to: target, port, identity };
 }

@@ -1,9 +1,13 @@
 import type { Finding } from "../../../scheduler/model/node/finding.ts";
+import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
+import { parseAddress } from "../../../scheduler/model/text/address.ts";
 
 /** What this machine shows of its own node, with or without a daemon. */
 export interface NodeStanding {
   readonly name: string;
   readonly advertise: string;
+  /** The machine's addresses, in the kernel's order. */
+  readonly interfaces: readonly Pick<NetworkInterface, "name" | "address">[];
   readonly isRunning: boolean;
   /** The command that starts the daemon. */
   readonly startCommand: string;
@@ -82,5 +86,18 @@ export function nodeProblemsOf(node: NodeStanding, now: number): readonly Findin
       why: "the other nodes will refuse this machine",
       cure: "start the daemon while a voter is running; the daemon's log says why the renewal failed",
     });
-  return findings;
+  return [...findings, ...checkAddressOrder(node)];
+}
+
+/** Only a note, because the first address may connect the nodes too. Each gang tests that. */
+function checkAddressOrder({ advertise, interfaces }: NodeStanding): readonly Finding[] {
+  const own = interfaces.find(({ address }) => address === parseAddress(advertise)?.host);
+  if (own === undefined) return [];
+  const family = interfaces.filter(({ address }) => address.includes(":") === own.address.includes(":"));
+  const first = family.find(({ name }) => name === own.name) ?? own;
+  if (first === own) return [];
+  const what = `NCCL and Gloo take ${first.address}, the first address of ${own.name}, but the mesh uses ${own.address}`;
+  const why = "multi-node jobs may fail to connect if other nodes do not reach the first address";
+  const cure = `put ${own.address} first, or give it a label (docs/jobs/networking.md)`;
+  return [{ grade: "note", what, why, cure }];
 }

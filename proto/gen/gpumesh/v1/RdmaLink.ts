@@ -29,6 +29,10 @@ export interface RdmaLink {
    * Its InfiniBand partition keys; empty if unknown.
    */
   'partitionKeys'?: (number)[];
+  /**
+   * The IPv4 address at `gid_index`. Empty if it has none, and from older daemons.
+   */
+  'address'?: (string);
 }
 
 /**
@@ -59,4 +63,8 @@ export interface RdmaLink__Output {
    * Its InfiniBand partition keys; empty if unknown.
    */
   'partitionKeys': (number)[];
+  /**
+   * The IPv4 address at `gid_index`. Empty if it has none, and from older daemons.
+   */
+  'address': (string);
 }
