@@ -13,8 +13,13 @@ import {
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
 
-/** In the order in which they need each other. Debian's kernel has ext4 built in, but no driver for qemu's disks. */
+/** In the order in which they need each other. A kernel may have some of them built in. */
 const MODULES = [
+  "crc16",
+  "crc32c_generic",
+  "mbcache",
+  "jbd2",
+  "ext4",
   "virtio_ring",
   "virtio",
   "virtio_pci_modern_dev",
@@ -28,9 +33,12 @@ const PACKAGES = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "kmod"];
 const FILE_SHARING = ["nfs-common", "cifs-utils", "nfs-ganesha-vfs", "samba", "procps"];
 /** What a cloud's image has. Debian's own cannot be had through apt. */
 const CLOUD = ["cloud-init", "netplan.io", "udev", "curl", "sudo", "iproute2", "procps"];
+const VERBS = ["ibverbs-utils", "ibverbs-providers", "iproute2", "procps"];
 const KINDS = {
-  plain: { folder: "/var/cache/gpumesh-tests/vm-2", further: FILE_SHARING },
-  cloud: { folder: "/var/cache/gpumesh-tests/cloud-vm-1", further: CLOUD },
+  plain: { folder: "/var/cache/gpumesh-tests/vm-2", flavour: "cloud-amd64", further: FILE_SHARING },
+  cloud: { folder: "/var/cache/gpumesh-tests/cloud-vm-1", flavour: "cloud-amd64", further: CLOUD },
+  // The kernel for clouds has no Soft-RoCE.
+  roce: { folder: "/var/cache/gpumesh-tests/roce-vm-1", flavour: "amd64", further: VERBS },
 } as const;
 /** No other source is asked, so no metadata service is. */
 const CLOUD_SETTINGS =
@@ -86,7 +94,7 @@ WantedBy=multi-user.target
 const init = `#!/bin/busybox sh
 set -e
 /bin/busybox mount -t devtmpfs dev /dev
-for module in ${MODULES.join(" ")}; do /bin/busybox insmod "/$module.ko"; done
+for module in ${MODULES.join(" ")}; do [ ! -e "/$module.ko" ] || /bin/busybox insmod "/$module.ko"; done
 until [ -e /dev/vda ]; do /bin/busybox sleep 0.1; done
 /bin/busybox mount -t ext4 /dev/vda /root
 cd /root && /bin/busybox mount --move /dev dev
@@ -101,11 +109,11 @@ export interface VmImage {
 }
 
 /**
- * A small Debian 12 with systemd, and Debian's kernel for clouds. Each machine makes it once, which takes some minutes
+ * A small Debian 12 with systemd, and one of Debian's kernels. Each machine makes it once, which takes some minutes
  * and needs the network.
  */
 export async function vmImage(kind: keyof typeof KINDS = "plain"): Promise<VmImage> {
-  const { folder, further } = KINDS[kind];
+  const { folder, flavour, further } = KINDS[kind];
   const image = {
     kernel: join(folder, "kernel"),
     initrd: join(folder, "initrd"),
@@ -115,7 +123,7 @@ export async function vmImage(kind: keyof typeof KINDS = "plain"): Promise<VmIma
   const work = join(folder, "next");
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
-  await makeKernel(work, image);
+  await makeKernel(work, flavour, image);
   const next = `${image.disk}.next`;
   const root = join(work, "root");
   await makeRoot(root, join(work, "kernel/lib/modules"), further);
@@ -127,11 +135,11 @@ export async function vmImage(kind: keyof typeof KINDS = "plain"): Promise<VmIma
   return image;
 }
 
-async function makeKernel(work: string, { kernel, initrd }: VmImage): Promise<void> {
-  // linux-image-cloud-amd64 is empty and names the package of the newest version.
-  const depends = await run("apt-cache", ["depends", "--important", "linux-image-cloud-amd64"]);
+async function makeKernel(work: string, flavour: string, { kernel, initrd }: VmImage): Promise<void> {
+  // This package is empty and names the package of the newest version.
+  const depends = await run("apt-cache", ["depends", "--important", `linux-image-${flavour}`]);
   const [, name] = /Depends: (linux-image-\S+)/.exec(depends) ?? [];
-  if (name === undefined) throw new Error(`apt knows no kernel for clouds: ${depends}`);
+  if (name === undefined) throw new Error(`apt knows no kernel for ${flavour}: ${depends}`);
   await run("apt-get", ["download", "-o", "APT::Sandbox::User=root", name], work);
   const files = join(work, "kernel");
   await run("dpkg", ["-x", join(work, only(work, ".deb")), files]);
@@ -140,7 +148,7 @@ async function makeKernel(work: string, { kernel, initrd }: VmImage): Promise<vo
   const first = join(work, "initrd");
   for (const path of ["bin", "dev", "root"]) mkdirSync(join(first, path), { recursive: true });
   copyFileSync("/usr/bin/busybox", join(first, "bin/busybox"));
-  const found = await run("find", [join(files, "lib/modules"), "-name", "virtio*.ko"]);
+  const found = await run("find", [join(files, "lib/modules"), "-name", "*.ko"]);
   for (const path of found.trim().split("\n"))
     if (MODULES.includes(basename(path, ".ko"))) copyFileSync(path, join(first, basename(path)));
   writeProgram(join(first, "init"), init);
@@ -154,7 +162,7 @@ async function makeRoot(root: string, kernelModules: string, further: readonly s
   const install = ["apt-get", "install", "-y", "--no-install-recommends", ...further];
   await run("chroot", [root, "env", "DEBIAN_FRONTEND=noninteractive", ...install]);
   await run("cp", ["-a", kernelModules, join(root, "usr/lib")]);
-  await run("chroot", [root, "depmod", only(kernelModules, "cloud")]);
+  await run("chroot", [root, "depmod", only(kernelModules, "amd64")]);
   for (const path of UNNEEDED) rmSync(join(root, path), { recursive: true, force: true });
   for (const name of UNNEEDED_UNITS) symlinkSync("/dev/null", join(root, "etc/systemd/system", name));
 }

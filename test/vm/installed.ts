@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { makeArchive } from "../install/archive.ts";
-import { Vm } from "./vm.ts";
+import { Vm, type Hardware } from "./vm.ts";
 
 /** An emulated machine that is the only node of its mesh, with 4 slots. */
 export class Installed {
@@ -15,21 +15,13 @@ export class Installed {
   }
 
   static async boot(): Promise<Installed> {
-    const place = mkdtempSync(join(tmpdir(), "gm-vm-archive-"));
-    const [folder, archive] = [makeArchive(), join(place, "archive")];
-    let vm: Vm | undefined;
+    const vm = await bootWithArchive();
     try {
-      await promisify(execFile)("tar", ["-C", folder, "-cf", archive, "."]);
-      vm = await Vm.boot(archive);
-      await vm.sh("mkdir /srv/new && tar xf /dev/vdb -C /srv/new");
       await vm.sh("sh /srv/new/install.sh init --advertise 127.0.0.1:7480 --slots 4");
       return new Installed(vm);
     } catch (error) {
-      await vm?.close();
+      await vm.close();
       throw error;
-    } finally {
-      // qemu keeps the archive open.
-      for (const path of [folder, place]) rmSync(path, { recursive: true });
     }
   }
 
@@ -38,5 +30,24 @@ export class Installed {
     const text = JSON.stringify({ slotsPerNode: 1, ...job });
     const said = await this.vm.sh(`gpumesh --output json job submit -f - <<'END'\n${text}\nEND`);
     return /"jobId": *"?(\d+)/.exec(said)?.[1] ?? said;
+  }
+}
+
+/** Boots a machine that has the unpacked archive in /srv/new. */
+export async function bootWithArchive(hardware?: Hardware): Promise<Vm> {
+  const place = mkdtempSync(join(tmpdir(), "gm-vm-archive-"));
+  const [folder, archive] = [makeArchive(), join(place, "archive")];
+  let vm: Vm | undefined;
+  try {
+    await promisify(execFile)("tar", ["-C", folder, "-cf", archive, "."]);
+    vm = await Vm.boot(archive, hardware);
+    await vm.sh("mkdir /srv/new && tar xf /dev/vdb -C /srv/new");
+    return vm;
+  } catch (error) {
+    await vm?.close();
+    throw error;
+  } finally {
+    // qemu keeps the archive open.
+    for (const path of [folder, place]) rmSync(path, { recursive: true });
   }
 }

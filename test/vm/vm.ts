@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { quote } from "../../scheduler/model/text/shell-word.ts";
-import { vmImage } from "./image.ts";
+import { vmImage, type VmImage } from "./image.ts";
 
 /** Every instruction is emulated, so a busy machine takes minutes for a boot. This only ends what hangs. */
 const ANSWER_MS_MAX = 1_200_000;
@@ -14,14 +14,31 @@ const ANSWER_MS_MAX = 1_200_000;
 /** In the VM's time. What takes longer hangs. */
 const SCRIPT_S_MAX = 120;
 
+/** The clocks of connected VMs are this many times slower than real time, as their emulated CPUs are slow too. */
+const CLOCK_DIVISOR = 8;
+
+/** A network card. Its cable leads to the card whose `socket` is this one's `peer`, if there is one. */
+export interface Card {
+  readonly mac: string;
+  readonly speedMbps: number;
+  readonly socket: string;
+  readonly peer: string;
+}
+
+export interface Hardware {
+  readonly image?: VmImage;
+  /** eth0, eth1, ... */
+  readonly cards?: readonly Card[];
+}
+
 export interface Answer {
   readonly code: number;
   readonly output: string;
 }
 
 /**
- * An emulated machine with systemd and no network. Its disk is as new each time, and keeps its content over reboots. Its
- * second disk, /dev/vdb, holds the bytes of the file `second`.
+ * An emulated machine with systemd that reaches only other VMs. Its disk is as new each time, and keeps its content
+ * over reboots. Its second disk, /dev/vdb, holds the bytes of the file `second`.
  */
 export class Vm {
   readonly #folder: string;
@@ -36,14 +53,14 @@ export class Vm {
     shell.setEncoding("utf8").on("data", (text: string) => (this.#heard += text));
   }
 
-  static async boot(second: string): Promise<Vm> {
-    const { kernel, initrd, disk } = await vmImage();
+  static async boot(second: string, { image, cards = [] }: Hardware = {}): Promise<Vm> {
+    const { kernel, initrd, disk } = image ?? (await vmImage());
     const folder = mkdtempSync(join(tmpdir(), "gm-vm-"));
     const shell = join(folder, "shell");
+    const clock = chooseClock(cards);
     const options = [
       ["accel", "tcg"],
-      // The VM's clock counts its instructions, so that a busy machine makes nothing late in there.
-      ["icount", "shift=0"],
+      ...clock.options,
       ["cpu", "max"],
       ["m", "1536"],
       ["nic", "none"],
@@ -51,12 +68,19 @@ export class Vm {
       ["serial", `file:${join(folder, "console")}`],
       ["kernel", kernel],
       ["initrd", initrd],
-      ["append", "console=ttyS0 panic=-1 quiet mitigations=off"],
+      ["append", `console=ttyS0 panic=-1 quiet mitigations=off ${clock.kernelWords}`],
       ["drive", `file=${disk},format=raw,if=virtio,snapshot=on,cache=unsafe`],
       ["drive", `file=${second},format=raw,if=virtio,readonly=on`],
       ["chardev", `socket,id=shell,path=${shell},server=on,wait=off`],
       ["device", "virtio-serial-pci"],
       ["device", "virtserialport,chardev=shell"],
+      ...cards.flatMap(({ mac, speedMbps, socket, peer }, nth) => [
+        [
+          "netdev",
+          `dgram,id=card${nth},local.type=unix,local.path=${socket},remote.type=unix,remote.path=${peer}`,
+        ],
+        ["device", `virtio-net-pci,netdev=card${nth},mac=${mac},speed=${speedMbps},duplex=full,romfile=`],
+      ]),
     ].flatMap(([name = "", value = ""]) => [`-${name}`, value]);
     const log = openSync(join(folder, "qemu.log"), "w");
     const qemu = spawn("qemu-system-x86_64", ["-nodefaults", "-no-user-config", ...options], {
@@ -121,6 +145,20 @@ export class Vm {
     const read = (name: string): string => readFileSync(join(this.#folder, name), "utf8").slice(-4_000);
     return `the VM does not answer. It said ${JSON.stringify(this.#heard)}\n${read("qemu.log")}\n${read("console")}`;
   }
+}
+
+/**
+ * A single VM's clock counts its instructions, so that a busy machine makes nothing late in there. The clocks of
+ * connected VMs must keep in step, so their kernels are told too high a frequency for the host's cycle counter.
+ */
+function chooseClock(cards: readonly Card[]): {
+  readonly options: readonly string[][];
+  readonly kernelWords: string;
+} {
+  if (cards.length === 0) return { options: [["icount", "shift=0"]], kernelWords: "" };
+  const mhz = Number(/MHz\s*: (\d+)/.exec(readFileSync("/proc/cpuinfo", "utf8"))?.[1]);
+  const khz = mhz * 1_000 * CLOCK_DIVISOR;
+  return { options: [], kernelWords: `no_timer_check tsc=reliable tsc_early_khz=${khz}` };
 }
 
 /** qemu makes the socket when it starts. */
