@@ -10,6 +10,10 @@ const NAMESPACES = ["--mount", "--uts", "--ipc"];
 
 /** The files in a GPU's folder. The stand-in reads them at each request. */
 export interface GpuFacts {
+  /** The utilization. */
+  readonly percent?: number;
+  /** The power, of at most 250. */
+  readonly watts?: number;
   readonly lost?: 0 | 1;
   readonly "needs-reset"?: 0 | 1;
   readonly "needs-drain"?: 0 | 1;
