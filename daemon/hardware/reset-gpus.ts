@@ -1,6 +1,7 @@
 import { runCommand } from "../../runtime/run-command.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { isComplete, whyNothing } from "./nvidia-smi-answer.ts";
+import { normalPciBusId } from "./nvidia-smi-parser/pci.ts";
 import { readGpus } from "./nvidia-smi.ts";
 
 const TIMEOUT_MS = 120_000;
@@ -14,10 +15,15 @@ const OUTPUT_LENGTH_MAX = 1_000;
  * @param mig the MIG mode to set first; undefined keeps it
  */
 export async function resetGpus(gpus: readonly Gpu[], mig: boolean | undefined): Promise<void> {
-  const chosen = gpus.length === 0 ? [] : ["-i", gpus.map(({ uuid }) => uuid).join(",")];
+  const chosen = gpus.length === 0 ? [] : ["-i", gpus.map(selectorOf).join(",")];
   if (mig !== undefined) await run(["-mig", mig ? "1" : "0", ...chosen]);
   await run(["--gpu-reset", ...chosen]);
   if (mig !== undefined) await checkMigMode(gpus, mig);
+}
+
+/** While any GPU is lost, nvidia-smi 550 finds none by its uuid. */
+function selectorOf({ pciBusId, uuid }: Gpu): string {
+  return normalPciBusId(pciBusId) ?? uuid;
 }
 
 /** For a GPU without MIG, `nvidia-smi -mig` 550 says "Treating as warning and moving on", and exits with 0. */
