@@ -55,6 +55,8 @@ it.each([
   ["100 %, 68.00 W, 70.00 W", true],
   ["15 %, 71.20 W, 400.00 W", true],
   ["100 %, 71.20 W, [N/A]", true],
+  ["[N/A], 310.00 W, 400.00 W", true],
+  ["[N/A], 55.00 W, 400.00 W", false],
 ])("a GPU at %s computes: %s", (cells, expected) => {
   const fields = ["uuid", "utilization.gpu", "power.draw", "power.limit"];
   const read = sampleIn(`GPU-00000000-0000-0000-0000-000000000001, ${cells}`, fields);

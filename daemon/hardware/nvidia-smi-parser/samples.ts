@@ -82,11 +82,14 @@ export function healthDiffers(before: GpuSample, after: GpuSample): boolean {
 /**
  * Whether the GPU does work. A kernel that waits for other ranks keeps it fully busy at little more than idle power:
  * about 70 W in github.com/NVIDIA/nccl/issues/968. Without readings of power, a busy GPU counts as working.
+ * A GPU in MIG mode reports no utilization, so its power alone decides.
  */
 export function isComputing({ gpuPercent, powerW, powerLimitW }: GpuSample): boolean {
-  if (gpuPercent === null || gpuPercent === 0) return false;
-  if (gpuPercent < WAITING_PERCENT_MIN || powerW === null || powerLimitW === null) return true;
-  return powerW > powerLimitW * WAITING_POWER_SHARE_MAX;
+  const isUnderLoad =
+    powerW === null || powerLimitW === null ? null : powerW > powerLimitW * WAITING_POWER_SHARE_MAX;
+  if (gpuPercent === null) return isUnderLoad ?? false;
+  if (gpuPercent < WAITING_PERCENT_MIN) return gpuPercent > 0;
+  return isUnderLoad ?? true;
 }
 
 const WAITING_PERCENT_MIN = 99;
