@@ -26,7 +26,7 @@ sample() {
     NF == 1 {
       level = !($1 in holder) ? 0 : (holder[$1] in percent) ? percent[holder[$1]] : 95
       use = int(level * (1 - rand() / 10) + 0.5)
-      printf "%s, %d %%, %d MiB, %d, %d W, 400 W\n", $1, use, 720 * level, 30 + 0.4 * use, 60 + 3 * use
+      printf "%s, %d %%, %d MiB, %d, %.2f W, 400.00 W\n", $1, use, 720 * level, 30 + 0.4 * use, 60 + 3 * use
     }' - "$uuids"
 }
 

@@ -19,8 +19,6 @@ export interface FakeNvidiaSmi {
    * longer.
    */
   readonly samples?: string | undefined;
-  /** File with the answer to queries of single GPUs (`-i`). Without it the fake refuses them. */
-  readonly single?: string | undefined;
   /** The indexes of the GPUs in `xml` that have fallen off the bus. */
   readonly lost?: readonly number[] | undefined;
   /** Exit code after each answer; 0 by default. */
@@ -29,7 +27,8 @@ export interface FakeNvidiaSmi {
 
 /**
  * Writes an executable POSIX shell script `nvidia-smi` into `dir`, which is created if necessary. The script reads
- * its answers from the given files at each call. Put `dir` first on PATH.
+ * its answers from the given files at each call. Put `dir` first on PATH. test/nvidia/fakes.test.ts compares it with
+ * the real program.
  *
  * A second call replaces the script in one step, so that a running daemon sees a GPU fail. Throws if a file is
  * missing.
@@ -37,19 +36,18 @@ export interface FakeNvidiaSmi {
 export async function writeFakeNvidiaSmi(dir: string, fake: FakeNvidiaSmi): Promise<void> {
   await mkdir(dir, { recursive: true });
   const answers = [
+    (fake.exitCode ?? 0) === 0 ? await samples(fake) : "",
     ...(await answersAfterLoss(dir, fake)),
     await answer('"-q -x"', fake.xml),
     fake.list === undefined ? "" : await answer('"-L"', fake.list),
     fake.topo === undefined ? "" : await answer('"topo -m"', fake.topo),
     await answer("--query-compute-apps=*", fake.apps ?? "/dev/null"),
-    fake.single === undefined ? "" : await answer('"-i "*', fake.single),
-    (fake.exitCode ?? 0) === 0 ? samples(fake) : "",
   ];
   const script = [
     "#!/bin/sh",
     'case "$*" in',
     ...answers.filter((line) => line !== ""),
-    `*) echo "Invalid combination of input arguments. Please run 'nvidia-smi -h' for help." >&2; exit 2 ;;`,
+    `*) echo "this fake nvidia-smi has no answer to: $*" >&2; exit 2 ;;`,
     "esac",
     `exit ${fake.exitCode ?? 0}`,
     "",
@@ -68,7 +66,7 @@ async function answersAfterLoss(
   if (lost.length === 0) return [];
   const document = await readFile(xml, "utf8");
   const gpus = [
-    ...document.matchAll(/<gpu id="(.*?)">.*?<product_name>(.*?)<.*?<uuid>(.*?)<.*?<\/gpu>/gs),
+    ...document.matchAll(/\t*<gpu id="(.*?)">.*?<product_name>(.*?)<.*?<uuid>(.*?)<.*?<\/gpu>\n*/gs),
   ].map(([element, busId = "", name, uuid], index) => ({ element, busId, name, uuid, index }));
   const gone = gpus.filter(({ index }) => lost.includes(index));
   const others = gpus.filter((gpu) => !gone.includes(gpu));
@@ -81,13 +79,11 @@ async function answersAfterLoss(
     lost.includes(index) ? lostLine("gpu ", busId) : `GPU ${index}: ${name} (UUID: ${uuid})`,
   );
   const indexes = others.map(({ index }) => index).join(",");
-  const busIds = others.map(({ busId }) => busId).join(",");
   return [
     `-L) echo ${quoted(list.join("\n"))}; exit 15 ;;`,
     await answer(`"-q -x -i ${indexes}"`, rest),
     await answer(`--query-compute-apps=*" -i ${indexes}"`, apps ?? "/dev/null"),
-    samples({ xml: rest }, ` -i ${busIds}`),
-    '"topo -m") echo "Failed to run topology matrix"; exit 255 ;;',
+    '"topo -m") echo "Failed to run topology matrix"; echo; exit 255 ;;',
     `-q* | --query-*) echo ${quoted(lostLine("GPU", gone[0]?.busId))}; exit 15 ;;`,
   ];
 }
@@ -107,30 +103,14 @@ async function answer(pattern: string, file: string): Promise<string> {
  * Each round runs the script again, because it may have been replaced. The loop ends when nothing reads its output
  * any more.
  */
-function samples({ xml, samples }: FakeNvidiaSmi, selection = ""): string {
+async function samples({ xml, samples, lost = [] }: FakeNvidiaSmi): Promise<string> {
+  const program = await readFile(join(import.meta.dirname, "query-gpu.awk"), "utf8");
   const round =
     samples === undefined
-      ? samplesOf(xml)
+      ? `awk -v args="$*" -v lost=,${lost.join()}, -v later="$IS_LATER_ROUND" ${quoted(program)} ${quoted(resolve(xml))}`
       : `while read -r line; do echo "$line"; done <${quoted(resolve(samples))}`;
-  return `"--query-gpu="*"${selection} -l "*) ${round}; for interval; do :; done; sleep "$interval"; exec "$0" "$@" ;;`;
-}
-
-function samplesOf(xml: string): string {
-  const titles =
-    "uuid, utilization.gpu [%], memory.used [MiB], temperature.gpu, power.draw [W], power.limit [W], gpu_recovery_action";
-  const program = [
-    `BEGIN { print "${titles}" }`,
-    '/<gpu id=/ { uuid = use = memory = heat = power = limit = action = "" }',
-    "/<uuid>/ { uuid = $3 }",
-    "/<gpu_util>/ { use = $3 }",
-    '/<used>/ && memory == "" { memory = $3 }',
-    "/<gpu_temp>/ { heat = $3 + 0 }",
-    '/power_draw>/ && power == "" { power = $3 }',
-    '/power_limit>/ && limit == "" { limit = $3 }',
-    "/<gpu_recovery_action>/ { action = $3 }",
-    '/<\\/gpu>/ { print uuid ", " use ", " memory ", " heat ", " power ", " limit ", " action }',
-  ].join("\n");
-  return `awk -F '[<>]' '${program}' ${quoted(resolve(xml))} || exit 1`;
+  const again = 'for interval; do :; done; sleep "$interval"; export IS_LATER_ROUND=1; exec "$0" "$@"';
+  return `*--query-gpu=*) ${round} || exit; case "$*" in *" -l "*) ${again} ;; esac ;;`;
 }
 
 function quoted(text: string): string {

@@ -165,14 +165,7 @@ describe("gangs on three nodes with GPUs", () => {
       const xml = join(folder, `use-${watts}.xml`);
       const busy = readSample(twoGpus).replaceAll(/(?<=<gpu_util>)[^<]*/g, "100 %");
       writeFileSync(xml, busy.replaceAll(/(?<=<\w*power_draw>)[^<]*/g, `${watts} W`));
-      const single = join(folder, "use.csv");
-      writeFileSync(
-        single,
-        uuidsIn(busy)
-          .map((uuid) => `${uuid}, 100 %, 71.20 W, 400.00 W\n`)
-          .join(""),
-      );
-      await writeFakeNvidiaSmi(bin, { xml, single });
+      await writeFakeNvidiaSmi(bin, { xml });
     };
     await useGpus(240);
     const toolkit = { commandLine: "sleep 600" };
@@ -185,7 +178,7 @@ describe("gangs on three nodes with GPUs", () => {
     await mesh.until(async () => (await still()) !== "", "a still process");
     expect((await now()).reason).toBe("");
     const [{ stacks } = { stacks: "" }] = await findStacks(mesh.client, await now());
-    expect(stacks).toMatch(/^GPU [01]: 100 % in use, 71\.20 W of 400\.00 W\nrank 0, pid \d+ waits, /);
+    expect(stacks).toMatch(/^GPU [01]: 100 % in use, 240 W of 400\.00 W\nrank 0, pid \d+ waits, /);
     await useGpus(70);
     const spins = { commandLine: "nice sh -c 'while :; do :; done'" };
     const spinning = await mesh.submit({ ...job, onHang: "fail", customToolkitSettings: spins });

@@ -11,7 +11,6 @@ import { samplePath } from "./samples.ts";
 
 const h100 = samplePath("xml/nvidia-k8stest-hw-qx-h100.xml");
 const mig = samplePath("xml/telegraf-a100-sxm4-v12.xml");
-const lost = samplePath("xml/nvidia-k8stest-mock-qx-gb200-lost.xml");
 const topo = samplePath("topo/hgx-h20-8gpu-8nic.txt");
 
 let dir: string;
@@ -51,10 +50,11 @@ describe("writeFakeNvidiaSmi", () => {
   });
 
   it("can be replaced while in use, so that a GPU fails", async () => {
-    await writeFakeNvidiaSmi(dir, { xml: samplePath("xml/nvidia-k8stest-mock-qx-gb200-healthy.xml") });
+    const xml = samplePath("xml/nvidia-k8stest-mock-qx-gb200-healthy.xml");
+    await writeFakeNvidiaSmi(dir, { xml });
     expect(await healthy()).toEqual([true, true]);
-    await writeFakeNvidiaSmi(dir, { xml: lost });
-    expect(await healthy()).toEqual([false, false]);
+    await writeFakeNvidiaSmi(dir, { xml, lost: [1] });
+    expect(await healthy()).toEqual([true]);
   });
 
   it("ends with the exit code", async () => {
@@ -62,7 +62,7 @@ describe("writeFakeNvidiaSmi", () => {
     expect(await readGpus(onPath())).toMatchObject({ kind: "none" });
   });
 
-  it("refuses other options as the real command does", async () => {
+  it("refuses other options", async () => {
     await writeFakeNvidiaSmi(dir, { xml: h100 });
     for (const args of [["-L"], ["topo", "-m"], []]) {
       expect(await runCommand("nvidia-smi", args, onPath())).toMatchObject({ kind: "exited", exitCode: 2 });

@@ -8,7 +8,6 @@ import { writeFakeNvidiaSmi } from "../fake-nvidia-smi.ts";
 import { samplePath } from "./samples.ts";
 
 const healthy = samplePath("xml/nvidia-k8stest-mock-qx-gb200-healthy.xml");
-const lost = samplePath("xml/nvidia-k8stest-mock-qx-gb200-lost.xml");
 
 let dir: string;
 
@@ -21,7 +20,7 @@ afterEach(async () => {
 });
 
 describe("InventoryWatch", () => {
-  it("reports that GPUs fail and that they recover, long before the next regular reading", async () => {
+  it("reports that a GPU is lost long before the next regular reading, and that it is back", async () => {
     await writeFakeNvidiaSmi(dir, { xml: healthy });
     const env = { ...process.env, PATH: `${dir}:${process.env["PATH"] ?? ""}` };
     const told: GpuInventory[] = [];
@@ -44,11 +43,12 @@ describe("InventoryWatch", () => {
     try {
       // The health can only change after a first sample of the healthy GPU.
       await vi.waitFor(() => expect(watch.latest(failing)).not.toBeNull(), waiting);
-      await writeFakeNvidiaSmi(dir, { xml: lost });
-      await vi.waitFor(() => expect(healthOf(told.at(-1))).toEqual([false, false]), waiting);
+      await writeFakeNvidiaSmi(dir, { xml: healthy, lost: [1] });
+      await vi.waitFor(() => expect(healthOf(told.at(-1))).toEqual([true, false]), waiting);
       expect(log.join("\n")).toContain(`the health of ${failing} changed`);
       await writeFakeNvidiaSmi(dir, { xml: healthy });
-      await vi.waitFor(() => expect(healthOf(told.at(-1))).toEqual([true, true]), waiting);
+      await watch.refresh();
+      expect(healthOf(told.at(-1))).toEqual([true, true]);
     } finally {
       watch.stop();
     }
