@@ -26,6 +26,12 @@ export const SLURM_TOOLS_PREFIX = "/var/cache/gpumesh-tests/slurm-tools";
 /** Where test/set-up.sh puts the nvidia-smi, NVML and NCCL of Debian 13. */
 export const NVIDIA_STACK = "/var/cache/gpumesh-tests/nvidia";
 
+/** The conda environment that test/set-up.sh makes from test/nvidia/environment.yml. */
+export const CUDA_TORCH_PREFIX = "/var/cache/gpumesh-tests/cuda-torch";
+
+/** As `NVIDIA_STACK`, from Debian unstable, whose NCCL is new enough for that PyTorch. */
+export const CUDA_TORCH_STACK = "/var/cache/gpumesh-tests/nvidia-torch";
+
 const compatibilityLists = join(repositoryRoot, "test/compatibility/environments");
 
 /** The conda environments that test/set-up.sh makes from those lists, by name. */
@@ -97,6 +103,11 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : "nvidia-smi and NCCL are missing or outdated (test/set-up.sh all gets them on Debian for x86-64)";
   },
+  "cuda torch": () =>
+    isInstalled("test/nvidia", CUDA_TORCH_PREFIX) &&
+    isInstalled("test/nvidia", CUDA_TORCH_STACK, "install.sh")
+      ? undefined
+      : "PyTorch for CUDA or its NCCL is missing or outdated (test/set-up.sh long installs them, with micromamba)",
   frameworks: () => {
     if (!works("micromamba", ["--version"]))
       return "no micromamba to install the training frameworks with (install micromamba)";

@@ -3,7 +3,7 @@
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
 # Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba the linters, Open MPI 5 and the frameworks
 # of test/journeys.
-# `long` adds qemu, XFS, Prometheus, Slurm and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
+# `long` adds qemu, XFS, Prometheus, Slurm, PyTorch for CUDA and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
 # named by test/run.ts.
@@ -145,4 +145,10 @@ install_missing() {
 if wants_all; then
   "$node" test/make-images.ts || say "could not make the images of test hosts and containers"
   sh test/nvidia/install.sh trixie /var/cache/gpumesh-tests/nvidia || say "could not get nvidia-smi and NCCL"
+fi
+stack=/var/cache/gpumesh-tests/nvidia-torch torch=/var/cache/gpumesh-tests/cuda-torch
+if [ "$level" = long ] && command -v micromamba >/dev/null && sh test/nvidia/install.sh sid "$stack"; then
+  export CONDA_OVERRIDE_CUDA=12.9 # Otherwise micromamba wants a driver.
+  conda_environment test/nvidia/environment.yml "$torch"
+  sh test/nvidia/link-torch.sh "$stack" "$torch" || say "could not set up PyTorch for CUDA"
 fi

@@ -43,6 +43,7 @@ const SLURM_TOOL_FILES = "test/slurm/tools.long.test.ts";
 
 /** NVIDIA's real programs, in scenarios that wait for several samples of the GPUs or need a mesh of their own. */
 const LONG_NVIDIA_FILES = "test/nvidia/*.long.test.ts";
+const CUDA_TORCH_FILES = "test/nvidia/torch.long.test.ts";
 
 /** Static checks of the whole project. */
 const PROJECT_FILES = "test/{tidy,docs}.test.ts";
@@ -199,7 +200,17 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "long nvidia",
     stage: "long",
     include: [LONG_NVIDIA_FILES],
+    exclude: [CUDA_TORCH_FILES],
     needs: ["root", "network namespaces", "gcc", "mpi", "nvidia"],
+    workers: 1,
+    testTimeoutMs: 300_000,
+    limitMinutes: 15,
+  },
+  {
+    name: "cuda torch",
+    stage: "long",
+    include: [CUDA_TORCH_FILES],
+    needs: ["root", "network namespaces", "gcc", "nvidia", "cuda torch"],
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 15,

@@ -8,6 +8,7 @@ export type Need =
   | "open mpi 5"
   | "torch"
   | "nvidia"
+  | "cuda torch"
   | "frameworks"
   | "compatibility"
   | "tools"
