@@ -15,7 +15,7 @@ export async function recordRow(
   const [version] = /\d+(?:\.\d+)+/.exec(versionText) ?? [];
   if (version === undefined) throw new Error(`${name} has no version: ${versionText}`);
   const lines = readFileSync(PAGE, "utf8").trimEnd().split("\n");
-  const rows = lines.splice(lines.findIndex((line) => line.startsWith("| -")) + 1);
+  const rows = lines.splice(lines.findLastIndex((line) => line.startsWith("| -")) + 1);
   const old = rows.find((row) => row.split("|")[1]?.trim() === name);
   const [ran = "", checkpoints = ""] = old?.split("|").slice(3) ?? [];
   const cells = Object.values({ name, version, ran, checkpoints, [column]: text });
