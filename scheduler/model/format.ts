@@ -79,6 +79,7 @@ const FEATURES = {
   jobSummaries: 6,
   lostTogether: 6,
   machineArchitecture: 6,
+  ncclLinkLocal: 6,
   preparationLimits: 6,
   principals: 6,
   syncedResults: 6,

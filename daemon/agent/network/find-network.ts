@@ -92,7 +92,7 @@ async function surveyGang(
       return prober === undefined ? [] : { ...node, prober };
     });
     if (need === "rdma") return await surveyRdma(surveyed);
-    return await surveyNetworks(surveyed, supports(attempt, "preparationLimits"));
+    return await surveyNetworks(surveyed, supports(attempt, "ncclLinkLocal"));
   } finally {
     own.close();
   }
