@@ -19,7 +19,10 @@ main() {
 
 # While NCCL waits for other ranks, the GPU is in use all the time, but takes little power.
 print_gpus() {
-  case $NVIDIA_VISIBLE_DEVICES in "" | void) return ;; esac
+  case $NVIDIA_VISIBLE_DEVICES in
+  "" | void) return ;;
+  MIG-*) print_mig_device; return ;;
+  esac
   fields=uuid,utilization.gpu,power.draw,power.limit
   rows=$(timeout 30 nvidia-smi -i "$NVIDIA_VISIBLE_DEVICES" "--query-gpu=$fields" --format=csv,noheader 2>/dev/null)
   # nvidia-smi's own index counts only the GPUs that the job can open.
@@ -31,6 +34,15 @@ print_gpus() {
       [ "$device" != "$uuid" ] || echo "GPU ${index:-$uuid}:$use in use,$power of$limit"
     done
   done
+}
+
+# nvidia-smi takes no MIG device for -i, and measures only the whole GPU. Its list has a GPU before its MIG devices.
+print_mig_device() {
+  list=$(timeout 15 nvidia-smi -L 2>/dev/null)
+  case $list in *"$NVIDIA_VISIBLE_DEVICES)"*) ;; *) return ;; esac
+  uuid=$(echo "${list%%"$NVIDIA_VISIBLE_DEVICES)"*}" | sed -n 's/^GPU .*UUID: \(.*\))$/\1/p' | tail -n 1)
+  row=$(timeout 15 nvidia-smi -i "$uuid" --query-gpu=power.draw,power.limit --format=csv,noheader 2>/dev/null) || return
+  echo "GPU ${GPUMESH_GPU_INDEXES:-$uuid}: a MIG device; the whole GPU takes ${row%,*} of${row#*,}"
 }
 
 is_of_job() {

@@ -48,7 +48,7 @@ export interface AgentOptions
   readonly jobsDir?: string;
   /** The machine as its daemon reads it. The agent adds which GPUs are withheld. */
   readonly facts: () => NodeFacts;
-  readonly gpus: Pick<GpuWatchOptions, "users" | "sample" | "idleMs" | "refresh">;
+  readonly gpus: Pick<GpuWatchOptions, "users" | "sample" | "idleMs" | "migFiles" | "refresh">;
   /** The user for jobs that name none; by default the daemon's own user. */
   readonly runAs?: string | undefined;
 }

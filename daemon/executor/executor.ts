@@ -115,6 +115,8 @@ export interface PartSetup {
   readonly grafts?: readonly FolderMount[] | undefined;
   /** The text that commands find in /etc/hosts. Only for a daemon that can mount. */
   readonly hosts?: string | undefined;
+  /** Commands then get the group of the GPUs' device files, as `grantDevices` decides. */
+  readonly hasGpus?: boolean | undefined;
   /** Device files that commands cannot open. Only for a daemon that can mount, and without a container. */
   readonly deniedDevices?: readonly string[] | undefined;
   /** Commands find the files of an image in place of the node's own; their rights and limits are the same. */

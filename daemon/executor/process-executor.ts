@@ -8,6 +8,7 @@ import { makeGroupOutsideService, openCgroups, removeCgroup, shimsCgroup } from 
 import { commandGroup, type CommandGroup } from "./processes/command-group.ts";
 import { commandState, guardOf, requestStop } from "./command-state.ts";
 import { Containers } from "./containers/containers.ts";
+import { grantDevices } from "./device-groups.ts";
 import { sendSignal } from "./processes/processes.ts";
 import { findTmpfs, makeDeadlineFolder, readDeadline, writeDeadline } from "./shim/deadline-file.ts";
 import {
@@ -305,10 +306,12 @@ export class ProcessExecutor implements Executor {
     let spawned: SpawnedShim = { ended: null };
     if (!adopted) {
       const inside = await this.#containers.enter(record);
+      const as = runAs(record.setup.user);
+      const hasGpus = record.setup.hasGpus === true;
+      const grant = as.kind === "user" && inside === null ? await grantDevices(as.user, hasGpus) : null;
       await this.#turns.next();
       if (this.#folder(part).ended) throw partEnded(part);
       if (readDeadline(record.deadlineFile) === undefined) throw noDeadlineAhead(part);
-      const as = runAs(record.setup.user);
       if (as.kind === "refused") {
         const { startedAtMs } = folder.recordRefusal(as.reason, bootClockMs());
         return { name: command.name, startedAtMs, adopted };
@@ -326,6 +329,7 @@ export class ProcessExecutor implements Executor {
         user: as.kind === "user" ? as.user : null,
         userPidsMax: this.#limits.controllers.includes("pids") ? null : defaultPidsMax(),
         inside,
+        grant,
         readable: [...accountMounts(this.#folder(part).accountFolder), ...(record.setup.readable ?? [])],
         deniedDevices: record.setup.deniedDevices,
         view: record.setup.view,

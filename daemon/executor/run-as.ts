@@ -66,10 +66,15 @@ export function asUser(user: User, argv: readonly string[]): readonly string[] {
   return withoutInheritedFiles([...dropPrivileges(user), ...argv]);
 }
 
-/** The words of `asUser` for a process that has none of the daemon's files open. */
-export function dropPrivileges(user: User): readonly string[] {
+/**
+ * The words of `asUser` for a process that has none of the daemon's files open.
+ *
+ * @param gids in place of the user's supplementary groups
+ */
+export function dropPrivileges(user: User, gids?: readonly number[]): readonly string[] {
   const setpriv = needProgram("setpriv", "util-linux");
-  const ids = ["--reuid", String(user.uid), "--regid", String(user.gid), groupsOption(user)];
+  const groups = gids === undefined ? groupsOption(user) : `--groups=${gids.join(",")}`;
+  const ids = ["--reuid", String(user.uid), "--regid", String(user.gid), groups];
   return [setpriv, ...ids, ...(user.isOfMesh === true ? ["--no-new-privs"] : []), "--"];
 }
 

@@ -2,6 +2,7 @@ import { totalmem } from "node:os";
 import { defined } from "../../scheduler/model/defined.ts";
 import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import { checkFabricManager, checkMps } from "./nvidia-services.ts";
+import { readMigFiles } from "./mig-files.ts";
 import { LOST_REASON } from "./nvidia-smi-parser/health.ts";
 import type { NvidiaSmiReport, ParsedGpu } from "./nvidia-smi-parser/report.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
@@ -18,6 +19,8 @@ export interface GpuInventory {
   readonly gpus: readonly Gpu[];
   /** The PCI bus ids of the GPUs that nvidia-smi cannot describe because they have fallen off the bus. */
   readonly lost?: readonly string[];
+  /** See `readMigFiles`. */
+  readonly migFiles?: ReadonlyMap<string, readonly string[]>;
   /** The NVLink domain that the GPUs share with other machines. */
   readonly nvlinkDomain?: string;
   /** What could not be read and what to do about it, written for an operator. */
@@ -34,7 +37,9 @@ export async function readGpuInventory(options: ReadGpuInventoryOptions): Promis
   const reading = await readGpus(options);
   if (reading.kind !== "gpus") return withLost(gpuInventoryOf(reading), reading.lost);
   const report = await checkFabricManager(withXids(reading.report, options.xids?.() ?? []));
-  return withLost(offeredOf(await checkMps(report)), reading.lost);
+  const told = withLost(offeredOf(await checkMps(report)), reading.lost);
+  const migFiles = readMigFiles(report.gpus);
+  return migFiles.size === 0 ? told : { ...told, migFiles };
 }
 
 /** Lost GPUs count in the indexes of the others, so that a daemon which starts after the loss numbers them as before. */

@@ -362,6 +362,7 @@ export class Daemon {
           ),
         sample: (uuid) => this.#facts.gpuSample(uuid),
         idleMs: (uuid) => this.#facts.gpuIdleMs(uuid),
+        migFiles: (uuid) => this.#facts.migFiles(uuid),
         refresh: () => this.#facts.refreshGpus(),
       },
       findNetwork: (entry, signal) => findNetwork({ peers: this.#peers, log }, entry, signal),

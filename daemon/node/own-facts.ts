@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { areLabels } from "../../scheduler/model/node/node-label.ts";
 import { FORMAT } from "../../scheduler/model/format.ts";
@@ -16,6 +17,7 @@ import { parsePoolSettings } from "../../scheduler/model/schemas.ts";
 import type { NoticeWatch } from "../cloud/notices/notice-watch.ts";
 import type { PoolTasks } from "../agent/pool/pool-tasks.ts";
 import { readBootId } from "../executor/boot-clock.ts";
+import { checkDeviceAccess } from "../executor/device-groups.ts";
 import { files } from "../guarded-fs/files.ts";
 import { checkGpuDevices } from "../hardware/gpu-devices.ts";
 import type { GpuInventory } from "../hardware/gpu-inventory.ts";
@@ -25,6 +27,7 @@ import { interfaceOfAddress } from "../hardware/interfaces.ts";
 import { readInventory } from "../hardware/inventory.ts";
 import { checkMachineHealth, hasNvidiaGpu, readWorstDisk } from "../hardware/machine-health.ts";
 import { KernelLog } from "../hardware/kernel-log.ts";
+import { readKnownGpus, writeKnownGpus } from "../hardware/known-gpus.ts";
 import { readLinks } from "../hardware/nvidia-smi.ts";
 import { resetGpus } from "../hardware/reset-gpus.ts";
 import { XidLog } from "../hardware/xid-log.ts";
@@ -40,6 +43,7 @@ import { toGpuReading } from "./gpu-reading.ts";
 import type { Links } from "./link-watch.ts";
 
 const GPU_READ_TIMEOUT_MS = 30_000;
+const KNOWN_GPUS_FILE = "gpus.json";
 const HEALTH_INTERVAL_MS = 30_000;
 
 export interface OwnFactsOptions {
@@ -87,6 +91,7 @@ export class OwnFacts {
     const { inventory, gpus } = await readInventory({
       timeoutMs: GPU_READ_TIMEOUT_MS,
       xids: () => xids.read(),
+      known: readKnownGpus(join(options.dataDir, KNOWN_GPUS_FILE), readBootId()),
       ...(config.slots === null ? {} : { slots: config.slots }),
     });
     for (const problem of gpus.problems) log(`GPUs: ${problem}`, "warn");
@@ -110,6 +115,7 @@ export class OwnFacts {
         config.cloud && { noticeMs: config.evictionNoticeMs ?? (config.cloud === "aws" ? 120_000 : 30_000) }),
     };
     const own = new OwnFacts(options, xids, gpus, facts);
+    own.#recordGpus();
     await own.#checkHealth();
     return own;
   }
@@ -140,6 +146,11 @@ export class OwnFacts {
   /** How long the samples have shown the GPU idle; 0 if there are none. */
   gpuIdleMs(uuid: string): number {
     return this.#watch?.latest(uuid)?.idleMs ?? 0;
+  }
+
+  /** The device files of a MIG device; undefined if they are unknown. */
+  migFiles(uuid: string): readonly string[] | undefined {
+    return this.#gpus.migFiles?.get(uuid);
   }
 
   /** As of the last health check. */
@@ -207,15 +218,26 @@ export class OwnFacts {
 
   async #gpusChanged(told: GpuInventory): Promise<void> {
     const { driver, gpus } = told;
-    const hasMore = gpus.length > this.#gpus.gpus.length;
+    const lacksLinks = gpus.length > (this.#facts.inventory.links?.length ?? 0);
     this.#gpus = told;
+    this.#recordGpus();
     this.#facts = { ...this.#facts, inventory: { ...this.#facts.inventory, driver, gpus } };
     this.#onChange();
     await this.#checkHealth();
-    const links = hasMore ? await readLinks({ timeoutMs: GPU_READ_TIMEOUT_MS }) : null;
+    const links = lacksLinks ? await readLinks({ timeoutMs: GPU_READ_TIMEOUT_MS }) : null;
     if (links?.length !== this.#gpus.gpus.length) return;
     this.#facts = { ...this.#facts, inventory: { ...this.#facts.inventory, links } };
     this.#onChange();
+  }
+
+  /** A full disk must not hold back the news of a lost GPU. */
+  #recordGpus(): void {
+    const { dataDir, log } = this.#options;
+    try {
+      writeKnownGpus(join(dataDir, KNOWN_GPUS_FILE), this.#facts.bootId, this.#gpus);
+    } catch (error) {
+      log(`GPUs: cannot record them for the next daemon: ${errorMessage(error)}`, "warn");
+    }
   }
 
   /** The set-up task may have installed the driver. Its end is reported after the GPUs, so no job starts without them. */
@@ -286,7 +308,7 @@ export class OwnFacts {
       hanging: files.hanging(),
       gpuProblem: isBlind ? problems.join("; ") : null,
       lacksDriver: state === "absent" && (await hasNvidiaGpu()),
-      deviceFaults: await checkGpuDevices(this.#gpus),
+      deviceFaults: [...(await checkGpuDevices(this.#gpus)), ...(await checkDeviceAccess())],
       clockAheadMs: this.#clockAheadMs,
     };
     const known = this.#machineFaults;

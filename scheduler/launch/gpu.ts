@@ -1,5 +1,6 @@
 import { describeGpuPart, gpuPartOf } from "../model/job/gpu-part.ts";
 import type { JobSpec, NodeShape, Part } from "../model/job/job.ts";
+import { isOn } from "../model/node/inventory.ts";
 import { partAt } from "./gang.ts";
 import type { LaunchInput } from "./launch-input.ts";
 
@@ -10,7 +11,7 @@ import type { LaunchInput } from "./launch-input.ts";
 export function gpuEnvironment(input: LaunchInput): Readonly<Record<string, string>> {
   const { spec, attempt, partIndex, nodeGpus = [] } = input;
   const part = partAt(attempt, partIndex);
-  const indexes = part.gpus.map((device) => nodeGpus.find(({ uuid }) => uuid === device)?.index);
+  const indexes = part.gpus.map((device) => nodeGpus.find((gpu) => isOn(gpu, device))?.index);
   const hasIndexes = indexes.length > 0 && !indexes.includes(undefined);
   const uuids = part.gpus.join(",");
   const gpuPart = gpuPartOf(spec.shape);

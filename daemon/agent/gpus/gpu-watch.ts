@@ -50,6 +50,8 @@ export interface GpuWatchOptions {
   readonly sample: (uuid: string) => GpuReading | null;
   /** How long samples have shown the GPU idle; 0 if there are none. */
   readonly idleMs: (uuid: string) => number;
+  /** The device files of a MIG device; undefined if they are unknown. */
+  readonly migFiles?: (uuid: string) => readonly string[] | undefined;
   /** Reads the health of the GPUs again. After that `facts` report it. */
   readonly refresh: () => Promise<void>;
   /** In the order in which they came to this node. */
@@ -110,6 +112,10 @@ export class GpuWatch {
       return { ...gpu, reasons, withheld: this.#withheld.get(gpu.uuid) ?? null };
     });
     return { ...facts, inventory: { ...facts.inventory, gpus } };
+  }
+
+  migFiles(uuid: string): readonly string[] | undefined {
+    return this.#options.migFiles?.(uuid);
   }
 
   /** How long nobody has used any of the holder's GPUs, as far as is known; infinite for a holder without GPUs. */

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { chmodSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import { canMount } from "../../executor/processes/own-mounts.ts";
@@ -26,6 +26,10 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
   });
   afterEach(() => harness.close());
 
+  /** MIG-a1 is compute instance 1 of GPU instance a. */
+  const migFiles = (uuid: string) =>
+    uuid.startsWith("MIG-") ? [uuid.slice(0, -1), uuid].map((name) => join(harness.root, name)) : undefined;
+
   async function plan(
     more: Partial<Attempt>,
     known = gpus,
@@ -33,7 +37,12 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
   ): Promise<ReturnType<typeof constrainGpus>> {
     const entry = await assignedEntry();
     const parts = entry.attempt.parts.map((part) => ({ ...part, gpus: own, gpuIndexes: [2] }));
-    return constrainGpus({ ...entry, attempt: { ...entry.attempt, parts, ...more } }, known, prefix);
+    return constrainGpus(
+      { ...entry, attempt: { ...entry.attempt, parts, ...more } },
+      known,
+      migFiles,
+      prefix,
+    );
   }
 
   it.each(["root", "nobody"])("can open only that one as %s, and knows it as number 0", async (user) => {
@@ -54,6 +63,17 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
   it("cannot open a lost GPU that the daemon has never seen", async () => {
     const { deniedDevices } = await plan({ format: 3 }, gpus.slice(1));
     expect(deniedDevices.toSorted()).toEqual([`${prefix}1`, `${prefix}2`]);
+  });
+
+  it("keeps the GPU instance that its MIG device shares, and no file of a neighbour", async () => {
+    const mig = ["MIG-a1", "MIG-a2", "MIG-b1"].map((uuid) => ({
+      uuid,
+      profile: "1c.3g.20gb",
+      memoryMiB: null,
+    }));
+    for (const path of mig.flatMap(({ uuid }) => migFiles(uuid) ?? [])) writeFileSync(path, "");
+    const { deniedDevices } = await plan({ format: 3 }, [{ ...gpu(2), minorNumber: 0, mig }], ["MIG-a1"]);
+    expect(deniedDevices.map((path) => basename(path)).join(" ")).toBe("nvidia1 nvidia2 MIG-a2 MIG-b MIG-b1");
   });
 
   it("is refused beside a lost GPU only if it has a second GPU and can open the lost one", async () => {

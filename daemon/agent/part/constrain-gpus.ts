@@ -7,6 +7,9 @@ import { cudaIndexes, isOn, type Gpu } from "../../../scheduler/model/node/inven
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
 import type { AssignedEntry } from "../ledger.ts";
 
+/** The device files of a MIG device; undefined if they are unknown. */
+export type MigFiles = (uuid: string) => readonly string[] | undefined;
+
 interface Constrained {
   readonly deniedDevices: readonly string[];
   /** With the part's GPUs numbered from 0 if others are denied: CUDA counts only those that it can open. */
@@ -24,12 +27,13 @@ interface Constrained {
 export function constrainGpus(
   entry: AssignedEntry,
   gpus: readonly Gpu[],
+  migFiles: MigFiles,
   prefix = "/dev/nvidia",
 ): Constrained {
   const { spec, attempt, partIndex } = entry;
   const part = attempt.parts[partIndex];
   const own = gpus.filter((gpu) => part?.gpus.some((device) => isOn(gpu, device)));
-  const others = otherDevices(gpus, own, prefix);
+  const others = [...otherDevices(gpus, own, prefix), ...migNeighbours(own, part?.gpus ?? [], migFiles)];
   const deniedDevices = others.length > 0 && canConstrain(entry) ? others : [];
   const gpuIndexes = cudaIndexes(deniedDevices.length > 0 ? own : gpus, part?.gpus ?? []);
   // A MIG device has no number.
@@ -56,6 +60,18 @@ function otherDevices(gpus: readonly Gpu[], own: readonly Gpu[], prefix: string)
   const isDevice = (path: string): boolean =>
     path.startsWith(prefix) && /^\d+$/.test(path.slice(prefix.length));
   return paths.filter((path) => isDevice(path) && !allowed.has(path));
+}
+
+/** The driver lets everybody open all instances of a GPU. Two MIG devices may share the file of their GPU instance. */
+function migNeighbours(
+  own: readonly Gpu[],
+  devices: readonly string[],
+  migFiles: MigFiles,
+): readonly string[] {
+  const allowed = new Set(devices.flatMap((uuid) => migFiles(uuid) ?? []));
+  if (allowed.size === 0) return [];
+  const all = new Set(own.flatMap(({ mig = [] }) => mig).flatMap(({ uuid }) => migFiles(uuid) ?? []));
+  return [...all.difference(allowed)].filter((path) => existsSync(path));
 }
 
 /** NCCL 2.22 asks NVML for every GPU that it can open, and gives up at a lost one: "nvmlDeviceGetHandleByIndex failed". */

@@ -34,7 +34,7 @@ import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import type { PartContext } from "./part-context.ts";
 import { planStablePaths, withWarning, type StablePaths } from "./stable-paths.ts";
-import { constrainGpus } from "./constrain-gpus.ts";
+import { constrainGpus, type MigFiles } from "./constrain-gpus.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { NodePaths } from "../../../scheduler/launch/launch-input.ts";
 
@@ -70,7 +70,8 @@ export function planPart(
 ): PartPlan {
   const { job, spec, partIndex } = entry;
   const nodeGpus = context.gpus?.facts().inventory.gpus ?? [];
-  const { attempt, deniedDevices, gpus, refusal } = constrainGpus(entry, nodeGpus);
+  const migFiles: MigFiles = (uuid) => context.gpus?.migFiles(uuid);
+  const { attempt, deniedDevices, gpus, refusal } = constrainGpus(entry, nodeGpus, migFiles);
   const dir = join(context.jobsDir, entryKey(entry));
   const node = attempt.parts[partIndex]?.node ?? "";
   const handle = { id: entryKey(entry), dir, token: `${attempt.launch.token}.${node}` };
@@ -113,12 +114,14 @@ export function planPart(
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot, firstDir);
   const { readable, grafts, links } = planReadOnlyMounts(spec, paths);
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
+  const ownGpus = attempt.parts[partIndex]?.gpus ?? [];
   const setup = {
     user,
     home: meshHome,
     limits: { memoryMiB, cpus, pids: processes, bestEffort },
     readable,
     view,
+    hasGpus: ownGpus.length > 0,
     deniedDevices,
     grafts,
     hosts: planHosts(entry),
@@ -136,7 +139,7 @@ export function planPart(
       ],
       ...(volumes.length > 0 && { mountRoot }),
       files: launch.kind === "launch" ? ncclFiles(launch.environment) : [],
-      gpus: attempt.parts[partIndex]?.gpus ?? [],
+      gpus: ownGpus,
     },
   };
   const outputs = partIndex === 0 ? spec.outputDirectories.map(({ id }) => id) : [];

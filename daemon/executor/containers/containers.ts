@@ -6,13 +6,14 @@ import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";
 import { addAccount, findGroups, type Group } from "../accounts.ts";
+import { grantDevices } from "../device-groups.ts";
 import { PulledImages } from "./pulled-images.ts";
 
 /** A container as its commands find it. */
 export interface Inside extends ImageConfig {
   /** A process in the container, through which other commands enter. */
   readonly pid: number;
-  /** The groups that the job's user has on the node; none for root. */
+  /** The groups that the job's user has on the node, and those of its devices; none for root. */
   readonly groups: readonly Group[];
 }
 
@@ -118,7 +119,8 @@ export class Containers {
       () => this.#pulls.delete(part.id),
     );
     const environment = { HOME: user === null ? "/root" : part.dir, ...image.environment };
-    const groups = user === null ? [] : await findGroups(user);
+    const grant = user && (await grantDevices(user, setup.gpus.length > 0));
+    const groups = user === null ? [] : (grant?.groups ?? (await findGroups(user)));
     // When an engine stops, the container's own process ends. Then others enter through a command that still runs.
     const there = await findTaggedProcesses(tokenEntry(part));
     let pid = there.find(isInContainer);

@@ -1,10 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { entrance, environmentInside, type Inside } from "../containers/containers.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
+import type { DeviceGrant } from "../device-groups.ts";
 import type { CommandSpec, PartHandle } from "../executor.ts";
 import { pathOnNode, type JobView } from "../job-view.ts";
 import type { LimitsOfPart } from "../processes/limit-groups.ts";
 import {
+  canMount,
   withFolders,
   withGrafts,
   withHosts,
@@ -40,6 +42,8 @@ export interface LaunchPlaces {
   readonly userPidsMax: number | null;
   /** Null for a command that uses the node's own files. */
   readonly inside: Inside | null;
+  /** For a command outside a container. */
+  readonly grant?: DeviceGrant | null;
   /** As in PartSetup. A container has them already. */
   readonly readable?: readonly FolderMount[];
   readonly view?: JobView | undefined;
@@ -69,18 +73,20 @@ export function renderLaunch(
   places: LaunchPlaces,
   tools: LaunchTools,
 ): Launch {
-  const { user, limits, inside, readable = [], view, grafts } = places;
+  const { user, limits, inside, readable = [], view, grafts, grant, deniedDevices = [] } = places;
   const asOwner = user === null ? [] : dropPrivileges(user).map(quote);
+  const gids = grant?.groups.map(({ gid }) => gid);
+  const unneeded = grant && canMount() ? grant.unneeded : [];
   const shell =
     inside !== null
       ? [...guarded(tools), ...entrance(inside, user)]
       : [
           ...withView(view, command.cwd),
-          ...withoutDevices(places.deniedDevices ?? [], command.cwd),
+          ...withoutDevices([...deniedDevices, ...unneeded], command.cwd),
           ...withHosts(places.hostsFile, command.cwd),
           ...withFolders(readable, command.cwd, user !== null),
           ...withGrafts(grafts, command.cwd, user),
-          ...asOwner,
+          ...(user === null ? [] : dropPrivileges(user, gids).map(quote)),
         ];
   const read = shell.length === 0 ? ". /proc/self/fd/3" : `exec ${shell.join(" ")} /bin/sh <&3 3<&-`;
   const become =

@@ -8,16 +8,23 @@ import Docker from "dockerode";
 
 const BUSYBOX = "/usr/bin/busybox";
 
+type CommandLine = readonly [string, ...string[]];
+
 /** A Docker of the test's own, with its own images, containers and socket. DOCKER_HOST names it while it runs. */
 export class PrivateEngine {
   /** Removed with it. */
   readonly root = mkdtempSync(join(tmpdir(), "gm-docker-"));
   readonly #socket = join(this.root, "sock");
+  readonly #dockerd: CommandLine;
   #process: ChildProcess | null = null;
 
+  private constructor(dockerd: CommandLine) {
+    this.#dockerd = dockerd;
+  }
+
   /** Starts it, with the image `small` and these settings of daemon.json. */
-  static async open(settings: object = {}): Promise<PrivateEngine> {
-    const engine = new PrivateEngine();
+  static async open(settings: object = {}, dockerd: CommandLine = ["dockerd"]): Promise<PrivateEngine> {
+    const engine = new PrivateEngine(dockerd);
     writeFileSync(join(engine.root, "daemon.json"), JSON.stringify(settings));
     process.env["DOCKER_HOST"] = `unix://${engine.#socket}`;
     try {
@@ -34,7 +41,8 @@ export class PrivateEngine {
     const places = { "data-root": "data", "exec-root": "exec", pidfile: "pid", "config-file": "daemon.json" };
     const words = Object.entries(places).map(([option, name]) => `--${option}=${join(this.root, name)}`);
     const alone = ["--bridge=none", "--iptables=false", "--ip-forward=false"];
-    const child = spawn("dockerd", [...words, ...alone, "-H", `unix://${this.#socket}`], {
+    const [program, ...args] = this.#dockerd;
+    const child = spawn(program, [...args, ...words, ...alone, "-H", `unix://${this.#socket}`], {
       stdio: ["ignore", "ignore", "pipe"],
       env: { ...process.env, PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin` },
     });
