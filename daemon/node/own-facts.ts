@@ -230,7 +230,7 @@ export class OwnFacts {
     this.#onChange();
   }
 
-  /** A full disk must not hold back the news of a lost GPU. */
+  /** A full disk must not hold back the report of a lost GPU. */
   #recordGpus(): void {
     const { dataDir, log } = this.#options;
     try {

@@ -1,13 +1,10 @@
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { ContainerHarness } from "../../daemon/executor/testing/container-harness.ts";
-import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
+import { openCdiEngine } from "./cdi-engine.ts";
 
-it("gives a container only its own GPUs of a CDI file", async ({ skip, onTestFinished }) => {
-  const version = /\d+/.exec(execFileSync("dockerd", ["--version"], { encoding: "utf8" }))?.[0];
-  skip(Number(version) < 25, `Docker ${version} has no CDI; put a dockerd from 25 on first on the PATH`);
+it("gives a container only its own GPUs of a CDI file", async ({ onTestFinished }) => {
   const folder = mkdtempSync("/var/tmp/gpumesh-cdi-");
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const devices = [0, 1].map((index) => ({
@@ -18,7 +15,7 @@ it("gives a container only its own GPUs of a CDI file", async ({ skip, onTestFin
     join(folder, "nvidia.json"),
     JSON.stringify({ cdiVersion: "0.5.0", kind: "nvidia.com/gpu", devices }),
   );
-  const engine = await PrivateEngine.open({ features: { cdi: true }, "cdi-spec-dirs": [folder] });
+  const engine = await openCdiEngine(folder);
   onTestFinished(() => engine.close());
   const harness = new ContainerHarness("auto");
   onTestFinished(() => harness.close());
