@@ -91,6 +91,8 @@ if wants_all; then
 fi
 if [ "$level" = long ]; then
   want qemu-system-x86 command -v qemu-system-x86_64
+  want qemu-user-static command -v qemu-aarch64-static
+  want libstdc++6-arm64-cross test -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6
   want xfsprogs command -v mkfs.xfs
   want prometheus command -v prometheus
   want slurmctld command -v slurmctld

@@ -201,7 +201,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     stage: "long",
     include: [LONG_NVIDIA_FILES],
     exclude: [CUDA_TORCH_FILES],
-    needs: ["root", "network namespaces", "gcc", "mpi", "nvidia"],
+    needs: ["root", "network namespaces", "gcc", "mpi", "nvidia", "docker"],
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 15,
@@ -440,7 +440,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["root", "debootstrap", "qemu"],
     workers: 1,
     testTimeoutMs: 1_500_000,
-    limitMinutes: 28,
+    limitMinutes: 40,
   },
   {
     name: "storage",
