@@ -1,6 +1,5 @@
 #!/bin/sh
 # install.sh RELEASE STACK: fills the folder STACK with the nvidia-smi, NVML and NCCL of that release of Debian.
-# They come from the mirror that apt uses here, with package lists of their own: the machine's apt stays as it is.
 # The copy of this script marks a finished installation.
 set -eu
 release=$1 stack=$2 script=$(realpath "$0")
@@ -8,23 +7,13 @@ if cmp -s "$script" "$stack/install.sh"; then exit; fi
 
 fail() { echo "$*" >&2; exit 1; }
 [ "$(uname -m)" = x86_64 ] || fail "the stand-in for NVIDIA's driver is for x86-64"
-# shellcheck disable=SC2016 # apt expands it.
-mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep -m 1 '/debian/$') ||
-  fail "apt has no mirror of Debian on this machine"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-mkdir -p lists/partial stack/bin stack/lib
-chown _apt .
-echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $release contrib non-free" >sources.list
-own_apt() {
-  apt-get -qq -o Dir::Etc::sourcelist="$work/sources.list" -o Dir::Etc::sourceparts=- \
-    -o Dir::State::lists="$work/lists" -o Dir::Cache="$work" "$@"
-}
-own_apt update
-own_apt download nvidia-smi libnvidia-ml1 libnccl-dev
-for package in *.deb; do dpkg -x "$package" files; done
+mkdir -p stack/bin stack/lib
+chmod 755 .
+sh "${script%/*}/../unpack-debian.sh" "$release" files nvidia-smi libnvidia-ml1 libnccl-dev
 
 nvml=$(find files -type f -name 'libnvidia-ml.so.*')
 cp "$nvml" stack/lib/libnvidia-ml.so.1
