@@ -25,10 +25,10 @@ it("runs a contributor's verbs program on the RoCE rail that connects, beside a 
   const token = /gpumesh1\/\S+/.exec(started)![0];
   await n2.sh(`sh /srv/new/install.sh join --no-packages --advertise 10.77.0.2:7480 ${token}`);
   const login = /gpumesh login \S+/.exec(await n1.sh("gpumesh user create ann"))![0];
-  await n1.sh(`mkdir /root/ann && HOME=/root/ann ${login}`);
+  await n1.sh(`mkdir /srv/ann && HOME=/srv/ann ${login}`);
 
   const output = await n1.sh(
-    "HOME=/root/ann gpumesh run --nodes 2 --every-node --no-upload --workdir /srv -- pingpong",
+    "HOME=/srv/ann gpumesh run --nodes 2 --every-node --no-upload --workdir /srv -- pingpong",
   );
 
   expect(output).toMatch(/uid [1-9]\d*, locked memory unlimited/);
