@@ -51,6 +51,7 @@ const PROJECT_FILES = "test/{tidy,docs}.test.ts";
 const NODE_LOSS_FILES = "test/cluster/storage/checkpoints.test.ts";
 /** They only run jobs, so one mesh serves them all. */
 const SHARED_MESH_FILES = "test/cluster/jobs/{bad-commands,jobs,on-hang.ci,rerun.ci,ssh,stacks}.test.ts";
+const SOFT_ROCE_FILES = "test/vm/soft-roce.test.ts";
 const FULL_DISK_FILES = "test/cluster/storage/full-disk.storage.test.ts";
 
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
@@ -437,10 +438,20 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "vm",
     stage: "long",
     include: ["test/vm/**/*.test.ts"],
+    exclude: [SOFT_ROCE_FILES],
     needs: ["root", "debootstrap", "qemu"],
     workers: 1,
     testTimeoutMs: 1_500_000,
-    limitMinutes: 40,
+    limitMinutes: 28,
+  },
+  {
+    name: "soft-roce",
+    stage: "long",
+    include: [SOFT_ROCE_FILES],
+    needs: ["root", "debootstrap", "qemu"],
+    workers: 1,
+    testTimeoutMs: 1_500_000,
+    limitMinutes: 28,
   },
   {
     name: "storage",
