@@ -78,7 +78,7 @@ const FEATURES = {
   gateAtCommit: 6,
   jobSummaries: 6,
   lostTogether: 6,
-  machineArchitecture: 6,
+  machinePlatform: 6,
   ncclLinkLocal: 6,
   preparationLimits: 6,
   principals: 6,

@@ -1,5 +1,6 @@
 import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
 import type { PoolId } from "../ids.ts";
+import type { Platform } from "../job/uploaded-environment.ts";
 import { formatInstant } from "../text/instant.ts";
 import type { Choice } from "./choice.ts";
 import type { VmOptions } from "./vm-options.ts";
@@ -96,7 +97,7 @@ export interface MachineShape {
   readonly cpus: number;
   readonly memoryMiB: number;
   /** Known once a machine has joined. Format 6. */
-  readonly architecture?: string;
+  readonly platform?: Platform;
   /** In the currency of the user's bill; null if it is not known. */
   readonly pricePerHour: number | null;
   /** Absent if it is the same. Format 5. */

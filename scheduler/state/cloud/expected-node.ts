@@ -13,16 +13,18 @@ import { expectedGpus, workingGpus } from "./probation.ts";
 export function shapeSeen(
   view: Pick<PlanView, "mesh">,
   { machine }: PoolPlan,
-  { inventory, architecture }: NodeFacts,
+  { inventory, architecture, canMount, format }: NodeFacts,
 ): MachineShape {
   const { gpus, slots: cpus, memoryMiB } = inventory;
   const seen = { ...machine, gpus: gpus.length, gpuName: gpus[0]?.name ?? machine.gpuName, cpus, memoryMiB };
-  return supports(view, "machineArchitecture") ? { ...seen, ...defined({ architecture }) } : seen;
+  return supports(view, "machinePlatform")
+    ? { ...seen, platform: defined({ architecture, canMount, format }) }
+    : seen;
 }
 
 /** The node that a machine of the pool will be once it has joined and is ready. */
 export function expectedNode(plan: ChosenPlan, id: NodeId, spot: boolean): NodeRecord {
-  const { gpus, gpuName: name, cpus, memoryMiB, architecture } = plan.seen ?? plan.machine;
+  const { gpus, gpuName: name, cpus, memoryMiB, platform } = plan.seen ?? plan.machine;
   const gpu = (index: number): Gpu => ({
     uuid: `${id}-${index}`,
     index,
@@ -42,7 +44,7 @@ export function expectedNode(plan: ChosenPlan, id: NodeId, spot: boolean): NodeR
     spot,
     failureDomain: null,
     ...(plan.choice && { choice: plan.choice.name }),
-    ...defined({ architecture }),
+    ...platform,
     bootId: "",
     version: "",
     inventory: {
