@@ -35,14 +35,15 @@ export function findRails(nodes: readonly RailNode[]): readonly Network[] {
 
 /**
  * Chooses the ports without those of dead rails. RoCE passes a host's firewall and the test does not, so a rail that
- * has failed counts as dead only if one that is at least as fast has passed.
+ * has failed counts as dead only if half of the rails have passed, and one of them is at least as fast.
  */
 export function chooseTestedRdma(nodes: readonly RdmaNode[], rails: readonly TriedNetwork[]): RdmaChoice {
   const { passed = [], failed = [] } = Object.groupBy(rails, ({ cut }) =>
     cut.length === 0 ? "passed" : "failed",
   );
   const speed = ({ network }: TriedNetwork): number => network.speedMbps ?? 0;
-  const dead = failed.filter((rail) => passed.some((other) => speed(other) >= speed(rail)));
+  const isTestable = passed.length >= failed.length;
+  const dead = failed.filter((rail) => isTestable && passed.some((other) => speed(other) >= speed(rail)));
   const tested = nodes.map(({ name, links }, index) => {
     const addresses = new Set(dead.map(({ network }) => network.interfaces[index]?.address));
     return {
