@@ -1,6 +1,7 @@
 import { existsSync, globSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand } from "../../runtime/run-command.ts";
+import type { Gpu } from "../../scheduler/model/node/inventory.ts";
 import type { NodeFault } from "../../scheduler/model/node/node.ts";
 import type { GpuInventory } from "./gpu-inventory.ts";
 
@@ -27,3 +28,19 @@ export async function checkGpuDevices(
   }
   return faults;
 }
+
+/** NCCL 2.22 asks NVML for every GPU that it can open, and gives up at one of these: "nvmlDeviceGetHandleByIndex failed". */
+export function lostDevices(
+  gpus: readonly Pick<Gpu, "isLost" | "minorNumber">[],
+  prefix = "/dev/nvidia",
+): readonly string[] {
+  const paths = gpus.filter(({ isLost }) => isLost).map(({ minorNumber }) => `${prefix}${minorNumber}`);
+  return paths.filter((path) => existsSync(path));
+}
+
+/** The fault of a node that has lost a GPU and cannot hide it. */
+export const EXPOSED_GPU_FAULT = {
+  kind: "lost-gpu",
+  stopsJobs: true,
+  reason: "NCCL fails beside its lost GPU, which only a daemon that may mount can hide: reboot the node",
+} as const;

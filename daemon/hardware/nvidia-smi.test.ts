@@ -94,6 +94,8 @@ describe("readGpus", () => {
     ["gpu 0000:13:00.0: GPU is lost.  Reboot the system to recover this GPU", ["00000000:13:00.0"]],
     ["GPU0000:0B:00.0: Unknown Error", ["00000000:0B:00.0"]],
     ["GPU1: 0000:04:00.0: Unknown Error", ["00000000:04:00.0"]],
+    ["GPU0000:04:00.0: Not Found", ["00000000:04:00.0"]],
+    ["GPU0000:04:00.0: A GPU reset must occur before this GPU can be used again.", ["00000000:04:00.0"]],
     ["GPU 0000:04:00.0: Insufficient Permissions", []],
   ])("tells whether a GPU is lost that has no handle: %s", async (words, lost) => {
     await install(`echo "Unable to determine the device handle for ${words}"; exit 15`);

@@ -8,9 +8,9 @@ interface Answer {
   readonly lost: readonly string[];
 }
 
-/** Before the bus id, drivers write `GPU`, `gpu ` or `GPU1: `. Unknown Error: NVIDIA/open-gpu-kernel-modules#387. */
+/** Before the bus id, drivers write `GPU`, `gpu ` or `GPU1: `. The endings: nvidia-smi 550, NVIDIA/open-gpu-kernel-modules#259 and #387. */
 const LOST_LINE =
-  /^Unable to determine the device handle for GPU(?:\d+: | )?([\da-f:.]+): (?:GPU is lost|Unknown Error)/gim;
+  /^Unable to determine the device handle for GPU(?:\d+: | )?([\da-f:.]+): (?:GPU is lost|Unknown Error|Not Found|A GPU reset must occur)/gim;
 
 /**
  * Runs a query of nvidia-smi on the GPUs that still answer. One lost GPU makes nvidia-smi 550 refuse any query of all

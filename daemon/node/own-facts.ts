@@ -19,7 +19,7 @@ import type { PoolTasks } from "../agent/pool/pool-tasks.ts";
 import { readBootId } from "../executor/boot-clock.ts";
 import { checkDeviceAccess } from "../executor/device-groups.ts";
 import { files } from "../guarded-fs/files.ts";
-import { checkGpuDevices } from "../hardware/gpu-devices.ts";
+import { checkGpuDevices, EXPOSED_GPU_FAULT, lostDevices } from "../hardware/gpu-devices.ts";
 import type { GpuInventory } from "../hardware/gpu-inventory.ts";
 import type { GpuSample } from "../hardware/nvidia-smi-parser/samples.ts";
 import { InventoryWatch } from "../hardware/inventory-watch.ts";
@@ -300,6 +300,7 @@ export class OwnFacts {
     const { state, gpus, problems } = this.#gpus;
     // If GPUs were known before, each of them is reported as unhealthy instead.
     const isBlind = state === "failed" && gpus.length === 0 && (await hasNvidiaGpu());
+    const exposed = !canMount() && lostDevices(gpus).length > 0 ? [EXPOSED_GPU_FAULT] : [];
     const readings = {
       disk,
       diskFilledBy: this.#diskFilledBy,
@@ -308,7 +309,7 @@ export class OwnFacts {
       hanging: files.hanging(),
       gpuProblem: isBlind ? problems.join("; ") : null,
       lacksDriver: state === "absent" && (await hasNvidiaGpu()),
-      deviceFaults: [...(await checkGpuDevices(this.#gpus)), ...(await checkDeviceAccess())],
+      deviceFaults: [...exposed, ...(await checkGpuDevices(this.#gpus)), ...(await checkDeviceAccess())],
       clockAheadMs: this.#clockAheadMs,
     };
     const known = this.#machineFaults;

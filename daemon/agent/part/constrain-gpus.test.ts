@@ -76,13 +76,16 @@ describe.skipIf(!canMount())("a job with one of three GPUs (as root that can mou
     expect(deniedDevices.map((path) => basename(path)).join(" ")).toBe("nvidia1 nvidia2 MIG-a2 MIG-b MIG-b1");
   });
 
-  it("is refused beside a lost GPU only if it has a second GPU and can open the lost one", async () => {
+  it("cannot open a lost GPU even if its pool leaves the others open, or else is refused", async () => {
     const known = gpus.map((one) => (one.index === 0 ? { ...one, isLost: true as const } : one));
     const open = { format: 3, pool: { version: 1, constrainGpus: false } } as const;
     const two = ["GPU-1", "GPU-2"];
-    expect((await plan(open, known, two)).refusal).toMatch(/^GPU 0 is lost and cannot be hidden/);
-    expect((await plan(open, known)).refusal).toBeNull();
-    expect((await plan(open, gpus, two)).refusal).toBeNull();
+    expect(await plan(open, known, two)).toMatchObject({
+      deniedDevices: [`${prefix}${known[0]?.minorNumber}`],
+      refusal: null,
+    });
+    expect((await plan({}, known, two)).refusal).toContain("cannot be hidden");
+    expect((await plan({}, known)).refusal).toBeNull();
     expect((await plan({ format: 3 }, known, two)).refusal).toBeNull();
   });
 

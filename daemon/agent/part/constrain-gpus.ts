@@ -5,6 +5,7 @@ import { supports } from "../../../scheduler/model/format.ts";
 import type { Attempt } from "../../../scheduler/model/job/job.ts";
 import { cudaIndexes, isOn, type Gpu } from "../../../scheduler/model/node/inventory.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
+import { lostDevices } from "../../hardware/gpu-devices.ts";
 import type { AssignedEntry } from "../ledger.ts";
 
 /** The device files of a MIG device; undefined if they are unknown. */
@@ -34,12 +35,16 @@ export function constrainGpus(
   const part = attempt.parts[partIndex];
   const own = gpus.filter((gpu) => part?.gpus.some((device) => isOn(gpu, device)));
   const others = [...otherDevices(gpus, own, prefix), ...migNeighbours(own, part?.gpus ?? [], migFiles)];
-  const deniedDevices = others.length > 0 && canConstrain(entry) ? others : [];
-  const gpuIndexes = cudaIndexes(deniedDevices.length > 0 ? own : gpus, part?.gpus ?? []);
+  const lost = lostDevices(gpus, prefix);
+  const hidesOthers = attempt.pool?.constrainGpus !== false && others.length > 0;
+  const unwanted = hidesOthers ? others : lost;
+  const deniedDevices = unwanted.length > 0 && canConstrain(entry) ? unwanted : [];
+  const isConstrained = hidesOthers && deniedDevices.length > 0;
+  const gpuIndexes = cudaIndexes(isConstrained ? own : gpus, part?.gpus ?? []);
   // A MIG device has no number.
   const mayNumber = supports(attempt, "gpuNumbers") && !spec.gpuUuids && !gpuIndexes.includes(-1);
   const isRenumbered =
-    part?.gpuIndexes === undefined ? mayNumber && attempt.pool?.gpuIds === "index" : deniedDevices.length > 0;
+    part?.gpuIndexes === undefined ? mayNumber && attempt.pool?.gpuIds === "index" : isConstrained;
   return {
     deniedDevices,
     attempt:
@@ -47,7 +52,7 @@ export function constrainGpus(
         ? { ...attempt, parts: attempt.parts.with(partIndex, { ...part, gpuIndexes }) }
         : attempt,
     gpus: { count: gpus.length, indexes: mayNumber ? gpuIndexes : undefined },
-    refusal: deniedDevices.length > 0 ? null : whyNcclFails(entry, gpus, prefix),
+    refusal: deniedDevices.length > 0 ? null : whyNcclFails(entry, lost),
   };
 }
 
@@ -74,18 +79,14 @@ function migNeighbours(
   return [...all.difference(allowed)].filter((path) => existsSync(path));
 }
 
-/** NCCL 2.22 asks NVML for every GPU that it can open, and gives up at a lost one: "nvmlDeviceGetHandleByIndex failed". */
-function whyNcclFails({ spec, attempt }: AssignedEntry, gpus: readonly Gpu[], prefix: string): string | null {
+function whyNcclFails({ spec, attempt }: AssignedEntry, [lost]: readonly string[]): string | null {
   const hasSeveralGpus = attempt.parts.flatMap((part) => part.gpus).length > 1;
-  const lost = gpus.find(
-    ({ isLost, minorNumber }) => isLost === true && existsSync(`${prefix}${minorNumber}`),
-  );
   if (lost === undefined || !hasSeveralGpus || spec.container !== undefined) return null;
-  return `GPU ${lost.index} is lost and cannot be hidden from this job, so NCCL would fail: reboot the node`;
+  return `the lost GPU ${lost} cannot be hidden from this job, so NCCL would fail: reboot the node`;
 }
 
 function canConstrain({ spec, attempt }: AssignedEntry): boolean {
-  if (!supports(attempt, "attemptFormat") || attempt.pool?.constrainGpus === false) return false;
+  if (!supports(attempt, "attemptFormat")) return false;
   // A container has only the job's GPUs.
   if (spec.container !== undefined || !canMount()) return false;
   // An operator's preparation may mount something for the tasks, which a mount namespace must not hide.

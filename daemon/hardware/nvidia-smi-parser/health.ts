@@ -79,7 +79,7 @@ function recoveryReasons(action: string | null, target: string): readonly string
 }
 
 export const LOST_REASON =
-  "the GPU is lost: it has fallen off the PCI bus; reboot the node, and replace the GPU if it recurs";
+  "the GPU is lost: it has fallen off the PCI bus, or needs a reset; reboot the node, and replace the GPU if it recurs";
 
 function lostReasons({ faults }: HealthFacts, target: string): readonly string[] {
   const reasons: string[] = [];
