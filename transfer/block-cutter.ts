@@ -37,9 +37,7 @@ export class BlockCutter {
     known: readonly string[] = [],
   ): Generator<Block, FileContent> {
     if (bytes > SHARED_BYTES_MAX) return yield* cutLarge(file, bytes, [...known], this.#hash);
-    // Names decide where a block ends, so one new file does not shift all later blocks.
-    const isBoundary = crc32(path) % SHARED_BLOCK_BYTES_MEAN < bytes;
-    if (isBoundary || (this.#shared?.used ?? 0) + bytes > BLOCK_BYTES) yield* this.flush();
+    if (startsBlock(path, bytes, this.#shared?.used ?? 0)) yield* this.flush();
     const shared = (this.#shared ??= { buffer: takeBuffer(), blocks: [], used: 0 });
     const { buffer, blocks, used: offset } = shared;
     const size = readSync(file, buffer, offset, bytes, 0);
@@ -54,6 +52,11 @@ export class BlockCutter {
     this.#shared = null;
     yield block;
   }
+}
+
+/** Whether a small file begins a new block. Names decide that, so one new file does not shift all later blocks. */
+export function startsBlock(path: string, bytes: number, usedBytes: number): boolean {
+  return crc32(path) % SHARED_BLOCK_BYTES_MEAN < bytes || usedBytes + bytes > BLOCK_BYTES;
 }
 
 export function toBlock(data: Buffer, hash?: HashName): Block {

@@ -1,4 +1,4 @@
-import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { crc32, deflateRawSync, inflateRawSync } from "node:zlib";
 
 /*
  * A tree is a stored folder: a manifest of its entries, and the blocks that hold the files' bytes. Blocks are named by their
@@ -9,12 +9,15 @@ export const BLOCK_BYTES = 4 * 1024 * 1024;
 export const TREE_FILES_MAX = 1_000_000;
 /** The text in one block of a manifest. It fits even if it does not compress. */
 const TEXT_BYTES = BLOCK_BYTES / 2;
+const BLOCK_ENTRIES_MEAN = 4_096;
 
 /** The root block, as JSON. */
 export interface Root {
   readonly manifest: readonly string[];
   /** The user whose jobs alone may use the tree; absent for all. */
   readonly owner?: string | undefined;
+  /** As in `PutTreeRequest`. */
+  readonly isCode?: true | undefined;
   /** The tree has only its manifest. The other parts of its checkpoint have the blocks. Format 5. */
   readonly isIndex?: true;
 }
@@ -53,7 +56,9 @@ export class ManifestWriter<Stored> {
 
   add(entry: EntryBase): void {
     const line = `${JSON.stringify(entry)}\n`;
-    if (this.#text.length + line.length > TEXT_BYTES) this.#flush();
+    // Names decide where a block ends, so a change to one entry leaves the other blocks as they were.
+    const isBoundary = crc32(entry.path) % BLOCK_ENTRIES_MEAN === 0;
+    if (isBoundary || this.#text.length + line.length > TEXT_BYTES) this.#flush();
     this.#text += line;
   }
 

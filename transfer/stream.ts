@@ -23,7 +23,7 @@ export type Request =
   /** The bytes of a `Journal` from this offset on. */
   | { readonly verb: "journal"; readonly journal: string; readonly offset: number }
   /** For an upload. `has` answers with a byte if the node has the block. `put` carries it. */
-  | { readonly verb: "has" | "put"; readonly digest: string }
+  | { readonly verb: "has" | "put"; readonly digest: string; readonly isCompressed?: boolean }
   /** Ends an upload. It carries the digests of the manifest's blocks, as JSON. */
   | { readonly verb: "finish" }
   /** The next files as JSON; no data after the last. */

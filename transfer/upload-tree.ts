@@ -1,92 +1,79 @@
-import { closeSync, fstatSync, openSync } from "node:fs";
-import { BlockCutter, toBlock, type Block } from "./block-cutter.ts";
+import { shareThread } from "../daemon/workers/worker-calls.ts";
+import { toBlock, type Block } from "./block-cutter.ts";
 import { releaseBuffer } from "./buffers.ts";
+import { compressBlock } from "./compression.ts";
+import { DigestCache } from "./digest-cache.ts";
 import { loadBlake3, type HashName } from "./digest.ts";
-import { BLOCK_BYTES, byPath, ManifestWriter, parentPath, storedPath, type Entry } from "./manifest.ts";
+import { FolderReader, type FileGroup, type TreeFile } from "./folder-reader.ts";
+import { BLOCK_BYTES, byPath, ManifestWriter } from "./manifest.ts";
 import { WINDOW_BYTES, type TransferStream } from "./stream.ts";
 
 /** Each block takes two round trips. */
 const BLOCKS_AT_ONCE = (2 * WINDOW_BYTES) / BLOCK_BYTES;
-/** The real time of a folder changes with each ignored file in it. */
-const FOLDER = { kind: "folder", mode: 0o755, mtimeMs: Date.UTC(2000, 0) } as const;
 
-/** A file, link or folder to upload. Its parents need not be listed. */
-export interface TreeFile {
-  readonly type: "file" | "symlink" | "directory";
-  /** Relative to the uploaded folder. */
-  readonly path: string;
-  /** Of a link. */
-  readonly target?: string;
+type Stream = Pick<TransferStream, "request">;
+
+export interface UploadOptions {
+  readonly hash?: HashName;
+  /** Blocks that shrink are sent compressed. */
+  readonly compresses?: boolean;
+  /** Of the `DigestCache`. */
+  readonly cacheFolder?: string | undefined;
+  /** The node has so many more bytes of the files, for which so many were sent. */
+  readonly onStored: (fileBytes: number, wireBytes: number) => void;
 }
 
-/** Sends the blocks that the node lacks, and then the manifest. `onBlock` hears of those with the files' bytes. */
+/** Sends the blocks that the node lacks, and then the manifest. */
 export async function uploadTree(
-  stream: TransferStream,
+  stream: Stream,
   folder: string,
   files: readonly TreeFile[],
-  onBlock: (bytes: number, wasSent: boolean) => void,
-  hash: HashName = "sha256",
+  { hash = "sha256", compresses = false, cacheFolder, onStored }: UploadOptions,
 ): Promise<void> {
   if (hash === "blake3") await loadBlake3();
-  const entries: Entry[] = [];
-  await sendBlocks(stream, readFiles(new BlockCutter(hash), folder, files, entries), onBlock);
-  const manifest = new ManifestWriter(toBlock).end(entries.toSorted(byPath));
-  await sendBlocks(stream, manifest.values(), () => undefined);
+  const cache = new DigestCache(cacheFolder, folder, hash);
+  const reader = new FolderReader(folder, hash, cache);
+  const unread: FileGroup[] = [];
+  for (const { group, digests, replies } of await askForCached(stream, reader.groups(files), cache)) {
+    const isStored = digests !== undefined && (await Promise.all(replies)).every(({ length }) => length > 0);
+    if (isStored) onStored(reader.addUnchanged(group, digests), 0);
+    else unread.push(group);
+  }
+  const blocks = unread.values().flatMap((group) => reader.read(group));
+  await sendBlocks(stream, blocks, { compresses, onStored }).finally(() => cache.save());
+  const manifest = new ManifestWriter(toBlock).end(reader.entries.toSorted(byPath));
+  await sendBlocks(stream, manifest.values(), { onStored: (_, wireBytes) => onStored(0, wireBytes) });
   await stream.request({ verb: "finish" }, Buffer.from(JSON.stringify(manifest.map(({ digest }) => digest))));
 }
 
+/** Asks whether the node has the blocks of unchanged files, all in one round trip. */
+async function askForCached(stream: Stream, groups: Iterable<FileGroup>, cache: DigestCache) {
+  const asked = [];
+  for (const group of groups) {
+    await shareThread();
+    const digests = cache.find(group);
+    const replies = (digests ?? []).map((digest) => stream.request({ verb: "has", digest }));
+    asked.push({ group, digests, replies });
+  }
+  return asked;
+}
+
 async function sendBlocks(
-  stream: TransferStream,
+  stream: Stream,
   blocks: IterableIterator<Block>,
-  onBlock: (bytes: number, wasSent: boolean) => void,
+  { compresses, onStored }: Pick<UploadOptions, "compresses" | "onStored">,
 ): Promise<void> {
+  const put = async ({ digest, data }: Block): Promise<number> => {
+    const compressed = compresses === true ? await compressBlock(data) : null;
+    await stream.request({ verb: "put", digest, isCompressed: compressed !== null }, compressed ?? data);
+    return (compressed ?? data).length;
+  };
   const lane = async (): Promise<void> => {
-    for (const { digest, data } of blocks) {
-      const isNew = (await stream.request({ verb: "has", digest })).length === 0;
-      if (isNew) await stream.request({ verb: "put", digest }, data);
-      onBlock(data.length, isNew);
-      releaseBuffer(data);
+    for (const block of blocks) {
+      const isNew = (await stream.request({ verb: "has", digest: block.digest })).length === 0;
+      onStored(block.data.length, isNew ? await put(block) : 0);
+      releaseBuffer(block.data);
     }
   };
   await Promise.all(Array.from({ length: BLOCKS_AT_ONCE }, lane));
-}
-
-/** Adds to the entries as it goes. */
-function* readFiles(
-  cutter: BlockCutter,
-  folder: string,
-  files: readonly TreeFile[],
-  entries: Entry[],
-): Generator<Block, void> {
-  const folders = new Set([""]);
-  for (const { type, path: name, target = "" } of files) {
-    const path = storedPath(name);
-    for (let up = type === "directory" ? path : parentPath(path); !folders.has(up); up = parentPath(up)) {
-      folders.add(up);
-      entries.push({ path: up, ...FOLDER });
-    }
-    if (type === "symlink") entries.push({ path, kind: "link", target: storedPath(target) });
-    try {
-      if (type === "file") entries.push(yield* readFile(cutter, `${folder}/${name}`, path));
-    } catch (error) {
-      const message = `${name} cannot be read: ${(error as Error).message}`;
-      throw Object.assign(new Error(message), { name: "UnreadableFile" });
-    }
-  }
-  yield* cutter.flush();
-}
-
-/** A file that grows, as a log does, is read as far as it went when it was opened. Any other change is an error. */
-function* readFile(cutter: BlockCutter, onDisk: string, path: string): Generator<Block, Entry> {
-  const file = openSync(onDisk, "r");
-  try {
-    const { size, mode, mtimeMs } = fstatSync(file);
-    const content = yield* cutter.add(path, file, size);
-    const now = fstatSync(file);
-    if (content.size < size || (now.size <= size && now.mtimeMs !== mtimeMs))
-      throw new Error("it changed during the upload");
-    return { path, kind: "file", mode: mode & 0o777, mtimeMs, ...content };
-  } finally {
-    closeSync(file);
-  }
 }

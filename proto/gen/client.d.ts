@@ -8,6 +8,11 @@ interface Content__Output {
    * The nodes that keep it until no job needs it.
    */
   'nodes': (string)[];
+  /**
+   * Set by a caller who names the result of PutTree as a job's code.
+   */
+  'tree'?: (boolean);
+  '_tree'?: "tree";
 }
 interface Event__Output {
   /**
@@ -2422,21 +2427,27 @@ interface PutProgress {
   /** Bytes of the content that the mesh has now, whether or not they were sent. */
   readonly bytes: number;
   readonly sentBytes: number;
+  /** For a tree: the bytes that were really sent, after compression and with the manifest. */
+  readonly wireBytes?: number;
+}
+interface PutTreeOptions {
+  /** Only jobs of this user may use it, as their environment. */
+  readonly isPrivate?: boolean;
+  /** It is for `SubmitOptions.code`, and text is sent compressed. */
+  readonly isCode?: boolean;
+  /** A folder in which uploads remember digests, so that they do not read unchanged files again. */
+  readonly cacheFolder?: string | undefined;
+  readonly onProgress?: (progress: PutProgress) => void;
 }
 interface UploadedTree extends Content__Output {
   readonly tree: true;
 }
 interface ContentCalls {
   /**
-   * Stores files of a folder on two nodes, for `setDataSet`: up to a million, of any size. Only blocks that the mesh lacks
+   * Stores files of a folder on two nodes, for `setDataSet` or a job: up to a million, of any size. Only blocks that the mesh lacks
    * are sent, also after an interruption.
-   *
-   * @param options.isPrivate only jobs of this user may use it, as their environment
    */
-  putTree(folder: string, files: readonly TreeFile[], options?: {
-    readonly isPrivate?: boolean;
-    readonly onProgress?: (progress: PutProgress) => void;
-  }): Promise<UploadedTree>;
+  putTree(folder: string, files: readonly TreeFile[], options?: PutTreeOptions): Promise<UploadedTree>;
   /**
    * Stores a content on two nodes of the mesh, for `SubmitOptions.code`. Only what the mesh lacks is sent.
    *
@@ -2833,6 +2844,8 @@ interface DataCalls {
   dataSets(): Promise<readonly DataSet__Output[]>;
   /** False while some node is too old for `putTree`. */
   takesTrees(): Promise<boolean>;
+  /** The same for a tree as a job's code. */
+  takesCodeTrees(): Promise<boolean>;
 }
 interface EndedJobsOptions {
   /** Jobs, arrays and sweeps. Rejects if one of them has not ended. Default: all ended jobs. */
@@ -2902,7 +2915,7 @@ interface SubmitOptions {
   readonly array?: string;
   /** Values, by name, for the secrets that have no value in the job file. */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** A folder as a tar file, from `putContent`. Each node gets a copy, in which the job's commands start. */
+  /** A folder from `putTree`, or a tar file from `putContent`. Each node gets a copy, in which the job's commands start. */
   readonly code?: Content__Output;
   /** The checkout from which the job is submitted; `dirty` if it has uncommitted changes. */
   readonly git?: {

@@ -75,6 +75,7 @@ const FEATURES = {
   poolRules: 5,
   savedBytes: 5,
   sharedFolder: 5,
+  codeTrees: 6,
   gateAtCommit: 6,
   jobSummaries: 6,
   lostTogether: 6,

@@ -17,6 +17,7 @@ const EXEMPT = new Set(
     "artifacts/remove-folder",
     "artifacts/results/coverage",
     "artifacts/results/kept-results",
+    "artifacts/streams/check-out-tree",
     "artifacts/streams/copy-results",
     "artifacts/streams/transfers",
     "artifacts/trees/block-store",

@@ -17,6 +17,7 @@ const EXCEPTIONS = {
   "users' bytes, in bulk": [
     "artifacts/chunks/content-store",
     "artifacts/logs/log-copies",
+    "artifacts/streams/check-out-tree",
     "artifacts/trees/write-tree",
     "checkpoints/pinned-files",
   ],

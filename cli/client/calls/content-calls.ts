@@ -6,7 +6,7 @@ import type { FindFolderReply__Output } from "../../../proto/gen/gpumesh/v1/Find
 import type { FindFolderRequest } from "../../../proto/gen/gpumesh/v1/FindFolderRequest.ts";
 import type { PutContentInput } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput__Output } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
-import type { TreeFile } from "../../../transfer/upload-tree.ts";
+import type { TreeFile } from "../../../transfer/folder-reader.ts";
 import { ApiError } from "../api-error.ts";
 import { BrokenCall } from "../broken-call.ts";
 import { chunksOf } from "../../../proto/chunks.ts";
@@ -21,6 +21,18 @@ export interface PutProgress {
   /** Bytes of the content that the mesh has now, whether or not they were sent. */
   readonly bytes: number;
   readonly sentBytes: number;
+  /** For a tree: the bytes that were really sent, after compression and with the manifest. */
+  readonly wireBytes?: number;
+}
+
+export interface PutTreeOptions {
+  /** Only jobs of this user may use it, as their environment. */
+  readonly isPrivate?: boolean;
+  /** It is for `SubmitOptions.code`, and text is sent compressed. */
+  readonly isCode?: boolean;
+  /** A folder in which uploads remember digests, so that they do not read unchanged files again. */
+  readonly cacheFolder?: string | undefined;
+  readonly onProgress?: (progress: PutProgress) => void;
 }
 
 export interface UploadedTree extends Content__Output {
@@ -29,16 +41,10 @@ export interface UploadedTree extends Content__Output {
 
 export interface ContentCalls {
   /**
-   * Stores files of a folder on two nodes, for `setDataSet`: up to a million, of any size. Only blocks that the mesh lacks
+   * Stores files of a folder on two nodes, for `setDataSet` or a job: up to a million, of any size. Only blocks that the mesh lacks
    * are sent, also after an interruption.
-   *
-   * @param options.isPrivate only jobs of this user may use it, as their environment
    */
-  putTree(
-    folder: string,
-    files: readonly TreeFile[],
-    options?: { readonly isPrivate?: boolean; readonly onProgress?: (progress: PutProgress) => void },
-  ): Promise<UploadedTree>;
+  putTree(folder: string, files: readonly TreeFile[], options?: PutTreeOptions): Promise<UploadedTree>;
   /**
    * Stores a content on two nodes of the mesh, for `SubmitOptions.code`. Only what the mesh lacks is sent.
    *
@@ -95,10 +101,10 @@ export function contentCalls(connection: Connection): ContentCalls {
     }
   };
   return {
-    async putTree(folder, files, { isPrivate = false, onProgress } = {}) {
+    async putTree(folder, files, { onProgress, ...options } = {}) {
       connection.pin();
       const { putTree } = await import("./transfer-calls.ts");
-      return upload((report) => putTree(connection, { folder, files, isPrivate }, report), onProgress);
+      return upload((report) => putTree(connection, { folder, files, ...options }, report), onProgress);
     },
     putContent: (open, onProgress) =>
       upload((report) => put(connection, open(), connection.signalWith(undefined), report), onProgress),

@@ -27,6 +27,8 @@ export interface DataCalls {
   dataSets(): Promise<readonly DataSet__Output[]>;
   /** False while some node is too old for `putTree`. */
   takesTrees(): Promise<boolean>;
+  /** The same for a tree as a job's code. */
+  takesCodeTrees(): Promise<boolean>;
 }
 
 export function dataCalls(connection: Connection): DataCalls {
@@ -51,5 +53,13 @@ export function dataCalls(connection: Connection): DataCalls {
     },
     dataSets: async () => (await list()).dataSets,
     takesTrees: async () => (await list()).takesTrees,
+    async takesCodeTrees() {
+      try {
+        return (await list()).takesCodeTrees;
+      } catch (error) {
+        if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return false;
+        throw error;
+      }
+    },
   };
 }

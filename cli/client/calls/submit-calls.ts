@@ -23,7 +23,7 @@ export interface SubmitOptions {
   readonly array?: string;
   /** Values, by name, for the secrets that have no value in the job file. */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** A folder as a tar file, from `putContent`. Each node gets a copy, in which the job's commands start. */
+  /** A folder from `putTree`, or a tar file from `putContent`. Each node gets a copy, in which the job's commands start. */
   readonly code?: StoredContent;
   /** The checkout from which the job is submitted; `dirty` if it has uncommitted changes. */
   readonly git?: { readonly commit: string; readonly dirty?: boolean };

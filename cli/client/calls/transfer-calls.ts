@@ -1,13 +1,14 @@
 import type { PutTreeOutput__Output } from "../../../proto/gen/gpumesh/v1/PutTreeOutput.ts";
 import { downloadFiles } from "../../../transfer/download-files.ts";
 import { Interrupted, resuming, toFault } from "../../../transfer/faults.ts";
+import type { TreeFile } from "../../../transfer/folder-reader.ts";
 import { storedPath, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
-import { uploadTree, type TreeFile } from "../../../transfer/upload-tree.ts";
+import { uploadTree } from "../../../transfer/upload-tree.ts";
 import { ApiError } from "../api-error.ts";
 import { BrokenCall } from "../broken-call.ts";
 import type { Connection } from "../connection.ts";
-import type { PutProgress, UploadedTree } from "./content-calls.ts";
+import type { PutProgress, PutTreeOptions, UploadedTree } from "./content-calls.ts";
 import type { DownloadOptions, JobDownload } from "./file-calls.ts";
 
 /* The calls that move bytes on a stream to a transfer process. They are loaded only when they are used. */
@@ -18,8 +19,10 @@ export async function putTree(
   {
     folder,
     files,
-    isPrivate,
-  }: { readonly folder: string; readonly files: readonly TreeFile[]; readonly isPrivate: boolean },
+    isPrivate = false,
+    isCode = false,
+    cacheFolder,
+  }: PutTreeOptions & { readonly folder: string; readonly files: readonly TreeFile[] },
   onProgress: (progress: PutProgress) => void,
 ): Promise<UploadedTree> {
   if (files.filter(({ type }) => type !== "directory").length > TREE_FILES_MAX)
@@ -29,13 +32,15 @@ export async function putTree(
     );
   const { address, credentials } = connection;
   const signal = connection.signalWith(undefined);
-  let [bytes, sentBytes] = [0, 0];
-  const onBlock = (more: number, wasSent: boolean): void => {
-    [bytes, sentBytes] = [bytes + more, sentBytes + (wasSent ? more : 0)];
-    onProgress({ bytes, sentBytes });
+  const progress = { bytes: 0, sentBytes: 0, wireBytes: 0 };
+  const onStored = (fileBytes: number, wireBytes: number): void => {
+    progress.bytes += fileBytes;
+    progress.sentBytes += wireBytes > 0 ? fileBytes : 0;
+    progress.wireBytes += wireBytes;
+    onProgress({ ...progress });
   };
-  for await (const { grant, stored, blake3 } of connection.stream<PutTreeOutput__Output>(
-    (api) => api.putTree({ isPrivate }),
+  for await (const { grant, stored, blake3, zstd } of connection.stream<PutTreeOutput__Output>(
+    (api) => api.putTree({ isPrivate, isCode }),
     signal,
   )) {
     if (stored) return { ...stored, tree: true };
@@ -43,7 +48,8 @@ export async function putTree(
     // This client may know the daemon under another address than the mesh does.
     const stream = new TransferStream({ ...grant, address }, { credentials, signal });
     try {
-      await uploadTree(stream, folder, files, onBlock, blake3 ? "blake3" : "sha256");
+      const hash = blake3 ? "blake3" : "sha256";
+      await uploadTree(stream, folder, files, { hash, compresses: isCode && zstd, cacheFolder, onStored });
     } catch (error) {
       signal.throwIfAborted();
       const { name, message } = toFault(error);

@@ -1,29 +1,42 @@
 import { errorMessage } from "../../../runtime/errors.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
+import { isDamage, Transfers } from "../../artifacts/streams/transfers.ts";
+import { runAs } from "../../executor/run-as.ts";
 import type { WantedCode } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
-import type { BlobStore } from "../../artifacts/chunks/blob-store.ts";
-import { unpackCode } from "./unpack-code.ts";
 
-/** Gets the job's uploaded code, and unpacks it for the job's user. */
+interface CodeSources extends OtherNodes {
+  readonly transfers: Transfers;
+  /** As in `CheckOut`. */
+  readonly drafts: string;
+}
+
+/** Gives the job's user a copy of its uploaded code. Does nothing if the folder is there already. */
 export async function bringCode(
-  contents: BlobStore,
+  { transfers, drafts, ...others }: CodeSources,
   { code, gang, folder, user, onBytes }: WantedCode,
   signal: AbortSignal,
 ): Promise<Readiness> {
-  let chunks: AsyncIterable<Buffer>;
+  const as = runAs(user);
+  if (as.kind === "refused") return as;
+  const owner = as.kind === "user" ? as.user : null;
+  const checkOut = async (from: readonly string[]): Promise<Readiness> => {
+    try {
+      await transfers.checkOut({ id: code.id, from, gang, folder, drafts, owner }, { signal, onBytes });
+      return READY;
+    } catch (error) {
+      if (isDamage(error) || error instanceof Interrupted) throw error;
+      return { kind: "refused", reason: `the job's code cannot be unpacked: ${errorMessage(error)}` };
+    }
+  };
   try {
-    chunks = await contents.bringUpload(code, gang, signal, onBytes);
+    return await fetchFromAnyNode(others, code, signal, checkOut);
   } catch (error) {
     return {
       kind: "refused",
       reason: `the job's code cannot be fetched: ${errorMessage(error)}`,
       outage: "code",
     };
-  }
-  try {
-    await unpackCode(chunks, folder, user, signal);
-    return READY;
-  } catch (error) {
-    return { kind: "refused", reason: `the job's code cannot be unpacked: ${errorMessage(error)}` };
   }
 }

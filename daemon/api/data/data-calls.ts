@@ -75,6 +75,7 @@ export async function listDataSets(
   const visibility = Visibility.forUser(view, user);
   return {
     takesTrees: supports(view, "trees"),
+    takesCodeTrees: supports(view, "codeTrees"),
     dataSets: [...readersOfData(view)]
       .filter(([{ workspace }]) => isSeen(workspace))
       .map(([set, jobs]) => [located(view, set), jobs] as const)

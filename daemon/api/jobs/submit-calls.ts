@@ -246,6 +246,7 @@ export function codeOf(
       "invalid code field: upload the files with PutContent, and pass its result unchanged",
     );
   needSupport(context, "uploads", "upload a folder with a job");
+  if (parsed.data.tree) needSupport(context, "codeTrees", "run code from PutTree");
   return { code: parsed.data };
 }
 

@@ -6,10 +6,11 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer, type Server } from "node:tls";
+import { deflateRawSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { digestBlock } from "../../../transfer/digest.ts";
 import { resuming } from "../../../transfer/faults.ts";
-import { BLOCK_BYTES, decodeManifest, ManifestWriter } from "../../../transfer/manifest.ts";
+import { BLOCK_BYTES, decodeManifest } from "../../../transfer/manifest.ts";
 import { TransferStream, WINDOW_BYTES, type StreamOptions } from "../../../transfer/stream.ts";
 import { Throttle } from "../../../transfer/throttle.ts";
 import { uploadTree } from "../../../transfer/upload-tree.ts";
@@ -84,13 +85,10 @@ async function upload(owner?: string): Promise<{ readonly id: string; readonly s
   const taker = new Upload(join(root, "a"), "upload");
   const files = fs.readdirSync(join(root, "from")).map((path) => ({ type: "file" as const, path }));
   let sent = 0;
-  await uploadTree(
-    dial(offer(taker.service)),
-    join(root, "from"),
-    files,
-    (bytes, wasSent) => (sent += wasSent ? bytes : 0),
-  );
-  const { id } = await taker.complete(owner);
+  await uploadTree(dial(offer(taker.service)), join(root, "from"), files, {
+    onStored: (bytes, wireBytes) => (sent += wireBytes > 0 ? bytes : 0),
+  });
+  const { id } = await taker.complete({ owner });
   await fetchTree(stored("a", id), { id }, [], ignore);
   return { id, sent };
 }
@@ -172,7 +170,7 @@ describe("an upload", () => {
   it.each(["../a", "/a", "a//b", String.raw`\u012e\u012e/a`])("cannot have the path %s", (path) => {
     const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => string };
     expect(() => [
-      ...decodeManifest(new ManifestWriter((block) => block).end([{ path: rawJSON(`"${path}"`) }])),
+      ...decodeManifest([deflateRawSync(`${JSON.stringify({ path: rawJSON(`"${path}"`) })}\n`)]),
     ]).toThrow("not a path inside");
   });
 });

@@ -12,12 +12,13 @@ import { TreeFiles } from "../trees/tree-files.ts";
 import { beginUnpack, type Unpack } from "../trees/unpack-tree.ts";
 import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
 import type { Lane } from "./block-sources.ts";
+import { checkOutTree, type CheckOut } from "./check-out-tree.ts";
 import { copyResults, type Copy } from "./copy-results.ts";
 import { fetchTree, followSnapshot, type Fetch } from "./fetch-tree.ts";
 import { fillFiles, type Fill } from "./fill-files.ts";
 import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
 import { serveResults, type Results } from "./serve-results.ts";
-import { serveBlocks, Upload } from "./tree-services.ts";
+import { serveBlocks, Upload, type UploadedRoot } from "./tree-services.ts";
 
 const PIECE_BYTES = 262_144;
 
@@ -72,12 +73,12 @@ export const calls = {
 
   offerUpload: async (
     input: TreeName &
-      GrantedTransfer & { readonly owner: string | undefined; readonly receipts?: string | undefined },
+      GrantedTransfer & { readonly root: UploadedRoot; readonly receipts?: string | undefined },
     context: CallContext,
   ) => {
     const upload = new Upload(input.store, input.name, new Receipts(input.receipts));
     await grants.offer(input, upload.service, context);
-    return upload.complete(input.owner);
+    return upload.complete(input.root);
   },
 
   accept,
@@ -110,6 +111,11 @@ export const calls = {
         context.signal.throwIfAborted();
         context.onBytes(bytes);
       }),
+    ),
+
+  checkOut: (input: Pull & CheckOut, context: CallContext) =>
+    pull(input, context, (streams) =>
+      checkOutTree(new StoredTree(input.store, input.name).create(), input, streams, context),
     ),
 
   copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {

@@ -25,6 +25,7 @@ import type { Unpack } from "../trees/unpack-tree.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
 import { WorkerProcess } from "../../workers/worker-process.ts";
 import { takeBackIfReadable } from "../unreadable.ts";
+import type { CheckOut } from "./check-out-tree.ts";
 import type { Copy } from "./copy-results.ts";
 import { chooseUpstream } from "./fan-out.ts";
 import type { Fetch } from "./fetch-tree.ts";
@@ -33,6 +34,7 @@ import { findSources } from "./find-sources.ts";
 import { Lanes } from "./lanes.ts";
 import type { Results } from "./serve-results.ts";
 import type { calls, Network, Pull } from "./transfer-worker.ts";
+import type { UploadedRoot } from "./tree-services.ts";
 
 const GRANT_MS_MAX = 15_000;
 const LABEL_FILE = "label.json";
@@ -62,6 +64,8 @@ export interface WantedTree extends Pick<Fetch, "id" | "manifestOnly"> {
   readonly name?: string;
   /** Its name on those nodes, if that is another. */
   readonly nameThere?: string;
+  /** This node probably has all of it, although it is no holder. */
+  readonly isCached?: boolean;
 }
 
 type Progress = Pick<CallContext, "signal"> & Partial<CallContext>;
@@ -114,7 +118,7 @@ export class Transfers {
   async receive(
     sender: {
       readonly publicKey: Uint8Array;
-      readonly owner: string | undefined;
+      readonly root: UploadedRoot;
       readonly receipts?: string | undefined;
     },
     onGrant: (grant: Grant) => void,
@@ -169,6 +173,14 @@ export class Transfers {
     );
   }
 
+  /** The same into this node's store, and into a new folder that a job may change. */
+  async checkOut(wanted: Pick<WantedTree, "from" | "gang"> & CheckOut, progress: Progress): Promise<void> {
+    const isCached = await this.hasRoot(wanted.id);
+    await this.#pull({ ...wanted, isCached }, progress, (worker, pull, context) =>
+      worker.call("checkOut", { ...wanted, ...pull }, context),
+    );
+  }
+
   async #pull(
     {
       id,
@@ -178,6 +190,7 @@ export class Transfers {
       name = id,
       nameThere = name,
       part = 0,
+      isCached = false,
     }: WantedTree & Pick<Fill, "part">,
     progress: Progress,
     call: (worker: WorkerProcess<typeof calls>, pull: Pull, context: Progress) => Promise<void>,
@@ -202,7 +215,7 @@ export class Transfers {
       return resume({ ...progress, signal }, async (context) => {
         // A holder needs the others only for a damaged block.
         if (
-          from.includes(self) &&
+          (isCached || from.includes(self)) &&
           (await pullFrom([], context).then(
             () => true,
             (error: unknown) => (isDamage(error) ? false : Promise.reject(error)),
@@ -284,10 +297,10 @@ export class Transfers {
     return uses;
   }
 
-  /** As in `Cache`. An interrupted upload waits for its sender, and the folder of an environment for the other folders. */
+  /** As in `Cache`. An interrupted upload waits for its sender, and code or an environment for its job. */
   async graceMs(name: string): Promise<number> {
     const root = await ifExists(readFile(join(this.store, "trees", name, name), "utf8"));
-    return name.startsWith(UPLOAD_PREFIX) || root?.includes('"owner":')
+    return name.startsWith(UPLOAD_PREFIX) || /"(?:owner|isCode)":/.test(root ?? "")
       ? UPLOAD_GRACE_MS
       : UNCOMMITTED_MS_MAX;
   }

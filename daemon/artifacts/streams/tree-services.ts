@@ -1,8 +1,9 @@
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { decompressBlock } from "../../../transfer/compression.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
-import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
+import { TREE_FILES_MAX, type Root } from "../../../transfer/manifest.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { STALL_MS_MAX } from "../../../transfer/stream.ts";
 import { Receipts } from "../receipts.ts";
@@ -37,6 +38,8 @@ export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Servic
   };
 }
 
+export type UploadedRoot = Pick<Root, "owner" | "isCode">;
+
 /** Takes a tree from a client. */
 export class Upload {
   readonly #store: string;
@@ -65,18 +68,19 @@ export class Upload {
         tree.adopt(digest)
         ? Buffer.of(1)
         : NO_DATA;
-    if (!hasDigest(data, digest))
+    const block = request.isCompressed === true ? decompressBlock(data) : data;
+    if (!hasDigest(block, digest))
       throw new Interrupted(`block ${digest.slice(0, 12)} arrived with a wrong hash`);
-    if (!tree.adopt(digest)) await tree.receive(data, digest);
+    if (!tree.adopt(digest)) await tree.receive(block, digest);
     this.#receipts.add(digest);
     return NO_DATA;
   };
 
   /** Checks that the tree is whole, and writes its root. `bytes` is the size of its files. */
-  async complete(owner: string | undefined): Promise<{ readonly id: string; readonly bytes: number }> {
+  async complete(root: UploadedRoot): Promise<{ readonly id: string; readonly bytes: number }> {
     if (this.#manifest === null) throw new Interrupted("the upload was interrupted");
     const tree = this.#tree.create();
-    const id = tree.writeRoot({ manifest: this.#manifest, owner });
+    const id = tree.writeRoot({ manifest: this.#manifest, ...root });
     const blocks = new Set<string>();
     let [bytes, files, folders] = [0, 0, 0];
     for (const entry of tree.entries(id)) {

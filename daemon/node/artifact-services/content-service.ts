@@ -40,13 +40,13 @@ export function contentCalls(
         const owner = call.request.isPrivate ? peerIdentity(call)?.name : undefined;
         const sender = {
           publicKey: peerKey(call),
-          owner,
+          root: { owner, isCode: call.request.isCode || undefined },
           receipts: receiptsFolder(receiptsRoot, authenticate(call).workspace),
         };
         const blake3 = await takesBlake3(mesh);
         const { id, bytes } = await transfers.receive(
           sender,
-          (grant) => call.write({ grant, blake3 }),
+          (grant) => call.write({ grant, blake3, zstd: true }),
           abortedBy(call),
         );
         const nodes = await makeSecondCopy(mesh, id, "peer.keepTree", { id, bytes, from: [mesh.self] });

@@ -16,6 +16,7 @@ import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.t
 import { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "../../artifacts/streams/transfers.ts";
 import { ItemBatches } from "../../agent/staging/item-batches.ts";
+import { bringTar } from "../../agent/staging/legacy/bring-tar.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
 
 const CALL_MS_MAX = 15_000;
@@ -70,6 +71,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
         .then(({ ended, removed }) => [...ended, ...removed]),
     signal: ending,
   });
+  const sources = { ...options, transfers, drafts: folders.dataSets };
   return {
     folders: served,
     blobStore,
@@ -82,9 +84,9 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     logShipper: new LogShipper({ ...options, copies: logCopies, folders: watchLogFolders(folders.jobs) }),
     receiptsRoot: join(folders.scratch, "receipts"),
     storage: {
-      bringCode: (wanted, signal) => bringCode(blobStore, wanted, signal),
-      bringInput: (wanted, signal) =>
-        bringInput({ ...options, transfers, drafts: folders.dataSets }, wanted, signal),
+      bringCode: (wanted, signal) =>
+        wanted.code.tree ? bringCode(sources, wanted, signal) : bringTar(blobStore, wanted, signal),
+      bringInput: (wanted, signal) => bringInput(sources, wanted, signal),
       bringBatch: (wanted, signal) => batches.bring(wanted, signal),
       keepResults: async (made) => {
         const coverageJson = await coverage.forCopy(

@@ -163,7 +163,7 @@ const stored = z.object({
   bytes: count,
   nodes: z.array(name).min(1).max(LIST_ENTRIES_MAX),
 });
-const code: z.ZodType<Code> = stored;
+const code: z.ZodType<Code> = stored.extend({ tree: z.literal(true).exactOptional() });
 
 const account: z.ZodType<Account> = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("mesh"), name, uid: z.int() }),
@@ -173,7 +173,7 @@ const account: z.ZodType<Account> = z.discriminatedUnion("kind", [
 const jobData: z.ZodType<JobData> = z.object({
   name,
   path: text.exactOptional(),
-  content: stored.extend({ tree: z.literal(true).exactOptional() }).exactOptional(),
+  content: code.exactOptional(),
   isPrivate: z.literal(true).exactOptional(),
 });
 
@@ -188,7 +188,7 @@ export const uploadedEnvironment = z.object({
     .array(
       z.object({
         path: text.regex(/^(?:\/(?!\.\.?(?:\/|$))[^/\p{Cc}]+)+$/u, "give a normalized absolute path"),
-        content: code,
+        content: stored,
       }),
     )
     .min(1)

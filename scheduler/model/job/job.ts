@@ -177,14 +177,14 @@ export type Outcome =
     }
   | { readonly kind: "cancel"; readonly reason: string };
 
-/** A folder as the nodes keep it, in chunks. */
+/** A folder as the nodes keep it. */
 export interface Code {
   /** SHA-256 of the digests of its chunks. */
   readonly id: string;
   readonly bytes: number;
   /** The names of the nodes that keep it for the job. */
   readonly nodes: readonly string[];
-  /** It is a tree of blocks, and `id` is the digest of its root. Only from format 3 on, and never for code. */
+  /** It is a tree of blocks, and `id` is the digest of its root. Format 3, and for code format 6. */
   readonly tree?: true;
 }
 

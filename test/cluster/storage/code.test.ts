@@ -78,9 +78,9 @@ describe.skipIf(!isRoot)(
       rmSync(join(project, "results"), { recursive: true, force: true });
       const again = await gpumesh("run", "--", SYSTEM_PYTHON, "train.py");
       expect(again.stderr).toContain("nothing has changed since it was last sent");
-      writeFileSync(join(project, "more.py"), "");
+      writeFileSync(join(project, "more.py"), "pass");
       const changed = await gpumesh("run", "--", SYSTEM_PYTHON, "train.py");
-      expect(changed.stderr).toMatch(/\(4 files, 2\.0 MB\): sent [\d.]+ [kM]B/);
+      expect(changed.stderr).toMatch(/\(4 files, 2\.0 MB\): sent \d+ bytes/);
       expect(changed.stdout).toContain("'more.py'");
 
       const file = join(home, "job.yaml");

@@ -31,7 +31,7 @@ export async function sendCode(
 ): Promise<StoredContent> {
   requireOwnProcess(cli);
   const { filesOfFolder } = await import("./files-of-folder.ts");
-  const { storeFolder } = await import("./store-folder.ts");
+  const { storeFolder, storeTree } = await import("./store-folder.ts");
   const listing = filesOfFolder(folder, {
     followLinks,
     named,
@@ -41,7 +41,9 @@ export async function sendCode(
   });
   const { files, bytes } = listing;
   if (bytes > BYTES_MAX) throw tooLarge(folder, files);
-  const { content, amount, sent } = await storeFolder(cli, mesh, folder, listing);
+  const { content, amount, sent } = (await mesh.takesCodeTrees())
+    ? await storeTree(cli, mesh, folder, listing, { isCode: true })
+    : await storeFolder(cli, mesh, folder, listing);
   note(
     cli,
     `the job runs on a copy of ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,

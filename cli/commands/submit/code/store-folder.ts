@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import type { PutProgress } from "../../../client/calls/content-calls.ts";
 import type { Mesh, StoredContent } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
@@ -39,8 +40,10 @@ export async function storeTree(
   mesh: Pick<Mesh, "putTree" | "nodes">,
   folder: string,
   listing: Listing,
-  { isPrivate = false } = {},
+  { isPrivate = false, isCode = false } = {},
 ): Promise<StoredFolder> {
+  const home = cli.environment["HOME"];
+  const cacheFolder = home ? join(home, ".cache/gpumesh/uploads") : undefined;
   try {
     return await upload(
       cli,
@@ -48,7 +51,7 @@ export async function storeTree(
       folder,
       listing,
       (bytes) => bytes,
-      (onProgress) => mesh.putTree(folder, listing.files, { isPrivate, onProgress }),
+      (onProgress) => mesh.putTree(folder, listing.files, { isPrivate, isCode, cacheFolder, onProgress }),
     );
   } catch (error) {
     if (!(error instanceof Error && error.name === "UnreadableFile")) throw error;
@@ -67,7 +70,7 @@ async function upload(
 ): Promise<StoredFolder> {
   for (const warning of warnings) note(cli, `warning: ${warning}`);
   const progress = new Progress(cli, `uploading ${folder}`, bytes);
-  let before = { bytes: 0, sentBytes: 0 };
+  let before: PutProgress = { bytes: 0, sentBytes: 0 };
   const content = await put((now) => {
     const step = toFileBytes(now.bytes) - toFileBytes(before.bytes);
     if (now.sentBytes > before.sentBytes) progress.add(step);
@@ -84,6 +87,9 @@ async function upload(
     content,
     fileCount,
     amount: `${fileCount} ${fileCount === 1 ? "file" : "files"}, ${formatBytes(bytes)}`,
-    sent: before.sentBytes === 0 ? null : `sent ${formatBytes(toFileBytes(before.sentBytes))}`,
+    sent:
+      (before.wireBytes ?? before.sentBytes) === 0
+        ? null
+        : `sent ${formatBytes(toFileBytes(before.sentBytes))}`,
   };
 }

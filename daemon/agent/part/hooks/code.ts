@@ -7,7 +7,8 @@ import { runScript } from "./run-script.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 
-const MAKE_EMPTY = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
+/** Files that are newer than the mark $2 are results. */
+const MARK = `mkdir -p "$1" && { [ -e "$2" ] || : >"$2"; }`;
 
 /** Brings the job's uploaded code, or makes an empty folder for a job that needs one of its own. */
 export function codeOf(
@@ -23,12 +24,13 @@ export function codeOf(
       const { code } = spec;
       const folder = join(handle.dir, CODE_FOLDER_NAME);
       if (!hasCodeFolder(spec) || isCodeLinked(entry, handle.dir)) return READY;
-      if (code === undefined)
-        return readyUnless(await runScript(MAKE_EMPTY, [folder, unpackedMark(folder)], setup.user));
+      const mark = async () => readyUnless(await runScript(MARK, [folder, unpackedMark(folder)], setup.user));
+      if (code === undefined) return mark();
       const gang = attempt.parts.map(({ node }) => node);
       bytes = 0;
       try {
-        return await storage.bringCode({ code, gang, folder, user: setup.user, onBytes }, signal);
+        const brought = await storage.bringCode({ code, gang, folder, user: setup.user, onBytes }, signal);
+        return brought.kind === "refused" ? brought : await mark();
       } finally {
         bytes = null;
       }

@@ -12,6 +12,11 @@ export interface Content {
    * The nodes that keep it until no job needs it.
    */
   'nodes'?: (string)[];
+  /**
+   * Set by a caller who names the result of PutTree as a job's code.
+   */
+  'tree'?: (boolean);
+  '_tree'?: "tree";
 }
 
 export interface Content__Output {
@@ -24,4 +29,9 @@ export interface Content__Output {
    * The nodes that keep it until no job needs it.
    */
   'nodes': (string)[];
+  /**
+   * Set by a caller who names the result of PutTree as a job's code.
+   */
+  'tree'?: (boolean);
+  '_tree'?: "tree";
 }

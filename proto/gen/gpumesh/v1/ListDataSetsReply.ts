@@ -11,6 +11,10 @@ export interface ListDataSetsReply {
    * All nodes can read a data set from PutTree.
    */
   'takesTrees'?: (boolean);
+  /**
+   * The same for a job's code.
+   */
+  'takesCodeTrees'?: (boolean);
 }
 
 export interface ListDataSetsReply__Output {
@@ -22,4 +26,8 @@ export interface ListDataSetsReply__Output {
    * All nodes can read a data set from PutTree.
    */
   'takesTrees': (boolean);
+  /**
+   * The same for a job's code.
+   */
+  'takesCodeTrees': (boolean);
 }

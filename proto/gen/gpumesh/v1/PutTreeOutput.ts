@@ -13,6 +13,10 @@ export interface PutTreeOutput {
    * With the grant: all nodes understand blocks that are named by BLAKE3.
    */
   'blake3'?: (boolean);
+  /**
+   * With the grant: this node takes blocks that are compressed with Zstandard.
+   */
+  'zstd'?: (boolean);
   'output'?: "grant"|"stored";
 }
 
@@ -26,5 +30,9 @@ export interface PutTreeOutput__Output {
    * With the grant: all nodes understand blocks that are named by BLAKE3.
    */
   'blake3': (boolean);
+  /**
+   * With the grant: this node takes blocks that are compressed with Zstandard.
+   */
+  'zstd': (boolean);
   'output'?: "grant"|"stored";
 }

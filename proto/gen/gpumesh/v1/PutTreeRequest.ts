@@ -6,6 +6,10 @@ export interface PutTreeRequest {
    * Only jobs of the caller may use it.
    */
   'isPrivate'?: (boolean);
+  /**
+   * It waits a day for its job, and nodes cache it as long for the next edit.
+   */
+  'isCode'?: (boolean);
 }
 
 export interface PutTreeRequest__Output {
@@ -13,4 +17,8 @@ export interface PutTreeRequest__Output {
    * Only jobs of the caller may use it.
    */
   'isPrivate': (boolean);
+  /**
+   * It waits a day for its job, and nodes cache it as long for the next edit.
+   */
+  'isCode': (boolean);
 }

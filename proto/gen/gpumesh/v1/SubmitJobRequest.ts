@@ -24,7 +24,7 @@ export interface SubmitJobRequest {
    */
   'secrets'?: ({[key: string]: string});
   /**
-   * The folder in which the job's commands start, as PutContent has stored it. Each node gets its own copy.
+   * The folder in which the job's commands start, as PutTree or PutContent has stored it. Each node gets its own copy.
    */
   'code'?: (_gpumesh_v1_Content | null);
   /**
@@ -67,7 +67,7 @@ export interface SubmitJobRequest__Output {
    */
   'secrets': ({[key: string]: string});
   /**
-   * The folder in which the job's commands start, as PutContent has stored it. Each node gets its own copy.
+   * The folder in which the job's commands start, as PutTree or PutContent has stored it. Each node gets its own copy.
    */
   'code': (_gpumesh_v1_Content__Output | null);
   /**

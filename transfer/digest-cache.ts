@@ -1,0 +1,75 @@
+import { createHash, hash } from "node:crypto";
+import * as fs from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { readDisposable, writeDisposable } from "../runtime/node-files.ts";
+import type { HashName } from "./digest.ts";
+
+const UNUSED_MS_MAX = 30 * 24 * 3_600_000;
+/** A file may change again without a new time stamp for so long: on FAT, and where stamps have fractions of seconds. */
+const TICK_MS = { coarse: 2_000, fine: 50 };
+
+/** What shows that a file is unchanged. */
+export interface FileStatus extends Pick<fs.Stats, "size" | "ino" | "mode" | "mtimeMs" | "ctimeMs"> {
+  readonly name: string;
+}
+
+type Digests = readonly string[];
+
+/**
+ * The digests of a folder's last upload, by the status of the files that have their bytes. As git's index does, it distrusts
+ * files that are as young as itself (Documentation/technical/racy-git). Its loss costs only time, so its errors stop nothing.
+ */
+export class DigestCache {
+  readonly #path: string | undefined;
+  readonly #openedAtMs = Date.now();
+  readonly #last: ReadonlyMap<string, Digests> | undefined;
+  readonly #next = new Map<string, Digests>();
+
+  /** @param cacheFolder undefined for a cache that keeps nothing */
+  constructor(cacheFolder: string | undefined, folder: string, hashName: HashName) {
+    if (cacheFolder === undefined) return;
+    this.#path = join(cacheFolder, `${hash("sha256", resolve(folder))}.${hashName}`);
+    try {
+      this.#last = readDisposable(this.#path, (text) => new Map<string, Digests>(JSON.parse(text)));
+    } catch {
+      // All files are read.
+    }
+  }
+
+  find(files: readonly FileStatus[]): Digests | undefined {
+    if (this.#last === undefined) return undefined;
+    const key = keyOf(files);
+    const digests = this.#last.get(key);
+    if (digests !== undefined) this.#next.set(key, digests);
+    return digests;
+  }
+
+  add(files: readonly FileStatus[], digests: Digests): void {
+    const isSettled = ({ ctimeMs }: FileStatus): boolean =>
+      ctimeMs + (ctimeMs % 1_000 === 0 ? TICK_MS.coarse : TICK_MS.fine) < this.#openedAtMs;
+    if (this.#path !== undefined && files.every(isSettled)) this.#next.set(keyOf(files), digests);
+  }
+
+  /** Keeps what was found or added, and deletes the caches of folders that are no longer uploaded. */
+  save(): void {
+    if (this.#path === undefined) return;
+    const folder = dirname(this.#path);
+    try {
+      fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+      writeDisposable(this.#path, JSON.stringify([...this.#next]));
+      const caches = fs.readdirSync(folder).filter((name) => /^[0-9a-f]{64}\.(?:sha256|blake3)/.test(name));
+      for (const path of caches.map((name) => join(folder, name)))
+        if (fs.statSync(path).mtimeMs < this.#openedAtMs - UNUSED_MS_MAX) fs.rmSync(path);
+    } catch {
+      // The home folder may be full or read-only.
+    }
+  }
+}
+
+function keyOf(files: readonly FileStatus[]): string {
+  const numbers = Float64Array.from(
+    files.flatMap(({ size, ino, mtimeMs, ctimeMs }) => [size, ino, mtimeMs, ctimeMs]),
+  );
+  const names = files.map(({ name }) => name).join("\0");
+  return createHash("sha256").update(numbers).update(names).digest("base64");
+}
