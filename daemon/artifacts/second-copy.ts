@@ -6,19 +6,21 @@ import { callPeer, type MemberCalls } from "../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import { preferred } from "../mesh/members/preferred.ts";
+import type { Peers } from "../mesh/peers.ts";
 
 const ASK_MS_MAX = 3_000;
 const NODES_TRIED_MAX = 8;
 
+/** What a node's stores need to reach those of other nodes. */
+export interface StorageMesh extends MeshAccess {
+  readonly directory: Directory;
+  readonly peers: Peers;
+  readonly log: Logger;
+}
+
 /** Has a second node fetch an upload, if one can. Returns its holders. The leader adds a missing copy later. */
 export async function makeSecondCopy<Name extends keyof MemberCalls>(
-  {
-    self,
-    directory,
-    peers,
-    leaderName,
-    log,
-  }: MeshAccess & { readonly directory: Directory; readonly log: Logger },
+  { self, directory, peers, leaderName, log }: StorageMesh,
   id: string,
   name: Name,
   request: RequestOf<MemberCalls[Name]>,

@@ -8,7 +8,7 @@ import { jobOfKey } from "../agent/ledger.ts";
 import { cleanSetups } from "../agent/part/code-setup/clean-setups.ts";
 import { Audit, type AuditOptions } from "../artifacts/audit.ts";
 import { CACHE_MS } from "../artifacts/cache.ts";
-import { DIGEST_BYTES } from "../artifacts/chunks/content-store.ts";
+import { DIGEST_BYTES } from "../artifacts/legacy/content-store.ts";
 import { collectReceipts } from "../artifacts/receipts.ts";
 import { Collector } from "../disk-space/collector.ts";
 import { GateClient } from "../disk-space/gate-client.ts";
@@ -30,8 +30,8 @@ export function maintainStorage(
   session: () => number | null,
   ending: AbortSignal,
 ): void {
-  const { mesh, blobStore, transfers, logCopies, logShipper } = stores;
-  const { chunks, results } = blobStore;
+  const { mesh, blobStore, results, transfers, logCopies, logShipper } = stores;
+  const { chunks } = blobStore;
   logShipper.shipUntil(ending);
 
   const checks: AuditOptions["checks"] = {
@@ -57,8 +57,8 @@ export function openCollector(
   { folder, agent }: Maintained,
   policy: RetentionPolicy,
 ): { readonly collector: Collector; readonly retention: Retention } {
-  const { mesh, blobStore, transfers, checkpoints, dataSets, logCopies, receiptsRoot } = stores;
-  const { chunks, results } = blobStore;
+  const { mesh, blobStore, results, transfers, checkpoints, dataSets, logCopies, receiptsRoot } = stores;
+  const { chunks } = blobStore;
   const common = { gate: new GateClient(mesh), scratch: folder.scratch, log: mesh.log };
   const retention = new Retention({ ...common, folder: folder.path, self: mesh.self, agent, rules: policy });
   const isStored = async (digest: string): Promise<boolean> =>

@@ -7,17 +7,16 @@ import { readHeldLog } from "../agent/output/held-log.ts";
 import { LogIsGone } from "../api/jobs/read-log.ts";
 import type { LogCopies } from "../artifacts/logs/log-copies.ts";
 import type { LogShipper } from "../artifacts/logs/log-shipper.ts";
-import type { PartOfJob } from "../artifacts/results/kept-results.ts";
+import type { KeptResults, PartOfJob } from "../artifacts/results/kept-results.ts";
 import { CallError } from "../mesh/call-error.ts";
 import { FileSystemHangs } from "../guarded-fs/file-child.ts";
-import type { BlobStore } from "../artifacts/chunks/blob-store.ts";
 import { fileSize, type CommandLog } from "../artifacts/logs/output-file.ts";
 import { hasRebootMark } from "../artifacts/results/reboot-mark.ts";
 import { restoreLogs } from "../agent/output/restore-logs.ts";
 
 interface LogSources {
   readonly agent: Agent;
-  readonly blobStore: BlobStore;
+  readonly results: KeptResults;
   readonly logCopies: LogCopies;
   readonly logShipper: LogShipper;
   readonly retention: { isGone(part: string, path: string): boolean };
@@ -72,7 +71,7 @@ export async function* heldLog(
 
 /** A log may be here twice: among the kept results, and as it was shipped while it grew. Returns the longer one. */
 async function findCopy(
-  { blobStore: { results }, logCopies }: LogSources,
+  { results, logCopies }: LogSources,
   part: PartOfJob,
   command: string,
   fileName: string,

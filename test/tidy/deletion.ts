@@ -11,7 +11,7 @@ const EXEMPT = new Set(
   [
     "agent/staging/bring-input",
     "agent/staging/data-sets",
-    "artifacts/chunks/content-store",
+    "artifacts/legacy/content-store",
     "artifacts/publish-folder",
     "artifacts/receipts",
     "artifacts/remove-folder",
@@ -29,7 +29,7 @@ const EXEMPT = new Set(
     // It repeats a running program's own deletions on the other nodes of its gang.
     "checkpoints/checkpoint-directory",
     // Attempts from before format 3 replace their checkpoints themselves.
-    "artifacts/chunks/blob-store",
+    "artifacts/legacy/blob-store",
   ].map((name) => `daemon/${name}.ts`),
 );
 

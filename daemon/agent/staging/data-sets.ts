@@ -10,7 +10,7 @@ import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import type { WantedData } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import { runAs } from "../../executor/run-as.ts";
-import type { BlobStore } from "../../artifacts/chunks/blob-store.ts";
+import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";

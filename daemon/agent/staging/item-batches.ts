@@ -9,7 +9,7 @@ import { READY, type Readiness } from "../part/hooks/hook.ts";
 import type { WantedBatch } from "../part/job-storage.ts";
 import { toShellList } from "../part/map/item-list.ts";
 import { runAs } from "../../executor/run-as.ts";
-import type { BlobStore } from "../../artifacts/chunks/blob-store.ts";
+import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
 import { untar } from "../../artifacts/untar.ts";
 
 const INDEXES_MAX = 32;

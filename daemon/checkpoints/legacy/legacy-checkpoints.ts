@@ -12,7 +12,7 @@ import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";
 import { runAs } from "../../executor/run-as.ts";
 import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import type { BlobStore } from "../../artifacts/chunks/blob-store.ts";
+import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
 import {
   NO_CHOICE,
   CheckpointBoard,

@@ -15,8 +15,8 @@ import { userOfJob } from "../../executor/run-as.ts";
 import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { WrongContent } from "../../artifacts/chunks/blob-store.ts";
-import { digestsIn } from "../../artifacts/chunks/content-store.ts";
+import { WrongContent } from "../../artifacts/legacy/blob-store.ts";
+import { digestsIn } from "../../artifacts/legacy/content-store.ts";
 import type { NodeStorage } from "./open-storage.ts";
 import { resultCalls, type ResultCall } from "./result-calls.ts";
 import { mayEnter } from "../../executor/may-enter.ts";
@@ -84,7 +84,7 @@ export function contentCalls(
 
 /** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
 export function contentPeerCalls(
-  { blobStore, transfers, steps, receiptsRoot, logCopies, logShipper }: NodeStorage,
+  { blobStore, results, transfers, steps, receiptsRoot, logCopies, logShipper }: NodeStorage,
   runAs: string | undefined,
 ): Pick<
   PeerHandlers,
@@ -98,7 +98,7 @@ export function contentPeerCalls(
   | ResultCall
 > {
   return {
-    ...resultCalls(blobStore.results),
+    ...resultCalls(results),
     ReadContent: (call) => {
       answer(call, async () => {
         const { id, digests } = call.request;

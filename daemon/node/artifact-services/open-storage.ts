@@ -3,10 +3,12 @@ import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
 import { bringCode } from "../../agent/staging/bring-code.ts";
-import { BlobStore, type BlobStoreOptions } from "../../artifacts/chunks/blob-store.ts";
+import { BlobStore } from "../../artifacts/legacy/blob-store.ts";
 import { bringInput } from "../../agent/staging/bring-input.ts";
 import { LogCopies } from "../../artifacts/logs/log-copies.ts";
 import { LogShipper } from "../../artifacts/logs/log-shipper.ts";
+import type { StorageMesh } from "../../artifacts/second-copy.ts";
+import { KeptResults } from "../../artifacts/results/kept-results.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
 import { DataSets } from "../../agent/staging/data-sets.ts";
 import { LeaderClient } from "../../mesh/leader-client.ts";
@@ -23,7 +25,7 @@ const CALL_MS_MAX = 15_000;
 
 interface StorageOptions
   extends
-    Omit<BlobStoreOptions, "folder">,
+    StorageMesh,
     Pick<TransfersOptions, "credentials" | "transferLimit" | "transferLanes">,
     Pick<FolderServerOptions, "runAs" | "deadlineMs"> {
   readonly folders: Pick<DataFolder, "path" | "scratch" | "jobs" | "contents" | "dataSets">;
@@ -36,8 +38,9 @@ interface StorageOptions
 }
 
 export interface NodeStorage {
-  readonly mesh: Omit<BlobStoreOptions, "folder">;
+  readonly mesh: StorageMesh;
   readonly blobStore: BlobStore;
+  readonly results: KeptResults;
   readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
@@ -52,6 +55,7 @@ export interface NodeStorage {
 /** Opens this node's storage for jobs. `maintainStorage` starts its loops. */
 export function openStorage({ folders, cgroupBaseName, ending, ...options }: StorageOptions): NodeStorage {
   const blobStore = new BlobStore({ ...options, folder: folders.contents });
+  const results = new KeptResults(join(folders.contents, "results"));
   const logCopies = new LogCopies(join(folders.scratch, "log-copies"));
   const steps = new LegacyCheckpoints({ blobStore, ...options });
   const transfers = new Transfers({ ...options, store: join(folders.scratch, "block-store") });
@@ -59,7 +63,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
   const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree.split(".", 1)[0] ?? tree);
-  const { coverage } = blobStore.results;
+  const { coverage } = results;
   const checkpoints = new Checkpoints({ ...options, coverage, isUnpacked, transfers, steps, ending });
   const served = new FolderServer({
     ...options,
@@ -75,6 +79,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   return {
     folders: served,
     blobStore,
+    results,
     steps,
     transfers,
     checkpoints,

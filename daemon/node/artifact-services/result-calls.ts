@@ -50,15 +50,15 @@ interface HolderOptions extends MeshAccess {
   readonly checkpoints: Checkpoints;
   readonly transfers: Transfers;
   readonly jobFiles: JobFilesService;
-  readonly blobStore: { readonly results: KeptResults };
+  readonly results: KeptResults;
 }
 
 /** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
 export function holderCalls(options: HolderOptions) {
-  const { self, context, jobFiles, blobStore, checkpoints, transfers, collector } = options;
+  const { self, context, jobFiles, results, checkpoints, transfers, collector } = options;
   const held = async (part: PartOfJob) => {
     const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
-    const written = own ?? (await blobStore.results.written(part));
+    const written = own ?? (await results.written(part));
     if (written === null) throw noCopy();
     return written;
   };
@@ -108,7 +108,7 @@ export function holderCalls(options: HolderOptions) {
         const { request } = call;
         const progress = { signal: abortedBy(call), onBytes: (bytes: number) => void call.write({ bytes }) };
         const from = peerIdentity(call)?.name ?? "";
-        await blobStore.results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
+        await results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
         if (request.isRecorded)
           await reportHoldings(options, {
             found: [resultsKey(request.jobId, request.attempt, request.node)],
@@ -128,7 +128,7 @@ export function holderCalls(options: HolderOptions) {
       const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
       const bytes = await measureResults(made, maxBytes || Infinity);
       const freeBytesMin = maxBytes === 0 ? 0 : bytes + DISK_RESERVE_BYTES;
-      const coverageJson = await blobStore.results.coverage.forCopy(id, folders);
+      const coverageJson = await results.coverage.forCopy(id, folders);
       await sendPart(context.peers.connection(to), node, { ...made, folders, coverageJson }, freeBytesMin);
       return { bytes };
     }),

@@ -1,19 +1,14 @@
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import type { Logger } from "../../../runtime/logger.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import type { Content } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
-import type { Directory } from "../../mesh/members/directory.ts";
-import type { Peers } from "../../mesh/peers.ts";
 import { fetchFromAnyNode } from "../cached-copies.ts";
 import { Receipts } from "../receipts.ts";
-import { makeSecondCopy } from "../second-copy.ts";
+import { makeSecondCopy, type StorageMesh } from "../second-copy.ts";
 import { DIGEST_BYTES, ContentStore, nameOf } from "./content-store.ts";
-import { KeptResults } from "../results/kept-results.ts";
 import { fetchContent, type ContentSources } from "./fetch-content.ts";
 
 /** A node of the same gang asks for a chunk that may still be on its way here. */
@@ -22,14 +17,8 @@ const LOOK_EVERY_MS = 50;
 const ASK_MS_MAX = 15_000;
 const DIGESTS_A_PIECE = 8_192;
 
-export interface BlobStoreOptions {
-  readonly self: string;
+interface BlobStoreOptions extends StorageMesh {
   readonly folder: string;
-  readonly directory: Directory;
-  readonly peers: Peers;
-  /** The name of the leader; null while this daemon knows none. */
-  readonly leaderName: () => string | null;
-  readonly log: Logger;
 }
 
 type StoredContent = Code & { readonly nodes: string[] } & Content;
@@ -37,18 +26,16 @@ type StoredContent = Code & { readonly nodes: string[] } & Content;
 /** An answer that the sender has to correct. */
 export class WrongContent extends Error {}
 
-/** Stores uploaded code, serves it to other nodes, and fetches the code that this node needs. */
+/** Stores what is uploaded in chunks, serves it to other nodes, and fetches the chunks that this node needs. */
 export class BlobStore {
   readonly #options: BlobStoreOptions;
   readonly #store: ContentStore;
-  readonly results: KeptResults;
   /** Those that this node is getting. */
   readonly #coming = new Map<string, number>();
 
   constructor(options: BlobStoreOptions) {
     this.#options = options;
     this.#store = new ContentStore(options.folder);
-    this.results = new KeptResults(join(options.folder, "results"));
   }
 
   /** Answers a sender's messages until its content is stored here and on a second node. */
