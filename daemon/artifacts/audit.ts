@@ -9,7 +9,7 @@ import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 
 const LOOK_EVERY_MS = 1_000;
 const AUDIT_EVERY_MS = 24 * 3_600_000;
-const VERIFY_EVERY_MS = 7 * AUDIT_EVERY_MS;
+export const VERIFY_EVERY_MS = 7 * AUDIT_EVERY_MS;
 const RETRY = { firstMs: 1_000, maxMs: 60_000 };
 /** An election explains so many. */
 const FAILURES_UNLOGGED = 5;
@@ -25,6 +25,8 @@ export type CopyCheck = (
 export interface AuditOptions extends MeshAccess {
   /** By encoding. */
   readonly checks: Readonly<Record<string, CopyCheck>>;
+  /** Comes last, because the mesh does not count on caches. */
+  readonly verifyCaches: (signal: AbortSignal) => Promise<void>;
   readonly labels: () => Promise<readonly string[]>;
   /** Those that have left results here, such as `12.1`. */
   readonly attempts: () => Promise<string[]>;
@@ -93,6 +95,7 @@ export class Audit {
       if (await this.#check(artifact, true, signal)) this.#verifiedAtMs.set(artifact.id, performance.now());
       else await this.#report({ missing: [artifact.id] });
     }
+    await this.#options.verifyCaches(signal);
   }
 
   async #check(

@@ -49,7 +49,15 @@ export function maintainStorage(
       const [job, attempt] = [jobOfKey(name), Number(name.split(".")[1])];
       return job !== null && agent.part(job, attempt)?.entry.noResults !== true;
     });
-  new Audit({ ...mesh, checks, attempts, labels: () => transfers.labels(), session }).repeatUntil(ending);
+  const verifyCaches = (signal: AbortSignal): Promise<void> => stores.dataSets.verify(mesh.log, signal);
+  new Audit({
+    ...mesh,
+    checks,
+    verifyCaches,
+    attempts,
+    labels: () => transfers.labels(),
+    session,
+  }).repeatUntil(ending);
 }
 
 export function openCollector(

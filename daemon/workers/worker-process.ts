@@ -15,6 +15,14 @@ import {
 const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
 const IDLE_MS_MAX = 30_000;
 const MISSED_HEARTBEATS_MAX = 12;
+/** With a million files, V8 would let the heap grow to several times what is alive. */
+const SMALL_HEAP = ["--max-semi-space-size=2", "--heap-growing-percent=10"];
+/** A job waits for the unpack process, which collects less often for that reason. */
+const SHORT_LIVED_HEAP = [
+  "--min-semi-space-size=16",
+  "--max-semi-space-size=16",
+  "--heap-growing-percent=50",
+];
 
 /** Of workers that move files. Ranks have 0, and the daemon less. A transfer waits for its slowest lane, so none may starve on a busy node. */
 export const NICE = 1;
@@ -120,8 +128,7 @@ export class WorkerProcess<Calls extends WorkerCalls> {
       detached,
       cwd: "/",
       env: { ...process.env, NODE_COMPILE_CACHE: getCompileCacheDir() },
-      // With a million files, V8 would let the heap grow to several times what is alive.
-      execArgv: detached ? [] : ["--max-semi-space-size=2", "--heap-growing-percent=10"],
+      execArgv: detached ? [] : this.#kind === "unpack" ? SHORT_LIVED_HEAP : SMALL_HEAP,
       serialization: "advanced",
       stdio: ["ignore", "ignore", detached ? "ignore" : "inherit", "ipc"],
     });

@@ -11,6 +11,7 @@ const EXEMPT = new Set(
   [
     "agent/staging/bring-input",
     "agent/staging/data-sets",
+    "agent/staging/legacy/bring-tar-data",
     "artifacts/legacy/content-store",
     "artifacts/publish-folder",
     "artifacts/receipts",
@@ -21,6 +22,8 @@ const EXEMPT = new Set(
     "artifacts/streams/copy-results",
     "artifacts/streams/transfers",
     "artifacts/trees/block-store",
+    "artifacts/trees/unpack-tree",
+    "artifacts/trees/verify-unpacked",
     "artifacts/trees/write-tree",
     "checkpoints/checkpoints",
     "checkpoints/pinned-files",

@@ -18,6 +18,7 @@ const EXCEPTIONS = {
     "artifacts/legacy/content-store",
     "artifacts/logs/log-copies",
     "artifacts/streams/check-out-tree",
+    "artifacts/trees/earlier-version",
     "artifacts/trees/write-tree",
     "checkpoints/pinned-files",
   ],

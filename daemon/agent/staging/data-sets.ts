@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
-import { chown, mkdir, rename, utimes } from "node:fs/promises";
+import { existsSync, utimesSync } from "node:fs";
+import { mkdir, rename } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
@@ -9,16 +9,15 @@ import { readLastUses } from "../../artifacts/last-uses.ts";
 import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import type { WantedData } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
-import { runAs } from "../../executor/run-as.ts";
 import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
-import { untar } from "../../artifacts/untar.ts";
-import { publishFolder } from "../../artifacts/publish-folder.ts";
-
-/** The files are read-only, so a job cannot change by mistake what others read too. */
-const UNPACK = `umask 022; tar -x --no-same-owner --no-same-permissions -f - && chmod -R a-w,a+rX .`;
+import type { Logger } from "../../../runtime/logger.ts";
+import { VERIFY_EVERY_MS } from "../../artifacts/audit.ts";
+import { DamageMark, type Unpacked } from "../../artifacts/trees/verify-unpacked.ts";
+import { canMount } from "../../executor/processes/own-mounts.ts";
+import { bringTarData } from "./legacy/bring-tar-data.ts";
 
 interface Coming {
   readonly end: Promise<Readiness>;
@@ -36,6 +35,8 @@ export class DataSets implements Cache {
   /** Of the private trees that were checked since the daemon started. */
   readonly #owners = new Map<string, string>();
   readonly #coming = new Map<string, Coming>();
+  /** By folder. */
+  readonly #verifiedAtMs = new Map<string, number>();
 
   constructor(folder: string, contents: BlobStore, transfers: Transfers, others: OtherNodes) {
     this.#folder = folder;
@@ -51,7 +52,17 @@ export class DataSets implements Cache {
   /** Unpacks a data set unless it is here. Several callers share one download. */
   async bring(wanted: WantedData, signal: AbortSignal): Promise<Readiness> {
     const { content, owner, isPrivate = owner !== undefined, onBytes } = wanted;
-    const place = join(this.#folder, isPrivate ? PRIVATE_FOLDER_NAME : "", content.id);
+    const unpacked = this.#locate(content.id, isPrivate);
+    const place = unpacked.folder;
+    try {
+      await mkdir(this.#folder, { recursive: true, mode: 0o711 });
+      await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+    } catch (error) {
+      return {
+        kind: "refused",
+        reason: `${describe(wanted.name, owner)} cannot be unpacked: ${errorMessage(error)}`,
+      };
+    }
     for (;;) {
       const coming = this.#coming.get(content.id);
       if (coming === undefined) break;
@@ -62,19 +73,42 @@ export class DataSets implements Cache {
       signal.throwIfAborted();
     }
     if (existsSync(place)) {
-      const now = new Date();
-      await utimes(place, now, now);
-      if (owner === this.#owners.get(content.id)) return READY;
+      // No other caller may begin a repair between the look at `#coming` and this one's entry there.
+      utimesSync(place, new Date(), new Date());
+      if (owner === this.#owners.get(content.id) && !this.#isDamaged(unpacked)) return READY;
     }
     const listeners = new Set([onBytes]);
     const tell = (bytes: number): void => listeners.forEach((listener) => listener(bytes));
     const shared = { ...wanted, onBytes: tell };
     const end =
       content.tree || owner !== undefined
-        ? this.#bringTree(shared, place, signal)
-        : this.#bringTar(shared, place, signal);
+        ? this.#bringTree(shared, unpacked, signal)
+        : bringTarData(this.#contents, shared, place, signal);
     this.#coming.set(content.id, { end, listeners });
     return end.finally(() => this.#coming.delete(content.id));
+  }
+
+  /** Reads the versions that are new or were not read for a week, the last used first. The next job has damaged files fetched again. */
+  async verify(log: Logger, signal: AbortSignal): Promise<void> {
+    for (const [folder, atMs] of this.#verifiedAtMs)
+      if (performance.now() - atMs > VERIFY_EVERY_MS) this.#verifiedAtMs.delete(folder);
+    const uses = [...(await this.lastUses())].toSorted(([, a], [, b]) => b - a);
+    for (const unpacked of uses.flatMap(([id]) => [this.#locate(id, false), this.#locate(id, true)])) {
+      const { id, folder } = unpacked;
+      if (this.#verifiedAtMs.has(folder) || !existsSync(folder) || !(await this.#transfers.hasRoot(id)))
+        continue;
+      try {
+        if (!(await this.#transfers.verifyUnpacked(unpacked, signal)))
+          log(
+            `files in ${folder} are damaged, and will be fetched again for the next job: look for disk errors in dmesg`,
+            "warn",
+          );
+        this.#verifiedAtMs.set(folder, performance.now());
+      } catch (error) {
+        signal.throwIfAborted();
+        log(`cannot verify ${folder}: ${errorMessage(error)}`, "warn");
+      }
+    }
   }
 
   async lastUses(): Promise<ReadonlyMap<string, number>> {
@@ -96,31 +130,29 @@ export class DataSets implements Cache {
       }
   }
 
-  async #makeParents(place: string): Promise<void> {
-    await mkdir(this.#folder, { recursive: true, mode: 0o711 });
-    await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+  #locate(id: string, isPrivate: boolean): Unpacked {
+    const folder = join(this.#folder, isPrivate ? PRIVATE_FOLDER_NAME : "", id);
+    return { id, folder, name: `${id}${isPrivate ? ".private" : ""}${PLACED}` };
+  }
+
+  #isDamaged(unpacked: Unpacked): boolean {
+    return new DamageMark(this.#transfers.store, unpacked).exists();
   }
 
   async #bringTree(
     { name, content, owner, gang, onBytes }: WantedData,
-    folder: string,
+    unpacked: Unpacked,
     signal: AbortSignal,
   ): Promise<Readiness> {
     const { id } = content;
-    const subject = `the ${owner === undefined ? "data set" : "environment"} ${name}`;
-    const target = {
-      id,
-      owner,
-      folder,
-      name: `${id}${dirname(folder) === this.#folder ? "" : ".private"}${PLACED}`,
-    };
+    // Only a read-only mount stops a job that has the daemon's user.
+    const target = { ...unpacked, owner, mayLink: canMount() };
     let fault: unknown = null;
     const fromAnyNode = (fetch: (from: readonly string[]) => Promise<void>): Promise<void> =>
       fetchFromAnyNode(this.#others, content, signal, fetch).catch((error: unknown) =>
         Promise.reject((fault = error)),
       );
     try {
-      await this.#makeParents(folder);
       await fromAnyNode((from) => this.#transfers.fetch({ id, from, gang, manifestOnly: true }, { signal }));
       const wanted = { id, gang, name: target.name, bytes: content.bytes, isCache: true };
       const fill = () =>
@@ -132,50 +164,14 @@ export class DataSets implements Cache {
       const isOutage = error === fault && !isDiskFull(error);
       // Otherwise the next try goes on with the files that have come.
       if (!signal.aborted && !isOutage) await this.deleteStored([`${id}.new`]).catch(() => undefined);
-      const reason = `${subject} cannot be ${error === fault ? "fetched" : "unpacked"}: ${errorMessage(error)}`;
+      const reason = `${describe(name, owner)} cannot be ${error === fault ? "fetched" : "unpacked"}: ${errorMessage(error)}`;
       return { kind: "refused", reason, ...(isOutage && { outage: "code" }) };
-    }
-  }
-
-  /** For a data set that was put before format 3, or with `putContent`. */
-  async #bringTar(
-    { name, content, gang, onBytes }: WantedData,
-    place: string,
-    signal: AbortSignal,
-  ): Promise<Readiness> {
-    let chunks: AsyncIterable<Buffer>;
-    try {
-      chunks = await this.#contents.bringUpload(content, gang, signal, onBytes);
-    } catch (error) {
-      const reason = `the data set ${name} cannot be fetched: ${errorMessage(error)}`;
-      return { kind: "refused", reason, outage: "code" };
-    }
-    // An interrupted call leaves nothing under the final name.
-    const draft = `${place}.new`;
-    try {
-      await removeFolder(draft);
-      await this.#makeParents(place);
-      await mkdir(draft, { mode: 0o755 });
-      await unpack(chunks, draft, signal);
-      await publishFolder(draft, place);
-      return READY;
-    } catch (error) {
-      await removeFolder(draft).catch(() => undefined);
-      return { kind: "refused", reason: `the data set ${name} cannot be unpacked: ${errorMessage(error)}` };
     }
   }
 }
 
-/**
- * Root unpacks as nobody. The files come from users who submit jobs, and could otherwise be devices, or programs that run
- * as root.
- */
-async function unpack(chunks: AsyncIterable<Buffer>, folder: string, signal: AbortSignal): Promise<void> {
-  const as = runAs(process.getuid?.() === 0 ? "nobody" : undefined);
-  if (as.kind === "refused") throw new Error(as.reason);
-  const user = as.kind === "user" ? as.user : null;
-  if (user !== null) await chown(folder, user.uid, user.gid);
-  await untar(chunks, { script: UNPACK, cwd: folder, user }, signal);
+function describe(name: string, owner: string | undefined): string {
+  return `the ${owner === undefined ? "data set" : "environment"} ${name}`;
 }
 
 async function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<void> {

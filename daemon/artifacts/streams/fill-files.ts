@@ -19,6 +19,8 @@ export interface Fill extends Pick<Fetch, "id" | "upstream" | "lane"> {
 
 interface Wanted {
   readonly extents: Extent[];
+  /** Those that are not of whole files. */
+  readonly unwritten: Extent[];
   /** Those that may have their bytes. */
   readonly reused: Set<Extent>;
   isForStore: boolean;
@@ -48,14 +50,14 @@ export async function fillFiles(
   };
   await forEachBlock(
     (await findWanted(planned, fill)).entries(),
-    async ([digest, { extents, reused, isForStore, isForGang }], slot) => {
+    async ([digest, { extents, unwritten, reused, isForStore, isForGang }], slot) => {
       if (planned.has(digest, fill.part ?? 0)) return;
-      const empty = extents.filter((extent) => !(reused.has(extent) && isRight(digest, extent)));
-      let bytes = extents.reduce((sum, extent) => sum + extent[4], 0);
+      const empty = unwritten.filter((extent) => !(reused.has(extent) && isRight(digest, extent)));
+      let bytes = countBytes(extents);
       if (empty.length > 0 || isForStore) {
         const block =
           pool.readIfIntact(digest) ?? placed.read(digest) ?? (await sources.get(digest, slot, isForGang));
-        if (fill.isCache) needSpace(tree.folder, bytes);
+        if (fill.isCache) needSpace(tree.folder, countBytes(empty));
         if (held.isDamaged(digest)) await held.receive(block, digest);
         if (isForStore && !tree.adopt(digest)) await tree.receive(block, digest);
         await planned.write(block, empty, fill.isReadNext === true);
@@ -68,12 +70,17 @@ export async function fillFiles(
   );
 }
 
+function countBytes(extents: readonly Extent[]): number {
+  return extents.reduce((sum, extent) => sum + extent[4], 0);
+}
+
 async function findWanted(
   planned: PlannedFolder,
   { part = 0, lane }: Fill,
 ): Promise<ReadonlyMap<string, Wanted>> {
   const wanted = new Map<string, Wanted>();
-  for (const { path, size, blocks, offset = 0, ino, isReused, isOwn, ...file } of planned.files()) {
+  for (const file of planned.files()) {
+    const { path, size, blocks, offset = 0, ino, isReused, isWhole, isOwn } = file;
     await shareThread();
     for (const [index, digest] of (file.part ?? 0) === part ? blocks.entries() : []) {
       if (!isBlockDigest(digest)) throw new Error(`${JSON.stringify(digest)} is not a digest`);
@@ -81,6 +88,7 @@ async function findWanted(
       if (!isInLane(digest, lane) || position >= size) continue;
       const block = wanted.get(digest) ?? {
         extents: [],
+        unwritten: [],
         reused: new Set(),
         isForStore: false,
         isForGang: false,
@@ -91,6 +99,7 @@ async function findWanted(
       if (ino === undefined) continue;
       const extent = [path, ino, position, offset, Math.min(BLOCK_BYTES, size - position)] as const;
       block.extents.push(extent);
+      if (!isWhole) block.unwritten.push(extent);
       if (isReused) block.reused.add(extent);
     }
   }

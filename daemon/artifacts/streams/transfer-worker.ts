@@ -10,6 +10,7 @@ import { checkTree } from "../trees/check-tree.ts";
 import { PlannedFolder } from "../trees/placed-blocks.ts";
 import { TreeFiles } from "../trees/tree-files.ts";
 import { beginUnpack, type Unpack } from "../trees/unpack-tree.ts";
+import { verifyUnpacked, type Unpacked } from "../trees/verify-unpacked.ts";
 import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
 import type { Lane } from "./block-sources.ts";
 import { checkOutTree, type CheckOut } from "./check-out-tree.ts";
@@ -123,12 +124,15 @@ export const calls = {
     return copyResults(stream, input, onBytes).finally(() => stream.close());
   },
 
-  /** These two block their process. False if the folder is there. */
+  /** These three block their process. False if the folder is there and has no known damage. */
   beginUnpack: async (input: Unpack & { readonly store: string }) =>
     (endUnpack = await beginUnpack(input.store, input)) !== null,
 
   endUnpack: (): Promise<void> =>
     endUnpack?.() ?? Promise.reject(new Interrupted("the unpack process has ended")),
+
+  verifyUnpacked: (input: Unpacked & { readonly store: string }, { signal }: CallContext) =>
+    verifyUnpacked(input.store, input, signal),
 
   check: ({ store, name, verify }: TreeName & { readonly verify: boolean }, { signal }: CallContext) =>
     checkTree(store, name, verify, signal),

@@ -22,8 +22,9 @@ import { secureContextOptions } from "../../mesh/tls/listener.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import type { Unpack } from "../trees/unpack-tree.ts";
+import type { Unpacked } from "../trees/verify-unpacked.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
-import { WorkerProcess } from "../../workers/worker-process.ts";
+import { NICE, WorkerProcess } from "../../workers/worker-process.ts";
 import { takeBackIfReadable } from "../unreadable.ts";
 import type { CheckOut } from "./check-out-tree.ts";
 import type { Copy } from "./copy-results.ts";
@@ -256,6 +257,15 @@ export class Transfers {
       await worker.call("endUnpack", undefined, { signal });
     });
     await this.#using(wanted.id, this.#using(wanted.name, unpacked)).finally(() => worker.stop());
+  }
+
+  /** False if it has found and marked damage. */
+  verifyUnpacked(unpacked: Unpacked, signal: AbortSignal): Promise<boolean> {
+    const worker = new WorkerProcess<typeof calls>("unpack");
+    worker.nice = NICE;
+    return worker
+      .call("verifyUnpacked", { ...unpacked, store: this.store }, { signal })
+      .finally(() => worker.stop());
   }
 
   trees(): Promise<readonly string[]> {

@@ -7,6 +7,7 @@ import { pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifes
 import { shareThread } from "../../workers/worker-calls.ts";
 import { StoredTree, tryLink } from "./block-store.ts";
 import { withDaemonRights } from "./rights.ts";
+import { unlessGone } from "./scan-folder.ts";
 import { writeDisposable } from "../../../runtime/node-files.ts";
 
 /*
@@ -17,6 +18,8 @@ import { writeDisposable } from "../../../runtime/node-files.ts";
 
 /** Ends the name of such a working tree. */
 export const PLACED = ".placed";
+/** For the files of a folder that only the daemon's user can change. */
+export const ANY_INODE = 0;
 const FOLDER_LINK = "folder";
 const OWNER_FILE = "owner";
 const NOTE = ".at";
@@ -26,8 +29,10 @@ const { O_NOATIME, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = fs.constants;
 export interface PlannedFile extends Pick<FileEntry, "path" | "size" | "blocks" | "offset"> {
   /** Absent if its blocks go into the store instead. */
   readonly ino?: number;
-  /** It comes from an earlier attempt, and probably has its bytes. */
+  /** It comes from an earlier attempt or version, and probably has its bytes. */
   readonly isReused?: true;
+  /** It has its bytes, and must not be written. */
+  readonly isWhole?: true;
   /** The other nodes of the gang get other versions. */
   readonly isOwn?: true;
   /** The index of the tree that has its blocks, among the parts of its checkpoint; absent for 0. */
@@ -74,6 +79,12 @@ export class PlannedFolder {
     return isBlockDigest(digest) && fs.existsSync(this.#note(digest, part));
   }
 
+  /** Of the blocks that are in place. */
+  digests(): readonly string[] {
+    const names = unlessGone(() => fs.readdirSync(this.tree.folder)) ?? [];
+    return names.filter((name) => name.endsWith(NOTE)).map((name) => name.slice(0, -NOTE.length));
+  }
+
   /** The block, in a buffer from `takeBuffer`; null unless the files have all of it, unchanged. */
   read(digest: string, given?: readonly Extent[]): Buffer | null {
     const buffer = takeBuffer();
@@ -114,6 +125,11 @@ export class PlannedFolder {
     tryLink(this.#note(digest, part), this.#note(digest));
   }
 
+  /** Takes the note of a folder that has the block in the same files. False if that has none. */
+  adoptNote(digest: string, from: PlannedFolder): boolean {
+    return tryLink(from.#note(digest), this.#note(digest));
+  }
+
   #note(digest: string, part?: number): string {
     return join(this.tree.folder, `${digest}${NOTE}${part ?? ""}`);
   }
@@ -125,7 +141,7 @@ export class PlannedFolder {
     const { dev, uid } = (this.#top ??= JSON.parse(
       fs.readFileSync(join(this.tree.folder, OWNER_FILE), "utf8"),
     ) as Owner);
-    if (found.isFile() && found.ino === ino && found.dev === dev && found.uid === uid)
+    if (found.isFile() && (ino === ANY_INODE || found.ino === ino) && found.dev === dev && found.uid === uid)
       return { fd, [Symbol.dispose]: () => fs.closeSync(fd) };
     fs.closeSync(fd);
     throw new Error(`${shownPath(path)} was replaced while it was written`);

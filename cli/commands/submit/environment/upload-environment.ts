@@ -1,5 +1,4 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync } from "node:fs";
-import { join } from "node:path";
 import type { Mesh, SubmitOptions } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -71,21 +70,23 @@ export async function uploadEnvironment(
 
 /** Unlike code, an environment has no ignore rules, and its links stay as they are. */
 function listFolder({ folder, except }: PlannedFolder): Listing {
-  function* walk(path: string): Generator<FolderFile> {
+  const files: FolderFile[] = [];
+  function walk(path: string): void {
     if (except.includes(path)) return;
-    const onDisk = join(folder, path);
+    const onDisk = `${folder}/${path}`;
     const found = lstatSync(onDisk);
-    const entry = { path, mode: found.mode, size: 0 };
-    if (found.isFile()) yield { ...entry, type: "file", size: found.size };
-    else if (found.isSymbolicLink()) yield { ...entry, type: "symlink", target: readlinkSync(onDisk) };
+    const { mode, size } = found;
+    if (found.isFile()) files.push({ path, mode, size, type: "file" });
+    else if (found.isSymbolicLink())
+      files.push({ path, mode, size: 0, type: "symlink", target: readlinkSync(onDisk) });
     else if (found.isDirectory()) {
       const names = readdirSync(onDisk).toSorted();
-      if (names.length === 0 && path !== "") yield { ...entry, type: "directory" };
-      for (const name of names) yield* walk(join(path, name));
+      if (names.length === 0 && path !== "") files.push({ path, mode, size: 0, type: "directory" });
+      for (const name of names) walk(path === "" ? name : `${path}/${name}`);
     }
   }
   try {
-    const files = [...walk("")];
+    walk("");
     return { files, bytes: files.reduce((sum, { size }) => sum + size, 0), warnings: new Set() };
   } catch (error) {
     throw new CliError(
