@@ -5,7 +5,7 @@ import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { ShareStepRequest__Output } from "../../../proto/gen/gpumesh/v1/ShareStepRequest.ts";
-import { chunksOf } from "../../../proto/chunks.ts";
+import { chunksOf } from "../../../proto/legacy/chunks.ts";
 import type { LegacyCheckpointFolder, WantedCheckpoint } from "../../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";

@@ -31,7 +31,8 @@ export async function sendCode(
 ): Promise<StoredContent> {
   requireOwnProcess(cli);
   const { filesOfFolder } = await import("./files-of-folder.ts");
-  const { storeFolder, storeTree } = await import("./store-folder.ts");
+  const { storeFolder } = await import("./legacy/store-tar.ts");
+  const { storeTree } = await import("./store-folder.ts");
   const listing = filesOfFolder(folder, {
     followLinks,
     named,

@@ -6,32 +6,14 @@ import { CliError, EXIT } from "../../../exit-code.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 import { Progress } from "../../../output/progress.ts";
 import type { Listing } from "./files-of-folder.ts";
-import { estimatePackedBytes, packFolder, type PackOptions } from "./pack-folder.ts";
 
-interface StoredFolder {
+export interface StoredFolder {
   readonly content: StoredContent;
   readonly fileCount: number;
   /** Such as `2 files, 11 bytes`. */
   readonly amount: string;
   /** Such as `sent 11 bytes`; null if the mesh had everything. */
   readonly sent: string | null;
-}
-
-/** Stores the listed files in the mesh as a tar file. */
-export function storeFolder(
-  cli: Cli,
-  mesh: Pick<Mesh, "putContent" | "nodes">,
-  folder: string,
-  listing: Listing,
-  options: PackOptions = {},
-): Promise<StoredFolder> {
-  const { files, bytes } = listing;
-  const packedBytes = estimatePackedBytes(files);
-  // All sizes that users see are those of their files, without tar's headers.
-  const unpacked = (packed: number): number => Math.ceil(bytes * Math.min(1, packed / packedBytes));
-  return upload(cli, mesh, folder, listing, unpacked, (onProgress) =>
-    mesh.putContent(() => packFolder(folder, files, options), onProgress),
-  );
 }
 
 /** Stores the listed files in the mesh as a tree. */
@@ -60,7 +42,8 @@ export async function storeTree(
   }
 }
 
-async function upload(
+/** Shows the progress of `put`, and sums it up. */
+export async function upload(
   cli: Cli,
   mesh: Pick<Mesh, "nodes">,
   folder: string,

@@ -1,8 +1,8 @@
 import { PassThrough } from "node:stream";
 import { afterEach, expect, it, vi } from "vitest";
-import type { Cli } from "../../../cli.ts";
-import type { Mesh } from "../../../client/client.ts";
-import { storeFolder } from "./store-folder.ts";
+import type { Cli } from "../../../../cli.ts";
+import type { Mesh } from "../../../../client/client.ts";
+import { storeFolder } from "./store-tar.ts";
 
 afterEach(() => vi.useRealTimers());
 
