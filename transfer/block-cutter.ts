@@ -55,8 +55,26 @@ export class BlockCutter {
 }
 
 /** Whether a small file begins a new block. Names decide that, so one new file does not shift all later blocks. */
-export function startsBlock(path: string, bytes: number, usedBytes: number): boolean {
-  return crc32(path) % SHARED_BLOCK_BYTES_MEAN < bytes || usedBytes + bytes > BLOCK_BYTES;
+export function startsBlock(name: string | Uint8Array, bytes: number, usedBytes: number): boolean {
+  return crc32(name) % SHARED_BLOCK_BYTES_MEAN < bytes || usedBytes + bytes > BLOCK_BYTES;
+}
+
+/** Joins pieces into blocks. A piece's bytes stand for its name, so a new piece does not shift all later blocks either. */
+export async function* joinPieces(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, void> {
+  let block = takeBuffer();
+  let used = 0;
+  for await (const piece of pieces)
+    for (let start = 0; start < piece.length; start += BLOCK_BYTES) {
+      const part = piece.subarray(start, start + BLOCK_BYTES);
+      if (used > 0 && startsBlock(part, part.length, used)) {
+        yield block.subarray(0, used);
+        block = takeBuffer();
+        used = 0;
+      }
+      block.set(part, used);
+      used += part.length;
+    }
+  if (used > 0) yield block.subarray(0, used);
 }
 
 export function toBlock(data: Buffer, hash?: HashName): Block {

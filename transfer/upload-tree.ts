@@ -1,11 +1,11 @@
 import { shareThread } from "../daemon/workers/worker-calls.ts";
-import { toBlock, type Block } from "./block-cutter.ts";
+import { joinPieces, toBlock, type Block } from "./block-cutter.ts";
 import { releaseBuffer } from "./buffers.ts";
 import { compressBlock } from "./compression.ts";
 import { DigestCache } from "./digest-cache.ts";
 import { loadBlake3, type HashName } from "./digest.ts";
 import { FolderReader, type FileGroup, type TreeFile } from "./folder-reader.ts";
-import { BLOCK_BYTES, byPath, ManifestWriter } from "./manifest.ts";
+import { BLOCK_BYTES, byPath, ManifestWriter, TREE_FILES_MAX, type Entry } from "./manifest.ts";
 import { WINDOW_BYTES, type TransferStream } from "./stream.ts";
 
 /** Each block takes two round trips. */
@@ -41,7 +41,42 @@ export async function uploadTree(
   }
   const blocks = unread.values().flatMap((group) => reader.read(group));
   await sendBlocks(stream, blocks, { compresses, onStored }).finally(() => cache.save());
-  const manifest = new ManifestWriter(toBlock).end(reader.entries.toSorted(byPath));
+  await sendManifest(stream, reader.entries, onStored);
+}
+
+/** The same for bytes that are in no folder. Each of their blocks becomes a numbered file of the tree. */
+export async function uploadPieces(
+  stream: Stream,
+  pieces: AsyncIterable<Uint8Array>,
+  options: UploadOptions,
+): Promise<void> {
+  if (options.hash === "blake3") await loadBlake3();
+  const entries: Entry[] = [];
+  async function* blocks(): AsyncGenerator<Block, void> {
+    for await (const data of joinPieces(pieces)) {
+      const block = toBlock(data, options.hash);
+      const path = String(entries.length).padStart(String(TREE_FILES_MAX).length, "0");
+      entries.push({
+        path,
+        kind: "file",
+        mode: 0o644,
+        mtimeMs: 0,
+        size: data.length,
+        blocks: [block.digest],
+      });
+      yield block;
+    }
+  }
+  await sendBlocks(stream, blocks(), options);
+  await sendManifest(stream, entries, options.onStored);
+}
+
+async function sendManifest(
+  stream: Stream,
+  entries: readonly Entry[],
+  onStored: UploadOptions["onStored"],
+): Promise<void> {
+  const manifest = new ManifestWriter(toBlock).end(entries.toSorted(byPath));
   await sendBlocks(stream, manifest.values(), { onStored: (_, wireBytes) => onStored(0, wireBytes) });
   await stream.request({ verb: "finish" }, Buffer.from(JSON.stringify(manifest.map(({ digest }) => digest))));
 }
@@ -60,7 +95,7 @@ async function askForCached(stream: Stream, groups: Iterable<FileGroup>, cache: 
 
 async function sendBlocks(
   stream: Stream,
-  blocks: IterableIterator<Block>,
+  blocks: IterableIterator<Block> | AsyncIterableIterator<Block>,
   { compresses, onStored }: Pick<UploadOptions, "compresses" | "onStored">,
 ): Promise<void> {
   const put = async ({ digest, data }: Block): Promise<number> => {
@@ -69,7 +104,7 @@ async function sendBlocks(
     return (compressed ?? data).length;
   };
   const lane = async (): Promise<void> => {
-    for (const block of blocks) {
+    for await (const block of blocks) {
       const isNew = (await stream.request({ verb: "has", digest: block.digest })).length === 0;
       onStored(block.data.length, isNew ? await put(block) : 0);
       releaseBuffer(block.data);

@@ -9,7 +9,7 @@ interface Content__Output {
    */
   'nodes': (string)[];
   /**
-   * Set by a caller who names the result of PutTree as a job's code.
+   * Set by a caller who names the result of PutTree as a job's code or items.
    */
   'tree'?: (boolean);
   '_tree'?: "tree";
@@ -2197,7 +2197,8 @@ interface PlanPoolReply__Output {
  */
 interface Items__Output {
   /**
-   * From PutContent. Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
+   * From PutContent, or from PutTree: then the bytes of its files, joined in the order of their paths.
+   * Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
    * task's working directory, or nothing. A table follows with the offset of each section and of itself, each as 6
    * bytes, big-endian.
    */
@@ -2454,6 +2455,8 @@ interface ContentCalls {
    * @param open gives the content from its beginning; called again after a broken connection
    */
   putContent(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<Content__Output>;
+  /** The same as a tree, for `SubmitOptions.items` in a mesh that `takesCodeTrees`. */
+  putItems(open: () => AsyncIterable<Uint8Array>, onProgress?: (progress: PutProgress) => void): Promise<UploadedTree>;
   /** The space that artifacts take, and those that lack a copy. */
   storage(): Promise<Storage__Output>;
   /** Like `nodesWithout`, but lists the nodes that did not answer apart. */

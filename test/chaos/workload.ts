@@ -3,7 +3,6 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { pack } from "tar-stream";
 import { hasEnded, type Job, type Mesh, type Submitted } from "../../cli/client/client.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Random } from "../sim/random.ts";
@@ -119,28 +118,21 @@ export class Workload {
       );
     // Some setups find their result in the cache, and others do not.
     const files = { name, requirements: String(random.below(3)), ballast: randomBytes(BALLAST_BYTES) };
-    if (has("data")) await this.#putData(mesh, name, files);
-    const options = has("code") ? { code: await mesh.putContent(() => packFiles(files)) } : {};
+    if (has("data")) await mesh.setDataSet(name, await this.#upload(mesh, name, files));
+    const options = has("code") ? { code: await this.#upload(mesh, name, files, { isCode: true }) } : {};
     return mesh.submit(JSON.stringify({ name, ...job }), options);
   }
 
-  async #putData(mesh: Mesh, name: string, files: Files): Promise<void> {
+  #upload(mesh: Mesh, name: string, files: Files, options = {}) {
     const folder = join(this.#site.common, "uploads", name);
     mkdirSync(folder, { recursive: true });
     for (const [path, content] of Object.entries(files)) writeFileSync(join(folder, path), content);
     const tree = Object.keys(files).map((path) => ({ type: "file" as const, path }));
-    await mesh.setDataSet(name, await mesh.putTree(folder, tree));
+    return mesh.putTree(folder, tree, options);
   }
 }
 
 type Files = Readonly<Record<string, string | Buffer>>;
-
-function packFiles(files: Files): AsyncIterable<Uint8Array> {
-  const tar = pack();
-  for (const [name, content] of Object.entries(files)) tar.entry({ name }, content);
-  tar.finalize();
-  return tar as AsyncIterable<Uint8Array>;
-}
 
 async function follow(mesh: Mesh, job: number): Promise<FollowedLog> {
   const pieces = [];

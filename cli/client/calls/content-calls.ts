@@ -46,6 +46,11 @@ export interface ContentCalls {
     open: () => AsyncIterable<Uint8Array>,
     onProgress?: (progress: PutProgress) => void,
   ): Promise<Content__Output>;
+  /** The same as a tree, for `SubmitOptions.items` in a mesh that `takesCodeTrees`. */
+  putItems(
+    open: () => AsyncIterable<Uint8Array>,
+    onProgress?: (progress: PutProgress) => void,
+  ): Promise<UploadedTree>;
   /** The space that artifacts take, and those that lack a copy. */
   storage(): Promise<Storage__Output>;
   /** Like `nodesWithout`, but lists the nodes that did not answer apart. */
@@ -97,6 +102,11 @@ export function contentCalls(connection: Connection): ContentCalls {
       connection.pin();
       const { putTree } = await import("./transfer-calls.ts");
       return upload((report) => putTree(connection, { folder, files, ...options }, report), onProgress);
+    },
+    async putItems(open, onProgress) {
+      connection.pin();
+      const { putItems } = await import("./transfer-calls.ts");
+      return upload((report) => putItems(connection, open(), report), onProgress);
     },
     putContent: (open, onProgress) =>
       upload((report) => putChunks(connection, open(), connection.signalWith(undefined), report), onProgress),

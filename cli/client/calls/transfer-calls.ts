@@ -4,7 +4,7 @@ import { Interrupted, resuming, toFault } from "../../../transfer/faults.ts";
 import type { TreeFile } from "../../../transfer/folder-reader.ts";
 import { storedPath, TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
-import { uploadTree } from "../../../transfer/upload-tree.ts";
+import { uploadPieces, uploadTree, type UploadOptions } from "../../../transfer/upload-tree.ts";
 import { ApiError } from "../api-error.ts";
 import { BrokenCall } from "../broken-call.ts";
 import type { Connection } from "../connection.ts";
@@ -30,6 +30,28 @@ export async function putTree(
       "INVALID_ARGUMENT",
       `${folder} has more than ${TREE_FILES_MAX} files: pack them into archives, such as tar files`,
     );
+  return sendTree(connection, { isPrivate, isCode }, onProgress, (stream, options) =>
+    uploadTree(stream, folder, files, { ...options, cacheFolder }),
+  );
+}
+
+/** The same for the items of a map, which wait for their job as code does. */
+export function putItems(
+  connection: Connection,
+  pieces: AsyncIterable<Uint8Array>,
+  onProgress: (progress: PutProgress) => void,
+): Promise<UploadedTree> {
+  return sendTree(connection, { isCode: true }, onProgress, (stream, options) =>
+    uploadPieces(stream, pieces, options),
+  );
+}
+
+async function sendTree(
+  connection: Connection,
+  { isPrivate = false, isCode = false }: PutTreeOptions,
+  onProgress: (progress: PutProgress) => void,
+  upload: (stream: TransferStream, options: UploadOptions) => Promise<void>,
+): Promise<UploadedTree> {
   const { address, credentials } = connection;
   const signal = connection.signalWith(undefined);
   const progress = { bytes: 0, sentBytes: 0, wireBytes: 0 };
@@ -49,7 +71,7 @@ export async function putTree(
     const stream = new TransferStream({ ...grant, address }, { credentials, signal });
     try {
       const hash = blake3 ? "blake3" : "sha256";
-      await uploadTree(stream, folder, files, { hash, compresses: isCode && zstd, cacheFolder, onStored });
+      await upload(stream, { hash, compresses: isCode && zstd, onStored });
     } catch (error) {
       signal.throwIfAborted();
       const { name, message } = toFault(error);

@@ -12,7 +12,7 @@ import { estimatePackedBytes, packFolder } from "../submit/code/pack-folder.ts";
  *
  * @param folder has the items as files, which then travel with their batches; null if they are only names
  */
-export function storeItems(
+export async function storeItems(
   cli: Cli,
   mesh: Mesh,
   items: readonly string[],
@@ -46,14 +46,13 @@ export function storeItems(
   }
 
   const size = names.reduce((sum, name) => sum + name.length + 1, estimatePackedBytes(files));
+  const put = (await mesh.takesCodeTrees()) ? "putItems" : "putContent";
   const progress = new Progress(cli, "uploading the items", size);
   let before = 0;
-  return mesh
-    .putContent(content, ({ bytes }) => {
-      progress.add(bytes - before);
-      before = bytes;
-    })
-    .finally(() => progress.end());
+  return mesh[put](content, ({ bytes }) => {
+    progress.add(bytes - before);
+    before = bytes;
+  }).finally(() => progress.end());
 }
 
 function describeFile(folder: string, path: string): FolderFile {

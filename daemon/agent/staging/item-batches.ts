@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { errorMessage } from "../../../runtime/errors.ts";
@@ -9,7 +8,8 @@ import { READY, type Readiness } from "../part/hooks/hook.ts";
 import type { WantedBatch } from "../part/job-storage.ts";
 import { toShellList } from "../part/map/item-list.ts";
 import { runAs } from "../../executor/run-as.ts";
-import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
+import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
+import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import { untar } from "../../artifacts/untar.ts";
 
 const INDEXES_MAX = 32;
@@ -17,23 +17,27 @@ const UNPACK = `tar -x --no-same-owner -f - -C "$1"`;
 /** Under a newer mark, neither the items nor the setup's files count as the task's outputs. */
 const WRITE_LIST = `cat >"$1" && touch "$2"`;
 
-interface Chunk {
-  readonly digest: Buffer;
+/** A stretch of the stored items that this node has. */
+export interface Segment {
   readonly start: number;
   readonly end: number;
+  /** Its bytes after the first `skipped`. */
+  readonly read: (skipped: number, signal: AbortSignal) => AsyncIterable<{ readonly data: Buffer }>;
 }
+
+type FetchItems = (wanted: WantedBatch, signal: AbortSignal) => Promise<readonly Segment[]>;
 
 /** Reads the bytes from `start` up to `end`. */
 type ReadRange = (start: number, end: number) => AsyncIterable<Buffer>;
 
 /** Hands out the batches of maps. A node fetches and indexes a map's items once, so a task reads only its own. */
 export class ItemBatches {
-  readonly #contents: BlobStore;
+  readonly #fetch: FetchItems;
   /** By content, the oldest first. */
-  readonly #indexes = new Map<string, { readonly turns: SerialQueue; chunks?: readonly Chunk[] }>();
+  readonly #indexes = new Map<string, { readonly turns: SerialQueue; segments?: readonly Segment[] }>();
 
-  constructor(contents: BlobStore) {
-    this.#contents = contents;
+  constructor(fetch: FetchItems) {
+    this.#fetch = fetch;
   }
 
   async bring(wanted: WantedBatch, signal: AbortSignal): Promise<Readiness> {
@@ -51,7 +55,7 @@ export class ItemBatches {
       await unpackBatch(read, wanted, signal);
       return READY;
     } catch (error) {
-      // The next attempt fetches a chunk that is gone.
+      // The next attempt fetches what is gone.
       if (!signal.aborted) this.#indexes.delete(wanted.items.content.id);
       return { kind: "refused", reason: `the items cannot be unpacked: ${errorMessage(error)}` };
     }
@@ -59,28 +63,43 @@ export class ItemBatches {
 
   async #open(wanted: WantedBatch, signal: AbortSignal): Promise<ReadRange> {
     const { id } = wanted.items.content;
-    const contents = this.#contents;
     const index = this.#indexes.get(id) ?? { turns: new SerialQueue() };
     this.#indexes.set(id, index);
     for (const old of [...this.#indexes.keys()].slice(0, -INDEXES_MAX)) this.#indexes.delete(old);
-    const chunks = await index.turns.run(async () => (index.chunks ??= await this.#fetch(wanted, signal)));
+    const segments = await index.turns.run(
+      async () => (index.segments ??= await this.#fetch(wanted, signal)),
+    );
     return async function* (start, end) {
-      for (const chunk of chunks.filter((one) => one.end > start && one.start < end))
-        for await (const data of contents.read(id, [chunk.digest], signal))
-          yield data.subarray(Math.max(0, start - chunk.start), end - chunk.start);
+      let position = start;
+      for (const segment of segments.filter((one) => one.end > start && one.start < end))
+        for await (const { data } of segment.read(position - segment.start, signal)) {
+          yield data.subarray(0, end - position);
+          position += data.length;
+          if (position >= end) return;
+        }
     };
   }
+}
 
-  async #fetch({ items, onBytes }: WantedBatch, signal: AbortSignal): Promise<readonly Chunk[]> {
-    const chunks: Chunk[] = [];
-    signal.throwIfAborted();
-    for await (const data of await this.#contents.bringUpload(items.content, [], signal, onBytes)) {
-      signal.throwIfAborted();
-      const start = chunks.at(-1)?.end ?? 0;
-      chunks.push({ digest: hash("sha256", data, "buffer"), start, end: start + data.length });
+/** Fetches items that are stored as a tree. Each of its files is a segment. */
+export async function fetchItems(
+  { transfers, ...others }: OtherNodes & { readonly transfers: Transfers },
+  { items: { content }, onBytes }: WantedBatch,
+  signal: AbortSignal,
+): Promise<readonly Segment[]> {
+  const { id, bytes } = content;
+  const isCached = await transfers.hasRoot(id);
+  await fetchFromAnyNode(others, content, signal, (from) =>
+    transfers.fetch({ id, bytes, from, isCached }, { signal, onBytes }),
+  );
+  if (await transfers.isPrivate(id)) throw new Error("the upload is a user's private environment");
+  const segments: Segment[] = [];
+  for await (const files of transfers.list(id))
+    for (const { path, size } of files) {
+      const start = segments.at(-1)?.end ?? 0;
+      segments.push({ start, end: start + size, read: (skipped) => transfers.read(id, path, skipped) });
     }
-    return chunks;
-  }
+  return segments;
 }
 
 async function unpackBatch(

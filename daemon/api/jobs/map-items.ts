@@ -29,6 +29,7 @@ export function requestedItems(
   const parsed = jobSpec.shape.items.unwrap().safeParse(items);
   if (!parsed.success)
     throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
+  if (parsed.data.content.tree) needSupport(context, "codeTrees", "run a map over items from PutTree");
   const isPlain = [spec, ...(spec.alternatives ?? [])].every(
     ({ nodeCount, toolkit }) => nodeCount === 1 && toolkit.kind === "customToolkit",
   );

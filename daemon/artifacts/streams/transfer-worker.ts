@@ -142,6 +142,8 @@ export const calls = {
     while (!steps.next().done) await shareThread();
   },
 
+  root: ({ store, name }: TreeName) => new StoredTree(store, name).root(name),
+
   list: (input: TreeName & { readonly page: number }) => openFiles(input).list(input.page),
 
   read: (input: TreeName & { readonly path: string; readonly offset: number }) =>

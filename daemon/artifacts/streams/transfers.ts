@@ -324,6 +324,12 @@ export class Transfers {
     for (const name of names) await this.#worker.call("remove", { store: this.store, name });
   }
 
+  /** Whether a tree that is here is a user's environment. */
+  async isPrivate(id: string): Promise<boolean> {
+    const { owner } = await this.#worker.call("root", { store: this.store, name: id });
+    return owner !== undefined;
+  }
+
   /** The files of a tree, in pages. The last one is empty. */
   async *list(id: string): AsyncGenerator<FoundFile[], void> {
     for (let page = 0; ; page++) {
@@ -333,10 +339,13 @@ export class Transfers {
     }
   }
 
-  /** One of them, for a client that cannot open a stream. */
+  /** One of them, for a batch of items or a client that cannot open a stream. */
   async *read(id: string, path: string, start: number): AsyncGenerator<ReturnType<typeof calls.read>, void> {
     for (let offset = start; ;) {
-      const piece = await this.#worker.call("read", { store: this.store, name: id, path, offset });
+      const piece = await this.#using(
+        id,
+        this.#worker.call("read", { store: this.store, name: id, path, offset }),
+      );
       if (piece.data.length === 0) return;
       offset += piece.data.length;
       yield piece;

@@ -17,8 +17,9 @@ import { openVolumes } from "../../volumes/open-volumes.ts";
 import { LegacyCheckpoints } from "../../checkpoints/legacy/legacy-checkpoints.ts";
 import { Checkpoints } from "../../checkpoints/checkpoints.ts";
 import { Transfers, type TransfersOptions } from "../../artifacts/streams/transfers.ts";
-import { ItemBatches } from "../../agent/staging/item-batches.ts";
+import { fetchItems, ItemBatches } from "../../agent/staging/item-batches.ts";
 import { bringTar } from "../../agent/staging/legacy/bring-tar.ts";
+import { fetchItemChunks } from "../../agent/staging/legacy/fetch-item-chunks.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
 
 const CALL_MS_MAX = 15_000;
@@ -61,7 +62,6 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const transfers = new Transfers({ ...options, store: join(folders.scratch, "block-store") });
   ending.addEventListener("abort", () => transfers.stop());
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
-  const batches = new ItemBatches(blobStore);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree.split(".", 1)[0] ?? tree);
   const { coverage } = results;
   const checkpoints = new Checkpoints({ ...options, coverage, isUnpacked, transfers, steps, ending });
@@ -76,6 +76,11 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     signal: ending,
   });
   const sources = { ...options, transfers, drafts: folders.dataSets };
+  const batches = new ItemBatches((wanted, signal) =>
+    wanted.items.content.tree
+      ? fetchItems(sources, wanted, signal)
+      : fetchItemChunks(blobStore, wanted, signal),
+  );
   return {
     folders: served,
     blobStore,

@@ -184,7 +184,7 @@ export interface Code {
   readonly bytes: number;
   /** The names of the nodes that keep it for the job. */
   readonly nodes: readonly string[];
-  /** It is a tree of blocks, and `id` is the digest of its root. Format 3, and for code format 6. */
+  /** It is a tree of blocks, and `id` is the digest of its root. Format 3, and for code and items format 6. */
   readonly tree?: true;
 }
 

@@ -16,10 +16,14 @@ beforeAll(async () => {
 });
 afterAll(() => mesh?.stop());
 
-async function uploadCode() {
-  const code = await mesh.client.putContent(async function* () {
+const putTree = () => mesh.client.putTree(folder, [{ type: "file", path: "word" }], { isCode: true });
+const putTar = () =>
+  mesh.client.putContent(async function* () {
     yield execFileSync("tar", ["-c", "word"], { cwd: folder });
   });
+
+async function uploadCode(put: typeof putTar) {
+  const code = await put();
   const submitTo = async (pool: string): Promise<number> => {
     const job = { name: "read", pool, customToolkitSettings: { commandLine: "cat word" } };
     const submitted = await mesh.client.submit(JSON.stringify(job), { code });
@@ -47,7 +51,8 @@ function loseCopiesOn(nodes: readonly string[]): void {
 }
 
 it.each([
-  ["code", uploadCode],
+  ["code", () => uploadCode(putTree)],
+  ["code in chunks", () => uploadCode(putTar)],
   ["a data set", uploadData],
 ])("%s that both keepers have lost comes from a node that has cached it", async (_, upload) => {
   const { keepers, submitTo } = await upload();

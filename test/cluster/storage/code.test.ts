@@ -93,13 +93,8 @@ describe.skipIf(!isRoot)(
     });
 
     it("is on two nodes, so the job starts after one of them is lost", async () => {
-      const archive = execFileSync("tar", ["-c", "train.py", "numbers.txt"], {
-        cwd: project,
-        maxBuffer: 2 ** 24,
-      });
-      const stored = await mesh.client.putContent(async function* () {
-        yield archive;
-      });
+      const files = ["train.py", "numbers.txt"].map((path) => ({ type: "file" as const, path }));
+      const stored = await mesh.client.putTree(project, files, { isCode: true });
       expect(stored.nodes).toHaveLength(2);
       const [lost = "", keeper = ""] = stored.nodes;
       await mesh.client.drain([keeper]);

@@ -96,10 +96,12 @@ async function checksum(pieces: AsyncIterable<Buffer>): Promise<number> {
 
 function unreadable(path: string, error: unknown): CliError {
   const why = errorMessage(error);
-  return new CliError(
+  const fault = new CliError(
     `${path} cannot be read: ${why}; try again, or put its name into .gpumeshignore`,
     EXIT.failed,
   );
+  // By this name, an upload tells it from a fault of the node.
+  return Object.assign(fault, { name: "UnreadableFile" });
 }
 
 /** The size of the tar file, without the further headers that long names need. */

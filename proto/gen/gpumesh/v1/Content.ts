@@ -13,7 +13,7 @@ export interface Content {
    */
   'nodes'?: (string)[];
   /**
-   * Set by a caller who names the result of PutTree as a job's code.
+   * Set by a caller who names the result of PutTree as a job's code or items.
    */
   'tree'?: (boolean);
   '_tree'?: "tree";
@@ -30,7 +30,7 @@ export interface Content__Output {
    */
   'nodes': (string)[];
   /**
-   * Set by a caller who names the result of PutTree as a job's code.
+   * Set by a caller who names the result of PutTree as a job's code or items.
    */
   'tree'?: (boolean);
   '_tree'?: "tree";

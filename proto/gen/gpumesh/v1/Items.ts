@@ -7,7 +7,8 @@ import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Con
  */
 export interface Items {
   /**
-   * From PutContent. Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
+   * From PutContent, or from PutTree: then the bytes of its files, joined in the order of their paths.
+   * Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
    * task's working directory, or nothing. A table follows with the offset of each section and of itself, each as 6
    * bytes, big-endian.
    */
@@ -35,7 +36,8 @@ export interface Items {
  */
 export interface Items__Output {
   /**
-   * From PutContent. Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
+   * From PutContent, or from PutTree: then the bytes of its files, joined in the order of their paths.
+   * Each batch has two sections: its items, each ended by NUL, and a tar file that is unpacked in the
    * task's working directory, or nothing. A table follows with the offset of each section and of itself, each as 6
    * bytes, big-endian.
    */

@@ -12,7 +12,7 @@ export interface ListDataSetsReply {
    */
   'takesTrees'?: (boolean);
   /**
-   * The same for a job's code.
+   * The same for a job's code and items.
    */
   'takesCodeTrees'?: (boolean);
 }
@@ -27,7 +27,7 @@ export interface ListDataSetsReply__Output {
    */
   'takesTrees': (boolean);
   /**
-   * The same for a job's code.
+   * The same for a job's code and items.
    */
   'takesCodeTrees': (boolean);
 }
