@@ -25,6 +25,21 @@ describe("between saves", () => {
     expect(fs.statSync(gang.path(0, "empty")).mtimeMs).toBe(1e6);
   });
 
+  it("gives each node the hard links of its own versions, also twice", () => {
+    using gang = new TestGang(2);
+    for (const node of [0, 1]) {
+      gang.write(node, "last", "equal");
+      fs.linkSync(gang.path(node, "last"), gang.path(node, `rank-${node}`));
+    }
+    for (const step of ["1", "2"]) {
+      gang.write(0, "step", step);
+      expect(gang.pass(3_000)).toBe(true);
+      gang.restart();
+      expect(gang.names(0)).toEqual(["last=rank-0", "rank-1", "step"]);
+      expect(gang.names(1)).toEqual(["last=rank-1", "rank-0", "step"]);
+    }
+  });
+
   it("is neither held up nor set off by logs", () => {
     using gang = new TestGang(1);
     gang.write(0, "model", "1");

@@ -352,7 +352,7 @@ export class CheckpointDirectory {
 
   /** Does all that need not be done while the ranks are frozen. */
   #begin(generation: number, pids: readonly number[]): DirectorySnapshot {
-    const snapshot = new DirectorySnapshot((number) => this.#tree(number), generation);
+    const snapshot = new DirectorySnapshot((number) => this.#tree(number), generation, this.#options.node);
     this.#maps = { names: findMapped(pids), flushed: new Set() };
     for (const scanned of this.#listing.values()) {
       snapshot.keeps(scanned);
@@ -381,7 +381,9 @@ export class CheckpointDirectory {
     open: ReturnType<typeof findOpenForWriting> | null,
   ): void {
     const { store, attempt } = this.#options;
-    const mapped = new Set(listing.filter(this.#isMapped));
+    // A map changes the file under all of its names.
+    const mappedInodes = new Set(listing.filter(this.#isMapped).map(({ ino }) => ino));
+    const mapped = new Set(listing.filter(({ kind, ino }) => kind === "file" && mappedInodes.has(ino)));
     const toRead = new Set(
       listing.filter((one) => one.kind === "file" && (mapped.has(one) || !snapshot.keeps(one))),
     );

@@ -27,13 +27,20 @@ export class DirectorySnapshot {
   readonly #tree: StoredTree;
   readonly #previous: ReadonlyMap<string, NodeEntry>;
   readonly #adopted = new Set<string>();
+  readonly #node: number;
+  /** Those of the previous generation, by signature. */
+  readonly #linkGroups = new Map<string, string>();
 
-  constructor(tree: (generation: number) => StoredTree, generation: number) {
+  constructor(tree: (generation: number) => StoredTree, generation: number, node: number) {
+    this.#node = node;
     this.generation = generation;
     const [before, { id }] = [tree(generation - 1), tree(generation - 1)];
     this.#previous = new Map(
       id === null ? [] : before.entries<NodeEntry>(id).map((entry) => [entry.path, entry]),
     );
+    for (const old of this.#previous.values())
+      if (old.kind === "file" && old.linkGroup !== undefined)
+        this.#linkGroups.set(old.signature, old.linkGroup);
     for (const old of [generation, generation - 2]) tree(old).remove();
     this.#tree = tree(generation).create();
   }
@@ -107,9 +114,17 @@ export class DirectorySnapshot {
       generation: old?.generation ?? this.generation,
       // So the next snapshot reads it again.
       signature: isMapped ? "" : signature(scanned),
+      linkGroup: this.#linkGroup(scanned),
       ...(old?.shipped && { shipped: true }),
       ...(isLog && { log: true }),
     };
+  }
+
+  /** A restored file keeps its group until it changes, because the merge may take each of its names from another node. */
+  #linkGroup(scanned: Scanned): string | undefined {
+    if (scanned.kind !== "file") return undefined;
+    const inherited = this.#linkGroups.get(signature(scanned));
+    return inherited ?? (scanned.nlink > 1 ? `${this.#node} ${signature(scanned)}` : undefined);
   }
 
   #deleted(live: readonly Scanned[], gone: Pin["gone"]): Iterable<NodeEntry> {

@@ -153,6 +153,13 @@ export class TestGang implements Disposable {
     );
   }
 
+  /** The names of each of a node's files, such as `best=last`. */
+  names(node: number): readonly string[] {
+    const paths = Object.keys(this.files(node)).toSorted();
+    const byInode = Map.groupBy(paths, (path) => fs.lstatSync(this.path(node, path)).ino);
+    return Array.from(byInode.values(), (names) => names.join("="));
+  }
+
   [Symbol.dispose](): void {
     fs.rmSync(this.root, { recursive: true, force: true });
   }

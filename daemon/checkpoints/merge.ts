@@ -13,6 +13,8 @@ export const RESTORED = 1;
 interface Origin {
   /** It came with the job's code or inputs, and has not changed since. */
   readonly shipped?: true;
+  /** The same for all hard links to one file. Each has its own `blocks`, so a reader that ignores this makes copies. */
+  readonly linkGroup?: string | undefined;
 }
 
 /** An entry of one node's copy, or the record that the node has deleted it. */

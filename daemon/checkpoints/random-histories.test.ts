@@ -1,6 +1,15 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -105,6 +114,49 @@ it("restores the model's merge at the last quiet point, after any history", () =
   expect(restoredFiles).toBeGreaterThan(60);
 });
 
+it("restores hard links as links and equal files as separate ones, whichever node writes in each attempt", () => {
+  const change = fc.record({
+    kind: fc.constantFrom("write", "link", "link", "rename", "delete", "move folder", "quiet"),
+    from: fc.nat(),
+    to: path,
+    text: fc.constantFrom("", "x", "y"),
+  });
+  const attempt = fc.record({ writer: node, changes: fc.array(change, { minLength: 3, maxLength: 8 }) });
+  let linkedFiles = 0;
+  const property = fc.property(fc.array(attempt, { minLength: 3, maxLength: 3 }), (attempts) => {
+    using gang = new TestGang(NODES.length);
+    const state = (index: number) => ({ files: gang.files(index), names: gang.names(index) });
+    let moves = 0;
+    for (const { writer, changes } of attempts) {
+      const own = (name: string) => gang.path(writer, name);
+      for (const { kind, from, to, text } of changes) {
+        const present = Object.keys(gang.files(writer));
+        const source = present[from % present.length];
+        gang.awaitTick();
+        mkdirSync(own("a/b"), { recursive: true });
+        if (kind === "write" || source === undefined) {
+          gang.write(writer, to, text);
+          utimesSync(own(to), 1_000, 1_000);
+        } else if (kind === "quiet") gang.pass(60_000);
+        else if (kind === "move folder") renameSync(own("a"), own(`moved-${++moves}`));
+        else if (kind === "rename") renameSync(own(source), own(to));
+        else if (kind === "delete") rmSync(own(source));
+        else if (source !== to) {
+          rmSync(own(to), { force: true });
+          linkSync(own(source), own(to));
+        }
+      }
+      gang.pass(60_000);
+      const saved = state(writer);
+      gang.restart();
+      for (const index of NODES) expect(state(index)).toEqual(saved);
+      linkedFiles += saved.names.filter((names) => names.includes("=")).length;
+    }
+  });
+  fc.assert(property, { numRuns: 20 });
+  expect(linkedFiles).toBeGreaterThan(5);
+});
+
 /** Writes each line `PATH TEXT` of its input through a memory map that it never flushes, and answers in a file. */
 const MAPPER = `
 import mmap, os, sys
@@ -149,6 +201,7 @@ it("restores what a shared disk held at one instant of the last minute, however 
       if (kinds.includes("map")) {
         mapper.stdin.write(`${gang.path(0, "table")} ${String(count).padStart(8, "0")}\n`);
         await once(mapper.stdout, "data");
+        if (!existsSync(gang.path(0, "alias"))) linkSync(gang.path(0, "table"), gang.path(0, "alias"));
       }
       history.push({ files: { ...gang.files(0), ...gang.files(1) }, untilMs: (nowMs += ms) });
       // The ranks go on while the snapshot is copied.

@@ -38,6 +38,10 @@ export class DirectoryRestore {
   readonly #layout: Layout<MergedEntry>;
   /** Each with the path from which it has come. */
   readonly #reused = new Map<FileEntry, fs.PathLike>();
+  /** The first name of each file with hard links. */
+  readonly #linkTargets = new Map<string, fs.PathLike>();
+  /** The further names, which need no bytes. */
+  readonly #linked = new Set<FileEntry>();
   #isPlanned = false;
 
   /** Lays the folder out. @param tree has the manifest */
@@ -56,6 +60,7 @@ export class DirectoryRestore {
       isThere: (entry, { size }) => entry.shipped === true && (entry.kind !== "file" || entry.size === size),
       isExcluded: place.isExcluded,
       reuse: (entry, to) =>
+        this.#link(entry, to) ||
         earlier
           .get(entry.path)
           ?.some(({ folder }) => this.#move(entry, pathOnDisk(folder, entry.path), to)) === true,
@@ -64,7 +69,7 @@ export class DirectoryRestore {
 
   /** Leaves the large files to `fillFiles`, which brings the blocks of the small ones into the planned folder's tree. */
   plan(planned: PlannedFolder): void {
-    const files = this.#layout.files.entries().map(([entry, ino]): PlannedFile => {
+    const files = this.#filesToFill().map(([entry, ino]): PlannedFile => {
       const { path, size, blocks, part = 0, node } = entry;
       return {
         path,
@@ -83,7 +88,9 @@ export class DirectoryRestore {
   complete(): void {
     writeFiles(
       this.#folder,
-      this.#layout.files.keys().filter((entry) => !(this.#isPlanned && isLarge(entry))),
+      this.#filesToFill()
+        .map(([entry]) => entry)
+        .filter((entry) => !(this.#isPlanned && isLarge(entry))),
       this.#tree,
     );
     this.#layout.stamp();
@@ -95,6 +102,25 @@ export class DirectoryRestore {
       const [path, origin] = [pathOnDisk(this.#folder, entry.path), this.#reused.get(entry)];
       unlessGone(() => (origin === undefined ? fs.unlinkSync(path) : fs.renameSync(path, origin)));
     }
+  }
+
+  #filesToFill(): IteratorObject<[MergedEntry & FileEntry, ino: number]> {
+    return this.#layout.files.entries().filter(([entry]) => !this.#linked.has(entry));
+  }
+
+  /** Makes a hard link if the file has another name already, and says whether it has. */
+  #link(entry: MergedEntry & FileEntry, to: fs.PathLike): boolean {
+    if (entry.linkGroup === undefined) return false;
+    // A log may have grown between the reads of two of its names.
+    const key = `${entry.linkGroup} ${entry.size}`;
+    const target = this.#linkTargets.get(key);
+    if (target === undefined) {
+      this.#linkTargets.set(key, to);
+      return false;
+    }
+    fs.linkSync(target, to);
+    this.#linked.add(entry);
+    return true;
   }
 
   #move(entry: FileEntry, from: fs.PathLike, to: fs.PathLike): boolean {

@@ -11,6 +11,7 @@ export interface Scanned {
   readonly mode: number;
   readonly size: number;
   readonly ino: number;
+  readonly nlink: number;
   readonly mtimeMs: number;
   readonly ctimeMs: number;
   readonly atimeMs: number;
@@ -51,11 +52,12 @@ export function scanFolder(folder: string, isExcluded?: Exclusion, before?: List
       else files += 1;
       if (Math.max(files, waiting.length) > TREE_FILES_MAX)
         throw new Error(`the folder has more than ${TREE_FILES_MAX} files: keep fewer files in it`);
-      const { ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs } = found;
+      const { ino, nlink, mtimeMs, atimeMs, ctimeMs, birthtimeMs } = found;
       const [mode, size] = [found.mode & 0o777, kind === "file" ? found.size : 0];
       const old = before?.get(path);
       if (
         old?.ino === ino &&
+        old.nlink === nlink &&
         old.ctimeMs === ctimeMs &&
         old.mtimeMs === mtimeMs &&
         old.atimeMs === atimeMs &&
@@ -65,7 +67,20 @@ export function scanFolder(folder: string, isExcluded?: Exclusion, before?: List
         old.kind === kind
       )
         listing.set(old.path, old);
-      else listing.set(path, { path, kind, mode, size, ino, mtimeMs, atimeMs, ctimeMs, birthtimeMs, target });
+      else
+        listing.set(path, {
+          path,
+          kind,
+          mode,
+          size,
+          ino,
+          nlink,
+          mtimeMs,
+          atimeMs,
+          ctimeMs,
+          birthtimeMs,
+          target,
+        });
     }
   return listing;
 }

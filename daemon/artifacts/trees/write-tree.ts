@@ -20,7 +20,7 @@ export interface WriteOptions<E> {
   readonly isResumed?: boolean;
   /** Such entries of the folder stay. */
   readonly isExcluded?: Exclusion | undefined;
-  /** May move an earlier copy of the file to this path, and says whether it has. */
+  /** May move or link a copy of the file to this path, and says whether it has. */
   readonly reuse?: (entry: FileEntry, to: fs.PathLike) => boolean;
 }
 
