@@ -17,13 +17,14 @@ import { repositoryRoot } from "../machine.ts";
 import { installRelease } from "../release/release.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
-import { measureOtherTools } from "./transfer/other-tools.ts";
+import { measureOtherTools, measureTool } from "./transfer/other-tools.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
 import { measureSharedFolder } from "./transfer/shared-folder.ts";
 
 const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
 const LARGE_FILES = 4;
+const RSYNC_ROUNDS = 3;
 const SMALL_BYTES = 20_000;
 const WAIT_MS_MAX = 1_800_000;
 
@@ -48,6 +49,7 @@ interface Cost {
  *
  *   --gb N      the size of the large files together (2); they are moved seven times
  *   --files N   the number of files of 20 kB (50000)
+ *   --rsync     only compares a checkpoint of the large files with `rsync --fsync`
  *   --shared    measures the shared folder instead, which needs root, sshfs and openssh-server
  *   --release   compares with the daemons of the last release instead
  */
@@ -55,6 +57,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const options = {
     gb: { type: "string", default: "2" },
     files: { type: "string", default: "50000" },
+    rsync: { type: "boolean", default: false },
     shared: { type: "boolean", default: false },
     release: { type: "boolean", default: false },
   } as const;
@@ -62,8 +65,33 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const [gb, count] = [Number(values.gb), Number(values.files)];
   if (!(gb > 0 && Number.isInteger(count) && count >= 100))
     throw new Error("--gb wants a number above 0, and --files a whole number from 100 on");
+  if (values.rsync) return compareWithRsync(gb);
   if (values.release) return compareWithRelease(gb, count);
   return values.shared ? compareSharedFolder(Math.min(gb, 2)) : measure(repositoryRoot, gb, count);
+}
+
+/** Both begin with the same files in the page cache, and end with a synced copy behind an encrypted connection. */
+async function compareWithRsync(gb: number): Promise<BenchResult> {
+  await using stack = new AsyncDisposableStack();
+  const mesh = stack.adopt(await startMesh(repositoryRoot), (started) => started.stop());
+  const job = stack.use(await startSavingJob(mesh));
+  const rounds = [];
+  for (let round = 1; round <= RSYNC_ROUNDS; round++) {
+    const folder = makeFolder(mesh, { count: LARGE_FILES, bytesEach: Math.round((gb * 1e9) / LARGE_FILES) });
+    const rsync = await measureTool("rsync --fsync over ssh", folder);
+    const meter = new Meter(mesh);
+    await job.save(folder, `step-${round}`);
+    rounds.push({ round, checkpoint: meter.lap("checkpoint"), rsync });
+  }
+  const rows = rounds.map(({ round, checkpoint, rsync }) => [
+    String(round),
+    ...[checkpoint, rsync].map(
+      ({ ms, allCpuMs }) => `${((gb * 1e6) / ms).toFixed(0)} (${(allCpuMs / 1_000 / gb).toFixed(2)})`,
+    ),
+    (rsync.ms / checkpoint.ms).toFixed(2),
+  ]);
+  const heads = ["save", "checkpoint: MB/s (CPU s/GB)", "rsync --fsync", "to rsync (goal 1)"];
+  return { table: table(heads, rows, 120), result: { gb, rounds } };
 }
 
 async function compareSharedFolder(gb: number) {
@@ -113,14 +141,18 @@ async function compareWithRelease(gb: number, count: number): Promise<BenchResul
   };
 }
 
-async function measure(root: string, gb: number, count: number) {
-  const mesh = await TestMesh.start({
+function startMesh(root: string): Promise<TestMesh> {
+  return TestMesh.start({
     daemons: 5,
     program: () => join(root, "daemon/main.js"),
     spot: (number) => number > VOTERS,
     pool: (number) => `n${number}`,
     environment: () => ({ NODE_OPTIONS: `--import=${import.meta.resolve("./transfer/loop-delay.ts")}` }),
   });
+}
+
+async function measure(root: string, gb: number, count: number) {
+  const mesh = await startMesh(root);
   try {
     const largeFiles = { count: LARGE_FILES, bytesEach: Math.round((gb * 1e9) / LARGE_FILES) };
     const plain = await measurePlain(mesh, largeFiles);
@@ -207,28 +239,10 @@ async function moveJobFiles(
   files: Files,
 ): Promise<{ readonly costs: readonly Cost[]; readonly resentPercent: number }> {
   const [first, changed] = [makeFolder(mesh, files), makeFolder(mesh, files, 100)];
-  const pipe = `${first}.pipe`;
-  execFileSync("mkfifo", [pipe]);
-  await using shell = await fs.promises.open(pipe, "r+");
-  const id = await mesh.submit({
-    pool: "n4",
-    checkpoint: "out",
-    outputs: { keep: 2 },
-    customToolkitSettings: { commandLine: `sh <${pipe}` },
-  });
-  await mesh.inState(id, "running");
-  const checkpoint = async () => (await mesh.client.job(id)).checkpoint;
-  const save = async (command: string): Promise<void> => {
-    const before = (await checkpoint())?.savedAtMs;
-    await shell.write(`${command}; touch "$GPUMESH_CHECKPOINT_MARK"\n`);
-    await mesh.until(
-      async () => (await sleep(100), (await checkpoint())?.savedAtMs !== before),
-      "a checkpoint",
-      WAIT_MS_MAX,
-    );
-  };
+  await using job = await startSavingJob(mesh);
+  const { id, save } = job;
   const meter = new Meter(mesh);
-  await save(`mv ${first} out/files`);
+  await save(first);
   meter.lap("checkpoint");
   for (const isCheckpoint of [true, false]) {
     const listed = await mesh.client.jobFiles(id, { checkpoint: isCheckpoint });
@@ -246,16 +260,49 @@ async function moveJobFiles(
   // A holder stores each block that it is sent, and no other.
   const blocks = (): Set<string> => new Set(fs.globSync(`${mesh.dir}/n[1235]/block-store/blocks/*`));
   const before = blocks();
-  if (fs.readdirSync(changed).length > 0) await save(`mv ${changed}/* out/files`);
+  if (fs.readdirSync(changed).length > 0) await save(changed);
   const resent = [...blocks().difference(before)].reduce((sum, path) => sum + fs.statSync(path).size, 0);
   const last = new Meter(mesh);
-  await shell.write("exit\n");
-  await succeed(mesh, id);
+  await job.end();
   last.lap("outputs.keep");
   return {
     costs: [...meter.costs, ...last.costs],
     resentPercent: (100 * resent) / (files.count * files.bytesEach),
   };
+}
+
+/** A job on n4. `save` moves files into its directory, has it touch its mark, and waits until the leader knows the checkpoint. */
+async function startSavingJob(mesh: TestMesh) {
+  const pipe = join(fs.mkdtempSync(join(mesh.dir, "shell-")), "pipe");
+  execFileSync("mkfifo", [pipe]);
+  const shell = await fs.promises.open(pipe, "r+");
+  const id = await mesh.submit({
+    pool: "n4",
+    checkpoint: "out",
+    outputs: { keep: 2 },
+    customToolkitSettings: { commandLine: `sh <${pipe}` },
+  });
+  await mesh.inState(id, "running");
+  const checkpoint = async () => (await mesh.client.job(id)).checkpoint;
+  const save = async (folder: string, to = "files"): Promise<void> => {
+    const saved = join(mesh.daemon("n4").folder, `jobs/${id}.1/code/out`, to);
+    const before = (await checkpoint())?.savedAtMs;
+    // The job sees the two folders on different mounts, so its own `mv` would copy the bytes.
+    if (fs.existsSync(saved))
+      for (const name of fs.readdirSync(folder)) fs.renameSync(join(folder, name), join(saved, name));
+    else fs.renameSync(folder, saved);
+    await shell.write('touch "$GPUMESH_CHECKPOINT_MARK"\n');
+    await mesh.until(
+      async () => (await sleep(100), (await checkpoint())?.savedAtMs !== before),
+      "a checkpoint",
+      WAIT_MS_MAX,
+    );
+  };
+  const end = async (): Promise<void> => {
+    await shell.write("exit\n");
+    await succeed(mesh, id);
+  };
+  return { id, save, end, [Symbol.asyncDispose]: () => shell.close() };
 }
 
 async function succeed(mesh: TestMesh, id: number): Promise<void> {
@@ -270,7 +317,8 @@ function makeFolder(mesh: Pick<TestMesh, "dir">, { count, bytesEach }: Files, st
   for (let file = step; file <= count; file += step)
     for (let left = bytesEach; left > 0; left -= piece.length)
       fs.appendFileSync(join(folder, `${file}.bin`), randomFillSync(piece, 0, 16).subarray(0, left));
-  execFileSync("sync", ["--file-system", folder]);
+  const toSync = count > LARGE_FILES ? ["--file-system", "."] : [".", ...fs.readdirSync(folder)];
+  execFileSync("sync", toSync, { cwd: folder });
   return folder;
 }
 
@@ -298,19 +346,21 @@ class Meter {
     this.#last = this.#read();
   }
 
-  lap(transfer: string): void {
+  lap(transfer: string): Cost {
     const now = this.#read();
     const used = [...now.cpuMs].map(([side, ms]) => ({
       side,
       cpuMs: ms - (this.#last.cpuMs.get(side) ?? 0),
     }));
-    this.costs.push({
+    const cost = {
       transfer,
       ms: now.at - this.#last.at,
       allCpuMs: used.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
       ...used.reduce((a, b) => (b.cpuMs > a.cpuMs ? b : a)),
-    });
+    };
+    this.costs.push(cost);
     this.#last = now;
+    return cost;
   }
 
   #read(): { readonly at: number; readonly cpuMs: ReadonlyMap<string, number> } {
