@@ -167,7 +167,7 @@ export function planPart(
 function readAddresses({ attempt, partIndex }: AssignedEntry): readonly NetworkInterface[] {
   const own = attempt.interfaces?.[partIndex] ?? attempt.parts[partIndex]?.network;
   if (!own || !isLabel(own.name)) return [];
-  // Node omits interfaces without a carrier, such as an idle docker0, and NCCL does not. Their routes name them.
+  // Node omits interfaces whose link is down, such as an idle docker0, and NCCL does not. Their routes name them.
   const routes = (readIfThere("/proc/net/route") ?? "").split("\n").slice(1, -1);
   const routed = routes.map((line) => ({ ...own, name: line.replace(/\s.*/, "") }));
   return [...reachable(interfacesOf(networkInterfaces(), new Map())), ...routed];
