@@ -18,6 +18,7 @@ import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "./pin-gang.ts";
 import type { Restore } from "./restore-directory.ts";
 import { haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
+import { listExclusions } from "./exclusions.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
 const STOP_SPREAD_MS = 5_000;
@@ -67,7 +68,14 @@ export class WatchedDirectory {
       hasPeers: entry.attempt.parts.length > 1 && entry.spec.shared !== true,
       user: as.kind === "user" ? as.user : null,
     };
-    this.#directory = { store, attemptDir, folder, mark, exclude: entry.spec.checkpointExclude, ...own };
+    this.#directory = {
+      store,
+      attemptDir,
+      folder,
+      mark,
+      exclude: listExclusions(entry.spec, attemptDir, folder),
+      ...own,
+    };
   }
 
   /** As in `CoordinatorOptions`. */

@@ -45,6 +45,7 @@ import type { CreateJoinTokenRequest as _gpumesh_v1_CreateJoinTokenRequest, Crea
 import type { CreatePoolReply as _gpumesh_v1_CreatePoolReply, CreatePoolReply__Output as _gpumesh_v1_CreatePoolReply__Output } from './gpumesh/v1/CreatePoolReply.ts';
 import type { CreatePoolRequest as _gpumesh_v1_CreatePoolRequest, CreatePoolRequest__Output as _gpumesh_v1_CreatePoolRequest__Output } from './gpumesh/v1/CreatePoolRequest.ts';
 import type { CreateSweepRequest as _gpumesh_v1_CreateSweepRequest, CreateSweepRequest__Output as _gpumesh_v1_CreateSweepRequest__Output } from './gpumesh/v1/CreateSweepRequest.ts';
+import type { DataFolder as _gpumesh_v1_DataFolder, DataFolder__Output as _gpumesh_v1_DataFolder__Output } from './gpumesh/v1/DataFolder.ts';
 import type { DataSet as _gpumesh_v1_DataSet, DataSet__Output as _gpumesh_v1_DataSet__Output } from './gpumesh/v1/DataSet.ts';
 import type { DeletePoolReply as _gpumesh_v1_DeletePoolReply, DeletePoolReply__Output as _gpumesh_v1_DeletePoolReply__Output } from './gpumesh/v1/DeletePoolReply.ts';
 import type { DeletePoolRequest as _gpumesh_v1_DeletePoolRequest, DeletePoolRequest__Output as _gpumesh_v1_DeletePoolRequest__Output } from './gpumesh/v1/DeletePoolRequest.ts';
@@ -272,6 +273,7 @@ import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gp
 import type { TunnelOpen as _gpumesh_v1_TunnelOpen, TunnelOpen__Output as _gpumesh_v1_TunnelOpen__Output } from './gpumesh/v1/TunnelOpen.ts';
 import type { TunnelOpened as _gpumesh_v1_TunnelOpened, TunnelOpened__Output as _gpumesh_v1_TunnelOpened__Output } from './gpumesh/v1/TunnelOpened.ts';
 import type { TunnelOutput as _gpumesh_v1_TunnelOutput, TunnelOutput__Output as _gpumesh_v1_TunnelOutput__Output } from './gpumesh/v1/TunnelOutput.ts';
+import type { UploadedData as _gpumesh_v1_UploadedData, UploadedData__Output as _gpumesh_v1_UploadedData__Output } from './gpumesh/v1/UploadedData.ts';
 import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from './gpumesh/v1/UploadedEnvironment.ts';
 import type { UsageLine as _gpumesh_v1_UsageLine, UsageLine__Output as _gpumesh_v1_UsageLine__Output } from './gpumesh/v1/UsageLine.ts';
 import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsReply__Output as _gpumesh_v1_UsedContentsReply__Output } from './gpumesh/v1/UsedContentsReply.ts';
@@ -333,6 +335,7 @@ export interface ProtoGrpcType {
       CreatePoolReply: MessageTypeDefinition<_gpumesh_v1_CreatePoolReply, _gpumesh_v1_CreatePoolReply__Output>
       CreatePoolRequest: MessageTypeDefinition<_gpumesh_v1_CreatePoolRequest, _gpumesh_v1_CreatePoolRequest__Output>
       CreateSweepRequest: MessageTypeDefinition<_gpumesh_v1_CreateSweepRequest, _gpumesh_v1_CreateSweepRequest__Output>
+      DataFolder: MessageTypeDefinition<_gpumesh_v1_DataFolder, _gpumesh_v1_DataFolder__Output>
       DataSet: MessageTypeDefinition<_gpumesh_v1_DataSet, _gpumesh_v1_DataSet__Output>
       DeletePoolReply: MessageTypeDefinition<_gpumesh_v1_DeletePoolReply, _gpumesh_v1_DeletePoolReply__Output>
       DeletePoolRequest: MessageTypeDefinition<_gpumesh_v1_DeletePoolRequest, _gpumesh_v1_DeletePoolRequest__Output>
@@ -561,6 +564,7 @@ export interface ProtoGrpcType {
       TunnelOpen: MessageTypeDefinition<_gpumesh_v1_TunnelOpen, _gpumesh_v1_TunnelOpen__Output>
       TunnelOpened: MessageTypeDefinition<_gpumesh_v1_TunnelOpened, _gpumesh_v1_TunnelOpened__Output>
       TunnelOutput: MessageTypeDefinition<_gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelOutput__Output>
+      UploadedData: MessageTypeDefinition<_gpumesh_v1_UploadedData, _gpumesh_v1_UploadedData__Output>
       UploadedEnvironment: MessageTypeDefinition<_gpumesh_v1_UploadedEnvironment, _gpumesh_v1_UploadedEnvironment__Output>
       UsageLine: MessageTypeDefinition<_gpumesh_v1_UsageLine, _gpumesh_v1_UsageLine__Output>
       UsedContentsReply: MessageTypeDefinition<_gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsReply__Output>

@@ -1825,6 +1825,19 @@ interface UploadedEnvironment__Output {
    */
   'importPaths': (string)[];
 }
+interface DataFolder__Output {
+  /**
+   * The data set's relative path, such as data/images.
+   */
+  'path': (string);
+  /**
+   * From PutTree.
+   */
+  'content': (Content__Output | null);
+}
+interface UploadedData__Output {
+  'folders': (DataFolder__Output)[];
+}
 interface FindFolderReply__Output {
   /**
    * The first of those nodes on which the folder is missing, or closed to the user.
@@ -2932,6 +2945,8 @@ interface SubmitOptions {
   };
   /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
   readonly uploadedEnvironment?: UploadedEnvironment__Output;
+  /** Folders from `putTree`, for the job file's `data` with `upload`. */
+  readonly uploadedData?: UploadedData__Output;
   /** Makes the job a map over these items. `array` must then be `batches`. */
   readonly items?: Items__Output;
 }

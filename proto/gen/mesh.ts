@@ -36,6 +36,7 @@ import type { CopyLogsReply as _gpumesh_v1_CopyLogsReply, CopyLogsReply__Output 
 import type { CopyLogsRequest as _gpumesh_v1_CopyLogsRequest, CopyLogsRequest__Output as _gpumesh_v1_CopyLogsRequest__Output } from './gpumesh/v1/CopyLogsRequest.ts';
 import type { CopyResultsRequest as _gpumesh_v1_CopyResultsRequest, CopyResultsRequest__Output as _gpumesh_v1_CopyResultsRequest__Output } from './gpumesh/v1/CopyResultsRequest.ts';
 import type { CreateSweepRequest as _gpumesh_v1_CreateSweepRequest, CreateSweepRequest__Output as _gpumesh_v1_CreateSweepRequest__Output } from './gpumesh/v1/CreateSweepRequest.ts';
+import type { DataFolder as _gpumesh_v1_DataFolder, DataFolder__Output as _gpumesh_v1_DataFolder__Output } from './gpumesh/v1/DataFolder.ts';
 import type { DecideDeletionReply as _gpumesh_v1_DecideDeletionReply, DecideDeletionReply__Output as _gpumesh_v1_DecideDeletionReply__Output } from './gpumesh/v1/DecideDeletionReply.ts';
 import type { DecideDeletionRequest as _gpumesh_v1_DecideDeletionRequest, DecideDeletionRequest__Output as _gpumesh_v1_DecideDeletionRequest__Output } from './gpumesh/v1/DecideDeletionRequest.ts';
 import type { DeletionCandidate as _gpumesh_v1_DeletionCandidate, DeletionCandidate__Output as _gpumesh_v1_DeletionCandidate__Output } from './gpumesh/v1/DeletionCandidate.ts';
@@ -246,6 +247,7 @@ import type { TunnelInput as _gpumesh_v1_TunnelInput, TunnelInput__Output as _gp
 import type { TunnelOpen as _gpumesh_v1_TunnelOpen, TunnelOpen__Output as _gpumesh_v1_TunnelOpen__Output } from './gpumesh/v1/TunnelOpen.ts';
 import type { TunnelOpened as _gpumesh_v1_TunnelOpened, TunnelOpened__Output as _gpumesh_v1_TunnelOpened__Output } from './gpumesh/v1/TunnelOpened.ts';
 import type { TunnelOutput as _gpumesh_v1_TunnelOutput, TunnelOutput__Output as _gpumesh_v1_TunnelOutput__Output } from './gpumesh/v1/TunnelOutput.ts';
+import type { UploadedData as _gpumesh_v1_UploadedData, UploadedData__Output as _gpumesh_v1_UploadedData__Output } from './gpumesh/v1/UploadedData.ts';
 import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from './gpumesh/v1/UploadedEnvironment.ts';
 import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsReply__Output as _gpumesh_v1_UsedContentsReply__Output } from './gpumesh/v1/UsedContentsReply.ts';
 import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedContentsRequest__Output as _gpumesh_v1_UsedContentsRequest__Output } from './gpumesh/v1/UsedContentsRequest.ts';
@@ -301,6 +303,7 @@ export interface ProtoGrpcType {
       CopyLogsRequest: MessageTypeDefinition<_gpumesh_v1_CopyLogsRequest, _gpumesh_v1_CopyLogsRequest__Output>
       CopyResultsRequest: MessageTypeDefinition<_gpumesh_v1_CopyResultsRequest, _gpumesh_v1_CopyResultsRequest__Output>
       CreateSweepRequest: MessageTypeDefinition<_gpumesh_v1_CreateSweepRequest, _gpumesh_v1_CreateSweepRequest__Output>
+      DataFolder: MessageTypeDefinition<_gpumesh_v1_DataFolder, _gpumesh_v1_DataFolder__Output>
       DecideDeletionReply: MessageTypeDefinition<_gpumesh_v1_DecideDeletionReply, _gpumesh_v1_DecideDeletionReply__Output>
       DecideDeletionRequest: MessageTypeDefinition<_gpumesh_v1_DecideDeletionRequest, _gpumesh_v1_DecideDeletionRequest__Output>
       DeletionCandidate: MessageTypeDefinition<_gpumesh_v1_DeletionCandidate, _gpumesh_v1_DeletionCandidate__Output>
@@ -522,6 +525,7 @@ export interface ProtoGrpcType {
       TunnelOpen: MessageTypeDefinition<_gpumesh_v1_TunnelOpen, _gpumesh_v1_TunnelOpen__Output>
       TunnelOpened: MessageTypeDefinition<_gpumesh_v1_TunnelOpened, _gpumesh_v1_TunnelOpened__Output>
       TunnelOutput: MessageTypeDefinition<_gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelOutput__Output>
+      UploadedData: MessageTypeDefinition<_gpumesh_v1_UploadedData, _gpumesh_v1_UploadedData__Output>
       UploadedEnvironment: MessageTypeDefinition<_gpumesh_v1_UploadedEnvironment, _gpumesh_v1_UploadedEnvironment__Output>
       UsedContentsReply: MessageTypeDefinition<_gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsReply__Output>
       UsedContentsRequest: MessageTypeDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsRequest__Output>

@@ -14,6 +14,7 @@ import type { StateView } from "../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
 import { CAPACITY_RULES, RIGHTS, RULES, type Review } from "./rules.ts";
+import { withUploadedData } from "../model/data/project-data.ts";
 
 export type Verdict<Value = JobSpec> =
   | { readonly kind: "admitted"; readonly value: Admitted<Value> }
@@ -21,7 +22,7 @@ export type Verdict<Value = JobSpec> =
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
 /** The parts of a sweep that shape its trials. */
-export type TrialSource = Pick<Sweep, "id" | "attached" | "secrets" | "update" | "hasOwnPriority"> &
+export type TrialSource = Pick<Sweep, "id" | "attached" | "data" | "secrets" | "update" | "hasOwnPriority"> &
   Confinement &
   SweepRules;
 
@@ -75,7 +76,12 @@ export class Admission {
     const { id, attached, secrets, update, confined, account } = sweep;
     const trial = { sweep: id, index, parameters, ...rulesOfTrial(sweep, parameters) };
     const updated = updatedSpec(withSealed(made.spec, secrets), update);
-    const spec = { ...updated, ...attached, ...defined({ confined, account }), trial };
+    const spec = {
+      ...withUploadedData(updated, sweep.data),
+      ...attached,
+      ...defined({ confined, account }),
+      trial,
+    };
     const isPriorityGranted = update?.priority !== undefined && sweep.hasOwnPriority !== true;
     const verdict = this.#admit(spec, { isPriorityGranted, isAccepted: this.#view.sweeps.has(id) });
     return verdict.kind === "faults"

@@ -1,4 +1,4 @@
-import { missingDataSets } from "../explain/data-sets.ts";
+import { missingDataSets, projectDataFaults } from "../explain/data-sets.ts";
 import { deadlineFaults } from "../explain/feasibility.ts";
 import { missingFileServers } from "../explain/file-servers.ts";
 import { formatFaults } from "../explain/format-faults.ts";
@@ -53,7 +53,7 @@ export const RULES = {
   priority: ({ view, spec, isPriorityGranted }) => (isPriorityGranted ? [] : priorityFaults(view.mesh, spec)),
   identity: ({ view, spec }) => identityFaults(view, spec),
   secrets: ({ view, spec }) => missingSecrets(view, spec),
-  dataSets: ({ view, spec }) => missingDataSets(view, spec),
+  dataSets: ({ view, spec }) => [...missingDataSets(view, spec), ...projectDataFaults(spec)],
   fileServers: ({ view, spec }) => missingFileServers(view, spec),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
 

@@ -2,6 +2,7 @@ import type { Fault } from "../model/fault.ts";
 import { supports, type Feature } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { StateView } from "../state/state-view.ts";
+import { isInProject } from "../model/data/project-data.ts";
 
 /** A fault for each field of the job that older daemons would ignore, while the mesh has such daemons. */
 export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): readonly Fault[] {
@@ -38,6 +39,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
       "a launcher",
     ],
     ["sharedFolder", "shared", spec.shared, "the choice of a shared folder"],
+    ["projectData", "data", spec.data?.find(isInProject), "a data set at a relative path"],
     ["nodeNames", "nodeNames", spec.nodeNames, "node selection by name"],
     ["heldSubmit", "hold", spec.hold, "a job submitted on hold"],
     [

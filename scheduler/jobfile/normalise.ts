@@ -13,6 +13,7 @@ import { containerOf, secretsOf } from "./secrets.ts";
 import { NAME_LENGTH_MAX, WALL_CLOCK_SECONDS_MAX } from "./limits.ts";
 import { volumesOf } from "./volumes/volumes.ts";
 import { TOOLKIT_NAMES, type ToolkitProperties } from "./schema/toolkit-schema.ts";
+import { trimPath } from "../model/data/project-data.ts";
 
 /** A Batch AI document in the native form. The job's name is the one beside `properties`. */
 export function nativeFormOf(file: BatchAiJobFile): NativeProperties {
@@ -65,7 +66,9 @@ export function normalise(file: NativeProperties): NormalisedJob {
       defined({ id, pathPrefix, pathSuffix, createNew: createNew === false ? (false as const) : undefined }),
     ),
     data: given(file.data, (list) =>
-      list.map(({ name, path }) => defined({ name, path: path?.replace(/\/$/, "") })),
+      list.map(({ name, path, upload }) =>
+        defined({ name, path: given(path, trimPath), upload: upload || undefined }),
+      ),
     ),
     after: given(file.after, (jobs) => jobs.map(fullDependency)),
     inputsFrom: file.inputsFrom?.length === 0 ? undefined : file.inputsFrom,

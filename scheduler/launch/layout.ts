@@ -1,5 +1,6 @@
 import type { JobSpec } from "../model/job/job.ts";
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
+import { isInProject } from "../model/data/project-data.ts";
 
 /** The folders and files of an attempt on one node. */
 export interface Layout {
@@ -46,8 +47,12 @@ export const TMP_FOLDER_NAME = "tmp";
 
 /** Whether the job has a folder `code`. Without uploaded code it is empty at first. */
 export function hasCodeFolder(spec: JobSpec): boolean {
-  const { code, workingDirectory, checkpoint, inputsFrom, items, sharedWorkingDirectory } = spec;
-  const isNeeded = checkpoint?.automatic === true || inputsFrom !== undefined || items !== undefined;
+  const { code, workingDirectory, checkpoint, inputsFrom, items, data = [], sharedWorkingDirectory } = spec;
+  const isNeeded =
+    checkpoint?.automatic === true ||
+    inputsFrom !== undefined ||
+    items !== undefined ||
+    data.some(isInProject);
   return code !== undefined || sharedWorkingDirectory === true || (workingDirectory === null && isNeeded);
 }
 

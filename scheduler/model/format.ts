@@ -83,6 +83,7 @@ const FEATURES = {
   ncclLinkLocal: 6,
   preparationLimits: 6,
   principals: 6,
+  projectData: 6,
   syncedResults: 6,
 } as const;
 

@@ -25,7 +25,7 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
   if (spec.data === undefined) return placed;
   const data = spec.data.map((one) => {
     const found = findDataSet(mesh, one.name, spec.workspace);
-    if (found === undefined) return one;
+    if (one.upload || found === undefined) return one;
     // A rerun comes with the version that the earlier job read.
     if (supports({ mesh }, "resume") && one.content !== undefined && one.content.id !== found.id) return one;
     const { id, bytes, nodes, tree } = found;

@@ -5,7 +5,7 @@ const WAIT = { timeout: 120_000, interval: 1_000 };
 
 let lab: Lab;
 beforeAll(async () => {
-  lab = await Lab.start({ sshfs: true });
+  lab = await Lab.start({ sshfs: true, packages: ["sshfs", "git"] });
 });
 afterAll(() => lab?.remove());
 
@@ -72,4 +72,26 @@ it("a shared folder has the job's inputs, and works with an uploaded environment
     "ssh -F config both.gpumesh touch finish; gpumesh job wait both && gpumesh logs both",
   );
   expect(log.match(/words|\/venv/g), log).toHaveLength(6);
+});
+
+it("a git-ignored data folder is on each node's own disk, and an edit of the code does not send it again", async () => {
+  const shell = await lab.checkOut("shared-folder");
+  await shell(`git init -q && mkdir -p data/images && echo cat >data/images/1 && echo data/ >.gitignore &&
+    echo 'echo "read $(cat $1/1) from $(stat -f -c %T $1/1)" | tee seen.$GPUMESH_NODE_INDEX' >read.sh`);
+  const run = (name: string) =>
+    shell(
+      `gpumesh run --name ${name} --nodes 2 --shared --every-node --data ./data/images -- sh read.sh data/images 2>&1`,
+    );
+
+  const first = await run("reads");
+  expect(first.match(/read cat from (?!fuse)\w/g), first).toHaveLength(2);
+  expect(first).not.toContain("excluded");
+
+  await shell("sed -i s/read/saw/ read.sh");
+  const second = await run("sees");
+  expect(second.match(/saw cat from (?!fuse)\w/g), second).toHaveLength(2);
+  expect(second).toContain("data/images as a data set (1 file, 4 bytes): the mesh has it already");
+  const results = await shell("gpumesh job files get sees --to results && find results");
+  expect(results).toContain("seen.1");
+  expect(results).not.toContain("images");
 });

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Items__Output as Items } from "../../../proto/gen/gpumesh/v1/Items.ts";
 import type { Content__Output as StoredContent } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
+import type { UploadedData__Output as UploadedData } from "../../../proto/gen/gpumesh/v1/UploadedData.ts";
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Connection } from "../connection.ts";
@@ -31,6 +32,8 @@ export interface SubmitOptions {
   readonly pythonEnvironment?: { readonly kind: "conda" | "venv"; readonly prefix: string };
   /** A copy of that environment for nodes that lack it, as private trees from `putTree`. */
   readonly uploadedEnvironment?: UploadedEnvironment;
+  /** Folders from `putTree`, for the job file's `data` with `upload`. */
+  readonly uploadedData?: UploadedData;
   /** Makes the job a map over these items. `array` must then be `batches`. */
   readonly items?: Items;
 }

@@ -134,7 +134,8 @@ async function listItems(
   if (source.kind === "lines") return readLines(cli, source.path);
   const { pattern, prefix } = source;
   if (source.kind === "folder") return selectFiles(source, walkFolder(folder, pattern));
-  const { workspace, pool, schedulingPriority, data, volumes, after } = job;
+  const { workspace, pool, schedulingPriority, volumes, after } = job;
+  const data = source.kind === "data set" ? [{ name: source.name }] : undefined;
   const submitted = await submit(cli, mesh, {
     ...defined({ workspace, pool, schedulingPriority, data, volumes, after }),
     name: "map-listing",
@@ -153,6 +154,9 @@ async function uploadProject(
   items: readonly string[],
 ): Promise<SubmitOptions> {
   const request = requestFromOptions(cli, flags, commandLine);
+  for (const { path } of source.kind === "folder" ? request.data : [])
+    if (items.some((item) => item.startsWith(`${path}/`)))
+      throw usage(`--over already sends each task its files of ${path}: leave out --data for that folder`);
   // Each task unpacks the code, so the items of all tasks must not be in it.
   const without = new Set(source.kind === "folder" ? items : []);
   if (source.kind === "lines") without.add(relative(folder, resolve(cli.cwd, source.path)));

@@ -12,6 +12,7 @@ import {
 } from "./common-options.ts";
 import { variablesOf } from "./file-path.ts";
 import { parseVolumes } from "./storage-options.ts";
+import { parseData } from "./data-option.ts";
 
 /** The options of a job without a job file. */
 export interface JobFlags extends CommonFlags {
@@ -46,7 +47,7 @@ export function addJobOptions(command: Command): Command {
     .option("--memory <size>", "memory on each node, such as 64GB; the job ends if it uses more")
     .option(
       "--data <name[:path]>",
-      "read this data set, at the path or in $GPUMESH_DATA_name; may be repeated",
+      "read this data set, at the path or in $GPUMESH_DATA_name, or a folder such as ./images; may be repeated",
       another,
     )
     .option(
@@ -85,7 +86,7 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     gpusPerNode: numberOf("--gpus", flags.gpus),
     slotsPerNode: numberOf("--slots", flags.slots),
     resources: flags.memory === undefined ? undefined : { memory: flags.memory },
-    data: flags.data?.map((word) => word.split(/:(.*)/s)).map(([name, path]) => ({ name, path })),
+    data: parseData(flags.data),
     volumes: parseVolumes(flags.volume),
     pool: flags.pool,
     containerSettings:

@@ -19,6 +19,7 @@ import { ownSecrets } from "./own-secrets.ts";
 import type { PipelineFile } from "./pipeline-files.ts";
 import { noteSeparateDirectories } from "./separate-directories.ts";
 import { submissionPreparer } from "./submission.ts";
+import { findProjectData } from "./data-option.ts";
 
 export interface UploadFlags {
   readonly workdir?: string;
@@ -54,7 +55,7 @@ export function filePreparer(
     const numbered = await withJobNumbers(mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
-      /\b(?:command|setup|checkpoint|inputsFrom|shared|workingDirectory)\b/.test(text) ||
+      /\b(?:command|setup|checkpoint|data|inputsFrom|shared|workingDirectory)\b/.test(text) ||
       (flags.upload ?? flags.workdir !== undefined) ||
       activeEnvironment(cli) !== null;
     const file = needsParser ? await parseNative(numbered) : null;
@@ -124,6 +125,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     ...need,
     followLinks: flags.followLinks === true,
     upload,
+    data: findProjectData(job.data),
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
     inputsFrom,
     shared: job.shared ?? ((job.nodeCount ?? 1) > 1 && !job.sharedWorkingDirectory ? undefined : false),

@@ -16,6 +16,8 @@ import { environmentToUpload, findJobCode, uploadEnvironment } from "./environme
 import type { JobFlags } from "./job-options.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import { withSettings } from "./settings.ts";
+import { sendData } from "./code/send-data.ts";
+import { shownPath } from "./file-path.ts";
 
 /** The facts of a job that decide what travels with it. */
 export interface SubmissionRequest {
@@ -33,7 +35,7 @@ interface Prepared {
 }
 
 /**
- * Every way to submit ends here. The returned function decides where a job starts, and uploads its code and environment.
+ * Every way to submit ends here. The returned function decides where a job starts, and uploads its code, data and environment.
  * For several jobs with the same needs, it probes and uploads once.
  */
 export function submissionPreparer(
@@ -43,6 +45,7 @@ export function submissionPreparer(
 ): (request: SubmissionRequest) => Promise<Prepared> {
   const findPlace = memoize(findWorkingDirectory.bind(null, cli, mesh));
   const upload = memoize(uploadEnvironment.bind(null, cli, mesh));
+  const uploadData = memoize(sendData.bind(null, cli, mesh));
   const choose = memoize(chooseEnvironment.bind(null, cli, mesh));
   const readCommit = memoize(readGitCommit.bind(null, cli));
   return async ({ folder, commandLine, hasSetup, checkout = flags.workdir ?? "." }) => {
@@ -51,6 +54,8 @@ export function submissionPreparer(
     // Many options imply a copy, but only the user can ask for one of a home folder.
     const isPrivate = flags.upload !== true && folder.workdir === undefined && isCatchAll(cli.cwd);
     const place = await findPlace({ ...folder, isPrivate, environment: toUpload?.prefix });
+    const project = resolve(cli.cwd, shownPath(folder.workdir ?? "."));
+    const data = await uploadData(project, folder.data, folder.followLinks);
     const environment = toUpload
       ? await upload(toUpload, findJobCode(cli, folder, place))
       : isPlain && commandLine !== null && (await choose(folder.nodes, usesEnvironment(cli, commandLine)));
@@ -60,7 +65,7 @@ export function submissionPreparer(
     const git = await readCommit(checkout);
     return {
       place,
-      attached: { ...(place.kind === "copy" && { code: place.code }), ...git, ...environment },
+      attached: { ...(place.kind === "copy" && { code: place.code }), ...data, ...git, ...environment },
     };
   };
 }

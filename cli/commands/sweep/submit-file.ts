@@ -72,8 +72,9 @@ async function prepare(
   return { file: orAsWritten(JSON.stringify({ ...written, name, job: placed })), ...attached };
 }
 
-function fingerprint(file: string, { code, uploadedEnvironment }: SweepOptions): string {
-  const uploads = [code, ...(uploadedEnvironment?.folders ?? []).map(({ content }) => content)];
+function fingerprint(file: string, { code, uploadedEnvironment, uploadedData }: SweepOptions): string {
+  const folders = [...(uploadedEnvironment?.folders ?? []), ...(uploadedData?.folders ?? [])];
+  const uploads = [code, ...folders.map(({ content }) => content)];
   return createHash("sha256")
     .update(file + uploads.map((content) => content?.id ?? "").join(""))
     .digest("hex");

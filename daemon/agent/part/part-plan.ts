@@ -46,6 +46,8 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly launch: LaunchResult;
   /** The checkpoint directory by the daemon's own path; null if none is replicated. */
   readonly checkpointDir: string | null;
+  /** The path by which the job finds the attempt's own folder on each of its nodes. */
+  readonly commonDir: string;
   /** The uid of its user; null for the daemon's own. */
   readonly owner: number | null;
   /** Where its user has the results of set-ups, by the path that jobs see. */
@@ -152,6 +154,7 @@ export function planPart(
     ...stable,
     jobLaunch: withWarning(stable.jobLaunch, partIndex === 0 ? attempt.notShared : undefined),
     checkpointDir,
+    commonDir: view?.mounts.find(({ source }) => source === dir)?.target ?? shortAttemptDir,
     owner,
     setups,
     volumes,

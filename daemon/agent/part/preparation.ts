@@ -25,6 +25,7 @@ import { resultsOf } from "./hooks/results.ts";
 import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./hooks/hook.ts";
 import { applyPool } from "./hooks/pool.ts";
 import { bringItems } from "./hooks/items.ts";
+import { linkProjectData } from "./hooks/project-data.ts";
 
 /** What a node does for a part before any rank starts, and after the last one has ended. */
 export class Preparation {
@@ -65,6 +66,7 @@ export class Preparation {
       [linkCode(plan, this.#volumes, "before setup")],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
       [inputsOf(context, plan), linkFolders(context, plan)],
+      [linkProjectData(context, plan)],
       [trackTree(plan)],
       [resumeFromBucket(context, plan, secrets)],
       [checkpointOf(context, plan), linkCompileCache(plan)],

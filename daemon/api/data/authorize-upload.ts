@@ -48,6 +48,10 @@ function isUsedIn({ jobs, mesh }: StateView, workspace: string, id: string): boo
   return jobs
     .values()
     .some(
-      ({ spec }) => spec.workspace === workspace && (spec.code?.id === id || spec.items?.content.id === id),
+      ({ spec }) =>
+        spec.workspace === workspace &&
+        (spec.code?.id === id ||
+          spec.items?.content.id === id ||
+          spec.data?.some(({ upload, content }) => upload && content?.id === id)),
     );
 }

@@ -32,6 +32,7 @@ import { remarkOnLoss } from "../middleware/ownership.ts";
 import { loadToRunAgain } from "./resubmit-job.ts";
 import { parseUpdate } from "./parse-update.ts";
 import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
+import { withUploadedData } from "../../../scheduler/model/data/project-data.ts";
 
 type Request = ChangeJobRequest__Output;
 
@@ -132,7 +133,7 @@ function unwrap<Value>(outcome: Outcome<Value>, refusal: string): Admitted<Value
 
 /** The trials that were checked when the sweep was created. */
 async function sampleTrials(
-  { file, update, attached, confined, credential }: Sweep,
+  { file, update, attached, data, confined, credential }: Sweep,
   defaults: DefaultsLookup,
 ): Promise<readonly JobSpec[]> {
   const parsed = parseSweepFile(file);
@@ -141,7 +142,11 @@ async function sampleTrials(
   for (const index of parsed.trialsToCheck()) {
     const trial = parsed.trial(index, defaults);
     if (trial.kind !== "faults")
-      specs.push({ ...updatedSpec(trial.spec, update), ...attached, ...defined({ confined, credential }) });
+      specs.push({
+        ...updatedSpec(withUploadedData(trial.spec, data), update),
+        ...attached,
+        ...defined({ confined, credential }),
+      });
     await nextTurn();
   }
   return specs;

@@ -153,7 +153,8 @@ function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principa
   if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
   const isPrivate = mesh?.userIsolation === true && isConfined(user);
-  const use = (spec.code && "runs code") ?? (spec.items && "has items");
+  const folder = spec.data?.find(({ upload }) => upload);
+  const use = (spec.code && "runs code") ?? (spec.items && "has items") ?? (folder && "reads data");
   return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
 }
 

@@ -38,6 +38,7 @@ import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
 import { requestedArray, requestedItems } from "./map-items.ts";
+import { attachData } from "./uploaded-data.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -130,7 +131,10 @@ export async function validateJob(
   if (job === undefined) throw new Error("linking returned no result for a job");
   if (job.kind === "faults") return job;
   const submitter: Principal = user.role === "reader" ? { ...user, role: "contributor" } : user;
-  return admit(context, new Admitter(context, submitter), job);
+  // Nobody uploads folders just to ask about a job.
+  const data = job.spec.data?.filter(({ upload }) => !upload);
+  const spec = { ...job.spec, ...(data && { data }) };
+  return admit(context, new Admitter(context, submitter), { ...job, spec });
 }
 
 /** Queues all jobs or none. A job that was accepted before is not checked again. */
@@ -221,7 +225,7 @@ async function parse(
     kind: "job",
     requestId,
     spec: {
-      ...spec,
+      ...(await attachData(context, request, spec, user)),
       ...resumes,
       ...pinned,
       ...map,

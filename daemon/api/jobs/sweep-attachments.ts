@@ -14,6 +14,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { withSecrets } from "./job-secrets.ts";
 import { codeOf } from "./submit-calls.ts";
 import { submitterFacts } from "./submitter-facts.ts";
+import { attachData } from "./uploaded-data.ts";
 
 /** The code, commit and environment of every trial; undefined if there are none. Throws a CallError as a job's submit does. */
 export function sweepAttachments(
@@ -27,6 +28,20 @@ export function sweepAttachments(
   if (request.code) needSupport(context, "sweepRules", "upload a folder with a sweep");
   const attached = { ...codeOf(context, request), ...submitterFacts(context, request, first.spec, user) };
   return Object.keys(attached).length > 0 ? attached : undefined;
+}
+
+/** The data folders that the caller has uploaded for all trials; undefined if there are none. */
+export async function sweepData(
+  context: ApiContext,
+  request: CreateSweepRequest__Output,
+  sweep: ParsedSweep,
+  user: Principal,
+): Promise<Sweep["data"]> {
+  const first = sweep.trial(0);
+  if (first.kind === "faults" || !request.uploadedData) return undefined;
+  const { data = [] } = await attachData(context, request, first.spec, user);
+  const uploaded = data.filter(({ upload }) => upload);
+  return uploaded.length > 0 ? uploaded : undefined;
 }
 
 /** The caller's values for the secrets of the trials, sealed; undefined if there are none. */

@@ -23,7 +23,7 @@ import { checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../a
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
-import { checkUploadsKept, sweepAttachments, sweepSecrets } from "./sweep-attachments.ts";
+import { checkUploadsKept, sweepAttachments, sweepData, sweepSecrets } from "./sweep-attachments.ts";
 import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../scheduler/model/users/confinement.ts";
@@ -51,6 +51,7 @@ export async function createSweep(
   if (parsed.kind === "faults") return { jobId: 0, faults: [...parsed.faults] };
   const attached = defined({
     attached: sweepAttachments(context, request, parsed, submittedBy),
+    data: await sweepData(context, request, parsed, submittedBy),
     secrets: sweepSecrets(context, request, parsed),
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);

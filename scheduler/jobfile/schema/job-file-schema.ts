@@ -291,7 +291,9 @@ const nativeOnlyShape = {
     )
     .optional(),
   data: dataSets
-    .describe("Data sets that the job reads, from `gpumesh data put`. See docs/jobs/data.md.")
+    .describe(
+      "Data sets that the job reads, from `gpumesh data put` or from your project. See docs/jobs/data.md.",
+    )
     .optional(),
   setup: filledText("a command line that installs what the code needs")
     .describe(

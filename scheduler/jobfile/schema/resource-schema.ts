@@ -71,15 +71,23 @@ const directoryId = z
 
 export const inputDirectories = list(record({ id: directoryId, path: absolutePath("the input directory") }));
 
-const DATA_PATH = "an absolute path such as /data, without . and .., of at most 1024 characters";
+const DATA_PATH = "a path such as /data or ./images, without .., of at most 1024 characters";
 export const dataSets = list(
   record({
     name: resourceName("a data set"),
     path: z
       .string(DATA_PATH)
       .max(1_024, DATA_PATH)
-      .regex(/^(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)+\/?$/, DATA_PATH)
-      .describe("Where the job finds it. Default: the folder that $GPUMESH_DATA_NAME names.")
+      .regex(/^(?![$~])(?:\.?\/)?(?:(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/|$))+$/, DATA_PATH)
+      .describe(
+        "Where the job finds it: absolute, or in its working directory. Default: the folder that $GPUMESH_DATA_NAME names.",
+      )
+      .optional(),
+    upload: z
+      .boolean("true or false")
+      .describe(
+        "Upload your folder at the relative `path` with the job, instead of reading a stored data set.",
+      )
       .optional(),
   }),
 );

@@ -173,6 +173,7 @@ const account: z.ZodType<Account> = z.discriminatedUnion("kind", [
 const jobData: z.ZodType<JobData> = z.object({
   name,
   path: text.exactOptional(),
+  upload: z.literal(true).exactOptional(),
   content: code.exactOptional(),
   isPrivate: z.literal(true).exactOptional(),
 });

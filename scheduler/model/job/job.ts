@@ -191,11 +191,13 @@ export interface Code {
 /** A data set that a job reads. */
 export interface JobData {
   readonly name: string;
-  /** Absolute path at which the job finds it; absent for a folder that the node chooses. */
+  /** Where the job finds it; absent for a folder that the node chooses. From format 6 on, it may be relative. */
   readonly path?: string;
+  /** It is the submitter's folder at `path`, and has its name only in this job. Only from format 6 on. */
+  readonly upload?: true;
   /** The version that the mesh had at submit; absent until then. */
   readonly content?: Code;
-  /** It belongs to a workspace, so nodes close their copy to other jobs. Only from format 3 on. */
+  /** It belongs to a workspace or job, so nodes close their copy to other jobs. Only from format 3 on. */
   readonly isPrivate?: true;
 }
 

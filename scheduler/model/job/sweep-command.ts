@@ -11,7 +11,9 @@ export interface SubmitSweep {
   readonly at: number;
   readonly requestId: string;
   readonly submittedBy: string;
-  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached"> & SweepRules & Confinement;
+  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached" | "data"> &
+    SweepRules &
+    Confinement;
 }
 
 /** The next trial of a sweep becomes a job. */

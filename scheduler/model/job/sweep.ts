@@ -66,6 +66,6 @@ export function hasTrialsLeft({ stopped, again, next, trials }: Sweep): boolean 
 }
 
 /** The stored files that further trials need, as the fields of a job. */
-export function sweepUploads({ attached, data = [] }: Sweep): Partial<JobSpec> {
+export function sweepUploads({ attached, data = [] }: Pick<Sweep, "attached" | "data">): Partial<JobSpec> {
   return { ...attached, data };
 }

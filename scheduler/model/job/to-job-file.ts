@@ -94,7 +94,7 @@ function toJobFile(spec: JobSpec): Properties {
       entrypoint: container.entrypoint,
     },
     environmentVariables: spec.environment,
-    data: spec.data?.map(({ name, path }) => ({ name, path })),
+    data: spec.data?.map(({ name, path, upload }) => ({ name, path, upload })),
     checkpoint: checkpoint?.automatic ? checkpoint.path : checkpoint,
     outputDirectories: spec.outputDirectories.map((one) => ({
       ...one,

@@ -29,3 +29,12 @@ it("a job keeps the version that was there at submit, and the data set from bein
   expect(set(cluster, "digits", undefined).kind).toBe("applied");
   expect(set(cluster, "digits", undefined)).toMatchObject({ code: "not-found" });
 });
+
+it("an uploaded folder has nothing to do with a data set of the same name", () => {
+  const cluster = new TestCluster();
+  cluster.register("dev1");
+  set(cluster, "digits", first);
+  const data = [{ name: "digits", path: "digits", upload: true, content: second! }] as const;
+  expect(cluster.job(cluster.submit({ data })).spec.data).toEqual(data);
+  expect(set(cluster, "digits", undefined).kind).toBe("applied");
+});

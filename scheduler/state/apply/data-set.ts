@@ -46,7 +46,7 @@ export function setDataSet(
 export function readersOfData(view: StateView): ReadonlyMap<DataSet, readonly JobId[]> {
   const readers = new Map(view.mesh?.dataSets?.map((one): [DataSet, JobId[]] => [one, []]));
   for (const [id, { data = [], workspace }] of specsInUse(view))
-    for (const name of new Set(data.map((one) => one.name))) {
+    for (const name of new Set(data.filter((one) => !one.upload).map((one) => one.name))) {
       const dataSet = findDataSet(view.mesh, name, workspace);
       if (dataSet !== undefined) readers.get(dataSet)?.push(id);
     }

@@ -71,6 +71,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
 function withPinnedData(spec: JobSpec, { data: pinned }: Sweep): JobSpec {
   if (pinned === undefined || spec.data === undefined) return spec;
   const data = spec.data.map((use) => {
+    if (use.upload) return use;
     const { content, isPrivate } = pinned.find(({ name }) => name === use.name) ?? {};
     return { ...use, ...defined({ content, isPrivate }) };
   });

@@ -18,6 +18,7 @@ import type { StateView } from "../state-view.ts";
 import { namedNodes } from "./holders.ts";
 import { canHold } from "./placement.ts";
 import { allRetainedUntil, isFinished, lastCheckpoints, retainedUntil } from "./retention.ts";
+import { withoutNamedData } from "../../model/data/project-data.ts";
 
 export type ArtifactKind = "code" | "environment" | "data set" | "items" | "checkpoint" | "results" | "logs";
 
@@ -217,8 +218,7 @@ export function* ofJob(view: StateView, job: JobSummary, now: number): Generator
   const hasAll = now < allRetainedUntil(view, job);
   if (!hasAll && retainedUntil(view, job) <= now) return;
   const isArchived = isTerminal(job.state);
-  for (const upload of ofSpec(id, spec))
-    if (hasAll || upload.kind !== "data set") yield { ...upload, isArchived };
+  for (const upload of ofSpec(id, hasAll ? spec : withoutNamedData(spec))) yield { ...upload, isArchived };
   const last = lastCheckpoints(job);
   for (const step of steps.filter((one) => hasAll || last.has(one)).toReversed())
     for (const part of step.parts) {

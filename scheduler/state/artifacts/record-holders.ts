@@ -10,6 +10,8 @@ import type { State } from "../state.ts";
 import { catalogue, COPIES, holdersOf } from "./catalogue.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold } from "./placement.ts";
+import { withoutNamedData } from "../../model/data/project-data.ts";
+import { sweepUploads } from "../../model/job/sweep.ts";
 
 export function noteCopies(state: State, command: NoteCopies): ApplyResult {
   const { at, changes, forget = [], surplus = [], emptied, isAudit, isExpiry } = command;
@@ -72,10 +74,10 @@ export function recordAllHolders(state: State, at: number): void {
   }
 }
 
-/** The uploads and checkpoints that the command brings. A job only refers to its data sets. */
+/** The uploads and checkpoints that the command brings. A job only refers to named data sets. */
 function storedBy(command: Command): readonly Code[] {
-  if (command.kind === "submitJob") return storedContents({ ...command.spec, data: [] });
-  if (command.kind === "submitSweep") return storedContents(command.sweep.attached ?? {});
+  if (command.kind === "submitJob") return storedContents(withoutNamedData(command.spec));
+  if (command.kind === "submitSweep") return storedContents(sweepUploads(command.sweep));
   if (command.kind === "setDataSet") return command.content === null ? [] : [command.content];
   if (command.kind !== "noteCheckpoint") return [];
   return (command.change?.kind === "adopted" ? command.change.step : command.step)?.parts ?? [];

@@ -8,6 +8,7 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { isWhole } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";
 import { canHold, isPermanent } from "./placement.ts";
+import { withoutNamedData } from "../../model/data/project-data.ts";
 
 type View = Pick<StateView, "mesh" | "files" | "nodes" | "cloud">;
 
@@ -18,12 +19,12 @@ export function allRetainedUntil(view: View, { state, removed }: JobSummary): nu
   return "endedAt" in state ? instantAfter(view, state.endedAt, RETENTION_MS) : Infinity;
 }
 
-/** The same for its last checkpoints, code, items and environment. */
+/** The same for its last checkpoints, code, items, uploaded data and environment. */
 export function retainedUntil(view: View, job: JobSummary): number {
   const until = allRetainedUntil(view, job);
   if (job.steps === undefined || job.removed !== undefined || until === Infinity) return until;
   if (!supports(view, "deletionGate") || isCheckpointInResults(view, job)) return until;
-  const contents = [...storedContents({ ...job.spec, data: [] }), ...(job.steps.at(-1)?.parts ?? [])];
+  const contents = [...storedContents(withoutNamedData(job.spec)), ...(job.steps.at(-1)?.parts ?? [])];
   // Without a record it has expired before.
   return contents.every(({ id }) => view.files.copies.has(id)) ? Infinity : until;
 }
@@ -41,8 +42,15 @@ export function describeExpiredUpload(view: View, job: JobSummary, now: number):
   if (now < until) return null;
   const { code, items, data = [], uploadedEnvironment } = job.spec;
   const current = new Set(view.mesh?.dataSets?.map(({ id }) => id));
-  const replaced = data.find(({ content }) => content !== undefined && !current.has(content.id));
-  const own = (code && "its code") ?? (items && "its items") ?? (uploadedEnvironment && "its environment");
+  const replaced = data.find(
+    ({ content, upload }) => !upload && content !== undefined && !current.has(content.id),
+  );
+  const folder = data.find(({ upload }) => upload);
+  const own =
+    (code && "its code") ??
+    (items && "its items") ??
+    (uploadedEnvironment && "its environment") ??
+    (folder && `its folder ${folder.path}`);
   const lost =
     (now < retainedUntil(view, job) ? undefined : own) ??
     (replaced && `its version of data set ${replaced.name}`);

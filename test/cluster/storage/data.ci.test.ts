@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -11,17 +11,20 @@ const oneSlot = { slotsPerNode: 1, wholeNodes: false } as const;
 
 let mesh: TestMesh;
 let folder: string;
+let project: string;
 beforeAll(async () => {
   mesh = await TestMesh.start({ daemons: 3, slots: 2 });
   folder = join(mesh.dir, "digits");
   mkdirSync(join(folder, "train"), { recursive: true });
   writeFileSync(join(folder, "train/one"), "1\n", { mode: 0o600 });
+  project = join(mesh.dir, "project");
+  mkdirSync(join(project, "sets/words"), { recursive: true });
   process.env["GPUMESH_CONTEXT"] = mesh.contextDir;
 });
 afterAll(() => mesh?.stop());
 
 const gpumesh = (...words: readonly string[]) =>
-  promisify(execFile)(process.execPath, [cliProgram, ...words]);
+  promisify(execFile)(process.execPath, [cliProgram, ...words], { cwd: project });
 
 it("a data set that was put once is on every node of each job that names it, and cannot be changed", async () => {
   const { stderr } = await gpumesh("data", "put", "digits", folder);
@@ -84,4 +87,41 @@ it("a job reads the version that it got at submit, and keeps the data set from b
     JSON.stringify({ ...oneSlot, ...settings, data: [{ name: "digits" }] }),
   );
   expect(refused).toMatchObject({ faults: [{ path: "data[0].name", found: "no data set digits" }] });
+});
+
+it("a folder of the project is the job's own, at its relative path, and in no result or checkpoint", async () => {
+  writeFileSync(join(project, "sets/words/word"), "old\n");
+  execFileSync("git", ["init", "-q"], { cwd: project });
+  writeFileSync(join(project, ".gitignore"), "sets/\n");
+  writeFileSync(join(project, "read.sh"), "cat sets/words/word in/train/one >>seen; cat seen");
+  writeFileSync(join(folder, "train/one"), "3\n");
+  await gpumesh("data", "put", "stored", folder);
+  const run = (...options: readonly string[]) =>
+    gpumesh("run", "-d", "--data", "sets/words/", "--data", "stored:./in", ...options, "sh read.sh");
+  const output = async (id: string) => mesh.log((await mesh.succeeded(Number(id))).id);
+
+  const first = await run("--checkpoint", ".");
+  expect(first.stderr).toContain(`a copy of ${project} (2 files,`);
+  writeFileSync(join(project, "sets/words/word"), "new\n");
+  const id = first.stdout.trim();
+  expect(await output(id)).toBe("old\n3\n");
+  await gpumesh("job", "files", "get", id, "--to", "../results");
+  const results = readdirSync(join(mesh.dir, "results"), { recursive: true }).join(" ");
+  expect(results).toContain("seen");
+  expect(results).not.toMatch(/\b(?:words|in)\b/);
+
+  expect(await output((await run("--resume-from", id)).stdout)).toBe("old\n3\nnew\n3\n");
+  const again = await mesh.client.rerun(Number(id));
+  expect(again.kind === "submitted" && (await output(String(again.jobId)))).toBe("old\n3\n");
+  const sweep = await gpumesh(
+    "run",
+    "--data",
+    "./sets/words",
+    "--param",
+    "w=n,e",
+    "grep {w} sets/words/word",
+  );
+  expect(sweep.stderr).not.toContain("excluded");
+  expect(sweep.stderr).toContain("sets/words as a data set (1 file, 4 bytes): the mesh has it already");
+  expect(await mesh.client.dataSets()).toMatchObject([{ name: "stored" }]);
 });

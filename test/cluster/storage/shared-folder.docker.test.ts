@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from "node:child_process";
-import { chmodSync, mkdtempSync, readdirSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -46,6 +46,16 @@ describe("a shared folder", () => {
       expect(await mesh.log(id)).toMatch(/^(\/.*\n)\1{3}$/);
     },
   );
+
+  it("leads each node's container to its own read-only copy of a data folder", async () => {
+    const project = mkdtempSync(join(mesh.dir, "project-"));
+    mkdirSync(join(project, "images"));
+    writeFileSync(join(project, "images/cat"), "meow\n", { mode: 0o600 });
+    const options = "--nodes 2 --shared --every-node --image small --set runAs=nobody --data ./images";
+    const script = "touch images/dog || echo $(cat images/cat) $(realpath images)";
+    const { stdout } = await gpumesh("run", "--workdir", project, ...options.split(" "), script);
+    for (const { folder } of mesh.daemons) expect(stdout).toContain(`meow ${folder}/`);
+  });
 
   it("is the working directory of MPI's ranks", async () => {
     const commandLine = `sh -c '${AWAIT}; pwd -P >$OMPI_COMM_WORLD_RANK; await 0; await 1; cmp 0 1'`;

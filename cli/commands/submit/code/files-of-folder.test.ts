@@ -43,6 +43,15 @@ function git(...words: readonly string[]): void {
 }
 
 describe("the files of a folder that are uploaded with a job", () => {
+  it("lack data folders without a warning, even if they are ignored or link to another disk", () => {
+    for (const path of ["images.py", "images/1"]) put(path);
+    put(".gpumeshignore", "images/\n");
+    symlinkSync("/usr/share", join(folder, "texts"));
+    const options = { dataFolders: ["images", "texts"], named: ["images/1"] };
+    expect(names("", options)).toEqual([".gpumeshignore", "images.py"]);
+    expect(filesOfFolder(folder, options).warnings).toEqual(new Set());
+  });
+
   it("are all files outside a git checkout, except those in .gpumeshignore", () => {
     for (const path of ["train.py", "data/big.bin", "data/small.csv", "runs/1/log"]) put(path);
     put(".gpumeshignore", "runs/\n*.bin\n");

@@ -44,6 +44,8 @@ export interface ListOptions {
   readonly except?: string | undefined;
   /** Files that are left out, relative to the folder. */
   readonly without?: ReadonlySet<string> | undefined;
+  /** Folders that are left out, but that the job has all the same. Relative to the folder. */
+  readonly dataFolders?: readonly string[];
   /** The listing stops once it has more than this. */
   readonly bytesMax?: number;
 }
@@ -115,7 +117,7 @@ class FolderWalk {
       if (this.#bytes > (this.#options.bytesMax ?? Infinity)) return;
       const path = folder + composedName(entry.name.toString());
       if (/\/\.(?:git|DS_Store)$/.test(path) || path === this.#options.except) continue;
-      if (this.#options.without?.has(path.slice(this.#root.length)) === true) continue;
+      if (this.#options.without?.has(path.slice(this.#root.length)) === true || this.#isData(path)) continue;
       if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
         continue;
       if ((entry.isDirectory() && this.#isFetched(path)) || this.#isSecret(path)) continue;
@@ -205,6 +207,12 @@ class FolderWalk {
     return true;
   }
 
+  #isData(path: string): boolean {
+    return (this.#options.dataFolders ?? []).some((folder) =>
+      contains(this.#root + composedName(folder), path),
+    );
+  }
+
   #isNamed(path: string): boolean {
     return (this.#options.named ?? []).some((word) => contains(path, resolve(this.#root, word)));
   }
@@ -220,7 +228,7 @@ class FolderWalk {
   }
 
   #whyExcluded(path: string): string | null {
-    if (contains(path, this.#root)) return null;
+    if (contains(path, this.#root) || this.#isData(path)) return null;
     for (let folder = path; !contains(folder, this.#root); folder = dirname(folder))
       if (this.#isFetched(join(folder, "/")))
         return `was fetched from a job; to include it, remove ${this.#shown(join(folder, FETCHED_MARK))}`;

@@ -5,6 +5,8 @@ import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 import type { FolderFile } from "./files-of-folder.ts";
+import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
+import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 
 const GIB_MAX = 1;
 const BYTES_MAX = GIB_MAX * 1024 ** 3;
@@ -18,6 +20,8 @@ export interface CodeRequest {
   readonly environment?: string | undefined;
   /** Files that are uploaded by themselves. */
   readonly without?: ReadonlySet<string>;
+  /** Data sets take the place of these folders. */
+  readonly data: readonly ProjectData[];
   /** The paths that the job's commands name. */
   readonly named: readonly string[];
 }
@@ -27,7 +31,7 @@ export async function sendCode(
   cli: Cli,
   mesh: Mesh,
   folder: string,
-  { checkpoint, followLinks, named, environment, without }: CodeRequest,
+  { checkpoint, followLinks, named, environment, without, data }: CodeRequest,
 ): Promise<StoredContent> {
   requireOwnProcess(cli);
   const { filesOfFolder } = await import("./files-of-folder.ts");
@@ -37,6 +41,7 @@ export async function sendCode(
     followLinks,
     named,
     without,
+    dataFolders: data.map(({ path }) => path),
     except: environment && realpathSync(environment),
     bytesMax: BYTES_MAX,
   });
@@ -68,7 +73,18 @@ function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
   const lines = [
     `${folder} has more than ${GIB_MAX} GiB of files, the limit of an upload. The largest files found so far:`,
     ...largest,
-    "Leave them out with .gitignore or .gpumeshignore, or give --no-upload if the nodes have the folder.",
+    `To send a folder as a data set, which has no such limit, give --data ${shellWord(`./${findLargeFolder(files) ?? "FOLDER"}`)}.`,
+    "Or leave files out with .gitignore or .gpumeshignore, or give --no-upload if the nodes have the folder.",
   ];
   return new CliError(lines.join("\n"), EXIT.failed);
+}
+
+/** A top-level folder that takes more than half of the limit. */
+function findLargeFolder(files: readonly FolderFile[]): string | undefined {
+  const sizes = new Map<string, number>();
+  for (const { path, size } of files) {
+    const [top = "", below] = path.split("/", 2);
+    if (below !== undefined) sizes.set(top, (sizes.get(top) ?? 0) + size);
+  }
+  return sizes.entries().find(([, size]) => size > BYTES_MAX / 2)?.[0];
 }

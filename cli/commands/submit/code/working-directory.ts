@@ -17,6 +17,7 @@ import { withSettings } from "../settings.ts";
 import { findFolderNeed, type FolderNeed } from "./folder-need.ts";
 import { findCandidates, isShared, probeFolder, type JobNodes } from "./node-folders.ts";
 import { sendCode, type CodeRequest } from "./send-code.ts";
+import { findProjectData, parseData } from "../data-option.ts";
 
 /** Everything about a job that decides where it starts. */
 export interface PlaceRequest extends FolderNeed, CodeRequest {
@@ -63,6 +64,7 @@ export function requestFromOptions(
     nodes: { pools: [pool], runAs: "" },
     upload: flags.needsCopy ?? upload,
     followLinks,
+    data: findProjectData(withSettings({ data: parseData(flags.data) }, flags).data),
     // `--set` may give other forms.
     checkpoint: typeof checkpoint === "string" ? checkpoint : flags.checkpoint,
     inputsFrom: [inputsFrom].flat().map(String),
@@ -101,22 +103,35 @@ export async function findWorkingDirectory(
   mesh: Mesh,
   request: PlaceRequest,
 ): Promise<WorkingDirectory> {
+  const [data] = request.data;
+  // Both came with one format. An older leader would only call the path malformed.
+  if (data !== undefined && !(await mesh.takesCodeTrees()))
+    throw new CliError(
+      `cannot put data at the relative path ${data.path}: some nodes run an older gpumesh. Upgrade them first: gpumesh mesh upgrade`,
+      EXIT.failed,
+    );
   const defaults = await readDefaults(mesh, request.nodes);
   const shared = request.shared ?? defaults["shared"] === true;
   const exports = request.exports ?? Boolean(defaults["export"]);
-  const place = await (shared || exports ? placeInOwnFolder : placeWithCheckpoint)(cli, mesh, {
+  const place = await (shared || exports || data ? placeInOwnFolder : placeWithCheckpoint)(cli, mesh, {
     ...request,
     exports,
   });
+  if (data !== undefined && place.kind === "there")
+    throw new CliError(
+      `cannot put data at the relative path ${data.path}: the job runs in place, in ${shownPath(place.workdir)}. To run it on a copy, give --upload`,
+      EXIT.usage,
+    );
   return shared && request.shared === undefined ? { ...place, sharesByDefault: true } : place;
 }
 
-/** For a job that shares or exports its folder. For sharing alone, a folder that the nodes share already will do. */
+/** For a job that shares or exports its folder, or has data in it. For sharing alone, a folder that the nodes share already will do. */
 async function placeInOwnFolder(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise<WorkingDirectory> {
   const { nodes, upload, workdir = filePath(".", cli.cwd) } = request;
   const isHere = isFolder(cli, workdir);
   if (
     !request.exports &&
+    request.data.length === 0 &&
     upload !== true &&
     isHere &&
     (await isShared(mesh, nodes, callerPath(cli, shownPath(workdir))))

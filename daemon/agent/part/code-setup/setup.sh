@@ -89,13 +89,13 @@ note_path() {
   fi
 }
 
-# Only the job's own copy is small enough to read it.
+# Only the job's own copy is small enough to read it. The links to data sets differ for each job.
 note_folder() (
   cd -P -- "$2" && [ "$PWD" != "$checkpoint" ] || exit
   unset IFS
   case $PWD/ in "$attempt"/*) look=sha256sum output=.git ;; *) look='ls -ln --full-time' output=build ;; esac
   find . \( -name .git -o -name __pycache__ -o -name $output -o -name '*.egg-info' -o -path ".${checkpoint#"$PWD"}" ! -name . \) \
-    -prune -o -type f -exec $look {} + -o -type l -exec readlink {} \; | sorted | cover "$1" "${2#./}/"
+    -prune -o -type f -exec $look {} + -o -type l -exec readlink {} \; | grep -vF /.gpumesh-data/ | sorted | cover "$1" "${2#./}/"
 )
 
 # Prints word $1 with the values of its variables, and adds these to the key.

@@ -10,7 +10,7 @@ import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../guarded-fs/files.ts";
 import type { PartContext } from "../part-context.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
-import { isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
+import { absolutePath, isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
 
 const LOOK_MS_MAX = 5_000;
 
@@ -49,7 +49,8 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
 
 /** Why the data set cannot be at its path outside a container; null if it can. */
 async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> {
-  const { name, path } = data;
+  const { name } = data;
+  const path = absolutePath(data);
   // Without mounts, `linkFolders` decides.
   if (path === undefined || !canMount()) return null;
   const instead = `omit the data set's path and use $${dataVariable(name)}`;

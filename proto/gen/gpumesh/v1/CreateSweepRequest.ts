@@ -4,6 +4,7 @@ import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Con
 import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_v1_GitCommit__Output } from '../../gpumesh/v1/GitCommit.ts';
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
 import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from '../../gpumesh/v1/UploadedEnvironment.ts';
+import type { UploadedData as _gpumesh_v1_UploadedData, UploadedData__Output as _gpumesh_v1_UploadedData__Output } from '../../gpumesh/v1/UploadedData.ts';
 
 export interface CreateSweepRequest {
   /**
@@ -34,10 +35,15 @@ export interface CreateSweepRequest {
    * As in SubmitJobRequest.
    */
   'secrets'?: ({[key: string]: string});
+  /**
+   * As in SubmitJobRequest, for every trial.
+   */
+  'uploadedData'?: (_gpumesh_v1_UploadedData | null);
   '_code'?: "code";
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
   '_uploadedEnvironment'?: "uploadedEnvironment";
+  '_uploadedData'?: "uploadedData";
 }
 
 export interface CreateSweepRequest__Output {
@@ -69,8 +75,13 @@ export interface CreateSweepRequest__Output {
    * As in SubmitJobRequest.
    */
   'secrets': ({[key: string]: string});
+  /**
+   * As in SubmitJobRequest, for every trial.
+   */
+  'uploadedData'?: (_gpumesh_v1_UploadedData__Output | null);
   '_code'?: "code";
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
   '_uploadedEnvironment'?: "uploadedEnvironment";
+  '_uploadedData'?: "uploadedData";
 }

@@ -5,6 +5,7 @@ import type { GitCommit as _gpumesh_v1_GitCommit, GitCommit__Output as _gpumesh_
 import type { PythonEnvironment as _gpumesh_v1_PythonEnvironment, PythonEnvironment__Output as _gpumesh_v1_PythonEnvironment__Output } from '../../gpumesh/v1/PythonEnvironment.ts';
 import type { UploadedEnvironment as _gpumesh_v1_UploadedEnvironment, UploadedEnvironment__Output as _gpumesh_v1_UploadedEnvironment__Output } from '../../gpumesh/v1/UploadedEnvironment.ts';
 import type { Items as _gpumesh_v1_Items, Items__Output as _gpumesh_v1_Items__Output } from '../../gpumesh/v1/Items.ts';
+import type { UploadedData as _gpumesh_v1_UploadedData, UploadedData__Output as _gpumesh_v1_UploadedData__Output } from '../../gpumesh/v1/UploadedData.ts';
 
 export interface SubmitJobRequest {
   /**
@@ -43,10 +44,15 @@ export interface SubmitJobRequest {
    * Makes the job a map: an array with a task for each batch. `array` must be `batches`, or `batches%50`.
    */
   'items'?: (_gpumesh_v1_Items | null);
+  /**
+   * The folders for the job file's `data` with `upload`.
+   */
+  'uploadedData'?: (_gpumesh_v1_UploadedData | null);
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
   '_uploadedEnvironment'?: "uploadedEnvironment";
   '_items'?: "items";
+  '_uploadedData'?: "uploadedData";
 }
 
 export interface SubmitJobRequest__Output {
@@ -86,8 +92,13 @@ export interface SubmitJobRequest__Output {
    * Makes the job a map: an array with a task for each batch. `array` must be `batches`, or `batches%50`.
    */
   'items'?: (_gpumesh_v1_Items__Output | null);
+  /**
+   * The folders for the job file's `data` with `upload`.
+   */
+  'uploadedData'?: (_gpumesh_v1_UploadedData__Output | null);
   '_git'?: "git";
   '_pythonEnvironment'?: "pythonEnvironment";
   '_uploadedEnvironment'?: "uploadedEnvironment";
   '_items'?: "items";
+  '_uploadedData'?: "uploadedData";
 }

@@ -1,0 +1,18 @@
+import { join, relative } from "node:path";
+import { CODE_FOLDER_NAME, isWithin } from "../../scheduler/launch/layout.ts";
+import { isInProject } from "../../scheduler/model/data/project-data.ts";
+import type { JobSpec } from "../../scheduler/model/job/job.ts";
+
+/** The patterns that snapshots and restores leave alone: the job's own, and the links to its data sets. */
+export function listExclusions(
+  { checkpointExclude, data = [] }: JobSpec,
+  attemptDir: string,
+  checkpointDir: string,
+): readonly string[] | undefined {
+  const links = data
+    .filter(isInProject)
+    .map(({ path }) => relative(checkpointDir, join(attemptDir, CODE_FOLDER_NAME, path)))
+    .filter((path) => !isWithin(path, ".."))
+    .map((path) => `/${path.replaceAll(/[\\*[]| $/g, String.raw`\$&`)}`);
+  return links.length === 0 ? checkpointExclude : [...(checkpointExclude ?? []), ...links];
+}

@@ -1,0 +1,25 @@
+// Original file: proto/gpumesh/v1/submit.proto
+
+import type { Content as _gpumesh_v1_Content, Content__Output as _gpumesh_v1_Content__Output } from '../../gpumesh/v1/Content.ts';
+
+export interface DataFolder {
+  /**
+   * The data set's relative path, such as data/images.
+   */
+  'path'?: (string);
+  /**
+   * From PutTree.
+   */
+  'content'?: (_gpumesh_v1_Content | null);
+}
+
+export interface DataFolder__Output {
+  /**
+   * The data set's relative path, such as data/images.
+   */
+  'path': (string);
+  /**
+   * From PutTree.
+   */
+  'content': (_gpumesh_v1_Content__Output | null);
+}

@@ -1,0 +1,36 @@
+import type { JobData, JobSpec } from "../job/job.ts";
+
+/** A data set at a relative path, in the job's working directory. */
+export type ProjectData = JobData & { readonly path: string };
+
+export function isInProject(data: JobData): data is ProjectData {
+  return data.path !== undefined && !data.path.startsWith("/");
+}
+
+/** Makes `images` of `./images/`. */
+export function trimPath(path: string): string {
+  return path.replace(/^\.\/(?=[^/])/, "").replace(/(?<=[^/])\/$/, "");
+}
+
+/** Gives each data set with `upload` the content that the submitter has stored for its path. */
+export function withUploadedData(
+  spec: JobSpec,
+  uploads: readonly Pick<JobData, "path" | "content">[] = [],
+): JobSpec {
+  if (spec.data === undefined) return spec;
+  const data = spec.data.map((one): JobData => {
+    const content = one.upload && uploads.find(({ path }) => path === one.path)?.content;
+    return content === undefined ? one : { ...one, content, isPrivate: true };
+  });
+  return { ...spec, data };
+}
+
+/** The job without the mesh's named data sets. All its other contents came with it, and stay as long as its code. */
+export function withoutNamedData(spec: Partial<JobSpec>): Partial<JobSpec> {
+  return { ...spec, data: spec.data?.filter(({ upload }) => upload) ?? [] };
+}
+
+/** Whether the data set takes the place of this relative path. */
+export function covers(data: ProjectData, path: string): boolean {
+  return `${trimPath(path)}/`.startsWith(`${data.path}/`);
+}
