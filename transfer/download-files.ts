@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
-import { releaseBuffer } from "./buffers.ts";
+import { releaseBuffer, takeBuffer } from "./buffers.ts";
+import { hasDigest } from "./digest.ts";
 import { writeAt, writeAtSync } from "./direct-io.ts";
 import { Interrupted } from "./faults.ts";
 import { NO_DATA } from "./frames.ts";
@@ -15,6 +16,8 @@ export interface Download {
   readonly size: number;
   /** A file here, whose folder exists. If the file exists too, it is the start of the download. */
   readonly to: fs.PathLike;
+  /** The digests of its blocks, if they are known. */
+  readonly blocks?: readonly string[] | undefined;
 }
 
 interface Piece<D> {
@@ -48,6 +51,8 @@ export async function downloadFiles<D extends Download>(
     try {
       data = await reply;
       if (data.length !== length) throw new Error("the job changed the file during the download");
+      const digest = download.blocks?.[offset / BLOCK_BYTES];
+      if (digest !== undefined && !hasDigest(data, digest)) throw new Error("the file is damaged");
     } catch (error) {
       if (error instanceof Interrupted) throw error;
       refused.add(download);
@@ -60,7 +65,8 @@ export async function downloadFiles<D extends Download>(
   };
   const isFull = (): boolean => windowBytes >= WINDOW_BYTES || window.length >= REQUESTS_AT_ONCE;
   for await (const download of downloads) {
-    const { path, size, to } = download;
+    const { path, size, to, blocks } = download;
+    if (blocks !== undefined) await keepIntactStart(to, blocks);
     let offset = Math.min(size, fs.lstatSync(to, { throwIfNoEntry: false })?.size ?? 0);
     do {
       const length = Math.min(BLOCK_BYTES - (offset % BLOCK_BYTES), size - offset);
@@ -72,6 +78,24 @@ export async function downloadFiles<D extends Download>(
     } while (offset < size && !refused.has(download));
   }
   while (window.length > 0) await writeOldest();
+}
+
+/** Cuts an interrupted download off before its first block that is incomplete or wrong. */
+export async function keepIntactStart(path: fs.PathLike, blocks: readonly string[]): Promise<void> {
+  if (!fs.existsSync(path)) return;
+  await using file = await fs.promises.open(path, "r");
+  const buffer = takeBuffer();
+  let intact = 0;
+  for (const digest of blocks) {
+    const { bytesRead } = await file.read(buffer, 0, BLOCK_BYTES, intact);
+    if (!hasDigest(buffer.subarray(0, bytesRead), digest)) break;
+    intact += bytesRead;
+  }
+  releaseBuffer(buffer);
+  const { size, mode } = await file.stat();
+  if (size === intact) return;
+  await file.chmod(mode | fs.constants.S_IWUSR);
+  await fs.promises.truncate(path, intact);
 }
 
 /** A block of zeros becomes a hole, so that a sparse file stays small. */

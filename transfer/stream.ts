@@ -28,6 +28,8 @@ export type Request =
   | { readonly verb: "finish" }
   /** The next files as JSON; no data after the last. */
   | { readonly verb: "list" }
+  /** The next block of those files' manifest; no data after the last. Daemons before format 6 refuse it. */
+  | { readonly verb: "manifest" }
   /** Bytes of a file, within one block. */
   | { readonly verb: "read"; readonly path: string; readonly offset: number; readonly length: number };
 

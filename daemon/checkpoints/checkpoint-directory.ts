@@ -36,6 +36,7 @@ import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 import ignore from "ignore";
+import { SHARED_BYTES_MAX } from "../../transfer/block-cutter.ts";
 
 const SAMPLE_BYTES = 4_096;
 /** A larger file is set aside only if nothing cheaper will do. */
@@ -345,7 +346,12 @@ export class CheckpointDirectory {
         const found = present.get(entry.path);
         const isCovered =
           found && entry.kind === "file" && !entry.shipped && entry.signature === signature(found);
-        return isCovered ? [[found.path, found.size, Math.floor(found.mtimeMs), entry.generation]] : [];
+        if (!isCovered) return [];
+        const file = [found.path, found.size, Math.floor(found.mtimeMs), entry.generation] as const;
+        // A snapshot does not read all of a log again, and may leave a file's blocks to another node.
+        const hasOwnBlocks =
+          entry.size > SHARED_BYTES_MAX && entry.size === found.size && entry.blocks.length > 0 && !entry.log;
+        return [hasOwnBlocks ? [...file, entry.blocks] : file];
       })
       .toArray();
   }

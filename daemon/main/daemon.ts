@@ -271,9 +271,10 @@ export class Daemon {
     if (this.#raft.replica !== null) await this.#certificate.check();
     const http = this.#createHttpService(stores);
     const deleting = openCollector(stores, { folder, agent }, retentionPolicyOf(this.#config));
+    const jobFiles = new JobFilesService(agent, execution.jobs, stores.logShipper);
     const servers = this.#createServers(
       execution,
-      { ...stores, ...deleting, scratchProblem: scratch.problem },
+      { ...stores, ...deleting, jobFiles, scratchProblem: scratch.problem },
       agent,
       http,
     );
@@ -285,7 +286,12 @@ export class Daemon {
     agent.start();
     this.#restartOnChanges(scratch);
     if (scratch.problem === null) {
-      maintainStorage(stores, { folder, agent }, () => this.#options.lease.session, this.#ending.signal);
+      maintainStorage(
+        stores,
+        { folder, agent, jobFiles },
+        () => this.#options.lease.session,
+        this.#ending.signal,
+      );
       deleting.collector.runUntil(this.#ending.signal);
     }
     await this.#facts.watch(() => agent.factsChanged());
@@ -411,8 +417,8 @@ export class Daemon {
   }
 
   #createServers(
-    { processes, jobs }: Execution,
-    stores: NodeStorage & Pick<ServersOptions, "scratchProblem" | "collector" | "retention">,
+    { processes }: Execution,
+    stores: NodeStorage & Pick<ServersOptions, "scratchProblem" | "collector" | "retention" | "jobFiles">,
     agent: Agent,
     http: HttpService,
   ): Servers {
@@ -428,7 +434,6 @@ export class Daemon {
       commands: new ExecSessions(agent, nodeCommands),
       gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
-      jobFiles: new JobFilesService(agent, jobs, stores.logShipper),
       exporter: new Exporter(folder, () => this.#config, log),
       trail: this.#trail,
       runAs: this.#config.runAs,

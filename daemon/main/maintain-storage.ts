@@ -17,6 +17,8 @@ import { Retention } from "../disk-space/retention.ts";
 import { PulledImages } from "../executor/containers/pulled-images.ts";
 import type { NodeStorage } from "../node/artifact-services/open-storage.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
+import type { JobFilesService } from "../agent/output/job-files-service.ts";
+import { HeldResults } from "../node/artifact-services/held-results.ts";
 
 interface Maintained {
   readonly folder: DataFolder;
@@ -26,7 +28,7 @@ interface Maintained {
 /** Copies this node's logs and audits its artifacts, until the daemon shuts down. */
 export function maintainStorage(
   stores: NodeStorage,
-  { folder, agent }: Maintained,
+  { folder, agent, jobFiles }: Maintained & { readonly jobFiles: JobFilesService },
   session: () => number | null,
   ending: AbortSignal,
 ): void {
@@ -34,12 +36,15 @@ export function maintainStorage(
   const { chunks } = blobStore;
   logShipper.shipUntil(ending);
 
+  const held = new HeldResults(stores, jobFiles);
   const checks: AuditOptions["checks"] = {
     chunks: chunks.check,
     tree: transfers.check,
     logs: async (id) => existsSync(logCopies.folder(parseLogsKey(id) ?? "")),
-    folders: async (id) => {
+    folders: async (id, { verify, signal }) => {
       const part = parseResultsKey(id);
+      // Results with damage that cannot be repaired still count, or nothing would keep the node with their last copy.
+      if (verify) await held.verify(part, signal);
       const isOwn = part.node === mesh.self && existsSync(join(folder.jobs, dirname(id)));
       return isOwn || (await results.written(part)) !== null;
     },
@@ -84,6 +89,7 @@ export function openCollector(
     caches: [dataSets, chunks, checkpoints.trees, new PulledImages(folder.executor)],
     housekeeping: [
       () => chunks.removeStrays(Date.now() - CACHE_MS),
+      () => stores.manifests.collect([folder.jobs, results.folder]),
       () => collectReceipts(receiptsRoot, isStored),
       (isUrgent) => cleanSetups(folder.scratch, isUrgent),
     ],

@@ -187,8 +187,6 @@ function peerService(options: ServersOptions): PeerHandlers {
     ...contentPeerCalls(options, options.runAs),
     ...checkpointPeerCalls(options),
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
-    ListHeldFiles: (call) => options.jobFiles.list(call),
-    ReadHeldFile: (call) => options.jobFiles.read(call),
     ...holderCalls({ ...options, peers: context.peers }),
     ...holderReportCalls(context),
     ClearJobs: (call, callback) => {

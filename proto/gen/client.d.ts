@@ -2525,6 +2525,8 @@ interface JobFileList {
   }[];
   /** The nodes that rebooted during the attempt: their newest files may be truncated or missing. Absent for none. */
   readonly rebooted?: readonly string[];
+  /** The files that were changed on their node after the attempt. Absent for none. */
+  readonly edited?: readonly Pick<JobFile, "node" | "path">[];
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: {
     readonly path: string;
@@ -2556,7 +2558,13 @@ interface FileCalls {
   readJobFile(id: number, file: Pick<JobFile, "node" | "path" | "checkpoint">, options?: {
     readonly attempt?: number;
     readonly offset?: number;
+    /** Read a damaged file as it is, instead of failing with DATA_LOSS. */
+    readonly unchecked?: boolean;
   }): AsyncIterable<Uint8Array>;
+  /** The digest of each 4 MiB of a result; none if its node has none. */
+  jobFileDigests(id: number, file: JobFile, options?: {
+    readonly attempt?: number;
+  }): Promise<readonly string[]>;
   /**
    * Downloads files of one node, or of one checkpoint, straight from the node that has them. Returns those that are left
    * for `readJobFile`, for example because this machine cannot reach that node.

@@ -28,6 +28,8 @@ export interface JobFileList {
   readonly faults: readonly { readonly node: string; readonly reason: string }[];
   /** The nodes that rebooted during the attempt: their newest files may be truncated or missing. Absent for none. */
   readonly rebooted?: readonly string[];
+  /** The files that were changed on their node after the attempt. Absent for none. */
+  readonly edited?: readonly Pick<JobFile, "node" | "path">[];
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
@@ -58,8 +60,19 @@ export interface FileCalls {
   readJobFile(
     id: number,
     file: Pick<JobFile, "node" | "path" | "checkpoint">,
-    options?: { readonly attempt?: number; readonly offset?: number },
+    options?: {
+      readonly attempt?: number;
+      readonly offset?: number;
+      /** Read a damaged file as it is, instead of failing with DATA_LOSS. */
+      readonly unchecked?: boolean;
+    },
   ): AsyncIterable<Uint8Array>;
+  /** The digest of each 4 MiB of a result; none if its node has none. */
+  jobFileDigests(
+    id: number,
+    file: JobFile,
+    options?: { readonly attempt?: number },
+  ): Promise<readonly string[]>;
   /**
    * Downloads files of one node, or of one checkpoint, straight from the node that has them. Returns those that are left
    * for `readJobFile`, for example because this machine cannot reach that node.
@@ -110,10 +123,25 @@ export function fileCalls(connection: Connection): FileCalls {
       const { downloadJobFiles } = await import("./transfer-calls.ts");
       return downloadJobFiles(connection, jobId, downloads, options);
     },
-    async *readJobFile(jobId, { node, path, checkpoint = "" }, { attempt = 0, offset = 0 } = {}) {
+    async jobFileDigests(jobId, { node, path, size, checkpoint }, { attempt = 0 } = {}) {
+      if (checkpoint !== undefined) return [];
+      const request = { jobId, attempt, node, path, offset: size, withDigests: true };
+      let all: string[] = [];
+      const pieces = steadily(() => {
+        all = [];
+        return connection.stream<FilePiece__Output>((api) => api.readJobFile(request), signal);
+      });
+      for await (const { digests } of pieces) all.push(...digests);
+      return all;
+    },
+    async *readJobFile(
+      jobId,
+      { node, path, checkpoint = "" },
+      { attempt = 0, offset = 0, unchecked = false } = {},
+    ) {
       let at = offset;
       const pieces = steadily(() => {
-        const request = { jobId, attempt, node, path, checkpoint, offset: at };
+        const request = { jobId, attempt, node, path, checkpoint, offset: at, unchecked };
         return connection.stream<FilePiece__Output>((api) => api.readJobFile(request), signal);
       });
       for await (const { data } of pieces) {
@@ -126,12 +154,14 @@ export function fileCalls(connection: Connection): FileCalls {
 
 function toList(messages: readonly JobFiles__Output[]): JobFileList {
   const inPlace = messages.filter((message) => message.inPlace !== "");
+  const edited = messages.flatMap(({ node, edited: paths }) => paths.map((path) => ({ node, path })));
   const rebooted = messages.filter(({ mayBeTruncated }) => mayBeTruncated).map(({ node }) => node);
   return {
     files: messages.flatMap(({ node, files, checkpoint }) =>
       files.map((file) => ({ node, ...file, ...(checkpoint !== "" && { checkpoint }) })),
     ),
     faults: messages.flatMap(({ node, fault }) => (fault === "" ? [] : [{ node, reason: fault }])),
+    ...(edited.length > 0 && { edited }),
     ...(rebooted.length > 0 && { rebooted }),
     ...(inPlace[0] && {
       inPlace: { path: inPlace[0].inPlace, nodes: inPlace.map(({ node }) => node).toSorted() },

@@ -36,7 +36,8 @@ async function serve(held: readonly Held[], breaks = new Map<string, number>()):
       call.end();
     },
     ReadJobFile: (call) => {
-      const { node, path, offset } = call.request;
+      const { node, path, offset, withDigests } = call.request;
+      if (withDigests) return void call.end();
       reads.push(`${node}/${path} from ${offset}`);
       const content = held.find((one) => one.node === node && one.path === path)?.content ?? "";
       const end = breaks.get(path);

@@ -92,13 +92,14 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .command("cat")
     .description("print a file")
     .argument("<id>", "the job's number or name")
-    .argument("<path>", "the file, such as model.json");
-  bind<FilesFlags>(withChoice(cat), async (cli, options, [word, path = ""]) =>
+    .argument("<path>", "the file, such as model.json")
+    .option("--unchecked", "print it even if it is damaged");
+  bind<FilesFlags & { readonly unchecked?: true }>(withChoice(cat), async (cli, options, [word, path = ""]) =>
     withMesh(cli, options, async (mesh) => {
       const listing = await listed(cli, mesh, word, options);
       const { id, file } = oneFile(listing, path);
-      for await (const piece of mesh.readJobFile(id, file, { attempt: attemptOf(options) }))
-        await print(cli, piece);
+      const reading = { attempt: attemptOf(options), unchecked: options.unchecked === true };
+      for await (const piece of mesh.readJobFile(id, file, reading)) await print(cli, piece);
       return EXIT.ok;
     }),
   );
@@ -209,7 +210,11 @@ async function listed(cli: Cli, mesh: Mesh, word: string | undefined, options: F
       return ofMap;
     });
   if ("kind" in found) return { id, ...found };
-  const { files, faults, inPlace, rebooted = [] } = found;
+  const { files, faults, inPlace, rebooted = [], edited = [] } = found;
+  if (edited[0] !== undefined) {
+    const more = edited.length > 1 ? `, and ${edited.length - 1} more` : "";
+    note(cli, `changed after the job ended, and so not checked: ${describe(edited[0])}${more}`);
+  }
   for (const name of rebooted)
     note(cli, `node ${name} rebooted during the attempt, so its newest files may be truncated or missing`);
   for (const fault of faults) note(cli, `cannot list the files on ${fault.node}: ${fault.reason}`);

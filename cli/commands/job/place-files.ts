@@ -76,6 +76,6 @@ const version = ({ link, size, changedAtMs }: JobFile): string => link || `${siz
 const nodeNames = (versions: readonly PlacedFile[]): string =>
   versions.map(({ file }) => file.node).join(", ");
 
-export function describe({ node, path }: JobFile): string {
+export function describe({ node, path }: Pick<JobFile, "node" | "path">): string {
   return node === "" ? path : `${path} on ${node}`;
 }

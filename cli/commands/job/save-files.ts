@@ -5,7 +5,8 @@ import { dirname, join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { hasErrorCode } from "../../../runtime/errors.ts";
-import { stampFile } from "../../../transfer/download-files.ts";
+import { loadBlake3 } from "../../../transfer/digest.ts";
+import { keepIntactStart, stampFile } from "../../../transfer/download-files.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -71,6 +72,7 @@ export async function saveFiles(
   const fetching = { mesh, id, attempt, progress, ending: new AbortController() };
   try {
     const drafts = wanted.filter(({ file }) => file.link === "").map((one) => ({ ...one, to: draftOf(one) }));
+    await someAtOnce(drafts.values(), (draft) => checkDraft(fetching, draft));
     const begun = drafts.reduce((sum, draft) => sum + (look(draft.to)?.size ?? 0), 0);
     await checkFreeSpace(to, bytes - begun);
     progress.skip(begun);
@@ -159,6 +161,15 @@ interface Fetching {
 interface Draft extends PlacedFile {
   /** Its path until it is complete. */
   readonly to: string;
+}
+
+/** Nodes check the bytes that they send. This checks those that an earlier download has left here. */
+async function checkDraft({ mesh, id, attempt }: Fetching, { file, jobId = id, to }: Draft): Promise<void> {
+  if (!look(to)?.size) return;
+  const digests = await mesh.jobFileDigests(jobId, file, { attempt });
+  if (digests.length === 0) return;
+  await loadBlake3();
+  await keepIntactStart(to, digests);
 }
 
 /** Fetches one node's files from its transfer process. Returns those that are left. */

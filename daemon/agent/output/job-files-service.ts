@@ -1,17 +1,13 @@
 import { existsSync } from "node:fs";
-import { status, type ServerWritableStream } from "@grpc/grpc-js";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
-import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
-import { errorMessage } from "../../../runtime/errors.ts";
-import { send } from "../../../runtime/streams.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import type { Agent } from "../agent.ts";
 import { attemptKey, type AssignedEntry } from "../ledger.ts";
-import { listJobFiles, readJobFile, writtenFolders, type JobPlaces } from "./job-files.ts";
+import { listJobFiles, readJobFile, writtenFolders, type JobPlaces, type ListedFiles } from "./job-files.ts";
 import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
 import { restoreLogs } from "./restore-logs.ts";
 
@@ -25,14 +21,6 @@ export class JobFilesService {
     this.#agent = agent;
     this.#places = places;
     this.#shipper = shipper;
-  }
-
-  list(call: ServerWritableStream<ListJobFilesRequest__Output, JobFiles>): void {
-    answer(call, this.#list(call.request));
-  }
-
-  read(call: ServerWritableStream<ReadJobFileRequest__Output, FilePiece>): void {
-    answer(call, this.#read(call.request));
   }
 
   /** Null if this node no longer has the attempt's folder. */
@@ -52,7 +40,7 @@ export class JobFilesService {
     return entry.exits.length > 0 && this.written(entry.job, entry.attempt.number) === null;
   }
 
-  async *#list(request: ListJobFilesRequest__Output): AsyncGenerator<JobFiles, void> {
+  async *list(request: ListJobFilesRequest__Output): AsyncGenerator<ListedFiles, void> {
     const part = this.#part(request);
     if (hasRebootMark(part.handle.dir)) {
       await restoreLogs(this.#shipper, part, part.logs());
@@ -61,7 +49,7 @@ export class JobFilesService {
     yield* listJobFiles(this.#places, part.entry);
   }
 
-  async *#read(request: ReadJobFileRequest__Output): AsyncGenerator<FilePiece, void> {
+  async *read(request: ReadJobFileRequest__Output): AsyncGenerator<FilePiece, void> {
     yield* readJobFile(this.#places, this.#part(request).entry, request.path, request.offset);
   }
 
@@ -71,20 +59,4 @@ export class JobFilesService {
       throw new Error(`this node has no files of attempt ${attempt} of job ${job}`);
     return part;
   }
-}
-
-function answer<Request, Reply>(
-  call: ServerWritableStream<Request, Reply>,
-  replies: AsyncIterable<Reply>,
-): void {
-  const gone = new AbortController();
-  call.on("cancelled", () => gone.abort());
-  const sendAll = async (): Promise<void> => {
-    for await (const reply of replies) await send(call, reply, gone.signal);
-    call.end();
-  };
-  sendAll().catch((error: unknown) => {
-    const details = errorMessage(error);
-    if (!gone.signal.aborted) call.emit("error", { code: status.FAILED_PRECONDITION, details });
-  });
 }

@@ -22,7 +22,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { isLink } from "../part/job-folder.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
-import { findFiles, isShown } from "../../artifacts/results/find-files.ts";
+import { findFiles, isShown, type FoundFile } from "../../artifacts/results/find-files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 const PIECE_BYTES = 262_144;
@@ -99,8 +99,15 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   return isListed ? written : { ...written, inPlace: workingDirectory };
 }
 
+export interface ListedFiles extends JobFiles {
+  files?: FoundFile[];
+}
+
 /** The files that the attempt has written into its folders, in pieces. */
-export async function* listJobFiles(places: JobPlaces, entry: AssignedEntry): AsyncGenerator<JobFiles, void> {
+export async function* listJobFiles(
+  places: JobPlaces,
+  entry: AssignedEntry,
+): AsyncGenerator<ListedFiles, void> {
   const { folders, user, inPlace } = writtenFolders(places, entry);
   if (inPlace !== "") yield { inPlace };
   for (const folder of folders) {

@@ -66,6 +66,8 @@ export interface JobStorage {
   /** Puts a data set on this node, for all jobs that read it. Safe to repeat. */
   readonly bringData: (wanted: WantedData, signal: AbortSignal) => Promise<Readiness>;
   readonly volumes: VolumeMounts;
+  /** Begins to give results their manifest. Nothing waits for that. Safe to repeat. */
+  readonly hashResults: (made: Pick<MadeResults, "job" | "attempt" | "folders" | "user">) => void;
   /** Copies results to other nodes. Safe to repeat. Returns why that cannot be done, or null. */
   readonly keepResults: (made: MadeResults) => Promise<string | null>;
   readonly checkpoints: JobCheckpoints;

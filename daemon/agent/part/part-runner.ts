@@ -19,7 +19,7 @@ import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
-import { hasNoResults, syncResults } from "./hooks/results.ts";
+import { beginHashing, hasNoResults, syncResults } from "./hooks/results.ts";
 import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
@@ -346,6 +346,7 @@ export class PartRunner implements GpuHolder {
       });
       this.#move(stoppedReport(this.#entry));
       await this.#preparation.end(this.#entry);
+      await beginHashing(this.#context, this.#entry);
       // The watcher reads all records each second. What is left of these is removed when the daemon starts again.
       await executor.forgetPart(this.#handle).catch((error: unknown) => log(String(error), "error"));
     });

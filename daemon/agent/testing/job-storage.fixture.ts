@@ -10,6 +10,7 @@ export const fullStorage: JobStorage = {
   bringData: async () => READY,
   volumes: noVolumes,
   folders: { pids: () => [], hold: async () => undefined, finish: async () => undefined },
+  hashResults: () => undefined,
   keepResults: async () => null,
   checkpoints: {
     restore: async () => READY,

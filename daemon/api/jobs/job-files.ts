@@ -57,6 +57,10 @@ export async function readJobFile(
   await relayOwnOrCopy(neighbours, job, request, call, {
     own: (peer) => peer.readHeldFile(request),
     copy: (peer) => peer.readKeptFile(request),
+    onRelayed: ({ data }) => {
+      request.offset += data?.length ?? 0;
+      request.withDigests = false;
+    },
   });
   call.end();
 }
@@ -117,6 +121,7 @@ async function relayOwnOrCopy<Request, Reply>(
   ask: NoInfer<
     Readonly<Record<"own" | "copy", (peer: PeerClient) => ClientReadableStream<Reply>>> & {
       readonly extra?: Partial<Reply>;
+      readonly onRelayed?: (message: Reply) => void;
       readonly isLog?: true;
     }
   >,
@@ -139,7 +144,7 @@ async function relayOwnOrCopy<Request, Reply>(
     for (const name of [...names, node]) yield sourceAt(neighbours.peers, name, ask.copy);
     if (loss !== "") throw new CallError(status.NOT_FOUND, loss);
   }
-  const hasMessages = await relayFirst(sources(), call, ask.extra);
+  const hasMessages = await relayFirst(sources(), call, ask.extra, ask.onRelayed);
   return { hasMessages, loss };
 }
 

@@ -1,7 +1,7 @@
 import { status, type ClientReadableStream, type ServerWritableStream } from "@grpc/grpc-js";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { CallError } from "../../mesh/call-error.ts";
+import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { waitForDrain } from "../../mesh/server-streams.ts";
 
 /** Begins a call to another daemon; undefined if its address is not known. */
@@ -21,11 +21,14 @@ export function sourceAt<Reply>(
 /**
  * Passes on the messages of the first source that answers, each with the fields of `extra`, and leaves the call open.
  * Returns whether there were any. If none answers, throws the error of the first.
+ *
+ * @param onRelayed lets the next source go on where one has met damage
  */
 export async function relayFirst<Request, Reply>(
   sources: Iterable<Source<Reply>> | AsyncIterable<Source<Reply>>,
   call: ServerWritableStream<Request, Reply>,
   extra: Partial<Reply> = {},
+  onRelayed?: (message: Reply) => void,
 ): Promise<boolean> {
   let fault: unknown = null;
   for await (const open of sources) {
@@ -38,12 +41,14 @@ export async function relayFirst<Request, Reply>(
         throw new CallError(status.NOT_FOUND, "the node that holds the files is not in the mesh");
       for await (const message of source as AsyncIterable<Reply>) {
         hasBegun = true;
+        onRelayed?.(message);
         if (!call.write({ ...message, ...extra })) await waitForDrain(call);
       }
       return hasBegun;
     } catch (error) {
-      if (hasBegun || call.cancelled) throw error;
-      fault ??= error;
+      const isDamaged = onRelayed !== undefined && callErrorOf(error).code === status.DATA_LOSS;
+      if ((hasBegun && !isDamaged) || call.cancelled) throw error;
+      fault = isDamaged ? error : (fault ?? error);
     } finally {
       call.off("cancelled", hangUp);
     }

@@ -7,8 +7,14 @@ import { parentPath, pathOnDisk } from "../../../transfer/manifest.ts";
 import { scanFolder } from "../trees/scan-folder.ts";
 import type { WrittenFolder } from "./made-results.ts";
 
-/** `path` is as in a manifest. The attempt's snapshots have the file from `generation` on. */
-export type CoveredFile = readonly [path: string, size: number, mtimeMs: number, generation: number];
+/** `path` is as in a manifest. The attempt's snapshots have the file from `generation` on. Only large files have `blocks`. */
+export type CoveredFile = readonly [
+  path: string,
+  size: number,
+  mtimeMs: number,
+  generation: number,
+  blocks?: readonly string[],
+];
 
 /** The files in an ended attempt's checkpoint directory that a snapshot has too. A later attempt supersedes only these. */
 export interface Coverage {
@@ -58,19 +64,26 @@ export class CoverageRecords {
   async forCopy(id: string, folders: readonly WrittenFolder[]): Promise<string> {
     const coverage = await this.read(id);
     if (coverage === null) return "";
-    const directory = join(coverage.root, coverage.directory);
-    const folder = folders.findLast(({ path }) => `${directory}/`.startsWith(`${path}/`));
-    if (folder === undefined) return "";
+    const directory = listedDirectory(coverage, folders);
+    if (directory === null) return "";
     let bytes = 0;
     const files = coverage.files
       .toSorted(([, a], [, b]) => b - a)
+      .map(([path, size, mtimeMs, generation]) => [path, size, mtimeMs, generation])
       .filter((file) => (bytes += JSON.stringify(file).length) < SENT_BYTES_MAX);
-    return JSON.stringify({ directory: join(folder.name, relative(folder.path, directory)), files });
+    return JSON.stringify({ directory, files });
   }
 
   #path(id: string): string {
     return join(this.#folder, `${encodeURIComponent(id)}.json`);
   }
+}
+
+/** The checkpoint directory as users see it among these folders, such as `code/out`; null if it is in none. */
+export function listedDirectory(coverage: Coverage, folders: readonly WrittenFolder[]): string | null {
+  const directory = join(coverage.root, coverage.directory);
+  const folder = folders.findLast(({ path }) => `${directory}/`.startsWith(`${path}/`));
+  return folder === undefined ? null : join(folder.name, relative(folder.path, directory));
 }
 
 /** Deletes the files up to this generation that have not changed, and returns their size. Blocks its thread. */

@@ -4,12 +4,11 @@ import { basename, dirname, join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import type { FetchResultsRequest__Output } from "../../../proto/gen/gpumesh/v1/FetchResultsRequest.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
-import type { JobFile } from "../../../proto/gen/gpumesh/v1/JobFile.ts";
 import type { KeepResultsInput__Output } from "../../../proto/gen/gpumesh/v1/KeepResultsInput.ts";
 import type { ResultsFolder__Output } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import { CoverageRecords, type Coverage } from "./coverage.ts";
-import { findFiles } from "./find-files.ts";
+import { findFiles, type FoundFile } from "./find-files.ts";
 import { openOutput, type CommandLog } from "../logs/output-file.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
@@ -17,9 +16,9 @@ import { files } from "../../guarded-fs/files.ts";
 import { resultsKey } from "../../../scheduler/model/job/results.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { Copy } from "../streams/copy-results.ts";
-import type { Results } from "../streams/serve-results.ts";
+import type { Results } from "./made-results.ts";
 import { isDiskFull } from "../streams/transfers.ts";
-import { dataIn, unpackFolder } from "./archive.ts";
+import { dataIn, unpackFolder } from "./legacy/archive.ts";
 import { dropDraftOfEarlierBoot, publishFolder } from "../publish-folder.ts";
 import { writeMark } from "../../../runtime/node-files.ts";
 import { hasRebootMark } from "./reboot-mark.ts";
@@ -48,6 +47,10 @@ export class KeptResults {
   constructor(folder: string) {
     this.#folder = folder;
     this.coverage = new CoverageRecords(`${folder}-coverage`);
+  }
+
+  get folder(): string {
+    return this.#folder;
   }
 
   /** Has `copy` bring these folders. After an interruption, the next call finds the files that have come. */
@@ -111,7 +114,7 @@ export class KeptResults {
   }
 
   /** The copied folders of this part, and the user who reads them; null if there are none. */
-  async written(part: PartOfJob): Promise<Results | null> {
+  async written(part: PartOfJob): Promise<Omit<Results, "manifest"> | null> {
     const root = this.#folderOf(part);
     const outputs = await listNames(join(root, "outputs"));
     const names = [...(await listNames(root)), ...outputs.map((id) => `outputs/${id}`)];
@@ -122,7 +125,7 @@ export class KeptResults {
   }
 
   /** Null if nothing of this part is kept here. */
-  async list(part: PartOfJob): Promise<AsyncIterable<JobFile[]> | null> {
+  async list(part: PartOfJob): Promise<AsyncIterable<FoundFile[]> | null> {
     const folder = this.#folderOf(part);
     return (await files.look(folder)) === null ? null : findFiles({ path: folder }, undefined);
   }

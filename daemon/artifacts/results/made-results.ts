@@ -22,3 +22,22 @@ export interface MadeResults {
   readonly user: string | undefined;
   readonly onBytes: (bytes: number) => void;
 }
+
+/** One part's results on this node. */
+export interface Results extends Pick<MadeResults, "folders" | "user"> {
+  /** The path of their manifest, which may be absent. */
+  readonly manifest: string;
+  /** Copies are below a folder that only the daemon can enter, so it lists them itself. */
+  readonly isCopy?: boolean;
+}
+
+/** The results are damaged, or the job's user cannot read them, so another try with this node would fail too. */
+export class UnreadableResults extends Error {
+  override readonly name = "UnreadableResults";
+}
+
+/** Whether a listed file or folder is among those that the node fills for every job. They have no digests. */
+export function isLog(path: string): boolean {
+  const [folder] = path.split("/", 1);
+  return folder === "logs" || folder === "usage";
+}

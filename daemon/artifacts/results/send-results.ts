@@ -1,9 +1,7 @@
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceError, status } from "@grpc/grpc-js";
-import type { ResultsFolder } from "../../../proto/gen/gpumesh/v1/ResultsFolder.ts";
 import type { TransferProgress__Output } from "../../../proto/gen/gpumesh/v1/TransferProgress.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
@@ -13,9 +11,9 @@ import type { Directory } from "../../mesh/members/directory.ts";
 import type { PeerConnection } from "../../mesh/peers.ts";
 import { preferred } from "../../mesh/members/preferred.ts";
 import { resultsKey } from "../../../scheduler/model/job/results.ts";
-import { packFolder, UnreadableResults } from "./archive.ts";
+import { packFolder, sendArchive } from "./legacy/archive.ts";
 import { LOGS_EXPIRE } from "./kept-results.ts";
-import type { MadeResults } from "./made-results.ts";
+import { UnreadableResults, type MadeResults } from "./made-results.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** For so long nodes are asked again after the last progress, for example while all are restarted. */
@@ -153,35 +151,4 @@ export async function measureResults(
     status.OUT_OF_RANGE,
     `${sizes}; to keep more, set outputs.keep: 2 or write to a volume`,
   );
-}
-
-async function sendArchive(
-  line: PeerConnection,
-  folder: ResultsFolder,
-  archive: AsyncIterable<Buffer>,
-  onBytes: (bytes: number) => void,
-): Promise<void> {
-  const answer = Promise.withResolvers<CallError | null>();
-  const call = line.peer.keepResults((error) =>
-    answer.resolve(error && new CallError(error.code, error.details)),
-  );
-  try {
-    call.write({ folder });
-    for await (const data of archive) {
-      onBytes(data.length);
-      if (call.write({ data })) continue;
-      const taken = once(call, "drain", { signal: AbortSignal.timeout(IDLE_MS_MAX) }).then(
-        () => "taken" as const,
-        () => new Error(`the receiving node accepted no data for ${IDLE_MS_MAX / 1_000} s`),
-      );
-      // The other node may refuse before it has everything.
-      const outcome = await Promise.race([taken, answer.promise]);
-      if (outcome !== "taken") throw outcome ?? new Error("the receiving node ended the transfer early");
-    }
-    call.end();
-    const refusal = await answer.promise;
-    if (refusal !== null) throw refusal;
-  } finally {
-    call.cancel();
-  }
 }

@@ -4,6 +4,9 @@ import { checkPath, parentPath, pathOnDisk, shownPath } from "../../../transfer/
 import type { TransferStream } from "../../../transfer/stream.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import type { User } from "../../executor/run-as.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import { UnreadableResults } from "../results/made-results.ts";
+import { Manifest, writeManifest } from "../results/manifest-file.ts";
 
 export interface Copy {
   /** Of the job's folders, such as `outputs/MODEL`. */
@@ -12,16 +15,18 @@ export interface Copy {
   readonly folder: string;
   /** Owns all that is inside; null for the daemon's user. */
   readonly user: User | null;
+  /** Where to keep the source's manifest; absent for nowhere. */
+  readonly manifest?: string;
 }
 
 /**
  * Copies the files that a stream lists, and writes through no link. A second call goes on where the first has ended.
  *
- * @throws an error named UnreadableResults if the source cannot read one
+ * @throws an error named UnreadableResults if the source cannot read one, or has it damaged
  */
 export async function copyResults(
   stream: TransferStream,
-  { names, folder, user }: Copy,
+  { names, folder, user, manifest: manifestPath }: Copy,
   onBytes: (bytes: number) => void,
 ): Promise<void> {
   const own = (path: fs.PathLike): void => void (user && fs.lchownSync(path, user.uid, user.gid));
@@ -40,11 +45,13 @@ export async function copyResults(
     if (fs.lstatSync(onDisk, { throwIfNoEntry: false })?.isSymbolicLink()) fs.unlinkSync(onDisk);
     return onDisk;
   };
+  const manifest = await fetchManifest(stream);
   const links: FoundFile[] = [];
   async function* downloads(): AsyncGenerator<FoundFile & Download, void> {
     for (let page; (page = await stream.request({ verb: "list" })).length > 0;)
       for (const file of JSON.parse(page.toString()) as FoundFile[])
-        if (file.link === "") yield { ...file, to: prepare(file.path) };
+        if (file.link === "")
+          yield { ...file, to: prepare(file.path), blocks: manifest.find(file.path, file)?.blocks };
         else links.push(file);
   }
 
@@ -57,7 +64,7 @@ export async function copyResults(
       stampFile(to, changedAtMs, mode);
     },
     onRefused: ({ path }, { message }) => {
-      throw Object.assign(new Error(`${shownPath(path)}: ${message}`), { name: "UnreadableResults" });
+      throw new UnreadableResults(`${shownPath(path)}: ${message}`);
     },
   });
   for (const { path, link, changedAtMs } of links) {
@@ -66,4 +73,17 @@ export async function copyResults(
     own(to);
     stampFile(to, changedAtMs, undefined);
   }
+  if (manifestPath !== undefined) writeManifest(manifestPath, manifest.blocks);
+}
+
+/** Empty if the source has none, or is too old to know the request. */
+async function fetchManifest(stream: TransferStream): Promise<Manifest> {
+  const blocks: Buffer[] = [];
+  try {
+    for (let block; (block = await stream.request({ verb: "manifest" })).length > 0;)
+      blocks.push(Buffer.from(block));
+  } catch (error) {
+    if (error instanceof Interrupted) throw error;
+  }
+  return new Manifest(blocks);
 }

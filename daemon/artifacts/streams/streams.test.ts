@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createServer, type Server } from "node:tls";
 import { deflateRawSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { digestBlock } from "../../../transfer/digest.ts";
+import { digestBlock, loadBlake3 } from "../../../transfer/digest.ts";
 import { resuming } from "../../../transfer/faults.ts";
 import { BLOCK_BYTES, decodeManifest } from "../../../transfer/manifest.ts";
 import { TransferStream, WINDOW_BYTES, type StreamOptions } from "../../../transfer/stream.ts";
@@ -17,6 +17,8 @@ import { uploadTree } from "../../../transfer/upload-tree.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { secureContextOptions } from "../../mesh/tls/listener.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
+import { hashResults, repairResults, verifyResults } from "../results/check-results.ts";
+import { readManifest } from "../results/manifest-file.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { PLACED, PlannedFolder } from "../trees/placed-blocks.ts";
 import { beginUnpack } from "../trees/unpack-tree.ts";
@@ -228,17 +230,79 @@ describe("a fetch", () => {
 });
 
 describe("a copy of results", () => {
-  const open = (): TransferStream =>
-    dial(
-      offer(
-        serveResults({
-          folders: [{ name: "code", path: join(root, "from"), except: ["hostfile"] }],
-          user: undefined,
-        }),
-      ),
-    );
+  const results = (folder = "from") => ({
+    folders: [{ name: "code", path: join(root, folder), except: ["hostfile"] }],
+    user: undefined,
+    manifest: join(root, `${folder}.manifest`),
+  });
+  const open = (folder?: string): TransferStream => dial(offer(serveResults(results(folder))));
   const copy = (stream: TransferStream, onBytes: (bytes: number) => void = ignore): Promise<void> =>
-    copyResults(stream, { names: ["code"], folder: join(root, "to"), user: null }, onBytes);
+    copyResults(
+      stream,
+      { names: ["code"], folder: join(root, "to"), user: null, manifest: results("to/code").manifest },
+      onBytes,
+    );
+
+  describe("with a manifest", () => {
+    const OVERWRITE = `printf damaged | dd bs=1 seek=${BLOCK_BYTES} conv=notrunc status=none of=`;
+    const spoil = (path: string, how = OVERWRITE) =>
+      sh(`touch -r ${path} time; ${how}${path}; touch -r time ${path}`);
+    beforeEach(async () => {
+      await loadBlake3();
+      write("model", BLOCK_BYTES + 100);
+      sh("touch -d @1700000000.5 from/model; cp from/model right");
+      await hashResults({ ...results(), coverage: null });
+    });
+
+    it.each([OVERWRITE, "truncate -s 5 "])("refuses damage, and repairs it from a copy: %s", async (how) => {
+      await copy(open());
+      spoil("from/model", how);
+      sh("chmod 444 from/model");
+      const other = { names: ["code"], folder: join(root, "other"), user: null };
+      await expect(copyResults(open(), other, ignore)).rejects.toThrow("code/model: the file is damaged");
+      const damage = await verifyResults(results(), over);
+      expect(await repairResults(open("to/code"), { ...results(), damage })).toEqual([]);
+      expect(sh("cmp right from/model; stat -c '%a %.1Y' from/model")).toBe("444 1700000000.5\n");
+    });
+
+    it("takes no other version for a repair", async () => {
+      await copy(open());
+      spoil("to/code/model");
+      write("model", BLOCK_BYTES + 100);
+      const damage = await verifyResults(results("to/code"), over);
+      expect(await repairResults(open(), { ...results("to/code"), damage })).toEqual([
+        { path: "code/model", offset: BLOCK_BYTES },
+      ]);
+    });
+
+    it("resumes at the first wrong block of an earlier try", async () => {
+      await copy(open());
+      spoil("to/code/model");
+      const onBytes = vi.fn<(bytes: number) => void>();
+      await copy(open(), onBytes);
+      expect([onBytes.mock.calls, sh("cmp right to/code/model")]).toEqual([[[100]], ""]);
+    });
+
+    it.each([`${OVERWRITE}from/model`, "truncate -s -9 from.manifest"])(
+      "copies as it is after %s",
+      async (change) => {
+        sh(change);
+        await copy(open());
+        expect([await verifyResults(results(), over), sh("cmp from/model to/code/model")]).toEqual([[], ""]);
+      },
+    );
+
+    it("takes a snapshot's digests for the files that have not changed since", async () => {
+      sh("cd from; mkdir out; printf 1 | tee out/same >out/newer; touch -d @1 out/same");
+      const files = ["same", "newer"].map((path) => [path, 1, 1_000, 1, ["known"]] as const);
+      await hashResults({ ...results(), coverage: { root, directory: "from/out", files } });
+      const { entries } = readManifest(results().manifest);
+      expect(files.map(([path]) => entries.get(`code/out/${path}`)?.blocks)).toEqual([
+        ["known"],
+        [digestBlock(Buffer.from("1"), "blake3")],
+      ]);
+    });
+  });
 
   it("keeps bytes, holes, modes, times, links and odd names, and no setuid bit", async () => {
     sh(String.raw`cd from; mkdir d; echo 1 >"d/$(printf 'a\351\nb')"; : >empty; truncate -s 8M holes; ln -s /etc link

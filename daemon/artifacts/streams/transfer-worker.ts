@@ -4,6 +4,16 @@ import { storedPath } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
 import { Throttle, type Throttles } from "../../../transfer/throttle.ts";
 import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sockets.ts";
+import {
+  compareResults,
+  findResult,
+  hashResults,
+  readResult,
+  repairResults,
+  verifyResults,
+  type Repair,
+} from "../results/check-results.ts";
+import type { Results } from "../results/made-results.ts";
 import { Receipts } from "../receipts.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { checkTree } from "../trees/check-tree.ts";
@@ -18,7 +28,7 @@ import { copyResults, type Copy } from "./copy-results.ts";
 import { fetchTree, followSnapshot, type Fetch } from "./fetch-tree.ts";
 import { fillFiles, type Fill } from "./fill-files.ts";
 import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
-import { serveResults, type Results } from "./serve-results.ts";
+import { serveResults } from "./serve-results.ts";
 import { serveBlocks, Upload, type UploadedRoot } from "./tree-services.ts";
 
 const PIECE_BYTES = 262_144;
@@ -118,6 +128,17 @@ export const calls = {
     pull(input, context, (streams) =>
       checkOutTree(new StoredTree(input.store, input.name).create(), input, streams, context),
     ),
+
+  hashResults,
+  compareResults,
+  findResult,
+  readResult,
+  verifyResults,
+
+  repairResults: (input: Repair & Network & { readonly source: Grant }, { signal }: CallContext) => {
+    const stream = dial(input.source, input, signal);
+    return repairResults(stream, input).finally(() => stream.close());
+  },
 
   copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {
     const stream = dial(input.source, input, signal);

@@ -33,7 +33,8 @@ import type { Fetch } from "./fetch-tree.ts";
 import type { Fill } from "./fill-files.ts";
 import { findSources } from "./find-sources.ts";
 import { Lanes } from "./lanes.ts";
-import type { Results } from "./serve-results.ts";
+import type { Results } from "../results/made-results.ts";
+import type { Damage, Repair } from "../results/check-results.ts";
 import type { calls, Network, Pull } from "./transfer-worker.ts";
 import type { UploadedRoot } from "./tree-services.ts";
 
@@ -237,15 +238,15 @@ export class Transfers {
   /** Copies a job's folders from a node that has them. If it grants nothing, throws its gRPC error. */
   async copy(from: string, part: GrantFilesRequest, copy: Copy, progress: Progress): Promise<void> {
     await resume(progress, async (context) => {
-      const line = this.#options.peers.connection(from);
-      if (line === null) throw new CallError(status.UNAVAILABLE, "its address is not known");
-      const call = line.peer.grantFiles(
-        { ...part, names: [...copy.names] },
-        { deadline: Date.now() + GRANT_MS_MAX },
-      );
-      const [grant] = (await call.toArray()) as [Grant];
-      await this.#worker.call("copy", { ...copy, ...this.#network(), source: this.#locate(grant) }, context);
+      const source = await this.#askForFiles(from, { ...part, names: [...copy.names] });
+      await this.#worker.call("copy", { ...copy, ...this.#network(), source }, context);
     });
+  }
+
+  /** The same for the damaged blocks of this node's copy. Returns those that are left. */
+  async repair(from: string, part: GrantFilesRequest, repair: Repair, progress: Progress): Promise<Damage[]> {
+    const source = await this.#askForFiles(from, part);
+    return this.#worker.call("repairResults", { ...repair, ...this.#network(), source }, progress);
   }
 
   /** Makes a folder of a tree whose manifest is here. Its layout takes a process of its own, which leaves the streams running. */
@@ -386,6 +387,14 @@ export class Transfers {
     } finally {
       this.#inUse.delete(use);
     }
+  }
+
+  async #askForFiles(node: string, request: GrantFilesRequest): Promise<Grant> {
+    const line = this.#options.peers.connection(node);
+    if (line === null) throw new CallError(status.UNAVAILABLE, "its address is not known");
+    const call = line.peer.grantFiles(request, { deadline: Date.now() + GRANT_MS_MAX });
+    const [grant] = (await call.toArray()) as [Grant];
+    return this.#locate(grant);
   }
 
   async #askForBlocks(node: string, tree: string, lane: number): Promise<Grant> {

@@ -18,7 +18,6 @@ import type { Peers } from "../../mesh/peers.ts";
 import { WrongContent } from "../../artifacts/legacy/blob-store.ts";
 import { digestsIn } from "../../artifacts/legacy/content-store.ts";
 import type { NodeStorage } from "./open-storage.ts";
-import { resultCalls, type ResultCall } from "./result-calls.ts";
 import { mayEnter } from "../../executor/may-enter.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import { isDiskFull } from "../../artifacts/streams/transfers.ts";
@@ -84,21 +83,13 @@ export function contentCalls(
 
 /** The same between daemons. `runAs` is the user whom this node gives to jobs that name none. */
 export function contentPeerCalls(
-  { blobStore, results, transfers, steps, receiptsRoot, logCopies, logShipper }: NodeStorage,
+  { blobStore, transfers, steps, receiptsRoot, logCopies, logShipper }: NodeStorage,
   runAs: string | undefined,
 ): Pick<
   PeerHandlers,
-  | "ReadContent"
-  | "KeepContent"
-  | "HasContent"
-  | "ShareStep"
-  | "LookForFolder"
-  | "AppendLogs"
-  | "CopyLogs"
-  | ResultCall
+  "ReadContent" | "KeepContent" | "HasContent" | "ShareStep" | "LookForFolder" | "AppendLogs" | "CopyLogs"
 > {
   return {
-    ...resultCalls(results),
     ReadContent: (call) => {
       answer(call, async () => {
         const { id, digests } = call.request;

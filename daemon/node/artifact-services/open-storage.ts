@@ -9,6 +9,7 @@ import { LogCopies } from "../../artifacts/logs/log-copies.ts";
 import { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import type { StorageMesh } from "../../artifacts/second-copy.ts";
 import { KeptResults } from "../../artifacts/results/kept-results.ts";
+import { Manifests } from "../../artifacts/results/manifests.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
 import { DataSets } from "../../agent/staging/data-sets.ts";
 import { LeaderClient } from "../../mesh/leader-client.ts";
@@ -42,6 +43,7 @@ export interface NodeStorage {
   readonly mesh: StorageMesh;
   readonly blobStore: BlobStore;
   readonly results: KeptResults;
+  readonly manifests: Manifests;
   readonly steps: LegacyCheckpoints;
   readonly transfers: Transfers;
   readonly checkpoints: Checkpoints;
@@ -64,6 +66,13 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
   const dataSets = new DataSets(folders.dataSets, blobStore, transfers, options);
   const isUnpacked = (tree: string): boolean => dataSets.has(tree.split(".", 1)[0] ?? tree);
   const { coverage } = results;
+  const manifests = new Manifests({
+    folder: join(folders.contents, "results-manifests"),
+    lanes: transfers.lanes,
+    coverage,
+    log: options.log,
+    ending,
+  });
   const checkpoints = new Checkpoints({ ...options, coverage, isUnpacked, transfers, steps, ending });
   const served = new FolderServer({
     ...options,
@@ -85,6 +94,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     folders: served,
     blobStore,
     results,
+    manifests,
     steps,
     transfers,
     checkpoints,
@@ -98,11 +108,12 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
         wanted.code.tree ? bringCode(sources, wanted, signal) : bringTar(blobStore, wanted, signal),
       bringInput: (wanted, signal) => bringInput(sources, wanted, signal),
       bringBatch: (wanted, signal) => batches.bring(wanted, signal),
+      hashResults: (made) => manifests.complete(resultsKey(made.job, made.attempt, options.self), made),
       keepResults: async (made) => {
-        const coverageJson = await coverage.forCopy(
-          resultsKey(made.job, made.attempt, options.self),
-          made.folders,
-        );
+        const id = resultsKey(made.job, made.attempt, options.self);
+        // An earlier daemon may have hashed bytes that a power cut has taken since.
+        await manifests.forget(id);
+        const coverageJson = await coverage.forCopy(id, made.folders);
         return sendResults(options, { ...made, coverageJson });
       },
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),

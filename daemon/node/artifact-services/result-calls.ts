@@ -22,24 +22,9 @@ import type { Transfers } from "../../artifacts/streams/transfers.ts";
 import type { KeptResults, PartOfJob } from "../../artifacts/results/kept-results.ts";
 import { DISK_RESERVE_BYTES, measureResults, sendPart } from "../../artifacts/results/send-results.ts";
 import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
-
-export type ResultCall = "KeepResults" | "ListKeptFiles" | "ReadKeptFile";
-
-/** The calls between daemons about copies of what jobs have written. */
-export function resultCalls(results: KeptResults): Pick<PeerHandlers, ResultCall> {
-  return {
-    KeepResults: unary((call, signal) => results.take(call, signal).then(() => ({}))),
-    ListKeptFiles: (call) =>
-      stream(call, async function* () {
-        const pages = await results.list(call.request);
-        if (pages === null) throw noCopy();
-        if (results.mayBeTruncated(call.request)) yield { mayBeTruncated: true };
-        for await (const files of pages) yield { files: files.filter(isShown) };
-      }),
-    ReadKeptFile: (call) =>
-      stream(call, () => results.read(call.request, call.request.path, call.request.offset)),
-  };
-}
+import type { Manifests } from "../../artifacts/results/manifests.ts";
+import { HeldResults } from "./held-results.ts";
+import type { NodeStorage } from "./open-storage.ts";
 
 /** The leader hears of an attempt's end before its folder is cleaned up. */
 const CLEAN_UP_MS_MAX = 30_000;
@@ -51,14 +36,16 @@ interface HolderOptions extends MeshAccess {
   readonly transfers: Transfers;
   readonly jobFiles: JobFilesService;
   readonly results: KeptResults;
+  readonly manifests: Manifests;
+  readonly mesh: NodeStorage["mesh"];
 }
 
 /** The calls that find a job's files and hand them on, whether this node has written them or has a copy. */
 export function holderCalls(options: HolderOptions) {
-  const { self, context, jobFiles, results, checkpoints, transfers, collector } = options;
+  const { self, context, jobFiles, results, manifests, checkpoints, transfers, collector } = options;
+  const heldResults = new HeldResults(options, jobFiles);
   const held = async (part: PartOfJob) => {
-    const own = part.node === self ? jobFiles.written(part.jobId, part.attempt) : null;
-    const written = own ?? (await results.written(part));
+    const written = await heldResults.find(part);
     if (written === null) throw noCopy();
     return written;
   };
@@ -72,6 +59,30 @@ export function holderCalls(options: HolderOptions) {
     return step;
   };
   return {
+    KeepResults: unary((call, signal) => results.take(call, signal).then(() => ({}))),
+    ListHeldFiles: (call) =>
+      stream(call, async function* () {
+        const part = { ...call.request, node: self };
+        for await (const page of jobFiles.list(part))
+          yield page.files ? await heldResults.compare(part, page.files) : page;
+      }),
+    ListKeptFiles: (call) =>
+      stream(call, async function* () {
+        const pages = await results.list(call.request);
+        if (pages === null) throw noCopy();
+        if (results.mayBeTruncated(call.request)) yield { mayBeTruncated: true };
+        for await (const files of pages) yield await heldResults.compare(call.request, files.filter(isShown));
+      }),
+    ReadHeldFile: (call) => {
+      const request = { ...call.request, node: self };
+      stream(call, () => heldResults.read(request, () => jobFiles.read(request)));
+    },
+    ReadKeptFile: (call) => {
+      const { request } = call;
+      stream(call, () =>
+        heldResults.read(request, () => results.read(request, request.path, request.offset)),
+      );
+    },
     ListHeldCheckpoint: (call) =>
       stream(call, async function* () {
         for await (const files of checkpoints.list(pin(call.request))) yield { files };
@@ -108,11 +119,15 @@ export function holderCalls(options: HolderOptions) {
         const { request } = call;
         const progress = { signal: abortedBy(call), onBytes: (bytes: number) => void call.write({ bytes }) };
         const from = peerIdentity(call)?.name ?? "";
-        await results.fetch(request, (copy) => transfers.copy(from, request, copy, progress));
-        if (request.isRecorded)
-          await reportHoldings(options, {
-            found: [resultsKey(request.jobId, request.attempt, request.node)],
-          });
+        const id = resultsKey(request.jobId, request.attempt, request.node);
+        const manifest = manifests.path(id);
+        await results.fetch(request, (copy) =>
+          transfers.copy(from, request, { ...copy, manifest }, progress),
+        );
+        const copied = await results.written(request);
+        // The source may have had no digests yet.
+        if (copied !== null) manifests.complete(id, copied);
+        if (request.isRecorded) await reportHoldings(options, { found: [id] });
         yield { bytes: 0 };
       }),
     CopyResults: unary(async (call) => {

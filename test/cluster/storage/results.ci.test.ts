@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -49,6 +49,66 @@ it("results that are kept on two nodes can be fetched after the node that made t
   } finally {
     await mesh.daemon(node).start();
   }
+});
+
+const sh = (script: string): string =>
+  execFileSync("sh", ["-ec", script], { cwd: mesh.dir, encoding: "utf8" });
+/** As a bad disk does, in the second block by default. */
+const spoil = (path: string, at = 4_500_000) =>
+  sh(
+    `touch -r ${path} time; printf X | dd bs=1 seek=${at} conv=notrunc status=none of=${path}; touch -r time ${path}`,
+  );
+
+async function train(keep: number) {
+  const id = await mesh.submit({
+    slotsPerNode: 1,
+    outputs: { keep },
+    customToolkitSettings: { commandLine: "seq 800000 >model" },
+  });
+  await mesh.succeeded(id);
+  const file = (await mesh.client.jobFiles(id)).files.find(({ path }) => path === "code/model")!;
+  await mesh.until(async () => (await mesh.client.jobFileDigests(id, file)).length > 0, "the digests");
+  const daemon = mesh.daemon(file.node);
+  const get = () => gpumesh("job", "files", "get", String(id), "model", "--to", join(mesh.dir, `got${id}`));
+  return { id, daemon, get, model: join(daemon.folder, `jobs/${id}.1/model`) };
+}
+
+it("a damaged result comes from its other holder, and is repaired after a read or by the audit", async () => {
+  const { id, daemon, model, get } = await train(2);
+  const right = readFileSync(model);
+  const repairs = () => daemon.log().split("repaired damage").length - 1;
+  spoil(model);
+  await get();
+  expect(readFileSync(join(mesh.dir, `got${id}/model`)).equals(right)).toBe(true);
+  await mesh.until(() => repairs() === 1, "the repair");
+
+  spoil(model);
+  await mesh.succeeded(
+    await mesh.submit({
+      inputsFrom: [id],
+      customToolkitSettings: { commandLine: "seq 800000 | cmp - model" },
+    }),
+  );
+  await daemon.stop();
+  await daemon.start();
+  await mesh.until(() => readFileSync(model).equals(right), "the audit");
+});
+
+it("an only copy that is damaged comes only on request, and an edited one with a note", async () => {
+  const { id, model, get } = await train(1);
+  sh(`cp -p ${model} right`);
+  spoil(model);
+  await expect(get()).rejects.toThrow(/is damaged on node .* --unchecked/);
+  sh(`${process.execPath} ${cliProgram} job files cat ${id} model --unchecked | cmp - ${model}`);
+
+  sh(`cp -p right ${model}`);
+  spoil(sh(`ls got${id}/.*.part`).trim(), 5);
+  await get();
+  sh(`cmp right got${id}/model; echo edited >${model}`);
+  expect(await gpumesh("job", "files", "cat", String(id), "model")).toMatchObject({
+    stdout: "edited\n",
+    stderr: expect.stringContaining("changed after the job ended"),
+  });
 });
 
 it("more copies than the mesh has nodes are refused at submit", async () => {

@@ -1,8 +1,8 @@
 import { readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
-import { isWithin, LOGS_FOLDER_NAME, USAGE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../../scheduler/launch/layout.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
-import type { WrittenFolder } from "../../../artifacts/results/made-results.ts";
+import { isLog, type WrittenFolder } from "../../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { writtenFolders, type JobPlaces } from "../../output/job-files.ts";
 import { isLink } from "../job-folder.ts";
@@ -13,8 +13,6 @@ import { syncFolder, syncLogFolder } from "../../output/sync-files.ts";
 
 /** The errors of fsync(2), as Node and sync(1) word them. Any other is about a file that the job has locked or removed. */
 const DISK_ERRORS = /\b(?:EIO|ENOSPC|EDQUOT):|Input\/output error|No space left|quota exceeded/;
-/** The node fills these for every job. */
-const LOG_FOLDERS = new Set([LOGS_FOLDER_NAME, USAGE_FOLDER_NAME]);
 
 /** Copies what the job has written to other nodes if its file asks for that. */
 export function resultsOf(
@@ -42,7 +40,10 @@ export function resultsOf(
         onBytes,
         onRetry,
       };
-      return context.storage.keepResults(made).finally(() => (bytes = null));
+      const copying = context.storage.keepResults(made).finally(() => (bytes = null));
+      // Beside the copy, so that the disk is read once.
+      const [fault] = await Promise.all([copying, beginHashing(context, entry)]);
+      return fault;
     },
     activity: () =>
       bytes === null ? null : `is copying the results to other nodes: ${formatBytes(bytes)} so far${problem}`,
@@ -61,7 +62,7 @@ export async function syncResults(
   const { dir, folders, user } = writtenFolders(context, entry);
   for (const folder of folders.filter(({ path }) => isOwn(path, dir)))
     try {
-      if (LOG_FOLDERS.has(folder.name)) await syncLogFolder(folder, user);
+      if (isLog(folder.name)) await syncLogFolder(folder, user);
       else if (entry.kind === "started" && (await mayHaveResults(folder, dir)))
         await syncFolder(folder, user);
     } catch (error) {
@@ -70,6 +71,20 @@ export async function syncResults(
       if (DISK_ERRORS.test(problem)) fault ??= problem;
     }
   return fault;
+}
+
+/** Has the results in an attempt's own folder hashed in the background. Others may write to any other folder. */
+export async function beginHashing(
+  context: JobPlaces & Pick<PartContext, "storage">,
+  entry: AssignedEntry,
+): Promise<void> {
+  if (entry.noResults) return;
+  const { dir, folders: all, user } = writtenFolders(context, entry);
+  const folders = [];
+  for (const folder of all)
+    if (isOwn(folder.path, dir) && (await mayHaveResults(folder, dir))) folders.push(folder);
+  if (folders.length > 0)
+    context.storage.hashResults({ job: entry.job, attempt: entry.attempt.number, folders, user });
 }
 
 /** As in the report that the attempt has stopped. */
@@ -89,7 +104,7 @@ async function mayHaveResults(
   attemptDir: string,
 ): Promise<boolean> {
   if (!isOwn(path, attemptDir)) return true;
-  if (LOG_FOLDERS.has(name)) return false;
+  if (isLog(name)) return false;
   return readdir(path).then(
     (entries) => entries.some((entry) => !except.includes(entry)),
     (error: unknown) => !hasErrorCode(error, "ENOENT"),

@@ -8,6 +8,10 @@ export interface FilePiece {
    * The size of the whole file when its reading began.
    */
   'size'?: (number | string | Long);
+  /**
+   * One for each 4 MiB from the start of the file, in hexadecimal: SHA-256, or BLAKE3 after a further `b3`.
+   */
+  'digests'?: (string)[];
 }
 
 export interface FilePiece__Output {
@@ -16,4 +20,8 @@ export interface FilePiece__Output {
    * The size of the whole file when its reading began.
    */
   'size': (number);
+  /**
+   * One for each 4 MiB from the start of the file, in hexadecimal: SHA-256, or BLAKE3 after a further `b3`.
+   */
+  'digests': (string)[];
 }

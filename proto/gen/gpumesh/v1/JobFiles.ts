@@ -24,6 +24,10 @@ export interface JobFiles {
    * The node rebooted before it had synced the attempt's files, so the newest may be truncated or missing.
    */
   'mayBeTruncated'?: (boolean);
+  /**
+   * The paths of those files that were changed on the node after the attempt. They are read unchecked.
+   */
+  'edited'?: (string)[];
 }
 
 /**
@@ -48,4 +52,8 @@ export interface JobFiles__Output {
    * The node rebooted before it had synced the attempt's files, so the newest may be truncated or missing.
    */
   'mayBeTruncated': (boolean);
+  /**
+   * The paths of those files that were changed on the node after the attempt. They are read unchecked.
+   */
+  'edited': (string)[];
 }

@@ -18,6 +18,14 @@ export interface ReadJobFileRequest {
    * As listed, for a file of a checkpoint. `attempt` and `node` do not count then.
    */
   'checkpoint'?: (string);
+  /**
+   * Read a damaged result as it is. Otherwise the call ends with DATA_LOSS unless another node has an intact copy.
+   */
+  'unchecked'?: (boolean);
+  /**
+   * Begin with pieces that have the digests of a result, if it has any.
+   */
+  'withDigests'?: (boolean);
 }
 
 export interface ReadJobFileRequest__Output {
@@ -36,4 +44,12 @@ export interface ReadJobFileRequest__Output {
    * As listed, for a file of a checkpoint. `attempt` and `node` do not count then.
    */
   'checkpoint': (string);
+  /**
+   * Read a damaged result as it is. Otherwise the call ends with DATA_LOSS unless another node has an intact copy.
+   */
+  'unchecked': (boolean);
+  /**
+   * Begin with pieces that have the digests of a result, if it has any.
+   */
+  'withDigests': (boolean);
 }

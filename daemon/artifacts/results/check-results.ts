@@ -1,0 +1,147 @@
+import { join } from "node:path";
+import { releaseBuffer } from "../../../transfer/buffers.ts";
+import { digestBlock } from "../../../transfer/digest.ts";
+import { Interrupted } from "../../../transfer/faults.ts";
+import { BLOCK_BYTES, byPath, ManifestWriter, storedPath } from "../../../transfer/manifest.ts";
+import type { TransferStream } from "../../../transfer/stream.ts";
+import { shareThread } from "../../workers/worker-calls.ts";
+import { pauseAfterVerifying } from "../verify-rate.ts";
+import { listedDirectory, type Coverage } from "./coverage.ts";
+import type { FoundFile } from "./find-files.ts";
+import { isLog, type Results } from "./made-results.ts";
+import { isEdited, readManifest, writeManifest } from "./manifest-file.ts";
+import { ResultFolders } from "./result-file.ts";
+
+/* The calls of the transfer process that make and use the manifests of results. */
+
+/** One block of a file. `path` is as in a manifest. */
+export interface Damage {
+  readonly path: string;
+  readonly offset: number;
+}
+
+/** Adds the files that the manifest lacks. Reads only those whose digests the last snapshot does not have. */
+export async function hashResults({
+  coverage,
+  ...results
+}: Results & { readonly coverage: Coverage | null }): Promise<void> {
+  const folders = new ResultFolders(results);
+  const entries = new Map(folders.manifest.entries);
+  const fromSnapshot = snapshotDigests(coverage, results);
+  for await (const files of folders.list(results.folders.filter(({ name }) => !isLog(name))))
+    for (const file of files) {
+      const { path, mode, size, changedAtMs: mtimeMs } = file;
+      if (file.link !== "" || entries.has(path)) continue;
+      const blocks = fromSnapshot(file) ?? (await hashFile(folders, file));
+      if (blocks !== null) entries.set(path, { path, kind: "file", mode, mtimeMs, size, blocks });
+      await shareThread();
+    }
+  if (entries.size === folders.manifest.entries.size) return;
+  const sorted = [...entries.values()].toSorted(byPath);
+  writeManifest(results.manifest, new ManifestWriter((block) => block).end(sorted));
+}
+
+function snapshotDigests(
+  coverage: Coverage | null,
+  { folders }: Results,
+): (file: FoundFile) => readonly string[] | undefined {
+  const directory = coverage && listedDirectory(coverage, folders);
+  if (coverage === null || directory === null) return () => undefined;
+  const covered = new Map(
+    coverage.files.map(([path, size, mtimeMs, , blocks]) => [
+      join(storedPath(directory), path),
+      { size, mtimeMs, blocks },
+    ]),
+  );
+  return (file) => {
+    const known = covered.get(file.path);
+    return known?.size === file.size && !isEdited(known, file) ? known.blocks : undefined;
+  };
+}
+
+async function hashFile(folders: ResultFolders, { path, size }: FoundFile): Promise<string[] | null> {
+  using file = folders.openIfThere(path);
+  if (file === null) return null;
+  const digests = [];
+  for (let offset = 0; offset < size; offset += BLOCK_BYTES) {
+    const block = await file.readUnchecked(offset, size - offset);
+    digests.push(digestBlock(block, "blake3"));
+    releaseBuffer(block);
+  }
+  return digests;
+}
+
+/** Gives a page of a user's listing the true sizes, and names its edited files. */
+export function compareResults(page: { readonly manifest: string; readonly files: readonly FoundFile[] }) {
+  const { entries } = readManifest(page.manifest);
+  const edited: string[] = [];
+  const files = page.files.map((file) => {
+    const entry = entries.get(storedPath(file.path));
+    if (entry === undefined) return file;
+    if (!isEdited(entry, file)) return { ...file, size: entry.size };
+    edited.push(file.path);
+    return file;
+  });
+  return { files, edited };
+}
+
+/** Undefined if the file cannot be checked. */
+export function findResult({ path, ...results }: Results & { readonly path: string }) {
+  const folders = new ResultFolders(results);
+  using file = folders.manifest.entries.has(path) ? folders.openIfThere(path) : null;
+  return file?.entry;
+}
+
+/** Up to the end of a block; null if that is damaged. */
+export async function readResult({ path, offset, ...results }: Results & Damage): Promise<Buffer | null> {
+  using file = new ResultFolders(results).open(path);
+  const data = await file.read(offset);
+  if (data === null) return null;
+  const copy = Buffer.from(data);
+  releaseBuffer(data);
+  return copy;
+}
+
+/** Reads all files, slowly. */
+export async function verifyResults(
+  results: Results,
+  { signal }: { readonly signal: AbortSignal },
+): Promise<Damage[]> {
+  const folders = new ResultFolders(results);
+  const damage: Damage[] = [];
+  for (const path of folders.manifest.entries.keys()) {
+    await shareThread();
+    using file = folders.openIfThere(path);
+    if (file?.entry === undefined) continue;
+    for (let offset = 0; offset < file.entry.size; offset += BLOCK_BYTES) {
+      const block = await file.read(offset);
+      if (block === null) damage.push({ path, offset });
+      else releaseBuffer(block);
+      await pauseAfterVerifying(block?.length ?? 0, signal);
+    }
+  }
+  return damage;
+}
+
+export interface Repair extends Results {
+  readonly damage: readonly Damage[];
+}
+
+/** Overwrites damaged blocks with those of another holder, so no file is ever deleted. Returns the damage that is left. */
+export async function repairResults(
+  stream: TransferStream,
+  { damage, ...results }: Repair,
+): Promise<Damage[]> {
+  const folders = new ResultFolders(results);
+  const left: Damage[] = [];
+  for (const { path, offset } of damage) {
+    const size = folders.manifest.entries.get(path)?.size ?? offset;
+    const block = await stream
+      .request({ verb: "read", path, offset, length: Math.min(BLOCK_BYTES, size - offset) })
+      .catch((error: unknown) => (error instanceof Interrupted ? Promise.reject(error) : null));
+    using file = folders.openIfThere(path);
+    if (file?.entry === undefined) continue;
+    if (block === null || !file.repair(offset, block)) left.push({ path, offset });
+  }
+  return left;
+}

@@ -1,0 +1,65 @@
+import { mkdirSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
+import { digestBlock } from "../../../transfer/digest.ts";
+import { decodeManifest, type FileEntry } from "../../../transfer/manifest.ts";
+import type { FoundFile } from "./find-files.ts";
+
+const CACHED_MAX = 4;
+/** find(1), stat(2) and a copy each round a file's time in their own way. */
+const ROUNDING_MS = 2;
+
+export type FileVersion = Pick<FoundFile, "size" | "changedAtMs">;
+
+/** The manifest of one part's results. It is that of a tree, but the bytes lie in plain files, so no two files share a block. */
+export class Manifest {
+  readonly blocks: readonly Buffer[];
+  /** By their paths as listed, such as `code/model.pt`. */
+  readonly entries: ReadonlyMap<string, FileEntry>;
+
+  constructor(blocks: readonly Buffer[] = []) {
+    this.blocks = blocks;
+    this.entries = new Map(decodeManifest<FileEntry>(blocks).map((entry) => [entry.path, entry]));
+  }
+
+  /** Undefined if the file has no digests, or has been edited. */
+  find(path: string, found: FileVersion): FileEntry | undefined {
+    const entry = this.entries.get(path);
+    return entry === undefined || isEdited(entry, found) ? undefined : entry;
+  }
+}
+
+/** A write changes a file's time. Damage does not, and makes no file longer. */
+export function isEdited(
+  { size, mtimeMs }: Pick<FileEntry, "size" | "mtimeMs">,
+  found: FileVersion,
+): boolean {
+  return Math.abs(found.changedAtMs - mtimeMs) > ROUNDING_MS || found.size > size;
+}
+
+const cached = new Map<string, Manifest>();
+
+/** Empty if the file is absent or damaged: wrong digests would condemn good results. */
+export function readManifest(path: string): Manifest {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) return new Manifest();
+  const version = `${path} ${found.ino} ${found.size} ${found.ctimeMs}`;
+  const manifest = cached.get(version) ?? readDisposable(path, parse) ?? new Manifest();
+  cached.set(version, manifest);
+  for (const oldest of cached.keys()) if (cached.size > CACHED_MAX) cached.delete(oldest);
+  return manifest;
+}
+
+/** The file has the digest of all blocks, and then a line for each. */
+export function writeManifest(path: string, blocks: readonly Buffer[]): void {
+  if (blocks.length === 0) return;
+  const lines = blocks.map((block) => block.toString("base64"));
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  writeDisposable(path, [digestBlock(Buffer.concat(blocks)), ...lines].join("\n"));
+}
+
+function parse(text: string): Manifest | undefined {
+  const [digest, ...lines] = text.split("\n");
+  const blocks = lines.map((line) => Buffer.from(line, "base64"));
+  return digestBlock(Buffer.concat(blocks)) === digest ? new Manifest(blocks) : undefined;
+}

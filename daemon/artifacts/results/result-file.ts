@@ -1,0 +1,148 @@
+import * as fs from "node:fs";
+import { normalize } from "node:path";
+import { promisify } from "node:util";
+import { hasErrorCode } from "../../../runtime/errors.ts";
+import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
+import { hasDigest } from "../../../transfer/digest.ts";
+import { isWholeBlock, writeAll } from "../../../transfer/direct-io.ts";
+import { NO_DATA } from "../../../transfer/frames.ts";
+import { BLOCK_BYTES, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
+import { runAs } from "../../executor/run-as.ts";
+import { findFiles, type FoundFile } from "./find-files.ts";
+import { UnreadableResults, type Results, type WrittenFolder } from "./made-results.ts";
+import { readManifest, type Manifest } from "./manifest-file.ts";
+
+const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY, S_IROTH, S_IWUSR } = fs.constants;
+const readInPool = promisify(fs.read);
+
+/** A job's folders on this node, for the transfer process. Paths are as in a manifest. */
+export class ResultFolders {
+  readonly manifest: Manifest;
+  readonly #results: Results;
+  /** Null for the daemon's user. */
+  readonly #owner: number | null;
+  /** Only the folders that are read are looked at, because another may be on a file system that hangs. */
+  readonly #resolved = new Map<WrittenFolder, { readonly real: string; readonly uid: number }>();
+
+  constructor(results: Results) {
+    const as = runAs(results.user);
+    if (as.kind === "refused") throw new Error(as.reason);
+    this.#results = results;
+    this.#owner = as.kind === "user" ? as.user.uid : null;
+    this.manifest = readManifest(results.manifest);
+  }
+
+  /** A file that damage has cut short is listed with its true size. */
+  async *list(folders = this.#results.folders): AsyncGenerator<FoundFile[], undefined> {
+    const user = this.#results.isCopy ? undefined : this.#results.user;
+    for (const folder of folders.filter(({ path }) => fs.statSync(path, { throwIfNoEntry: false })))
+      for await (const files of findFiles(folder, user, { prefix: `${folder.name}/`, encoding: "latin1" }))
+        yield files.map((file) => ({ ...file, size: (this.manifest.find(file.path, file) ?? file).size }));
+  }
+
+  /** The job's user may have put links anywhere, so this checks the file that it has opened, not the name. */
+  open(path: string): ResultFile {
+    const folder = this.#results.folders.find(({ name }) => path.startsWith(`${name}/`));
+    const below = path.slice((folder?.name.length ?? 0) + 1);
+    if (
+      folder === undefined ||
+      folder.except?.some((name) => `${below}/`.startsWith(`${name}/`)) ||
+      normalize(`/${below}`) !== `/${below}`
+    )
+      throw new UnreadableResults(`the job has no file ${shownPath(path)}`);
+    const { real, uid } = this.#resolve(folder);
+    const file = fs.openSync(pathOnDisk(folder.path, below), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    const found = fs.fstatSync(file);
+    const isOwn = this.#owner === null || found.uid === this.#owner;
+    const mayRead = isOwn || (uid === this.#owner && (found.mode & S_IROTH) !== 0);
+    if (
+      found.isFile() &&
+      mayRead &&
+      fs.readlinkSync(`/proc/self/fd/${file}`, "latin1") === `${real}/${below}`
+    )
+      return new ResultFile(
+        file,
+        this.manifest.find(path, { size: found.size, changedAtMs: found.mtimeMs }),
+        isOwn,
+      );
+    fs.closeSync(file);
+    throw new UnreadableResults("Permission denied");
+  }
+
+  /** Null for a file that is deleted, locked or replaced by a link. None of that is damage. */
+  openIfThere(path: string): ResultFile | null {
+    try {
+      return this.open(path);
+    } catch (error) {
+      if (error instanceof UnreadableResults || hasErrorCode(error, "ENOENT", "ENOTDIR", "ELOOP", "EACCES"))
+        return null;
+      throw error;
+    }
+  }
+
+  #resolve(folder: WrittenFolder) {
+    const resolved = this.#resolved.get(folder) ?? {
+      real: fs.realpathSync.native(folder.path, "latin1"),
+      uid: fs.statSync(folder.path).uid,
+    };
+    this.#resolved.set(folder, resolved);
+    return resolved;
+  }
+}
+
+class ResultFile implements Disposable {
+  /** Undefined if its bytes cannot be checked. */
+  readonly entry: FileEntry | undefined;
+  readonly #file: number;
+  readonly #isOwn: boolean;
+
+  constructor(file: number, entry: FileEntry | undefined, isOwn: boolean) {
+    this.#file = file;
+    this.entry = entry;
+    this.#isOwn = isOwn;
+  }
+
+  /** Bytes within one block, in a buffer from `takeBuffer`. Null if that block is damaged. */
+  async read(offset: number, length = BLOCK_BYTES): Promise<Buffer | null> {
+    if (this.entry === undefined) return this.readUnchecked(offset, length);
+    const skipped = offset % BLOCK_BYTES;
+    const start = offset - skipped;
+    const digest = this.entry.blocks[start / BLOCK_BYTES];
+    if (digest === undefined) return NO_DATA;
+    try {
+      const block = await this.readUnchecked(start, this.entry.size - start);
+      if (hasDigest(block, digest)) return block.subarray(skipped, skipped + length);
+      releaseBuffer(block);
+    } catch (error) {
+      if (!hasErrorCode(error, "EIO")) throw error;
+    }
+    return null;
+  }
+
+  /** At most one block. */
+  async readUnchecked(offset: number, length: number): Promise<Buffer> {
+    const buffer = takeBuffer(Math.min(length, BLOCK_BYTES));
+    const bytes = isWholeBlock(buffer)
+      ? (await readInPool(this.#file, buffer, 0, buffer.length, offset)).bytesRead
+      : fs.readSync(this.#file, buffer, 0, buffer.length, offset);
+    return buffer.subarray(0, bytes);
+  }
+
+  /** Writes a block only if it has the manifest's digest, and returns whether it did. The file keeps its time and mode. */
+  repair(offset: number, block: Buffer): boolean {
+    const digest = this.entry?.blocks[offset / BLOCK_BYTES];
+    if (!this.#isOwn || digest === undefined || !hasDigest(block, digest)) return false;
+    const { mode, atimeMs, mtimeMs } = fs.fstatSync(this.#file);
+    using undo = new DisposableStack();
+    undo.defer(() => fs.fsyncSync(this.#file));
+    fs.fchmodSync(this.#file, mode | S_IWUSR);
+    undo.defer(() => fs.fchmodSync(this.#file, mode));
+    undo.defer(() => fs.futimesSync(this.#file, atimeMs / 1_000, mtimeMs / 1_000));
+    writeAll(undo.adopt(fs.openSync(`/proc/self/fd/${this.#file}`, O_WRONLY), fs.closeSync), block, offset);
+    return true;
+  }
+
+  [Symbol.dispose](): void {
+    fs.closeSync(this.#file);
+  }
+}
