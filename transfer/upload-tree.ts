@@ -1,4 +1,4 @@
-import { shareThread } from "../daemon/workers/worker-calls.ts";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { joinPieces, toBlock, type Block } from "./block-cutter.ts";
 import { releaseBuffer } from "./buffers.ts";
 import { compressBlock } from "./compression.ts";
@@ -85,7 +85,7 @@ async function sendManifest(
 async function askForCached(stream: Stream, groups: Iterable<FileGroup>, cache: DigestCache) {
   const asked = [];
   for (const group of groups) {
-    await shareThread();
+    await nextTurn();
     const digests = cache.find(group);
     const replies = (digests ?? []).map((digest) => stream.request({ verb: "has", digest }));
     asked.push({ group, digests, replies });
