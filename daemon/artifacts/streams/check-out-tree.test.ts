@@ -54,7 +54,7 @@ async function upload(ageMs = 10_000, asRoot: UploadedRoot = {}) {
 function checkOut(id: string, sources = [streamTo(serveBlocks(holder(), () => false))]): Promise<void> {
   sh("rm -rf to");
   const wanted = { id, folder: join(root, "to"), drafts: join(root, "drafts"), owner: null };
-  const context = { signal: new AbortController().signal, onBytes: () => undefined };
+  const context = { signal: new AbortController().signal, onBytes: () => undefined, socket: undefined };
   return checkOutTree(new StoredTree(join(root, "node"), id).create(), wanted, sources, context);
 }
 
