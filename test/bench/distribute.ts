@@ -1,152 +1,131 @@
-import { randomFillSync } from "node:crypto";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import * as fs from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { connect, type ConnectionOptions } from "node:tls";
-import { parseArgs } from "node:util";
-import { Worker } from "node:worker_threads";
+import { parseArgs, promisify } from "node:util";
 import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts";
 import { packFolder } from "../../cli/commands/submit/code/pack-folder.ts";
-import type { StoredContent } from "../../cli/client/client.ts";
-import { makeTestMesh } from "../../cli/client/test-mesh.fixture.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
+import { table } from "../../cli/output/table.ts";
+import { repositoryRoot } from "../machine.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 
-const NODES_DEFAULT = 8;
-const FILES = 200;
-const FILE_BYTES = 1_000_000;
-const FOLDER_BYTES = FILES * FILE_BYTES;
-const ARRIVAL_MS_MAX = 300_000;
-const LOOK_EVERY_MS = 20;
+const EDITS = 3;
+const PROJECTS = {
+  "200 files of 1 MB": (folder: string) => {
+    for (let file = 0; file < 200; file++) fs.writeFileSync(join(folder, `part-${file}`), randomBytes(1e6));
+  },
+  "a source tree": (folder: string) => {
+    for (const layer of ["cli", "daemon", "scheduler"])
+      fs.cpSync(join(repositoryRoot, layer), join(folder, layer), { recursive: true });
+  },
+};
 
 /**
- * Sends a folder of 200 MB to 8 daemons on this machine, for one job that needs it on all of them. Counts what leaves the
- * sender, also when one small file has changed since. Compares the rate at which the folder arrives at all daemons together
- * with that of one plain stream over mutual TLS between two threads.
+ * Runs a project on 8 daemons of this machine, then edits one small file and runs it again. Times each from the upload until the
+ * job starts, beside `rsync -a` over ssh to all nodes at once. After an edit, each of rsync's nodes also makes a private copy. Counts
+ * the bytes that leave the sender, beside those of a tar file in chunks. Needs root, rsync and openssh-server.
  *
  *   --nodes N   the number of daemons (8)
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
-  const { values } = parseArgs({ args: [...flags], options: { nodes: { type: "string" } } });
-  const nodes = Number(values.nodes ?? NODES_DEFAULT);
+  const { values } = parseArgs({ args: [...flags], options: { nodes: { type: "string", default: "8" } } });
+  const nodes = Number(values.nodes);
   if (!Number.isInteger(nodes) || nodes < 2)
     throw new Error(`--nodes wants a whole number from 2 on: ${values.nodes}`);
-  const mesh = await TestMesh.start({ daemons: nodes, slots: 1 });
-  try {
-    const folder = join(mesh.dir, "project");
-    mkdirSync(folder);
-    for (let file = 0; file < FILES; file++)
-      writeFileSync(join(folder, `part-${file}`), randomFillSync(Buffer.alloc(FILE_BYTES)));
-    writeFileSync(join(folder, "train.py"), "print(1)\n");
-
-    const startedAt = performance.now();
-    const { stored: first, sentBytes } = await put(mesh, folder);
-    const putMs = performance.now() - startedAt;
-    const originCopies = sentBytes / FOLDER_BYTES;
-    const settings = { nodeCount: nodes, customToolkitSettings: { commandLine: "true" } };
-    const job = await mesh.client.submit(JSON.stringify(settings), { code: first });
-    if (job.kind === "faults") throw new Error(JSON.stringify(job.faults));
-    await mesh.until(() => hasArrived(mesh, first), "the folder on all nodes", ARRIVAL_MS_MAX);
-    const arrivalMs = performance.now() - startedAt;
-    await mesh.succeeded(job.jobId);
-
-    writeFileSync(join(folder, "train.py"), "print(2)\n");
-    const again = await put(mesh, folder);
-    const resubmitPercent = (again.sentBytes / FOLDER_BYTES) * 100;
-    const plainRate = await plainStream();
-    const rate = (nodes * FOLDER_BYTES) / (arrivalMs / 1_000);
-    const result = {
-      originCopies: rounded(originCopies),
-      resubmitPercent: rounded(resubmitPercent),
-      ratioToPlainCopy: rounded(rate / plainRate),
-      megabytesPerSecond: Math.round(rate / 1e6),
-      plainMegabytesPerSecond: Math.round(plainRate / 1e6),
-      putMs: Math.round(putMs),
-      arrivalMs: Math.round(arrivalMs),
-    };
-    const table = [
-      `copies that leave the sender      ${result.originCopies}`,
-      `sent again after a small change   ${result.resubmitPercent} %`,
-      `arriving at all ${nodes} together      ${result.megabytesPerSecond} MB/s, after ${result.arrivalMs} ms`,
-      `one plain stream over mutual TLS  ${result.plainMegabytesPerSecond} MB/s`,
-      `ratio                             ${result.ratioToPlainCopy}`,
-    ];
-    return { table: table.join("\n"), result };
-  } finally {
-    await mesh.stop();
+  await using stack = new AsyncDisposableStack();
+  const mesh = stack.adopt(await TestMesh.start({ daemons: nodes, slots: 1 }), (started) => started.stop());
+  await setUpSsh(mesh.dir);
+  const rows = [];
+  for (const [project, fill] of Object.entries(PROJECTS)) {
+    const folder = fs.mkdtempSync(join(mesh.dir, "project-"));
+    fill(folder);
+    rows.push({ project, step: "first run", ...(await measure(mesh, folder, 0)) });
+    const edits = [];
+    for (let edit = 1; edit <= EDITS; edit++) edits.push(await measure(mesh, folder, edit));
+    const median = edits.toSorted((a, b) => a.ms / a.rsyncMs - b.ms / b.rsyncMs)[Math.floor(EDITS / 2)]!;
+    rows.push({ project, step: "edit", ...median });
   }
-}
-
-const rounded = (value: number): number => Math.round(value * 1_000) / 1_000;
-
-async function put(
-  mesh: TestMesh,
-  folder: string,
-): Promise<{ readonly stored: StoredContent; readonly sentBytes: number }> {
-  const listed = filesOfFolder(folder).files;
-  let sentBytes = 0;
-  const stored = await mesh.client.putContent(
-    () => packFolder(folder, listed),
-    (progress) => ({ sentBytes } = progress),
+  const heads = ["project", "step", "ms", "rsync", "ratio", "bytes sent", "in chunks", "ratio"];
+  const cells = rows.map(({ project, step, ms, rsyncMs, bytes, chunkBytes }) =>
+    [
+      project,
+      step,
+      ms,
+      rsyncMs,
+      (ms / rsyncMs).toFixed(2),
+      bytes,
+      chunkBytes,
+      (bytes / chunkBytes).toFixed(2),
+    ].map(String),
   );
-  return { stored, sentBytes };
+  return { table: table(heads, cells, 120), result: { rows } };
 }
 
-/** A node lists a content once it has all of its chunks. */
-async function hasArrived(mesh: TestMesh, { id }: StoredContent): Promise<boolean> {
-  await sleep(LOOK_EVERY_MS);
-  return mesh.daemons.every((daemon) => existsSync(join(daemon.folder, "contents/lists", id)));
+/** Neither pays for the other's writes to the disk. */
+async function measure(mesh: TestMesh, folder: string, edit: number) {
+  fs.appendFileSync(join(folder, "train.py"), `print(${edit})\n`);
+  await sh("sync -f .", folder);
+  const ours = await runJob(mesh, folder);
+  const chunkBytes = await sendChunks(mesh, folder);
+  await sh("sync -f .", folder);
+  return { ...ours, chunkBytes, rsyncMs: await rsync(mesh, folder, edit > 0) };
 }
 
-/** Bytes per second of one stream, whose reader is in a thread of its own and drops what comes. */
-async function plainStream(): Promise<number> {
-  const { ca, daemon, client } = await makeTestMesh();
-  const reader = new Worker(
-    `const { parentPort, workerData } = require("node:worker_threads");
-    const server = require("node:tls").createServer(workerData, (socket) => {
-      let bytes = 0;
-      socket.on("data", (data) => {
-        bytes += data.length;
-        if (bytes === ${FOLDER_BYTES}) socket.end("done");
-      });
-    });
-    server.listen(0, "127.0.0.1", () => parentPort.postMessage(server.address().port));`,
-    {
-      eval: true,
-      workerData: {
-        ca,
-        cert: daemon.certificate,
-        key: daemon.key,
-        requestCert: true,
-        rejectUnauthorized: true,
-      },
-    },
+async function runJob(mesh: TestMesh, folder: string) {
+  const begunAtMs = Date.now();
+  let bytes = 0;
+  const code = await mesh.client.putTree(folder, filesOfFolder(folder).files, {
+    isCode: true,
+    cacheFolder: join(mesh.dir, "cache"),
+    onProgress: ({ wireBytes = 0 }) => (bytes = wireBytes),
+  });
+  const settings = {
+    nodeCount: mesh.daemons.length,
+    customToolkitSettings: { commandLine: "test -s train.py" },
+  };
+  const job = await mesh.client.submit(JSON.stringify(settings), { code });
+  if (job.kind === "faults") throw new Error(JSON.stringify(job.faults));
+  const { attempts } = await mesh.succeeded(job.jobId);
+  return { ms: attempts[0]!.startedAtMs - begunAtMs, bytes };
+}
+
+async function sendChunks(mesh: TestMesh, folder: string): Promise<number> {
+  let bytes = 0;
+  await mesh.client.putContent(
+    () => packFolder(folder, filesOfFolder(folder).files),
+    ({ sentBytes }) => (bytes = sentBytes),
   );
-  try {
-    const port = await new Promise<number>((resolve, reject) => {
-      reader.once("message", resolve).once("error", reject);
-    });
-    const options: ConnectionOptions = {
-      host: "127.0.0.1",
-      port,
-      ca,
-      cert: client.certificate,
-      key: client.key,
-      checkServerIdentity: () => undefined,
-    };
-    const socket = connect(options);
-    await new Promise<void>((resolve, reject) => {
-      socket.once("secureConnect", resolve).once("error", reject);
-    });
-    const piece = randomFillSync(Buffer.alloc(FILE_BYTES));
-    const startedAt = performance.now();
-    const read = new Promise((resolve) => socket.once("data", resolve));
-    for (let file = 0; file < FILES; file++)
-      if (!socket.write(piece)) await new Promise((resolve) => socket.once("drain", resolve));
-    await read;
-    socket.destroy();
-    return FOLDER_BYTES / ((performance.now() - startedAt) / 1_000);
-  } finally {
-    await reader.terminate();
-  }
+  return bytes;
+}
+
+/** sshd serves each connection on its standard input. */
+async function setUpSsh(folder: string): Promise<void> {
+  const key = join(folder, "key");
+  await sh(`mkdir -p /run/sshd && ssh-keygen -q -t ed25519 -N "" -f key`, folder);
+  const settings = [
+    `ProxyCommand /usr/sbin/sshd -i -f /dev/null -h ${key} -o AuthorizedKeysFile=${key}.pub -o StrictModes=no`,
+    `IdentityFile ${key}`,
+    "StrictHostKeyChecking no",
+    "UserKnownHostsFile /dev/null",
+  ];
+  fs.writeFileSync(join(folder, "ssh-config"), settings.join("\n"));
+}
+
+/** The private copy needs no second connection. */
+async function rsync(mesh: TestMesh, folder: string, makesCopy: boolean): Promise<number> {
+  const toNode = async (_: unknown, node: number): Promise<void> => {
+    const target = `${folder}.${node}`;
+    await sh(`rsync -a -e "ssh -q -F ssh-config" ${folder}/ node:${target}`, mesh.dir);
+    if (makesCopy) await sh(`cp -a ${target} ${target}.copy`, mesh.dir);
+  };
+  const begunAtMs = Date.now();
+  await Promise.all(mesh.daemons.map(toNode));
+  const ms = Date.now() - begunAtMs;
+  await sh(`rm -rf ${folder}.*.copy`, mesh.dir);
+  return ms;
+}
+
+async function sh(line: string, cwd: string): Promise<void> {
+  await promisify(execFile)("sh", ["-c", line], { cwd });
 }
