@@ -57,8 +57,13 @@ export class PlannedFolder {
   }
 
   plan(folder: string, files: Iterable<PlannedFile>): void {
-    this.tree.create().writeManifest(files);
-    const owner = JSON.stringify({ dev: fs.statSync(folder).dev, uid: process.geteuid?.() });
+    const id = this.tree.create().writeManifest(files);
+    const folderDevice = fs.statSync(folder).dev;
+    const deviceOf = (name: string): number =>
+      withDaemonRights(() => fs.statSync(join(this.tree.folder, name)).dev);
+    // On an overlay of several file systems, files have another device than folders ("Inode properties" in overlayfs.rst).
+    const dev = folderDevice === deviceOf(".") ? deviceOf(id) : folderDevice;
+    const owner = JSON.stringify({ dev, uid: process.geteuid?.() });
     withDaemonRights(() => writeDisposable(join(this.tree.folder, OWNER_FILE), owner));
     this.moveTo(folder);
   }
