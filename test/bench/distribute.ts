@@ -43,8 +43,8 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
     rows.push({ project, step: "first run", ...(await measure(mesh, folder, 0)) });
     const edits = [];
     for (let edit = 1; edit <= EDITS; edit++) edits.push(await measure(mesh, folder, edit));
-    const median = edits.toSorted((a, b) => a.ms / a.rsyncMs - b.ms / b.rsyncMs)[Math.floor(EDITS / 2)]!;
-    rows.push({ project, step: "edit", ...median });
+    const median = edits.toSorted((a, b) => a.ms / a.rsyncMs - b.ms / b.rsyncMs)[Math.floor(EDITS / 2)];
+    if (median) rows.push({ project, step: "edit", ...median });
   }
   const heads = ["project", "step", "ms", "rsync", "ratio", "bytes sent", "in chunks", "ratio"];
   const cells = rows.map(({ project, step, ms, rsyncMs, bytes, chunkBytes }) =>
@@ -87,7 +87,7 @@ async function runJob(mesh: TestMesh, folder: string) {
   const job = await mesh.client.submit(JSON.stringify(settings), { code });
   if (job.kind === "faults") throw new Error(JSON.stringify(job.faults));
   const { attempts } = await mesh.succeeded(job.jobId);
-  return { ms: attempts[0]!.startedAtMs - begunAtMs, bytes };
+  return { ms: (attempts[0]?.startedAtMs ?? NaN) - begunAtMs, bytes };
 }
 
 async function sendChunks(mesh: TestMesh, folder: string): Promise<number> {

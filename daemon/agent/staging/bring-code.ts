@@ -1,7 +1,7 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
-import { isDamage, Transfers } from "../../artifacts/streams/transfers.ts";
+import { isDamage, type Transfers } from "../../artifacts/streams/transfers.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { WantedCode } from "../part/job-storage.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";

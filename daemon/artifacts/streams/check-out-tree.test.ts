@@ -16,7 +16,10 @@ let root: string;
 const sh = (script: string): string => execFileSync("sh", ["-ec", script], { cwd: root, encoding: "utf8" });
 const holder = (): StoredTree => new StoredTree(join(root, "holder"), "upload").create();
 const streamTo = (service: Service) =>
-  ({ node: "n1", request: async (head: Request, data = NO_DATA) => service(head, data) }) as TransferStream;
+  ({
+    node: "n1",
+    request: async (head: Request, data?: Buffer) => service(head, data ?? NO_DATA),
+  }) as TransferStream;
 
 beforeEach(() => {
   root = fs.mkdtempSync(join(tmpdir(), "check-out-"));
