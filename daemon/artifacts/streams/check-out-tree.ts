@@ -66,6 +66,8 @@ export async function checkOutTree(
         await shareThread();
         draft.write(piece, block);
       }
+      // To the collector, a draft is in use while its time is recent.
+      fs.utimesSync(draft.parent, new Date(), new Date());
       onBytes(block.length);
       releaseBuffer(block);
     });
