@@ -7,9 +7,11 @@ import type { HashName } from "./digest.ts";
 const UNUSED_MS_MAX = 30 * 24 * 3_600_000;
 /** A file may change again without a new time stamp for so long: on FAT, and where stamps have fractions of seconds. */
 const TICK_MS = { coarse: 2_000, fine: 50 };
+/** Linux writes a changed page to the disk within about half of this. */
+const WRITEBACK_MS_MAX = 60_000;
 
 /** What shows that a file is unchanged. */
-export interface FileStatus extends Pick<fs.Stats, "size" | "ino" | "mode" | "mtimeMs" | "ctimeMs"> {
+export interface FileStatus extends Pick<fs.Stats, "size" | "ino" | "uid" | "mode" | "mtimeMs" | "ctimeMs"> {
   readonly name: string;
 }
 
@@ -24,6 +26,9 @@ export class DigestCache {
   readonly #openedAtMs = Date.now();
   readonly #last: ReadonlyMap<string, Digests> | undefined;
   readonly #next = new Map<string, Digests>();
+  /** Files that may change without a new time stamp after they are read. */
+  readonly #unsettled = new WeakSet<FileStatus>();
+  #mapped: ReadonlySet<number> | undefined;
 
   /** @param cacheFolder undefined for a cache that keeps nothing */
   constructor(cacheFolder: string | undefined, folder: string, hashName: HashName) {
@@ -44,10 +49,25 @@ export class DigestCache {
     return digests;
   }
 
+  /** Comes before a file is read. */
+  noteReading(file: FileStatus): void {
+    if (this.#path === undefined) return;
+    const tickMs = file.ctimeMs % 1_000 === 0 ? TICK_MS.coarse : TICK_MS.fine;
+    if (file.ctimeMs + tickMs >= this.#openedAtMs || this.#mayHaveDirtyMapping(file))
+      this.#unsettled.add(file);
+  }
+
   add(files: readonly FileStatus[], digests: Digests): void {
-    const isSettled = ({ ctimeMs }: FileStatus): boolean =>
-      ctimeMs + (ctimeMs % 1_000 === 0 ? TICK_MS.coarse : TICK_MS.fine) < this.#openedAtMs;
-    if (this.#path !== undefined && files.every(isSettled)) this.#next.set(keyOf(files), digests);
+    if (this.#path === undefined || files.some((file) => this.#unsettled.has(file))) return;
+    this.#next.set(keyOf(files), digests);
+  }
+
+  /** A write through a mapping, as by NumPy's memmap, gives a new time stamp only if its page was flushed since the last one. */
+  #mayHaveDirtyMapping({ ino, uid, mtimeMs }: FileStatus): boolean {
+    if (mtimeMs < this.#openedAtMs - WRITEBACK_MS_MAX) return false;
+    if (process.platform !== "linux" || uid !== process.getuid?.()) return true;
+    this.#mapped ??= new Set(fs.readdirSync("/proc").flatMap(mappedInodes));
+    return this.#mapped.has(ino);
   }
 
   /** Keeps what was found or added, and deletes the caches of folders that are no longer uploaded. */
@@ -72,4 +92,15 @@ function keyOf(files: readonly FileStatus[]): string {
   );
   const names = files.map(({ name }) => name).join("\0");
   return createHash("sha256").update(numbers).update(names).digest("base64");
+}
+
+/** Those that the process can write through shared mappings: see proc_pid_maps(5). */
+function mappedInodes(pid: string): readonly number[] {
+  try {
+    const maps = fs.readFileSync(`/proc/${pid}/maps`, "latin1");
+    return Array.from(maps.matchAll(/ .w.s \S+ \S+ (\d+)/g), ([, ino]) => Number(ino));
+  } catch {
+    // It is no process of this user.
+    return [];
+  }
 }

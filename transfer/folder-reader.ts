@@ -6,8 +6,6 @@ import { parentPath, storedPath, type Entry } from "./manifest.ts";
 
 /** The real time of a folder changes with each ignored file in it. */
 const FOLDER = { kind: "folder", mode: 0o755, mtimeMs: Date.UTC(2000, 0) } as const;
-/** Linux writes a changed page to the disk within about half of this. */
-const WRITEBACK_MS_MAX = 60_000;
 
 /** A file, link or folder to upload. Its parents need not be listed. */
 export interface TreeFile {
@@ -91,7 +89,7 @@ export class FolderReader {
       try {
         opened = fs.openSync(`${this.#folder}/${name}`, "r");
         const file = statusOf(name, fs.fstatSync(opened));
-        flushIfRecent(opened, file);
+        this.#cache.noteReading(file);
         const content = yield* cutter.add(storedPath(name), opened, file.size);
         if (!this.#isUnchanged(opened, file, content)) throw new Error("it changed during the upload");
         this.#add(file, content);
@@ -127,18 +125,8 @@ export class FolderReader {
   }
 }
 
-function statusOf(name: string, { size, ino, mode, mtimeMs, ctimeMs }: fs.Stats): FileStatus {
-  return { name, size, ino, mode, mtimeMs, ctimeMs };
-}
-
-/** A write through a mapping, as by NumPy's memmap, changes the time stamps only if its page was flushed since the last one. */
-function flushIfRecent(opened: number, { size, mtimeMs }: FileStatus): void {
-  if (size <= SHARED_BYTES_MAX || mtimeMs < Date.now() - WRITEBACK_MS_MAX) return;
-  try {
-    fs.fdatasyncSync(opened);
-  } catch {
-    // Not every file system flushes a file that is open for reading.
-  }
+function statusOf(name: string, { size, ino, uid, mode, mtimeMs, ctimeMs }: fs.Stats): FileStatus {
+  return { name, size, ino, uid, mode, mtimeMs, ctimeMs };
 }
 
 function unreadable(name: string, error: unknown): Error {

@@ -1,4 +1,5 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -110,6 +111,19 @@ it.each(["rm -r holder", "truncate -s 9 cache/*", "rm -r cache; : >cache"])(
     expect((await upload()).id).toBe(id);
   },
 );
+
+it("finds a second write through a mapping, which changes no time stamp", async () => {
+  const script = `import mmap
+file = open("from/train.sh", "r+b"); mapped = mmap.mmap(file.fileno(), 0)
+mapped[:1] = b"2"; input("written"); mapped[:1] = b"3"`;
+  const writer = spawn("python3", ["-c", script], { cwd: root });
+  await once(writer.stdout, "data");
+  await upload();
+  writer.stdin.end("\n");
+  await once(writer, "exit");
+  await checkOut((await upload()).id);
+  expect(sh("cat to/train.sh")).toBe("3\n");
+});
 
 it("refuses a user's private environment", async () => {
   await expect(checkOut((await upload(0, { owner: "ann" })).id)).rejects.toThrow("private");
