@@ -5,7 +5,7 @@ import { catalogue } from "../state/artifacts/catalogue.ts";
 import { describeExpiredUpload } from "../state/artifacts/retention.ts";
 import { saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
-import { projectDataFaults } from "./data-sets.ts";
+import { missingDataSets, projectDataFaults } from "./data-sets.ts";
 import { formatFaults } from "./format-faults.ts";
 
 const content = { id: "1".repeat(64), bytes: 9, nodes: ["dev1", "dev2"], tree: true } as const;
@@ -23,7 +23,7 @@ it.each<[string, Partial<JobSpec>]>([
   ["no uploaded folder", { data: [{ name: "images", path: "images", upload: true }] }],
   ["images in a job that runs in place", { workingDirectory: "/project" }],
   ["images, which has the checkpoint directory", { checkpoint: { ...checkpoint, path: "./images/out" } }],
-  ["images/cats, which is in images", { data: [images, { name: "cats", path: "images/cats" }] }],
+  ["the nested path images/cats", { data: [images, { name: "cats", path: "images/cats" }] }],
 ])("refuses %s", (found, change) => {
   expect(projectDataFaults({ ...submit(6).spec, ...change })).toMatchObject([{ found }]);
 });
@@ -46,3 +46,9 @@ it.each([true, false])(
     expect(describeExpiredUpload(cluster.state, cluster.job(job), later) === null).toBe(hasSaved);
   },
 );
+
+it("suggests the folder for a name that is no data set", () => {
+  const { cluster, spec } = submit(6);
+  const [fault] = missingDataSets(cluster.state, { ...spec, data: [{ name: "images" }] });
+  expect(fault?.allowed).toContain("--data ./images");
+});

@@ -12,7 +12,7 @@ export function missingDataSets(
   const known = [...new Set(readable?.map(({ name }) => name))];
   return data.flatMap(({ name, upload }, index) => {
     if (upload || known.includes(name)) return [];
-    const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a data set that you upload first: gpumesh data put ${name} FOLDER`;
+    const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a data set that you upload first: gpumesh data put ${name} FOLDER; for a folder of your project, give --data ./${name}`;
     return [{ path: `data[${index}].name`, found: `no data set ${name}`, allowed }];
   });
 }
@@ -37,6 +37,12 @@ function findObstacle(
     };
   if (!isInProject(one)) return null;
   const { path } = one;
+  // The path is a link, which a search of its parent would skip without a word.
+  if (path.includes("/"))
+    return {
+      found: `the nested path ${path}`,
+      allowed: "a folder directly in the working directory, or an absolute path",
+    };
   if (code === undefined && workingDirectory !== null)
     return {
       found: `${path} in a job that runs in place`,
@@ -47,8 +53,8 @@ function findObstacle(
       found: `${path}, which has the checkpoint directory`,
       allowed: "a folder in which the job does not write, because data sets are read-only",
     };
-  const outer = data.filter(isInProject).find((other) => other !== one && covers(other, path));
-  return outer
-    ? { found: `${path}, which is in ${outer.path}`, allowed: "a path outside other data sets" }
+  const rival = data.filter(isInProject).find((other) => other !== one && other.path === path);
+  return rival
+    ? { found: `${path}, which is also the path of ${rival.name}`, allowed: "a path of its own" }
     : null;
 }

@@ -97,7 +97,7 @@ it("a folder of the project is the job's own, at its relative path, and in no re
   writeFileSync(join(folder, "train/one"), "3\n");
   await gpumesh("data", "put", "stored", folder);
   const run = (...options: readonly string[]) =>
-    gpumesh("run", "-d", "--data", "sets/words/", "--data", "stored:./in", ...options, "sh read.sh");
+    gpumesh("run", "-d", "--data", "sets/", "--data", "stored:./in", ...options, "sh read.sh");
   const output = async (id: string) => mesh.log((await mesh.succeeded(Number(id))).id);
 
   const first = await run("--checkpoint", ".");
@@ -108,20 +108,19 @@ it("a folder of the project is the job's own, at its relative path, and in no re
   await gpumesh("job", "files", "get", id, "--to", "../results");
   const results = readdirSync(join(mesh.dir, "results"), { recursive: true }).join(" ");
   expect(results).toContain("seen");
-  expect(results).not.toMatch(/\b(?:words|in)\b/);
+  expect(results).not.toMatch(/\b(?:sets|in)\b/);
 
   expect(await output((await run("--resume-from", id)).stdout)).toBe("old\n3\nnew\n3\n");
   const again = await mesh.client.rerun(Number(id));
   expect(again.kind === "submitted" && (await output(String(again.jobId)))).toBe("old\n3\n");
-  const sweep = await gpumesh(
-    "run",
-    "--data",
-    "./sets/words",
-    "--param",
-    "w=n,e",
-    "grep {w} sets/words/word",
-  );
+  const sweep = await gpumesh("run", "--data", "./sets", "--param", "w=n,e", "grep {w} sets/words/word");
   expect(sweep.stderr).not.toContain("excluded");
-  expect(sweep.stderr).toContain("sets/words as a data set (1 file, 4 bytes): the mesh has it already");
+  expect(sweep.stderr).toContain("sets as a data set (1 file, 4 bytes): the mesh has it already");
   expect(await mesh.client.dataSets()).toMatchObject([{ name: "stored" }]);
+});
+
+it("a missing folder is noticed before the code is sent", async () => {
+  await expect(gpumesh("run", "--upload", "--data", "./absent", "true")).rejects.toMatchObject({
+    stderr: expect.stringMatching(/^.*there is no folder .*absent\n$/) as unknown,
+  });
 });

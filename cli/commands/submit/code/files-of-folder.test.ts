@@ -237,3 +237,27 @@ describe("a file that changes", () => {
     await expect(packWhile(() => put("model.pt", Buffer.alloc(9_000_000, 1)))).rejects.toThrow("changed");
   });
 });
+
+describe("a data folder of a project", () => {
+  beforeEach(() => {
+    for (const path of ["1", "a.env", "data/2", "raw/3"]) put(`store/v2/${path}`);
+    symlinkSync("store/v2", join(folder, "data"));
+  });
+
+  it.each(["data", "data/", "/data/*", "data/**", "*", "store/"])(
+    "obeys and names the project's rules, except %s",
+    (rule) => {
+      put(".gpumeshignore", `*.env\n/data/raw/\n${rule}\n`);
+      const listing = filesOfFolder(join(folder, "data"), { isDataSet: true, isInProject: true });
+      expect(listing.files.map(({ path }) => path)).toEqual(["1", "data/2"]);
+      expect([...listing.warnings].join("\n")).toMatch(/"\*.env" .* out of the data\n.*"\/data\/raw\/"/);
+    },
+  );
+
+  it("gets a warning while its files are code too", () => {
+    const warned = () => [...filesOfFolder(folder, { dataFolders: ["data"] }).warnings].join("\n");
+    expect(warned()).toContain("add the line /store/v2/ to");
+    put(".gpumeshignore", "/store/v2/");
+    expect(warned()).toBe("");
+  });
+});

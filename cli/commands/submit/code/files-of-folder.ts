@@ -20,6 +20,7 @@ import {
   mustSearch,
   rulesForCode,
   rulesForData,
+  rulesForProjectData,
   type Rules,
 } from "./ignore-rules.ts";
 
@@ -36,6 +37,8 @@ export interface FolderFile {
 
 export interface ListOptions {
   readonly isDataSet?: boolean;
+  /** The data set is a folder directly in a project, whose rules count too. */
+  readonly isInProject?: boolean;
   /** Replaces a link whose target is not in the upload with that target. */
   readonly followLinks?: boolean;
   /** Existing paths that the command names. Each one that the copy will lack gets a warning. */
@@ -64,7 +67,7 @@ export interface Listing {
  */
 export function filesOfFolder(folder: string, options: ListOptions = {}): Listing {
   try {
-    return new FolderWalk(join(realpathSync.native(folder), "/"), options).list();
+    return new FolderWalk(folder, options).list();
   } catch (error) {
     if (!(error instanceof Error && "syscall" in error)) throw error;
     throw new CliError(`the files of ${folder} cannot be listed: ${error.message}`, EXIT.failed);
@@ -73,7 +76,7 @@ export function filesOfFolder(folder: string, options: ListOptions = {}): Listin
 
 /** Why an upload of the folder lacks this existing file, as words that follow "which"; null if it has it. */
 export function whyLeftOut(folder: string, path: string): string | null {
-  return new FolderWalk(join(realpathSync.native(folder), "/"), {}).whyUnreachable(path);
+  return new FolderWalk(folder, {}).whyUnreachable(path);
 }
 
 /** Paths are absolute, and those of folders end with a slash. */
@@ -85,10 +88,12 @@ class FolderWalk {
   readonly #warnings = new Set<string>();
   #bytes = 0;
 
-  constructor(root: string, options: ListOptions) {
+  constructor(folder: string, options: ListOptions) {
+    const root = join(realpathSync.native(folder), "/");
     this.#root = root;
     this.#options = options;
-    this.#rules.set(root, options.isDataSet === true ? rulesForData(root) : rulesForCode(root));
+    if (options.isInProject === true) this.#rules.set(root, rulesForProjectData(folder, root));
+    else this.#rules.set(root, options.isDataSet === true ? rulesForData(root) : rulesForCode(root));
   }
 
   list(): Listing {
@@ -102,6 +107,7 @@ class FolderWalk {
       const why = this.whyUnreachable(word);
       if (why !== null) this.#warnings.add(`the command names ${word}, which ${why}`);
     }
+    for (const name of this.#options.dataFolders ?? []) this.#warnIfAlsoCode(name);
     return { files: this.#files, bytes: this.#bytes, warnings: this.#warnings };
   }
 
@@ -118,8 +124,7 @@ class FolderWalk {
       const path = folder + composedName(entry.name.toString());
       if (/\/\.(?:git|DS_Store)$/.test(path) || path === this.#options.except) continue;
       if (this.#options.without?.has(path.slice(this.#root.length)) === true || this.#isData(path)) continue;
-      if (entry.isDirectory() ? !mustSearch(rules, `${path}/`) : findExclusion(rules, path) !== null)
-        continue;
+      if (this.#isIgnored(rules, entry.isDirectory() ? `${path}/` : path)) continue;
       if ((entry.isDirectory() && this.#isFetched(path)) || this.#isSecret(path)) continue;
       if (!isUtf8(entry.name))
         throw new CliError(
@@ -181,12 +186,28 @@ class FolderWalk {
       );
     const found = statSync(path);
     if (found.isDirectory()) {
-      if (!mustSearch(rules, `${path}/`)) return;
+      if (this.#isIgnored(rules, `${path}/`)) return;
       for (let above = dirname(path); above !== "/"; above = dirname(above))
         if (contains(real, resolveLinks(above)))
           throw this.#refusal(path, `is a link to ${text}, which contains the link itself`);
     }
     this.#visit(path, found, rules);
+  }
+
+  #isIgnored(rules: Rules, path: string): boolean {
+    const exclusion = findExclusion(rules, path);
+    if (exclusion === null || (path.endsWith("/") && mustSearch(rules, path))) return false;
+    if (this.#options.isInProject === true)
+      this.#warnings.add(`the rule ${exclusion.rule} leaves files out of the data`);
+    return true;
+  }
+
+  #warnIfAlsoCode(dataFolder: string): void {
+    const target = this.#shown(resolveLinks(this.#root + dataFolder));
+    if (this.#files.some(({ path }) => path.startsWith(`${target}/`)))
+      this.#warnings.add(
+        `${dataFolder} is a link to ${target}, whose files are sent as code too; to leave them out, add the line /${target}/ to ${IGNORE_FILE}`,
+      );
   }
 
   /** The results of an earlier job are no code, unless the command names them. */

@@ -3,12 +3,17 @@ import ignore, { type Ignore } from "ignore";
 import { textOfBytes } from "../../../../scheduler/jobfile/text/text-of-bytes.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 
+/** No file has this name, so only a pattern for all names matches it. */
+const UNSPELLED_NAME = "\0".repeat(256);
+
 /** The patterns of one file in the form of gitignore(5). Paths are absolute, and those of folders end with a slash. */
 export class IgnoreFile {
   readonly #path: string;
   readonly #base: string;
   readonly #ignoreCase: boolean;
-  readonly #lines: readonly string[];
+  #lines: readonly string[];
+  /** What the patterns call the base. */
+  #prefix = "";
   readonly #byDepth: Ignore[] = [];
 
   /** @param base the folder to which the patterns are relative */
@@ -19,9 +24,23 @@ export class IgnoreFile {
     this.#lines = statSync(path).isFile() ? readLines(path) : [];
   }
 
+  /**
+   * The patterns for the inside of a folder, without those that exclude all of it, as `data/` and `data/*` do.
+   *
+   * @param real where the folder is, since it may be a link
+   */
+  inside(folder: string, real: string): IgnoreFile {
+    const file = new IgnoreFile(this.#path, real);
+    file.#prefix = folder.slice(this.#base.length);
+    const anyEntry = bytewise(file.#prefix + UNSPELLED_NAME);
+    const excludesAll = (line: string) => ignore({ ignoreCase: false }).add(bytewise(line)).ignores(anyEntry);
+    file.#lines = this.#lines.map((line) => (excludesAll(line) ? "" : line));
+    return file;
+  }
+
   /** Names the rule that excludes the path itself. Null if a `!pattern` includes it, undefined if no pattern matches. */
   match(path: string): string | null | undefined {
-    const below = path.slice(this.#base.length);
+    const below = this.#prefix + path.slice(this.#base.length);
     const { rule, unignored } = this.#matcher(segments(below).length).test(bytewise(below));
     if (rule !== undefined) return this.#describe(Number(rule.mark));
     return unignored ? null : undefined;

@@ -1,5 +1,5 @@
-import { existsSync, lstatSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, lstatSync, realpathSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { readCheckout, type Checkout } from "./git-checkout.ts";
 import { IgnoreFile } from "./ignore-file.ts";
 
@@ -34,6 +34,14 @@ export function rulesForCode(folder: string): Rules {
 /** Git and the folders above have no say, since their rules are there to keep data out of the code. */
 export function rulesForData(folder: string): Rules {
   return withFilesIn({ ...NO_RULES, usesGit: false }, folder, null);
+}
+
+/** A data folder directly in a project also obeys the project's `.gpumeshignore`. `real` is its resolved path. */
+export function rulesForProjectData(folder: string, real: string): Rules {
+  const project = join(realpathSync.native(dirname(folder)), "/");
+  const named = join(project, basename(folder), "/");
+  const ownFiles = rulesForCode(project).ownFiles.map((file) => file.inside(named, real));
+  return withFilesIn({ ...NO_RULES, usesGit: false, ownFiles }, real, null);
 }
 
 /** The rules of a subfolder. */

@@ -1,9 +1,7 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import type { Mesh, SubmitOptions } from "../../../client/client.ts";
-import { CliError, EXIT } from "../../../exit-code.ts";
 
 /** Stores the project's data folders in the mesh, for one job, and says what it does. */
 export async function sendData(
@@ -16,16 +14,14 @@ export async function sendData(
   const paths = data.filter(({ upload }) => upload).map(({ path }) => path);
   if (paths.length === 0) return {};
   requireOwnProcess(cli);
-  const missing = paths.find((path) => !existsSync(`${project}/${path}/.`));
-  if (missing !== undefined)
-    throw new CliError(`--data: there is no folder ${join(project, missing)}`, EXIT.usage);
   const { filesOfFolder } = await import("./files-of-folder.ts");
   const { storeTree } = await import("./store-folder.ts");
   const folders = [];
   for (const path of paths) {
     const folder = join(project, path);
-    const listing = filesOfFolder(folder, { isDataSet: true, followLinks });
-    const { content, amount, sent } = await storeTree(cli, mesh, folder, listing);
+    const listing = filesOfFolder(folder, { isDataSet: true, isInProject: true, followLinks });
+    // It waits for its job as long as code does.
+    const { content, amount, sent } = await storeTree(cli, mesh, folder, listing, { isCode: true });
     note(cli, `the job reads ${path} as a data set (${amount}): ${sent ?? "the mesh has it already"}`);
     folders.push({ path, content });
   }

@@ -103,6 +103,7 @@ export async function findWorkingDirectory(
   mesh: Mesh,
   request: PlaceRequest,
 ): Promise<WorkingDirectory> {
+  requireDataFolders(cli, request);
   const [data] = request.data;
   // Both came with one format. An older leader would only call the path malformed.
   if (data !== undefined && !(await mesh.takesCodeTrees()))
@@ -123,6 +124,14 @@ export async function findWorkingDirectory(
       EXIT.usage,
     );
   return shared && request.shared === undefined ? { ...place, sharesByDefault: true } : place;
+}
+
+function requireDataFolders(cli: Cli, { data, workdir = filePath(".", cli.cwd) }: PlaceRequest): void {
+  for (const { path, upload } of data) {
+    const folder = `${shownPath(workdir)}/${path}`;
+    if (upload && !existsSync(callerPath(cli, `${folder}/.`)))
+      throw new CliError(`--data: there is no folder ${folder}`, EXIT.usage);
+  }
 }
 
 /** For a job that shares or exports its folder, or has data in it. For sharing alone, a folder that the nodes share already will do. */

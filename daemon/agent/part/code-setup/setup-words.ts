@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
 import type { JobId } from "../../../../scheduler/model/ids.ts";
 import type { JobSpec, ReportedExit } from "../../../../scheduler/model/job/job.ts";
 import { parseSetup } from "./parse-setup.ts";
@@ -11,13 +12,26 @@ const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
  * @param results the folder where the job's user has all results
  */
 export function setupWords(
-  { container, setup = "", environment }: Pick<JobSpec, "container" | "setup" | "environment">,
+  {
+    container,
+    setup = "",
+    environment,
+    data = [],
+  }: Pick<JobSpec, "container" | "setup" | "environment" | "data">,
   results: string,
   own: readonly string[],
 ): readonly string[] {
   const variables = environment.map(({ name }) => name).join(" ");
   const { opaque, words } = parseSetup(setup);
-  const inputs = [container?.image ?? "", setup, words.join("\n"), opaque ?? "", variables];
+  const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
+  const inputs = [
+    container?.image ?? "",
+    setup,
+    words.join("\n"),
+    opaque ?? "",
+    variables,
+    versions.join("\n"),
+  ];
   return ["/bin/sh", "-c", SCRIPT, "setup", results, ...inputs, ...own];
 }
 

@@ -1,9 +1,10 @@
 # Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
-#     setup.sh RESULTS IMAGE TEXT WORDS OPAQUE VARIABLES COMMAND...
+#     setup.sh RESULTS IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
 #
 # RESULTS is the cache, IMAGE the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
-# come from parse-setup.ts. VARIABLES are the names of the job's own variables.
+# come from parse-setup.ts. VARIABLES are the names of the job's own variables. DATA has a line for each data set: its
+# variable, its content id, and its path if it has one.
 #
 # Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
 # on top of that folder's result. The folder holds:
@@ -14,8 +15,8 @@
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
 set -u
-results=$1 image=$2 text=$3 words=$4 opaque=$5 variables=$6
-shift 6
+results=$1 image=$2 text=$3 words=$4 opaque=$5 variables=$6 data=$7
+shift 7
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 for list in key stamp files covered; do : >"$work/$list"; done
@@ -54,6 +55,7 @@ note() (
     case $word in *'$'*) word=$(expand "$word") ;; esac
     case $word in '' | -* | "$link" | "$link"/*) continue ;; /*) at= ;; *) at=$base/ ;; esac
     if [ "$last" = cd ]; then
+      note_data "$at$word"
       [ ! -d "$at$word" ] || base=$at$word
     else
       for path in "$at"$word; do note_path "$path" "$2"; done
@@ -64,6 +66,7 @@ note() (
 
 # Adds path $1, which `note` made of $word after the word $last.
 note_path() {
+  note_data "$1"
   if [ -f "$1" ]; then
     file=$(resolve "${1%/*}/")/${1##*/}
     ! grep -qxF -- "$file" "$work/files" || return
@@ -89,7 +92,19 @@ note_path() {
   fi
 }
 
-# Only the job's own copy is small enough to read it. The links to data sets differ for each job.
+# Adds the content id of each data set that path $1 is, contains, or lies in.
+note_data() {
+  [ -n "$data" ] && [ -e "$1" ] || return 0
+  named=$(resolve "$1") || named=$(resolve "${1%/*}/")/${1##*/}
+  printf '%s\n' "$data" | while IFS=' ' read -r variable id place; do
+    root=$(printenv "$variable") && root=$(resolve "$root") || continue
+    case $place in '' | /*) place=$root ;; *) place=$(resolve "$attempt/code")/$place ;; esac
+    case $named/ in "$root"/*) ;; *) case $place in "$named"/*) ;; *) continue ;; esac ;; esac
+    echo "$id" | cover key "\$$variable"
+  done
+}
+
+# Only the job's own copy is small enough to read it. The links to data sets differ for each job; see `note_data`.
 note_folder() (
   cd -P -- "$2" && [ "$PWD" != "$checkpoint" ] || exit
   unset IFS

@@ -6,6 +6,7 @@ import {
   readFileSync,
   realpathSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
@@ -14,6 +15,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { failFast } from "../../../../scheduler/launch/fail-fast.ts";
 import { jobId } from "../../../../scheduler/model/ids.ts";
+import type { JobData } from "../../../../scheduler/model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../testing/agent.fixture.ts";
 import { setupsFolder } from "../part-plan.ts";
 import { cleanSetups } from "./clean-setups.ts";
@@ -37,12 +39,12 @@ afterEach(cleanUp);
 const results = (): string => join(home, setupsFolder(null));
 
 /** The words and options of a set-up for this attempt. It begins as job `job`. */
-function call(line: string, job = 1, variables: Texts = {}) {
+function call(line: string, job = 1, variables: Texts = {}, data: readonly JobData[] = []) {
   const environment = Object.entries(variables).map(([name, value]) => ({ name, value }));
   const attempt = join(home, "jobs", `${job}.1`);
   mkdirSync(attempt, { recursive: true });
   const link = join(attempt, "setup");
-  const [program = "", ...words] = setupWords({ setup: line, environment }, results(), [
+  const [program = "", ...words] = setupWords({ setup: line, environment, data }, results(), [
     "/bin/sh",
     "-c",
     failFast(line),
@@ -232,4 +234,29 @@ it("makes its venv in a project whose files have the names of Python's modules",
   );
   const ran = upload("true", 1, files, { CONDA_PREFIX: "", PYTHONPATH: "." });
   expect(ran.read("../setup/pyvenv.cfg")).toContain("include-system-site-packages = true");
+});
+
+it.each([
+  [".", 2],
+  ["data", 2],
+  ["./data/train", 2],
+  ["$GPUMESH_DATA_data", 2],
+  ["other", 1],
+])("a setup that names %s has %i results for two versions of the data", (word, count) => {
+  const mount = join(home, ".gpumesh-data/data");
+  mkdirSync(join(mount, "train"), { recursive: true });
+  for (const [index, id] of ["old", "old", "new"].entries()) {
+    const data = [{ name: "data", path: "data", content: { id, bytes: 1, nodes: [] } }];
+    const { program, words, options, link } = call(
+      `: ${word}`,
+      index + 1,
+      { GPUMESH_DATA_data: mount },
+      data,
+    );
+    const cwd = join(dirname(link), "code");
+    mkdirSync(join(cwd, "other"), { recursive: true });
+    symlinkSync(mount, join(cwd, "data"));
+    expect(spawnSync(program, words, { ...options, cwd }).status).toBe(0);
+  }
+  expect(readdirSync(results())).toHaveLength(count);
 });
