@@ -23,7 +23,7 @@ it.each<[string, Partial<JobSpec>]>([
   ["no uploaded folder", { data: [{ name: "images", path: "images", upload: true }] }],
   ["images in a job that runs in place", { workingDirectory: "/project" }],
   ["images, which has the checkpoint directory", { checkpoint: { ...checkpoint, path: "./images/out" } }],
-  ["the nested path images/cats", { data: [images, { name: "cats", path: "images/cats" }] }],
+  ["images/cats, which is in images", { data: [images, { name: "cats", path: "images/cats" }] }],
 ])("refuses %s", (found, change) => {
   expect(projectDataFaults({ ...submit(6).spec, ...change })).toMatchObject([{ found }]);
 });

@@ -37,12 +37,6 @@ function findObstacle(
     };
   if (!isInProject(one)) return null;
   const { path } = one;
-  // The path is a link, which a search of its parent would skip without a word.
-  if (path.includes("/"))
-    return {
-      found: `the nested path ${path}`,
-      allowed: "a folder directly in the working directory, or an absolute path",
-    };
   if (code === undefined && workingDirectory !== null)
     return {
       found: `${path} in a job that runs in place`,
@@ -53,8 +47,8 @@ function findObstacle(
       found: `${path}, which has the checkpoint directory`,
       allowed: "a folder in which the job does not write, because data sets are read-only",
     };
-  const rival = data.filter(isInProject).find((other) => other !== one && other.path === path);
-  return rival
-    ? { found: `${path}, which is also the path of ${rival.name}`, allowed: "a path of its own" }
+  const outer = data.filter(isInProject).find((other) => other !== one && covers(other, path));
+  return outer
+    ? { found: `${path}, which is in ${outer.path}`, allowed: "a path outside other data sets" }
     : null;
 }

@@ -80,7 +80,7 @@ it("a git-ignored data folder is on each node's own disk, and an edit of the cod
     echo 'echo "read $(cat $1/1) from $(stat -f -c %T $1/1)" | tee seen.$GPUMESH_NODE_INDEX' >read.sh`);
   const run = (name: string) =>
     shell(
-      `gpumesh run --name ${name} --nodes 2 --shared --every-node --data ./data -- sh read.sh data/images 2>&1`,
+      `gpumesh run --name ${name} --nodes 2 --shared --every-node --data ./data/images -- sh read.sh data/images 2>&1`,
     );
 
   const first = await run("reads");
@@ -90,8 +90,8 @@ it("a git-ignored data folder is on each node's own disk, and an edit of the cod
   await shell("sed -i s/read/saw/ read.sh");
   const second = await run("sees");
   expect(second.match(/saw cat from (?!fuse)\w/g), second).toHaveLength(2);
-  expect(second).toContain("data as a data set (1 file, 4 bytes): the mesh has it already");
+  expect(second).toContain("data/images as a data set (1 file, 4 bytes): the mesh has it already");
   const results = await shell("gpumesh job files get sees --to results && find results");
   expect(results).toContain("seen.1");
-  expect(results).not.toMatch(/\/data\b/);
+  expect(results).not.toContain("images");
 });

@@ -14,10 +14,3 @@ it("tells folders from stored data sets, and gives each folder a variable of its
 it.each([".", "./", "../x", "a/../..", "/data", "a:../x"])("refuses %s", (word) => {
   expect(() => findProjectData(parseData([word]))).toThrow("not a relative path below the working directory");
 });
-
-it.each([
-  ["./data/train", /--data \.\/data$/],
-  ["a:in/b", /--data a:b$/],
-])("refuses the nested path of %s", (word, advice) => {
-  expect(() => findProjectData(parseData([word]))).toThrow(advice);
-});

@@ -1,9 +1,8 @@
-import { basename, isAbsolute, normalize } from "node:path";
+import { isAbsolute, normalize } from "node:path";
 import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
 import { dataVariable } from "../../../scheduler/model/data/data-set.ts";
 import { isInProject, trimPath, type ProjectData } from "../../../scheduler/model/data/project-data.ts";
 import type { JobData } from "../../../scheduler/model/job/job.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** No name of a data set starts with a dot, or has a slash. */
@@ -33,18 +32,7 @@ export function findProjectData(data: unknown): readonly ProjectData[] {
     .flat()
     .filter((one): one is ProjectData => isObject(one) && typeof one["path"] === "string")
     .filter(isInProject)
-    .map((one) => ({ ...one, path: checkTopLevel(one) }));
-}
-
-function checkTopLevel(data: ProjectData): string {
-  const path = checkInside(data.path);
-  const [top, below] = path.split("/", 2);
-  if (below === undefined) return path;
-  const instead = data.upload ? `./${top}` : `${data.name}:${basename(path)}`;
-  throw new CliError(
-    `--data: ${path} is not directly in the working directory. In the job it would be a link, which a search of ${top} skips. Give --data ${shellWord(instead)}`,
-    EXIT.usage,
-  );
+    .map((one) => ({ ...one, path: checkInside(one.path) }));
 }
 
 function checkInside(word: string): string {

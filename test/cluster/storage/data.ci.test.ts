@@ -97,10 +97,11 @@ it("a folder of the project is the job's own, at its relative path, and in no re
   writeFileSync(join(folder, "train/one"), "3\n");
   await gpumesh("data", "put", "stored", folder);
   const run = (...options: readonly string[]) =>
-    gpumesh("run", "-d", "--data", "sets/", "--data", "stored:./in", ...options, "sh read.sh");
+    gpumesh("run", "-d", "--data", "sets/words/", "--data", "stored:./in", ...options, "sh read.sh");
   const output = async (id: string) => mesh.log((await mesh.succeeded(Number(id))).id);
 
   const first = await run("--checkpoint", ".");
+  expect(first.stderr).toContain("a search of sets skips");
   expect(first.stderr).toContain(`a copy of ${project} (2 files,`);
   writeFileSync(join(project, "sets/words/word"), "new\n");
   const id = first.stdout.trim();
@@ -108,7 +109,7 @@ it("a folder of the project is the job's own, at its relative path, and in no re
   await gpumesh("job", "files", "get", id, "--to", "../results");
   const results = readdirSync(join(mesh.dir, "results"), { recursive: true }).join(" ");
   expect(results).toContain("seen");
-  expect(results).not.toMatch(/\b(?:sets|in)\b/);
+  expect(results).not.toMatch(/\b(?:words|in)\b/);
 
   expect(await output((await run("--resume-from", id)).stdout)).toBe("old\n3\nnew\n3\n");
   const again = await mesh.client.rerun(Number(id));

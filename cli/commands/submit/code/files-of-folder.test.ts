@@ -261,3 +261,10 @@ describe("a data folder of a project", () => {
     expect(warned()).toBe("");
   });
 });
+
+it.each(["sets", "/sets/*", "sets/**", "train/"])("the rule %s leaves a nested data folder whole", (rule) => {
+  for (const path of ["1", "a.env"]) put(`sets/train/${path}`);
+  put(".gpumeshignore", `*.env\n${rule}\n`);
+  const { files } = filesOfFolder(join(folder, "sets/train"), { isDataSet: true, isInProject: true });
+  expect(files.map(({ path }) => path)).toEqual(["1"]);
+});

@@ -37,7 +37,7 @@ export interface FolderFile {
 
 export interface ListOptions {
   readonly isDataSet?: boolean;
-  /** The data set is a folder directly in a project, whose rules count too. */
+  /** The data set is a folder of a project, whose rules count too. */
   readonly isInProject?: boolean;
   /** Replaces a link whose target is not in the upload with that target. */
   readonly followLinks?: boolean;

@@ -36,7 +36,7 @@ export function rulesForData(folder: string): Rules {
   return withFilesIn({ ...NO_RULES, usesGit: false }, folder, null);
 }
 
-/** A data folder directly in a project also obeys the project's `.gpumeshignore`. `real` is its resolved path. */
+/** A data folder of a project also obeys the project's `.gpumeshignore`. `real` is its resolved path. */
 export function rulesForProjectData(folder: string, real: string): Rules {
   const project = join(realpathSync.native(dirname(folder)), "/");
   const named = join(project, basename(folder), "/");

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { existsSync, lstatSync } from "node:fs";
+import { resolve, dirname } from "node:path";
 import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
 import { given } from "../../../../scheduler/model/defined.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
@@ -103,7 +103,7 @@ export async function findWorkingDirectory(
   mesh: Mesh,
   request: PlaceRequest,
 ): Promise<WorkingDirectory> {
-  requireDataFolders(cli, request);
+  checkDataPaths(cli, request);
   const [data] = request.data;
   // Both came with one format. An older leader would only call the path malformed.
   if (data !== undefined && !(await mesh.takesCodeTrees()))
@@ -126,11 +126,24 @@ export async function findWorkingDirectory(
   return shared && request.shared === undefined ? { ...place, sharesByDefault: true } : place;
 }
 
-function requireDataFolders(cli: Cli, { data, workdir = filePath(".", cli.cwd) }: PlaceRequest): void {
+function checkDataPaths(cli: Cli, { data, workdir = filePath(".", cli.cwd) }: PlaceRequest): void {
   for (const { path, upload } of data) {
     const folder = `${shownPath(workdir)}/${path}`;
     if (upload && !existsSync(callerPath(cli, `${folder}/.`)))
       throw new CliError(`--data: there is no folder ${folder}`, EXIT.usage);
+    const parent = dirname(path);
+    if (parent === ".") continue;
+    for (let above = parent; above !== "."; above = dirname(above))
+      if (
+        lstatSync(callerPath(cli, `${shownPath(workdir)}/${above}`), {
+          throwIfNoEntry: false,
+        })?.isSymbolicLink()
+      )
+        throw new CliError(`--data: ${path} is below the link ${above}; give --data ./${above}`, EXIT.usage);
+    note(
+      cli,
+      `warning: in the job, ${path} is a link, which a search of ${parent} skips. If your program walks ${parent}, put the data set there`,
+    );
   }
 }
 
