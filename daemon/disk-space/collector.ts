@@ -9,6 +9,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import type { Cache } from "../artifacts/cache.ts";
+import type { Coverage } from "../artifacts/results/coverage.ts";
 import type { calls } from "../checkpoints/checkpoint-worker.ts";
 import { runAs } from "../executor/run-as.ts";
 import { NoLeader } from "../mesh/leader-client.ts";
@@ -34,6 +35,8 @@ export interface CollectorOptions extends CopyStores {
   readonly caches: readonly Cache[];
   /** Passes over files that no user has stored, such as setups. */
   readonly housekeeping: readonly ((isUrgent: boolean) => Promise<void>)[];
+  /** Some of these files of the results with this id have been deleted. */
+  readonly onPruned: (id: string, coverage: Coverage) => Promise<void>;
   readonly log: Logger;
 }
 
@@ -102,6 +105,7 @@ export class Collector {
     const worker = new WorkerProcess<typeof calls>("checkpoint");
     const input = { coverage, generation, user: as.kind === "user" ? as.user : null };
     const bytes = await worker.call("deleteStored", input).finally(() => worker.stop());
+    await this.#options.onPruned(id, coverage);
     await results.coverage.forget(id);
     if (bytes > 0) log(`deleted the superseded checkpoint files of attempt ${id} (${formatBytes(bytes)})`);
   }

@@ -94,7 +94,7 @@ async function copyResults(
   const { noSpaceOn, ...rest } = part;
   const gone = { ...rest, lost: { reason: "no other node had a copy", ...(logsOn && { logsOn }) } };
   try {
-    const made = await copy(peers, sources, { ...request, maxBytes });
+    const made = await copy(peers, { sources, holders }, { ...request, maxBytes });
     if (made !== null)
       return { job, attempt, node, holders: [made.source, to], ...(!isOld && { bytes: made.bytes }) };
   } catch (error) {
@@ -106,19 +106,24 @@ async function copyResults(
     if (!isOld && why !== "orphan") throw error;
     if (why === "repair" || (code !== status.OUT_OF_RANGE && failures < EVACUATION_FAILURES_MAX)) throw error;
     if (why === "orphan") return gone;
-    const source = await copy(peers, sources, { ...request, logsOnly: true });
+    const source = await copy(peers, { sources, holders }, { ...request, logsOnly: true });
     return { ...part, lost: { reason, ...(source !== null && { logsOn: to }) } };
   }
   return why === "repair" && part.atRisk === undefined ? null : gone;
 }
 
-/** Returns the source that made the copy; null if none has the files. Else throws the first ServiceError. */
+/**
+ * Returns the source that made the copy; null if none has the files. Else throws the first ServiceError.
+ * If no holder is intact, the damage is copied too, or one bad file would hold back all good ones.
+ */
 async function copy(
   peers: Peers,
-  sources: readonly string[],
+  { sources, holders }: Readonly<Record<"sources" | "holders", readonly string[]>>,
   request: CopyResultsRequest,
 ): Promise<{ readonly source: NodeId; readonly bytes: number } | null> {
   let fault: ServiceError | null = null;
+  const damaged: string[] = [];
+  let mayBeIntact = false;
   for (const source of sources) {
     const line = peers.connection(source);
     if (line === null) continue;
@@ -130,8 +135,13 @@ async function copy(
       },
     );
     if (error === null) return { source: nodeId(source), bytes: reply?.bytes ?? 0 };
-    if (error.code !== status.NOT_FOUND) fault ??= error;
+    if (error.code === status.NOT_FOUND) continue;
+    fault ??= error;
+    if (error.code === status.DATA_LOSS) damaged.push(source);
+    else mayBeIntact ||= holders.includes(source);
   }
+  if (damaged.length > 0 && !mayBeIntact && !request.unchecked)
+    return copy(peers, { sources: damaged, holders }, { ...request, unchecked: true });
   if (fault !== null) throw fault;
   return null;
 }

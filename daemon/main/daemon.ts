@@ -270,8 +270,8 @@ export class Daemon {
     // A voter can do this while all certificates of the mesh have ended.
     if (this.#raft.replica !== null) await this.#certificate.check();
     const http = this.#createHttpService(stores);
-    const deleting = openCollector(stores, { folder, agent }, retentionPolicyOf(this.#config));
     const jobFiles = new JobFilesService(agent, execution.jobs, stores.logShipper);
+    const deleting = openCollector(stores, { folder, agent, jobFiles }, retentionPolicyOf(this.#config));
     const servers = this.#createServers(
       execution,
       { ...stores, ...deleting, jobFiles, scratchProblem: scratch.problem },

@@ -21,6 +21,7 @@ import type { JobFilesService } from "../agent/output/job-files-service.ts";
 import { HeldResults } from "../node/artifact-services/held-results.ts";
 
 interface Maintained {
+  readonly jobFiles: JobFilesService;
   readonly folder: DataFolder;
   readonly agent: Agent;
 }
@@ -28,7 +29,7 @@ interface Maintained {
 /** Copies this node's logs and audits its artifacts, until the daemon shuts down. */
 export function maintainStorage(
   stores: NodeStorage,
-  { folder, agent, jobFiles }: Maintained & { readonly jobFiles: JobFilesService },
+  { folder, agent, jobFiles }: Maintained,
   session: () => number | null,
   ending: AbortSignal,
 ): void {
@@ -67,7 +68,7 @@ export function maintainStorage(
 
 export function openCollector(
   stores: NodeStorage,
-  { folder, agent }: Maintained,
+  { folder, agent, jobFiles }: Maintained,
   policy: RetentionPolicy,
 ): { readonly collector: Collector; readonly retention: Retention } {
   const { mesh, blobStore, results, transfers, checkpoints, dataSets, logCopies, receiptsRoot } = stores;
@@ -87,6 +88,7 @@ export function openCollector(
     isMember: (node) => mesh.directory.byName(node) !== undefined,
     trees: checkpoints.trees,
     caches: [dataSets, chunks, checkpoints.trees, new PulledImages(folder.executor)],
+    onPruned: (id, coverage) => new HeldResults(stores, jobFiles).forgetSuperseded(id, coverage),
     housekeeping: [
       () => chunks.removeStrays(Date.now() - CACHE_MS),
       () => stores.manifests.collect([folder.jobs, results.folder]),

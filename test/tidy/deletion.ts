@@ -18,6 +18,7 @@ const EXEMPT = new Set(
     "artifacts/remove-folder",
     "artifacts/results/coverage",
     "artifacts/results/kept-results",
+    "artifacts/results/manifests",
     "artifacts/streams/check-out-tree",
     "artifacts/streams/copy-results",
     "artifacts/streams/transfers",

@@ -2,12 +2,19 @@ import { join } from "node:path";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { digestBlock } from "../../../transfer/digest.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
-import { BLOCK_BYTES, byPath, ManifestWriter, storedPath } from "../../../transfer/manifest.ts";
+import {
+  BLOCK_BYTES,
+  byPath,
+  ManifestWriter,
+  shownPath,
+  storedPath,
+  type FileEntry,
+} from "../../../transfer/manifest.ts";
 import type { TransferStream } from "../../../transfer/stream.ts";
 import { shareThread } from "../../workers/worker-calls.ts";
 import { pauseAfterVerifying } from "../verify-rate.ts";
 import { listedDirectory, type Coverage } from "./coverage.ts";
-import type { FoundFile } from "./find-files.ts";
+import { isShown, type FoundFile } from "./find-files.ts";
 import { isLog, type Results } from "./made-results.ts";
 import { isEdited, readManifest, writeManifest } from "./manifest-file.ts";
 import { ResultFolders } from "./result-file.ts";
@@ -26,19 +33,42 @@ export async function hashResults({
   ...results
 }: Results & { readonly coverage: Coverage | null }): Promise<void> {
   const folders = new ResultFolders(results);
-  const entries = new Map(folders.manifest.entries);
+  const added: FileEntry[] = [];
   const fromSnapshot = snapshotDigests(coverage, results);
   for await (const files of folders.list(results.folders.filter(({ name }) => !isLog(name))))
     for (const file of files) {
       const { path, mode, size, changedAtMs: mtimeMs } = file;
-      if (file.link !== "" || entries.has(path)) continue;
+      if (file.link !== "" || folders.manifest.entries.has(path)) continue;
       const blocks = fromSnapshot(file) ?? (await hashFile(folders, file));
-      if (blocks !== null) entries.set(path, { path, kind: "file", mode, mtimeMs, size, blocks });
+      if (blocks !== null) added.push({ path, kind: "file", mode, mtimeMs, size, blocks });
       await shareThread();
     }
-  if (entries.size === folders.manifest.entries.size) return;
-  const sorted = [...entries.values()].toSorted(byPath);
-  writeManifest(results.manifest, new ManifestWriter((block) => block).end(sorted));
+  if (added.length === 0) return;
+  // The collector may have deleted files meanwhile.
+  const entries = new Map(readManifest(results.manifest).entries);
+  for (const entry of added) if (!folders.isMissing(entry.path)) entries.set(entry.path, entry);
+  writeEntries(results.manifest, [...entries.values()]);
+}
+
+/** Takes the covered files that the collector has deleted out of the manifest, so that they are not missed. */
+export function forgetSuperseded({ coverage, ...results }: Results & { readonly coverage: Coverage }): void {
+  const folders = new ResultFolders(results);
+  const directory = storedPath(join(coverage.root, coverage.directory));
+  const onDisk = coverage.files.map(([path]) => join(directory, path));
+  // One folder may lie in another, so a file may have several names.
+  const covered = results.folders.flatMap(({ name, path }) => {
+    const prefix = storedPath(join(path, "/"));
+    return onDisk
+      .filter((file) => file.startsWith(prefix))
+      .map((file) => join(name, file.slice(prefix.length)));
+  });
+  const deleted = new Set(covered.filter((path) => folders.isMissing(path)));
+  const left = [...folders.manifest.entries.values()].filter(({ path }) => !deleted.has(path));
+  writeEntries(results.manifest, left);
+}
+
+function writeEntries(manifest: string, entries: readonly FileEntry[]): void {
+  writeManifest(manifest, new ManifestWriter((block) => block).end(entries.toSorted(byPath)));
 }
 
 function snapshotDigests(
@@ -83,6 +113,13 @@ export function compareResults(page: { readonly manifest: string; readonly files
     return file;
   });
   return { files, edited };
+}
+
+/** The pages that a user's listing of the disk lacks. */
+export function listMissingResults(results: Results): Promise<FoundFile[][]> {
+  return Array.fromAsync(new ResultFolders(results).listMissing(), (files) =>
+    files.filter(isShown).map((file) => ({ ...file, path: shownPath(file.path) })),
+  );
 }
 
 /** Undefined if the file cannot be checked. */

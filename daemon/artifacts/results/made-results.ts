@@ -17,6 +17,8 @@ export interface MadeResults {
   /** The leader chooses those nodes, and each tells it of its copy. Format 5. */
   readonly isRecorded?: boolean;
   readonly coverageJson?: string;
+  /** As in CopyResultsRequest. */
+  readonly unchecked?: boolean;
   readonly folders: readonly WrittenFolder[];
   readonly onRetry: (why: string) => void;
   readonly user: string | undefined;
@@ -24,7 +26,7 @@ export interface MadeResults {
 }
 
 /** One part's results on this node. */
-export interface Results extends Pick<MadeResults, "folders" | "user"> {
+export interface Results extends Pick<MadeResults, "folders" | "user" | "unchecked"> {
   /** The path of their manifest, which may be absent. */
   readonly manifest: string;
   /** Copies are below a folder that only the daemon can enter, so it lists them itself. */

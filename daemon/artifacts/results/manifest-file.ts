@@ -1,4 +1,4 @@
-import { mkdirSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
 import { digestBlock } from "../../../transfer/digest.ts";
@@ -52,7 +52,7 @@ export function readManifest(path: string): Manifest {
 
 /** The file has the digest of all blocks, and then a line for each. */
 export function writeManifest(path: string, blocks: readonly Buffer[]): void {
-  if (blocks.length === 0) return;
+  if (blocks.length === 0 && !existsSync(path)) return;
   const lines = blocks.map((block) => block.toString("base64"));
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   writeDisposable(path, [digestBlock(Buffer.concat(blocks)), ...lines].join("\n"));

@@ -8,11 +8,13 @@ import { isWholeBlock, writeAll } from "../../../transfer/direct-io.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
 import { BLOCK_BYTES, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { runAs } from "../../executor/run-as.ts";
+import { shareThread } from "../../workers/worker-calls.ts";
 import { findFiles, type FoundFile } from "./find-files.ts";
 import { UnreadableResults, type Results, type WrittenFolder } from "./made-results.ts";
 import { readManifest, type Manifest } from "./manifest-file.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY, S_IROTH, S_IWUSR } = fs.constants;
+const PAGE_FILES = 500;
 const readInPool = promisify(fs.read);
 
 /** A job's folders on this node, for the transfer process. Paths are as in a manifest. */
@@ -32,18 +34,39 @@ export class ResultFolders {
     this.manifest = readManifest(results.manifest);
   }
 
-  /** A file that damage has cut short is listed with its true size. */
+  /** The files as they are on the disk. */
   async *list(folders = this.#results.folders): AsyncGenerator<FoundFile[], undefined> {
     const user = this.#results.isCopy ? undefined : this.#results.user;
     for (const folder of folders.filter(({ path }) => fs.statSync(path, { throwIfNoEntry: false })))
-      for await (const files of findFiles(folder, user, { prefix: `${folder.name}/`, encoding: "latin1" }))
-        yield files.map((file) => ({ ...file, size: (this.manifest.find(file.path, file) ?? file).size }));
+      yield* findFiles(folder, user, { prefix: `${folder.name}/`, encoding: "latin1" });
+  }
+
+  /** The files of these folders that only the manifest has. Their size is 0, as if damage had cut off all bytes. */
+  async *listMissing(): AsyncGenerator<FoundFile[], undefined> {
+    const files: FoundFile[] = [];
+    for (const { path, mode, mtimeMs } of this.manifest.entries.values()) {
+      if (this.isMissing(path)) files.push({ path, mode, size: 0, changedAtMs: mtimeMs, link: "" });
+      if (files.length === PAGE_FILES) yield files.splice(0);
+      await shareThread();
+    }
+    if (files.length > 0) yield files;
+  }
+
+  /** False for a path in none of these folders, or behind one that is locked. */
+  isMissing(path: string): boolean {
+    const { folder, below } = this.#locate(path);
+    if (folder === undefined) return false;
+    try {
+      fs.lstatSync(pathOnDisk(folder.path, below));
+      return false;
+    } catch (error) {
+      return hasErrorCode(error, "ENOENT");
+    }
   }
 
   /** The job's user may have put links anywhere, so this checks the file that it has opened, not the name. */
   open(path: string): ResultFile {
-    const folder = this.#results.folders.find(({ name }) => path.startsWith(`${name}/`));
-    const below = path.slice((folder?.name.length ?? 0) + 1);
+    const { folder, below } = this.#locate(path);
     if (
       folder === undefined ||
       folder.except?.some((name) => `${below}/`.startsWith(`${name}/`)) ||
@@ -69,7 +92,7 @@ export class ResultFolders {
     throw new UnreadableResults("Permission denied");
   }
 
-  /** Null for a file that is deleted, locked or replaced by a link. None of that is damage. */
+  /** Null for a file that is deleted, locked or replaced by a link. */
   openIfThere(path: string): ResultFile | null {
     try {
       return this.open(path);
@@ -78,6 +101,11 @@ export class ResultFolders {
         return null;
       throw error;
     }
+  }
+
+  #locate(path: string) {
+    const folder = this.#results.folders.find(({ name }) => path.startsWith(`${name}/`));
+    return { folder, below: path.slice((folder?.name.length ?? 0) + 1) };
   }
 
   #resolve(folder: WrittenFolder) {
@@ -117,6 +145,16 @@ class ResultFile implements Disposable {
       if (!hasErrorCode(error, "EIO")) throw error;
     }
     return null;
+  }
+
+  /** As `readUnchecked`, with zeros for a block that the disk cannot read, if a digest will tell. */
+  async salvage(offset: number, length: number): Promise<Buffer> {
+    try {
+      return await this.readUnchecked(offset, length);
+    } catch (error) {
+      if (this.entry === undefined || !hasErrorCode(error, "EIO")) throw error;
+      return takeBuffer(Math.min(length, BLOCK_BYTES)).fill(0);
+    }
   }
 
   /** At most one block. */

@@ -109,6 +109,7 @@ export async function sendPart(
     onBytes,
     coverageJson = "",
     isRecorded = false,
+    unchecked = false,
   }: Omit<MadeResults, "keep" | "onRetry">,
   freeBytesMin = 0,
 ): Promise<void> {
@@ -125,6 +126,7 @@ export async function sendPart(
       coverageJson,
       logsExpire,
       isRecorded,
+      unchecked,
     });
     for await (const { bytes } of call as AsyncIterable<TransferProgress__Output>) onBytes(bytes);
   } catch (error) {

@@ -17,6 +17,8 @@ export interface Copy {
   readonly user: User | null;
   /** Where to keep the source's manifest; absent for nowhere. */
   readonly manifest?: string;
+  /** As in CopyResultsRequest. */
+  readonly unchecked?: boolean;
 }
 
 /**
@@ -26,7 +28,7 @@ export interface Copy {
  */
 export async function copyResults(
   stream: TransferStream,
-  { names, folder, user, manifest: manifestPath }: Copy,
+  { names, folder, user, manifest: manifestPath, unchecked }: Copy,
   onBytes: (bytes: number) => void,
 ): Promise<void> {
   const own = (path: fs.PathLike): void => void (user && fs.lchownSync(path, user.uid, user.gid));
@@ -51,7 +53,11 @@ export async function copyResults(
     for (let page; (page = await stream.request({ verb: "list" })).length > 0;)
       for (const file of JSON.parse(page.toString()) as FoundFile[])
         if (file.link === "")
-          yield { ...file, to: prepare(file.path), blocks: manifest.find(file.path, file)?.blocks };
+          yield {
+            ...file,
+            to: prepare(file.path),
+            blocks: unchecked ? undefined : manifest.find(file.path, file)?.blocks,
+          };
         else links.push(file);
   }
 

@@ -17,7 +17,7 @@ import { uploadTree } from "../../../transfer/upload-tree.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { secureContextOptions } from "../../mesh/tls/listener.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
-import { hashResults, repairResults, verifyResults } from "../results/check-results.ts";
+import { forgetSuperseded, hashResults, repairResults, verifyResults } from "../results/check-results.ts";
 import { readManifest } from "../results/manifest-file.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { PLACED, PlannedFolder } from "../trees/placed-blocks.ts";
@@ -263,6 +263,34 @@ describe("a copy of results", () => {
       const damage = await verifyResults(results(), over);
       expect(await repairResults(open("to/code"), { ...results(), damage })).toEqual([]);
       expect(sh("cmp right from/model; stat -c '%a %.1Y' from/model")).toBe("444 1700000000.5\n");
+    });
+
+    it.each([
+      ["changed", () => spoil("from/model")],
+      ["short", () => spoil("from/model", "truncate -s 5 ")],
+      ["missing", () => sh("rm from/model")],
+    ])("moves a %s file only unchecked, and the copy refuses it too", async (_, harm) => {
+      harm();
+      write("good", 100);
+      await expect(copy(open())).rejects.toThrow("code/model: ");
+      const { manifest } = results("to/code");
+      const to = { names: ["code"], folder: join(root, "to"), user: null };
+      const source = dial(offer(serveResults({ ...results(), unchecked: true })));
+      await copyResults(source, { ...to, manifest, unchecked: true }, ignore);
+      sh("cmp from/good to/code/good");
+      await expect(
+        copyResults(open("to/code"), { ...to, folder: join(root, "input") }, ignore),
+      ).rejects.toThrow("code/model: the file is damaged");
+    });
+
+    it("does not miss a superseded file", async () => {
+      sh("rm from/model");
+      const coverage = { root, directory: "from", files: [] };
+      forgetSuperseded({ ...results(), coverage });
+      await expect(copy(open())).rejects.toThrow("code/model: ");
+      forgetSuperseded({ ...results(), coverage: { ...coverage, files: [["model", 0, 0, 1]] } });
+      await copy(open());
+      expect(sh("ls to/code")).toBe("");
     });
 
     it("takes no other version for a repair", async () => {

@@ -7,7 +7,9 @@ import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sock
 import {
   compareResults,
   findResult,
+  forgetSuperseded,
   hashResults,
+  listMissingResults,
   readResult,
   repairResults,
   verifyResults,
@@ -130,7 +132,9 @@ export const calls = {
     ),
 
   hashResults,
+  forgetSuperseded,
   compareResults,
+  listMissingResults,
   findResult,
   readResult,
   verifyResults,

@@ -5,12 +5,13 @@ import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
-import { resultsKey } from "../../../scheduler/model/job/results.ts";
+import { parseResultsKey, resultsKey } from "../../../scheduler/model/job/results.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { BLOCK_BYTES, shownPath, storedPath } from "../../../transfer/manifest.ts";
 import type { JobFilesService } from "../../agent/output/job-files-service.ts";
 import { locateFiles } from "../../api/jobs/locate-files.ts";
 import type { Repair } from "../../artifacts/results/check-results.ts";
+import type { Coverage } from "../../artifacts/results/coverage.ts";
 import type { FoundFile } from "../../artifacts/results/find-files.ts";
 import type { PartOfJob } from "../../artifacts/results/kept-results.ts";
 import { isLog, type Results } from "../../artifacts/results/made-results.ts";
@@ -48,6 +49,19 @@ export class HeldResults {
   async compare(part: PartOfJob, files: FoundFile[]): Promise<JobFiles> {
     const manifest = this.#stores.manifests.path(idOf(part));
     return existsSync(manifest) ? this.#worker.call("compareResults", { manifest, files }) : { files };
+  }
+
+  /** Files that have vanished here are listed too, so that a reader asks another holder for them, or fails. */
+  async *listMissing(part: PartOfJob): AsyncGenerator<JobFiles, void> {
+    const results = await this.find(part);
+    if (results === null || !existsSync(results.manifest)) return;
+    for (const files of await this.#worker.call("listMissingResults", results))
+      yield await this.compare(part, files);
+  }
+
+  async forgetSuperseded(id: string, coverage: Coverage): Promise<void> {
+    const results = await this.find(parseResultsKey(id));
+    if (results !== null) await this.#worker.call("forgetSuperseded", { ...results, coverage });
   }
 
   /**

@@ -65,6 +65,7 @@ export function holderCalls(options: HolderOptions) {
         const part = { ...call.request, node: self };
         for await (const page of jobFiles.list(part))
           yield page.files ? await heldResults.compare(part, page.files) : page;
+        yield* heldResults.listMissing(part);
       }),
     ListKeptFiles: (call) =>
       stream(call, async function* () {
@@ -72,6 +73,7 @@ export function holderCalls(options: HolderOptions) {
         if (pages === null) throw noCopy();
         if (results.mayBeTruncated(call.request)) yield { mayBeTruncated: true };
         for await (const files of pages) yield await heldResults.compare(call.request, files.filter(isShown));
+        yield* heldResults.listMissing(call.request);
       }),
     ReadHeldFile: (call) => {
       const request = { ...call.request, node: self };
@@ -98,7 +100,7 @@ export function holderCalls(options: HolderOptions) {
     LocateFiles: unary((call) => locateOnLeader(context, call.request.jobId)),
     GrantFiles: (call) =>
       stream(call, async function* () {
-        const { checkpoint, names, publicKey } = call.request;
+        const { checkpoint, names, publicKey, unchecked } = call.request;
         const key = publicKey.length > 0 ? publicKey : peerKey(call);
         if (checkpoint !== null) {
           const step = pin(checkpoint);
@@ -112,7 +114,7 @@ export function holderCalls(options: HolderOptions) {
         refuseWithoutMark(written.folders, names);
         // Throws for a file system that hangs, which would hold up the transfer process.
         for (const { path } of folders) await fileSystems.look(path);
-        yield await transfers.grantResults({ ...written, folders }, key);
+        yield await transfers.grantResults({ ...written, folders, unchecked }, key);
       }),
     FetchResults: (call) =>
       stream(call, async function* () {
@@ -122,7 +124,7 @@ export function holderCalls(options: HolderOptions) {
         const id = resultsKey(request.jobId, request.attempt, request.node);
         const manifest = manifests.path(id);
         await results.fetch(request, (copy) =>
-          transfers.copy(from, request, { ...copy, manifest }, progress),
+          transfers.copy(from, request, { ...copy, manifest, unchecked: request.unchecked }, progress),
         );
         const copied = await results.written(request);
         // The source may have had no digests yet.
@@ -131,14 +133,14 @@ export function holderCalls(options: HolderOptions) {
         yield { bytes: 0 };
       }),
     CopyResults: unary(async (call) => {
-      const { jobId: job, attempt, node, to, maxBytes, logsOnly } = call.request;
+      const { jobId: job, attempt, node, to, maxBytes, logsOnly, unchecked } = call.request;
       const [id, until] = [resultsKey(job, attempt, node), performance.now() + CLEAN_UP_MS_MAX];
       if (node === self)
         for (; jobFiles.isOpen(job, attempt); await sleep(100))
           if (performance.now() > until)
             throw new CallError(status.UNAVAILABLE, "the attempt is being cleaned up");
       await collector.collectSuperseded(id);
-      const made = { ...(await held(call.request)), job, attempt, onBytes: () => undefined };
+      const made = { ...(await held(call.request)), job, attempt, unchecked, onBytes: () => undefined };
       if (to === self) return {};
       const folders = made.folders.filter(({ name }) => !logsOnly || name === "logs");
       const bytes = await measureResults(made, maxBytes || Infinity);

@@ -111,9 +111,28 @@ it("an only copy that is damaged comes only on request, and an edited one with a
   });
 });
 
+it("a result that has vanished comes from its other holder, or is named", async () => {
+  const [kept, only] = await Promise.all([train(2), train(1)]);
+  sh(`rm ${kept.model} ${only.model}`);
+  await kept.get();
+  sh(`seq 800000 | cmp - got${kept.id}/model`);
+  const customToolkitSettings = { commandLine: "seq 800000 | cmp - model" };
+  await mesh.succeeded(await mesh.submit({ inputsFrom: [kept.id], customToolkitSettings }));
+  await expect(only.get()).rejects.toThrow("has no file code/model on this node");
+});
+
 it("more copies than the mesh has nodes are refused at submit", async () => {
   const job = { outputs: { keep: 4 }, customToolkitSettings: { commandLine: "true" } };
   expect(await mesh.client.submit(JSON.stringify(job))).toMatchObject({
     faults: [{ path: "outputs.keep", allowed: "at most 3, the number of nodes in the mesh" }],
   });
+});
+
+it("a node with a damaged only copy can be removed, and the file stays damaged", async () => {
+  const { id, daemon, model, get } = await train(1);
+  spoil(model);
+  sh(`cp ${model} spoilt`);
+  await gpumesh("node", "remove", daemon.name);
+  await expect(get()).rejects.toThrow(new RegExp(`is damaged on node (?!${daemon.name},)`));
+  sh(`${process.execPath} ${cliProgram} job files cat ${id} model --unchecked | cmp - spoilt`);
 });

@@ -18,6 +18,10 @@ export interface CopyResultsRequest {
    */
   'maxBytes'?: (number | string | Long);
   'logsOnly'?: (boolean);
+  /**
+   * Take damaged files as they are, and missing ones as empty. By its manifest, the copy has both as damaged.
+   */
+  'unchecked'?: (boolean);
 }
 
 export interface CopyResultsRequest__Output {
@@ -36,4 +40,8 @@ export interface CopyResultsRequest__Output {
    */
   'maxBytes': (number);
   'logsOnly': (boolean);
+  /**
+   * Take damaged files as they are, and missing ones as empty. By its manifest, the copy has both as damaged.
+   */
+  'unchecked': (boolean);
 }

@@ -26,6 +26,10 @@ export interface FetchResultsRequest {
    * Tell the leader of the copy.
    */
   'isRecorded'?: (boolean);
+  /**
+   * As in CopyResultsRequest.
+   */
+  'unchecked'?: (boolean);
 }
 
 export interface FetchResultsRequest__Output {
@@ -52,4 +56,8 @@ export interface FetchResultsRequest__Output {
    * Tell the leader of the copy.
    */
   'isRecorded': (boolean);
+  /**
+   * As in CopyResultsRequest.
+   */
+  'unchecked': (boolean);
 }

@@ -19,6 +19,10 @@ export interface GrantFilesRequest {
    * Of the client that will open the stream; empty if the caller does.
    */
   'publicKey'?: (Buffer | Uint8Array | string);
+  /**
+   * As in CopyResultsRequest.
+   */
+  'unchecked'?: (boolean);
 }
 
 export interface GrantFilesRequest__Output {
@@ -37,4 +41,8 @@ export interface GrantFilesRequest__Output {
    * Of the client that will open the stream; empty if the caller does.
    */
   'publicKey': (Buffer);
+  /**
+   * As in CopyResultsRequest.
+   */
+  'unchecked': (boolean);
 }
