@@ -26,7 +26,12 @@ export async function orderBucketTask(
     node,
   }: { readonly bucket: Volume; readonly task: BucketOrder["task"]; readonly node: NodeId | undefined },
 ): Promise<BucketReply__Output> {
-  const failed = (failure: string): BucketReply__Output => ({ failure, isDenied: false, found: "" });
+  const failed = (failure: string): BucketReply__Output => ({
+    failure,
+    isDenied: false,
+    isPermanent: false,
+    found: "",
+  });
   const misuse = checkIdentityUse(view.mesh, job.spec.pool, bucket);
   if (misuse !== null) return failed(describeFault(misuse));
   const { fault, volumes } = secretsOfJob(view, job) ?? {};

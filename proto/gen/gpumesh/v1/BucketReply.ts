@@ -14,6 +14,10 @@ export interface BucketReply {
    * BUCKET/FOLDER of the checkpoint that was searched.
    */
   'found'?: (string);
+  /**
+   * The failure is no outage: trying again would end the same way.
+   */
+  'isPermanent'?: (boolean);
 }
 
 export interface BucketReply__Output {
@@ -29,4 +33,8 @@ export interface BucketReply__Output {
    * BUCKET/FOLDER of the checkpoint that was searched.
    */
   'found': (string);
+  /**
+   * The failure is no outage: trying again would end the same way.
+   */
+  'isPermanent': (boolean);
 }
