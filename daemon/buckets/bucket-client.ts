@@ -2,7 +2,8 @@ import { execFile } from "node:child_process";
 import { proxyVariables } from "../../runtime/proxy-variables.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
-import { identityVariables, remoteOptions } from "./remote-options.ts";
+import { isOutage } from "./outage.ts";
+import { identityVariables, remoteOptions, transferVariables } from "./remote-options.ts";
 import { lastErrorIn } from "./rclone-log.ts";
 
 /** The answers of S3, Google and Azure that no retry changes, as rclone 1.60 and 1.73 print them. */
@@ -11,6 +12,8 @@ const DENIED =
 
 export class BucketError extends Error {
   readonly isDenied: boolean;
+  /** Waiting can cure it. */
+  readonly isOutage: boolean;
 
   constructor(log: string) {
     // Without the id of the request, equal failures have equal words.
@@ -21,6 +24,7 @@ export class BucketError extends Error {
         .slice(0, 400),
     );
     this.isDenied = DENIED.test(log);
+    this.isOutage = isOutage(log);
   }
 }
 
@@ -51,6 +55,7 @@ export class BucketClient {
       HOME: "/nonexistent",
       ...proxyVariables(),
       ...identityVariables(bucket),
+      ...transferVariables(bucket),
       ...remote,
     };
     [this.#signal, this.#wrap] = [signal, wrap];
@@ -73,7 +78,9 @@ export class BucketClient {
   }
 
   async write(path: string, text: string): Promise<void> {
-    await this.#run(["rcat", "--size", String(Buffer.byteLength(text)), `bucket:${path}`], text);
+    // Below the cutoff, rclone uploads the text as it does a file. `--size` came only with rclone 1.56.
+    const cutoff = `${Buffer.byteLength(text) + 1}b`;
+    await this.#run(["rcat", "--streaming-upload-cutoff", cutoff, `bucket:${path}`], text);
   }
 
   /** @param earlier a folder from which the server copies the files that are equal */

@@ -15,13 +15,20 @@ export function lastErrorIn(log: string): string | null {
     const last = log.trim().split("\n").at(-1) ?? "";
     return last === "" ? null : last.replace(/^gpumeshd: /, "");
   }
-  const entries = log.split(/^(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )/m);
-  const entry = entries.findLast((each) => /^\S+ \S+ (?:ERROR|CRITICAL|Fatal|Failed)/.test(each));
+  const entry = findLastError(log);
   if (entry === undefined) return null;
-  const [first = ""] = entry.replace(/^\S+ \S+ (?:(?:ERROR|CRITICAL) *: )?/, "").split("\n");
-  // Azure's library begins with its own call stack.
-  const [, azure] = /(?:ServiceCode=|ERROR CODE: )(\w+)/.exec(entry) ?? [];
-  return azure === undefined ? first.trim() : azure;
+  const [first = ""] = entry.replace(/^\S+ \S+ (?:(?:ERROR|CRITICAL|NOTICE) *: )?/, "").split("\n");
+  // Azure's library begins with its own call stack, and rclone 1.53 prints S3's answer to an upload as it came.
+  const [, code] = /(?:ServiceCode=|ERROR CODE: |^<Error><Code>)(\w+)/m.exec(entry) ?? [];
+  // AWS's older library has "send request failed" in the first line, and the reason in the next.
+  const [, cause] = /send request failed\ncaused by: (.*)/.exec(entry) ?? [];
+  return code ?? cause ?? first.trim();
+}
+
+/** The whole entry, which may have several lines. */
+export function findLastError(log: string): string | undefined {
+  const entries = log.split(/^(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )/m);
+  return entries.findLast((each) => /^\S+ \S+ (?:ERROR|CRITICAL|Fatal|(?:NOTICE: )?Failed)/.test(each));
 }
 
 /** How often the newest upload that failed was tried (vfs/vfscache/writeback/writeback.go); 0 if none has failed. */

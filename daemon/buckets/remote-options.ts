@@ -26,6 +26,8 @@ export function remoteOptions(
     return {
       type: "s3",
       ...server,
+      // See `transferVariables`.
+      use_multipart_etag: "false",
       ...(identity ? { env_auth: "true" } : { access_key_id: user, secret_access_key: password }),
     };
   }
@@ -50,6 +52,14 @@ export function remoteOptions(
         type: "azureblob",
         sas_url: `${endpoint}?${accountSignature(user, password, Date.now() + SIGNED_MS)}`,
       };
+}
+
+/**
+ * After a transfer, rclone takes S3's ETag for an MD5 sum, which it is not in a bucket that encrypts with KMS. The server
+ * still checks each upload against its Content-MD5.
+ */
+export function transferVariables({ kind }: Volume): Readonly<Record<string, string>> {
+  return kind === "s3" ? { RCLONE_IGNORE_CHECKSUM: "true" } : {};
 }
 
 /** Those of the daemon's own environment. */
