@@ -20,8 +20,8 @@ export function lastErrorIn(log: string): string | null {
   const [first = ""] = entry.replace(/^\S+ \S+ (?:(?:ERROR|CRITICAL|NOTICE) *: )?/, "").split("\n");
   // Azure's library begins with its own call stack, and rclone 1.53 prints S3's answer to an upload as it came.
   const [, code] = /(?:ServiceCode=|ERROR CODE: |^<Error><Code>)(\w+)/m.exec(entry) ?? [];
-  // AWS's older library has "send request failed" in the first line, and the reason in the next.
-  const [, cause] = /send request failed\ncaused by: (.*)/.exec(entry) ?? [];
+  // The older libraries of AWS and Azure say in a later line why a request has failed.
+  const [, cause] = /request failed\n(?:caused by: |\n)(.*)/.exec(entry) ?? [];
   return code ?? cause ?? first.trim();
 }
 
