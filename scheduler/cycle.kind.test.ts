@@ -87,6 +87,16 @@ describe("a job that asks for a kind of nodes", () => {
   });
 });
 
+it("a job that resumes from a bucket waits for a node with rclone, and holds up no other", () => {
+  const cluster = new TestCluster();
+  cluster.register("bare", { volumes: [{ kind: "export", missing: "apt-get install rclone" }] });
+  cluster.submit({ resumeBucket: { path: "/resumeFrom", kind: "s3", source: "bucket" } });
+  cluster.submit({});
+  expect(step(cluster)).toEqual(["2 on bare"]);
+  cluster.register("able", { volumes: [{ kind: "export" }] });
+  expect(step(cluster)).toEqual(["1 on able"]);
+});
+
 describe("a job with volumes", () => {
   const s3: Partial<JobSpec> = { volumes: [{ path: "data", kind: "s3", source: "bucket" }] };
   const missing = "apt-get install rclone fuse3";

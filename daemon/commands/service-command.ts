@@ -19,7 +19,7 @@ import { setUpNode } from "../setup/service/set-up-node.ts";
 import { Supervisor } from "../setup/service/supervisor.ts";
 import { hasSystemd, Systemd } from "../setup/service/systemd.ts";
 import { endNode } from "./end-node.ts";
-import { installSharingPackages } from "./install-packages.ts";
+import { installPackages } from "./install-packages.ts";
 import { loadLateModules } from "./late-modules.ts";
 import { readMachineFacts } from "./machine-facts.ts";
 import {
@@ -37,7 +37,7 @@ import { removeIfEmpty } from "../../runtime/remove-if-empty.ts";
 
 const NO_PACKAGES = [
   "--no-packages",
-  "do not install sshfs and sftp-server, which jobs with --shared need",
+  "do not install sshfs, sftp-server and rclone, for shared folders and buckets",
 ] as const;
 const HTTP_PORT = 7481;
 /** The daemons that are asked to remove this node. One is enough. */
@@ -128,7 +128,7 @@ async function setUp(command: Command, token: string | null, user: User): Promis
   const config = await configOf(command, existing, parsed?.token.address ?? null);
   const service = serviceFor(installation, folder);
   await loadLateModules();
-  if (command.getOptionValue("packages") === true) await installSharingPackages(say);
+  if (command.getOptionValue("packages") === true) await installPackages(say);
   const owner = { uid: user.uid, gid: user.gid, contextDir };
   const done = await setUpNode({
     installation,

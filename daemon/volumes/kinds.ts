@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { EXPORT_KIND } from "../../scheduler/model/job/export.ts";
 import { SHARED_KIND, VOLUME_KINDS, type Volume, type VolumeKind } from "../../scheduler/model/job/volume.ts";
 import type { VolumeSupport } from "../../scheduler/model/node/node.ts";
+import { defined } from "../../scheduler/model/defined.ts";
+import { whyNoRclone } from "../buckets/rclone-version.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { bucketByRclone } from "./bucket.ts";
@@ -40,11 +42,7 @@ export function mountableKinds(): readonly VolumeSupport[] {
     const tools = TOOLS[kind];
     return tools.some(isHere) ? { kind } : { kind, missing: lackOf(tools) };
   });
-  return [
-    ...volumes,
-    sharingSupport(),
-    { kind: EXPORT_KIND, ...(!isOnPath("rclone") && { missing: "apt-get install rclone" }) },
-  ];
+  return [...volumes, sharingSupport(), { kind: EXPORT_KIND, ...defined({ missing: whyNoRclone() }) }];
 }
 
 /** Any node of a gang may become the first, so each must be able to serve the folder and to mount it. */
@@ -76,11 +74,17 @@ export function findSftpServer(): string | undefined {
 /** What is missing for the last of the tools, which needs the least. */
 function lackOf(tools: readonly Tool[]): string {
   const { programs = [], packages = "", fileSystem = "" } = tools.at(-1) ?? {};
-  return programs.every(isOnPath) ? `its kernel has no ${fileSystem}` : `apt-get install ${packages}`;
+  if (!programs.every(isOnPath)) return `apt-get install ${packages}`;
+  return whyUnusable(programs) ?? `its kernel has no ${fileSystem}`;
+}
+
+function whyUnusable(programs: readonly string[]): string | undefined {
+  return programs.includes("rclone") ? whyNoRclone() : undefined;
 }
 
 function isHere({ programs, fileSystem }: Tool): boolean {
-  return programs.every(isOnPath) && (fileSystem === "" || kernelHas(fileSystem));
+  const hasPrograms = programs.every(isOnPath) && whyUnusable(programs) === undefined;
+  return hasPrograms && (fileSystem === "" || kernelHas(fileSystem));
 }
 
 function isOnPath(program: string): boolean {

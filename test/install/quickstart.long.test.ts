@@ -16,7 +16,9 @@ it(
   "takes a reader from the archive on an empty host through the quickstart",
   { timeout: 900_000 },
   async () => {
-    const all = await CleanMachines.boot(2, "systemd", [], { layers: [await debianWith(["sshfs"])] });
+    const all = await CleanMachines.boot(2, "systemd", [], {
+      layers: [await debianWith(["rclone", "sshfs"])],
+    });
     // No package mirror is in reach of the installer.
     for (const machine of all.machines) await machine.does(MAKE_FUSE);
     onTestFinished(() => all.remove());

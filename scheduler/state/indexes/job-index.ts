@@ -10,6 +10,7 @@ import {
   type JobSummary,
   type Priority,
 } from "../../model/job/job.ts";
+import { EXPORT_KIND } from "../../model/job/export.ts";
 import { needsSharing, SHARED_KIND } from "../../model/job/volume.ts";
 import { nameOfKind } from "../../model/queueing/need.ts";
 import { mayLeaveSpot } from "../../model/job/alternatives.ts";
@@ -33,6 +34,7 @@ export type ResourceRequest = Pick<
   | "sameLabel"
   | "volumes"
   | "shared"
+  | "resumeBucket"
   | "uploadedEnvironment"
   | "confined"
   | "maxRunSeconds"
@@ -241,6 +243,7 @@ export function requestOf(request: ResourceRequest): string {
   const others = alternatives === undefined ? "" : ` of ${alternatives.map(requestOf).join(", ")}`;
   const kinds = new Set<string>(volumes?.map((volume) => volume.kind));
   if (needsSharing(request)) kinds.add(SHARED_KIND);
+  if (request.resumeBucket !== undefined) kinds.add(EXPORT_KIND);
   const mounts = kinds.size === 0 ? "" : ` ${[...kinds].toSorted().join(",")}`;
   const { uploadedEnvironment, confined = false } = request;
   const platform =
