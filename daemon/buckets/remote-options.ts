@@ -14,23 +14,14 @@ const METADATA_VARIABLES = [
 ];
 
 /** The options of rclone's remote. Without credentials and `identity`, the bucket must be public, and no metadata service is asked. */
-export function remoteOptions(
-  { kind, endpoint, user = "", identity }: Volume,
-  password: string,
-): Readonly<Record<string, string>> {
-  if (kind === "s3") {
-    const server =
-      endpoint === undefined
-        ? { provider: "AWS" }
-        : { provider: "Other", endpoint, force_path_style: "true" };
+export function remoteOptions(bucket: Volume, password: string): Readonly<Record<string, string>> {
+  const { kind, endpoint, user = "", identity } = bucket;
+  if (kind === "s3")
     return {
       type: "s3",
-      ...server,
-      // See `transferVariables`.
-      use_multipart_etag: "false",
+      ...s3Options(bucket),
       ...(identity ? { env_auth: "true" } : { access_key_id: user, secret_access_key: password }),
     };
-  }
   if (kind === "gcs") {
     // Without `anonymous`, rclone falls back to the machine's credentials (NewFs in backend/googlecloudstorage).
     const key =
@@ -52,6 +43,29 @@ export function remoteOptions(
         type: "azureblob",
         sas_url: `${endpoint}?${accountSignature(user, password, Date.now() + SIGNED_MS)}`,
       };
+}
+
+/** An rclone ignores the options that are newer than itself. */
+function s3Options({ endpoint, region, encryption, addressing }: Volume): Readonly<Record<string, string>> {
+  const [, kmsKey] = /^aws:kms:(.+)/.exec(encryption ?? "") ?? [];
+  const common = defined({
+    region,
+    server_side_encryption: kmsKey === undefined ? encryption : "aws:kms",
+    sse_kms_key_id: kmsKey,
+    // See `transferVariables`.
+    use_multipart_etag: "false",
+    // A key that may only write into a bucket cannot create it, and a typing error should not.
+    no_check_bucket: "true",
+  });
+  if (endpoint === undefined) return { ...common, provider: "AWS" };
+  return {
+    ...common,
+    provider: "Other",
+    endpoint,
+    force_path_style: String(addressing !== "virtual"),
+    // rclone 1.60 reads an upload back by its version id, to which R2 answers 501 (rclone's changelog of 1.61).
+    no_head: "true",
+  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { identityVariables, remoteOptions } from "../buckets/remote-options.ts";
+import { identityVariables, remoteOptions, transferVariables } from "../buckets/remote-options.ts";
 import { RCLONE_NEEDS, remoteMountCommand } from "./rclone.ts";
 import type { Tool } from "./tool.ts";
 
@@ -12,7 +12,9 @@ export const bucketByRclone: Tool = {
       volume.readOnly,
       place,
     );
-    const variables = Object.entries(identityVariables(volume)).map((pair) => pair.join("="));
+    const variables = Object.entries({ ...identityVariables(volume), ...transferVariables(volume) }).map(
+      (pair) => pair.join("="),
+    );
     const withVariables = (argv: readonly string[] = []) => ["env", ...variables, ...argv];
     return variables.length === 0
       ? mounting

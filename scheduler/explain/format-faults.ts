@@ -1,6 +1,8 @@
 import type { Fault } from "../model/fault.ts";
 import { supports, type Feature } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
+import { findS3Setting } from "../model/job/volume.ts";
+import { listStorage } from "../model/secrets/secret.ts";
 import type { StateView } from "../state/state-view.ts";
 import { isInProject } from "../model/data/project-data.ts";
 
@@ -9,6 +11,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
   const fraction = [spec, ...(spec.alternatives ?? [])].find(
     ({ shape }) => shape.kind === "share" && shape.slots % 1 > 0,
   );
+  const s3Setting = listStorage(spec).map(findS3Setting).find(Boolean);
   const fields: readonly (readonly [Feature, path: string, value: unknown, what: string])[] = [
     ["uploads", "setup", spec.setup, "a setup command"],
     ["volumes", "volumes", spec.volumes, "volumes"],
@@ -23,6 +26,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
       spec.volumes?.find(({ kind, identity }) => kind === "gcs" || identity),
       "gs:// or a cloud identity",
     ],
+    ["s3Settings", s3Setting ?? "", s3Setting, `a bucket's ${s3Setting}`],
     ["resume", "resumeArgs", spec.resumeArgs, "arguments for resuming"],
     ["pipelines", "after", spec.after?.find(({ rule }) => rule === "afterstart"), "afterstart"],
     ["batchScripts", "resources.bestEffort", spec.limits?.bestEffort, "best-effort resource limits"],

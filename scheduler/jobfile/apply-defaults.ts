@@ -7,6 +7,7 @@ import type { NormalisedJob } from "./normalised-job.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 import { expandShorthands } from "./shorthands.ts";
 import { toolkitOf } from "./to-toolkit.ts";
+import { withDefaultAccess } from "./volumes/default-access.ts";
 
 const SIZE = ["wholeNodes", "gpusPerNode", "slotsPerNode", "totalGpus"];
 
@@ -24,7 +25,9 @@ const RIVALS: Readonly<Record<string, readonly string[]>> = {
  * valid: `onTimeLimit: requeue`, for example, needs a checkpoint. So no default is the cause of a fault in the file.
  */
 export function applyDefaults(written: NativeProperties, lookUp: DefaultsLookup): NormalisedJob {
-  let [file, job] = [written, normalise(written)];
+  let job = normalise(written);
+  let file = withDefaultAccess(written, lookUp(job.pool));
+  if (file !== written) job = normalise(file);
   const unsupported = notSupportedYet(job).length;
   for (const [name, value] of Object.entries(lookUp(job.pool))) {
     if ([name, ...(RIVALS[name] ?? [])].some((rival) => rival in written)) continue;

@@ -84,6 +84,7 @@ const FEATURES = {
   preparationLimits: 6,
   principals: 6,
   projectData: 6,
+  s3Settings: 6,
   syncedResults: 6,
 } as const;
 

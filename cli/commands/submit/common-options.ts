@@ -142,7 +142,7 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     onTimeLimit,
     shared: flags.shared,
     checkpointExclude: flags.checkpointExclude,
-    resumeFrom: given(flags.resumeFrom, (word) => (isUrl(word) ? parseStorage(word) : word)),
+    resumeFrom: given(flags.resumeFrom, (word) => (isUrl(word) ? parseStorage(word, "--resume-from") : word)),
     export: flags.export && parseStorage(flags.export),
     begin: flags.begin,
     onHang: flags.onHang,
@@ -152,7 +152,9 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
 }
 
 /** The options with the caller's value for each `--env NAME`, and credentials for buckets. */
-export function withCallerValues<Flags extends CommonFlags & ResumeFlags>(cli: Cli, flags: Flags): Flags {
+export function withCallerValues<
+  Flags extends CommonFlags & ResumeFlags & { readonly volume?: readonly string[] },
+>(cli: Cli, flags: Flags): Flags {
   const { environment } = cli;
   const env = flags.env?.map((word) => {
     if (typeof word !== "string" || word.includes("=")) return word;
@@ -168,8 +170,9 @@ export function withCallerValues<Flags extends CommonFlags & ResumeFlags>(cli: C
     ...flags,
     ...defined({
       env,
-      export: withAwsVariables(cli, flags.export),
-      resumeFrom: withAwsVariables(cli, flags.resumeFrom),
+      export: flags.export && withAwsVariables(cli, flags.export),
+      resumeFrom: given(flags.resumeFrom, (word) => withAwsVariables(cli, word, "--resume-from")),
+      volume: flags.volume?.map((word) => withAwsVariables(cli, word, "--volume")),
     }),
   };
 }

@@ -9,6 +9,7 @@ import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsRepl
 import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
 import type { SetPoolReply } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
 import type { SetPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPoolRequest.ts";
+import { findS3Setting } from "../../../scheduler/model/job/volume.ts";
 import { allowsIdentity, identityFault } from "../../../scheduler/model/pool/cloud-identity.ts";
 import { hasMeshRole, seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -37,6 +38,9 @@ export async function setPool(
   const hasIdentity = settings.jobSettings?.cloudIdentity === true;
   if (hasIdentity || settings.volumes?.some(({ kind }) => kind === "gcs"))
     needSupport(context, "buckets", "use gs:// or a cloud identity");
+  const storage = [...(settings.volumes ?? []), settings.rules?.defaults["export"] ?? {}];
+  const s3Setting = storage.map(findS3Setting).find(Boolean);
+  if (s3Setting !== undefined) needSupport(context, "s3Settings", `apply a bucket's ${s3Setting}`);
   if (hasIdentity && !allowsIdentity(mesh, pool) && !hasMeshRole(user, "owner"))
     throw new CallError(status.PERMISSION_DENIED, "only an owner can turn on cloudIdentity");
   if (!hasIdentity && settings.volumes?.some(({ identity }) => identity))

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
 import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
-import { bucketAddress, bucketShape } from "../volumes/volume-schema.ts";
+import { bucketAddress, bucketShape, checkS3Settings } from "../volumes/volume-schema.ts";
 import { anyPath, duration, filledText, list, record } from "./schema-parts.ts";
 
 const RESUME_ALLOWED = "a job's number, JOB@ATTEMPT as printed by gpumesh job show, or the URL of an export";
@@ -40,7 +40,7 @@ export const resumeShape = {
         z.int().min(1, RESUME_ALLOWED),
         z.string().regex(/^[1-9]\d{0,14}(?:@[1-9]\d{0,14})?$/, RESUME_ALLOWED),
         bucketAddress,
-        record(bucketShape),
+        record(bucketShape).superRefine(checkS3Settings),
       ],
       RESUME_ALLOWED,
     )
@@ -55,10 +55,10 @@ export const resumeShape = {
         record({
           ...bucketShape,
           every: duration.describe("The interval for checkpoints. Default: 1h.").optional(),
-        }),
+        }).superRefine(checkS3Settings),
         z.boolean().refine((wanted) => !wanted, "a URL, or false"),
       ],
-      "the URL of a bucket, {url, endpoint, user, secret, identity, every}, or false",
+      "the URL of a bucket, an object with url, or false",
     )
     .describe(
       "A bucket for the job's results and checkpoints; false for none, whatever the pool's default. See docs/jobs/buckets.md.",

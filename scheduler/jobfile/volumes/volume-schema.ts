@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { BUCKET_KINDS } from "../../model/job/volume.ts";
+import { ADDRESSING_STYLES, BUCKET_KINDS, findS3Setting } from "../../model/job/volume.ts";
 import { SECRET_NAME_PATTERN } from "../../model/secrets/secret.ts";
 import { LIST_ENTRIES_MAX } from "../limits.ts";
 import { filledText, readable, record, relativePath, text } from "../schema/schema-parts.ts";
@@ -14,6 +14,8 @@ export const MOUNT_OPTIONS_ALLOWED =
 const url = readable(parseVolumeUrl, () => VOLUME_URL_ALLOWED);
 const SECRET_NAME = "the name of a secret: 1 to 127 letters, digits, - and _";
 const ONE_LINE = "text of one line";
+const REGION = "a region, such as eu-central-1";
+const ENCRYPTION = "AES256, aws:kms, or aws:kms:KEY with the id or ARN of a key";
 
 export const volume = record({
   url: url
@@ -29,6 +31,20 @@ export const volume = record({
     .string("the URL of the server")
     .regex(/^https?:\/\/[^\s?#]+$/, "the URL of the server, such as https://minio.example:9000")
     .describe("For a bucket: the server, if it is not the cloud's own.")
+    .optional(),
+  region: z
+    .string(REGION)
+    .regex(/^[\w-]{1,64}$/, REGION)
+    .describe("For S3: the bucket's region.")
+    .optional(),
+  encryption: z
+    .string(ENCRYPTION)
+    .regex(/^(?:AES256|aws:kms(?::[\w:/-]{1,2048})?)$/, ENCRYPTION)
+    .describe("For S3: `AES256`, `aws:kms` or `aws:kms:KEY`. Default: as the bucket encrypts.")
+    .optional(),
+  addressing: z
+    .enum(ADDRESSING_STYLES, "path or virtual")
+    .describe("For S3: `virtual` puts the bucket's name before the host of `endpoint`. Default: path.")
     .optional(),
   user: z
     .string(ONE_LINE)
@@ -63,11 +79,18 @@ export const volume = record({
     .optional(),
 });
 
+/** Other storage would ignore them. */
+export function checkS3Settings(storage: z.infer<typeof volume>, context: z.RefinementCtx): void {
+  const field = findS3Setting(storage);
+  if (field !== undefined && !storage.url?.startsWith("s3://"))
+    context.addIssue({ code: "custom", path: [field], message: `${field} only with an s3:// URL` });
+}
+
 /** The volumes of gpumesh's own form, by the paths on which they are mounted. */
 export const volumes = z
   .record(
     relativePath("the mount path under the mount root"),
-    z.union([url, volume], `a URL, or an object with url, rclone or command`),
+    z.union([url, volume.superRefine(checkS3Settings)], `a URL, or an object with url, rclone or command`),
     "a map of mount folders to volumes",
   )
   .refine((map) => Object.keys(map).length <= LIST_ENTRIES_MAX, `at most ${LIST_ENTRIES_MAX} volumes`);
@@ -95,5 +118,13 @@ export const bucketAddress = readable(
 /** A bucket that is not mounted, with its credentials as for a volume. */
 export const bucketShape = {
   url: bucketAddress.describe(`${BUCKET}.`),
-  ...volume.pick({ endpoint: true, user: true, secret: true, identity: true }).shape,
+  ...volume.pick({
+    endpoint: true,
+    region: true,
+    encryption: true,
+    addressing: true,
+    user: true,
+    secret: true,
+    identity: true,
+  }).shape,
 };

@@ -2,7 +2,7 @@ import { ACCOUNT_PLACEHOLDER, KEY_PLACEHOLDER } from "../batch-ai/placeholders.t
 import type { z } from "zod";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
-import { FIRST_PART_FOLDER, POOL_FOLDER, type Volume } from "../../model/job/volume.ts";
+import { FIRST_PART_FOLDER, POOL_FOLDER, type S3Settings, type Volume } from "../../model/job/volume.ts";
 import { FILE_SERVER_FOLDER } from "../../model/data/file-server.ts";
 import { volumeSecretName } from "../../model/secrets/secret.ts";
 import type { mountVolumes } from "../schema/resource-schema.ts";
@@ -16,7 +16,7 @@ import {
 import { parseVolumeUrl } from "./volume-url.ts";
 
 /** A volume without its password. It has exactly one of `url`, `rclone` and `command`. */
-export interface NormalisedVolume {
+export interface NormalisedVolume extends S3Settings {
   readonly url?: string;
   readonly rclone?: string;
   readonly command?: string;
@@ -52,7 +52,7 @@ export function volumesOf(file: GivenVolumes): Readonly<Record<string, Normalise
       const needsPassword = password !== undefined || (user !== undefined && rclone === undefined);
       const known = secret ?? (needsPassword ? SECRET_DEFAULT : undefined);
       const readOnly = others.readOnly === true ? (true as const) : undefined;
-      const { options } = others;
+      const { region, encryption, addressing, options } = others;
       return [
         path,
         defined({
@@ -60,6 +60,9 @@ export function volumesOf(file: GivenVolumes): Readonly<Record<string, Normalise
           rclone,
           command,
           endpoint,
+          region,
+          encryption,
+          addressing,
           user,
           secret: known,
           identity: others.identity || undefined,
@@ -81,7 +84,7 @@ export function volumePasswordsOf(file: GivenVolumes): readonly (readonly [strin
 /** The volumes for the nodes. Their passwords refer to secrets of the mesh until the caller gives them other values. */
 export function toVolumes(volumes: Readonly<Record<string, NormalisedVolume>>): readonly Volume[] {
   return Object.entries(volumes).map(([path, volume]) => {
-    const { url, rclone = "", command, secret, user, endpoint, identity, readOnly, options } = volume;
+    const { url, rclone = "", command, secret, ...given } = volume;
     const what =
       url !== undefined
         ? parseVolumeUrl(url)
@@ -89,7 +92,6 @@ export function toVolumes(volumes: Readonly<Record<string, NormalisedVolume>>): 
           ? ({ kind: "rclone", source: rclone } as const)
           : ({ kind: "command", source: command } as const);
     if (what === null) throw new Error(`a normalised job is checked, and has no volume ${url}`);
-    const given = defined({ user, endpoint, identity, readOnly, options });
     return { ...what, ...given, path, ...(secret !== undefined && { password: { kept: secret } }) };
   });
 }

@@ -17,8 +17,24 @@ export const VOLUME_KINDS = [
 ] as const;
 export type VolumeKind = (typeof VOLUME_KINDS)[number];
 
+export const ADDRESSING_STYLES = ["path", "virtual"] as const;
+
+/** What only S3 has. Format 6. */
+export interface S3Settings {
+  readonly region?: string;
+  /** Requested with each upload: `AES256`, `aws:kms`, or `aws:kms:KEY`. */
+  readonly encryption?: string;
+  /** Whether the bucket's name is in the path of a request, or in its host name. */
+  readonly addressing?: (typeof ADDRESSING_STYLES)[number];
+}
+
+/** The name of one that the storage has. */
+export function findS3Setting(storage: Partial<Record<keyof S3Settings, unknown>>): string | undefined {
+  return (["region", "encryption", "addressing"] as const).find((field) => storage[field] !== undefined);
+}
+
 /** Storage that each node of a job mounts before any rank starts. */
-export interface Volume {
+export interface Volume extends S3Settings {
   /** Where it is mounted: a path below the job's mount root, such as `data` or `team/data`. */
   readonly path: string;
   readonly kind: VolumeKind;
@@ -84,6 +100,9 @@ export const volume: z.ZodType<Volume> = z.object({
   kind: z.enum(VOLUME_KINDS),
   source: text,
   endpoint: text.exactOptional(),
+  region: text.exactOptional(),
+  encryption: text.exactOptional(),
+  addressing: z.enum(ADDRESSING_STYLES).exactOptional(),
   user: text.exactOptional(),
   password: secretValue.exactOptional(),
   identity: z.literal(true).exactOptional(),

@@ -27,7 +27,7 @@ export function checkIdentityUse(mesh: Pools, pool: string, storage: Volume): Fa
   // The account begins the server's URL, so `example.com/` would name another host.
   if (kind === "azureBlob" && !/^[a-z0-9]+$/i.test(user))
     return { path: "user", found: user, allowed: "the name of a storage account: letters and digits" };
-  if (endpoint === undefined || isEndpointOfPool(mesh, pool, endpoint)) return null;
+  if (endpoint === undefined || isEndpointOfPool(mesh, pool, storage)) return null;
   return {
     path: "endpoint",
     found: endpoint,
@@ -35,10 +35,17 @@ export function checkIdentityUse(mesh: Pools, pool: string, storage: Volume): Fa
   };
 }
 
-const withIdentity = z.object({ identity: z.literal(true), endpoint: z.string() });
+const withIdentity = z.object({
+  identity: z.literal(true),
+  endpoint: z.string(),
+  addressing: z.string().default("path"),
+});
 
-function isEndpointOfPool(mesh: Pools, pool: string, endpoint: string): boolean {
+/** The addressing style is part of it, because it changes the host. */
+function isEndpointOfPool(mesh: Pools, pool: string, { endpoint, addressing = "path" }: Volume): boolean {
   const { volumes = [], rules } = mesh?.pools?.[poolId(pool)] ?? {};
   const named = [...volumes, rules?.defaults["export"]];
-  return named.some((storage) => withIdentity.safeParse(storage).data?.endpoint === endpoint);
+  return named
+    .flatMap((storage) => withIdentity.safeParse(storage).data ?? [])
+    .some((one) => one.endpoint === endpoint && one.addressing === addressing);
 }

@@ -1,0 +1,42 @@
+import { assert, expect, it } from "vitest";
+import { formatFaults } from "../../explain/format-faults.ts";
+import { listStorage } from "../../model/secrets/secret.ts";
+import { parseJobDocument } from "../parse-job-file.ts";
+import { toJobSpec } from "../to-job-spec.ts";
+
+const settings = { region: "fr-par", encryption: "aws:kms:alias/lab", addressing: "virtual" };
+const parse = (file: object, defaults = {}) =>
+  parseJobDocument({ command: "ls", checkpoint: "out", ...file }, () => defaults);
+
+function toSpec(file: object, defaults = {}) {
+  const parsed = parse(file, defaults);
+  assert(parsed.kind === "job", JSON.stringify(parsed));
+  return toJobSpec(parsed.job);
+}
+
+it.each([
+  ["export", (bucket: object) => ({ export: bucket })],
+  ["resumeFrom", (bucket: object) => ({ resumeFrom: bucket })],
+  ["volumes.in", (bucket: object) => ({ volumes: { in: bucket } })],
+])("%s has S3's settings, only for S3, and only from format 6", (path, use) => {
+  const spec = toSpec(use({ url: "s3://b", ...settings }));
+  expect(listStorage(spec)).toMatchObject([settings]);
+  expect(formatFaults({ mesh: { format: 5 } } as never, spec)).toMatchObject([{ path: "region" }]);
+  expect(formatFaults({ mesh: { format: 6 } } as never, spec)).toEqual([]);
+  for (const wrong of [
+    { url: "gs://b", region: "eu" },
+    { url: "s3://b", region: "other.example/" },
+  ])
+    expect(parse(use(wrong))).toMatchObject({ faults: [{ path: `${path}.region` }] });
+});
+
+it.each([
+  ["s3://b/team", "team"],
+  [{ url: "s3://b/team/train-1", endpoint: "http://store" }, "team"],
+  ["s3://b/teams", undefined],
+  [{ url: "s3://b/team", endpoint: "http://other" }, undefined],
+  [{ url: "s3://b/team", user: "ann" }, "ann"],
+])("under a default export, a resume from %j has the key %s", (resumeFrom, user) => {
+  const ofPool = { url: "s3://b/team/", endpoint: "http://store", user: "team", secret: "KEY", every: "1h" };
+  expect(toSpec({ resumeFrom, export: false }, { export: ofPool }).resumeBucket?.user).toBe(user);
+});
