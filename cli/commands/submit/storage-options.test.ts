@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import type { Cli } from "../../cli.ts";
 import { withCallerValues, type CommonFlags } from "./common-options.ts";
+import { withoutRefusedRegion } from "./older-mesh-region.ts";
 import { parseStorage } from "./storage-options.ts";
 
 const aws = { AWS_ACCESS_KEY_ID: "ann", AWS_ENDPOINT_URL: "http://store", AWS_DEFAULT_REGION: "fr-par" };
@@ -47,4 +48,13 @@ it.each([
   ["nfs://s/e,options=vers=4.2,nconnect=8", { url: "nfs://s/e", options: "vers=4.2,nconnect=8" }],
 ])("%s keeps its commas", (word, fields) => {
   expect(parseStorage(word, "--volume")).toEqual(fields);
+});
+
+it("an older mesh gets the job without the shell's region", () => {
+  const resumeFrom = { url: "s3://b", region: "typed" };
+  const job = JSON.stringify({ export: { url: "s3://b", region: "fr-par" }, resumeFrom });
+  const after = (found: string) =>
+    withoutRefusedRegion({ environment: aws }, job, [{ path: "export.region", found, allowed: "" }]);
+  expect(after("an unknown property")).toBe(JSON.stringify({ export: { url: "s3://b" }, resumeFrom }));
+  expect(after('"fr-par"')).toBeUndefined();
 });

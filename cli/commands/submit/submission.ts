@@ -14,6 +14,7 @@ import {
 } from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
 import type { JobFlags } from "./job-options.ts";
+import { withoutRefusedRegion } from "./older-mesh-region.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import { withSettings } from "./settings.ts";
 import { sendData } from "./code/send-data.ts";
@@ -93,7 +94,10 @@ export async function submitPrepared(
   attached: SubmitOptions = {},
 ): ReturnType<Mesh["submit"]> {
   const jobFile = await withJobNumbers(mesh, await withActivation(cli, text, attached));
-  return mesh.submit(jobFile, { ...attached, secrets: await ownSecrets(cli, jobFile) });
+  const options = { ...attached, secrets: await ownSecrets(cli, jobFile) };
+  const submitted = await mesh.submit(jobFile, options);
+  const forOlderMesh = submitted.kind === "faults" && withoutRefusedRegion(cli, jobFile, submitted.faults);
+  return forOlderMesh ? mesh.submit(forOlderMesh, options) : submitted;
 }
 
 function memoize<Args extends readonly unknown[], Result>(
