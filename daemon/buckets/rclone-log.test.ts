@@ -7,6 +7,10 @@ it.each([
     "mount helper error: fusermount3: mount failed: Permission denied\n2026/01/01 00:00:00 Fatal error: exit status 1",
     "AppArmor",
   ],
+  [
+    "ERROR : a: Couldn't delete: AccessDenied\n2026/01/01 00:00:00 Failed to delete: failed to delete 1 files",
+    "AccessDenied",
+  ],
 ])("names the cause of: %s", (line, cause) => {
   expect(lastErrorIn(`2026/01/01 00:00:00 ${line}`)).toContain(cause);
 });

@@ -25,10 +25,12 @@ export function lastErrorIn(log: string): string | null {
   return code ?? cause ?? first.trim();
 }
 
-/** The whole entry, which may have several lines. */
+/** The whole entry, which may have several lines. The count with which `rclone delete` ends would hide the cause. */
 export function findLastError(log: string): string | undefined {
   const entries = log.split(/^(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )/m);
-  return entries.findLast((each) => /^\S+ \S+ (?:ERROR|CRITICAL|Fatal|(?:NOTICE: )?Failed)/.test(each));
+  return entries
+    .filter((each) => !/failed to delete \d+ files/.test(each))
+    .findLast((each) => /^\S+ \S+ (?:ERROR|CRITICAL|Fatal|(?:NOTICE: )?Failed)/.test(each));
 }
 
 /** How often the newest upload that failed was tried (vfs/vfscache/writeback/writeback.go); 0 if none has failed. */

@@ -70,7 +70,7 @@ function s3Options({ endpoint, region, encryption, addressing }: Volume): Readon
 
 /**
  * After a transfer, rclone takes S3's ETag for an MD5 sum, which it is not in a bucket that encrypts with KMS. The server
- * still checks each upload against its Content-MD5.
+ * still checks the upload of a local file against its Content-MD5.
  */
 export function transferVariables({ kind }: Volume): Readonly<Record<string, string>> {
   return kind === "s3" ? { RCLONE_IGNORE_CHECKSUM: "true" } : {};
