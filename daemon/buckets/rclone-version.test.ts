@@ -8,7 +8,7 @@ it.each([
   ["echo rclone v1.50.2", expect.stringContaining("its rclone is 1.50")],
   ["exit 1", expect.stringContaining("does not run")],
   ["echo rclone v1.53.3-DEV", undefined],
-])("judges an rclone that answers with: %s", (script, cure) => {
+])("checks an rclone that answers with: %s", (script, cure) => {
   const folder = mkdtempSync(join(tmpdir(), "gm-rclone-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   expect(whyNoRclone(folder)).toBe("apt-get install rclone");

@@ -40,7 +40,9 @@ function mayContainPairs(field: string, value: string): boolean {
 export function parseVolumes(
   words: readonly string[] | undefined,
 ): Readonly<Record<string, object>> | undefined {
-  const volumes = words?.map(splitVolume).map(([name, storage]) => [name, parseStorage(storage, "--volume")]);
+  const volumes = words
+    ?.map(splitVolume)
+    .map(([name, storage]) => [name, parseStorage(storage, "--volume")] as const);
   return volumes && Object.fromEntries(volumes);
 }
 
@@ -75,7 +77,7 @@ export function withAwsVariables(cli: Cli, word: string, option: StorageOption =
 }
 
 const TEMPORARY =
-  "your AWS credentials are temporary (AWS_SESSION_TOKEN), and may expire before the job ends. Add ,user=ACCESS_KEY_ID,secret=NAME with a lasting key, or ,identity=true";
+  "your AWS credentials are temporary (AWS_SESSION_TOKEN), and may expire before the job ends. Add ,user=ACCESS_KEY_ID,secret=NAME with a permanent key, or ,identity=true";
 
 /** Throws if the storage depends on a temporary key. What is only read may be public, or have its pool's credentials. */
 function takesAwsKey(cli: Cli, option: StorageOption, typed: Readonly<Record<string, string>>): boolean {
