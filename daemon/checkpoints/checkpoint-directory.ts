@@ -31,7 +31,13 @@ import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from 
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
 import { ReadWatch, type RestoredUse } from "./read-watch.ts";
 import { RenameWatch } from "./rename-watch.ts";
-import { DirectoryRestore, withoutBlocks, type Restore } from "./restore-directory.ts";
+import {
+  DirectoryRestore,
+  openStored,
+  withoutBlocks,
+  type Restore,
+  type RestoreSource,
+} from "./restore-directory.ts";
 import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
@@ -136,45 +142,64 @@ export class CheckpointDirectory {
     this.#detector = new SaveDetector(this.#sample, now());
   }
 
+  get isPrepared(): boolean {
+    return this.#tree(RESTORED).id !== null;
+  }
+
   /** Creates the files of a checkpoint, whose manifest the node has, for `fillFiles`. False if the directory is prepared. */
   layOut(from: Restore): boolean {
     const { store, attempt } = this.#options;
-    if (this.#tree(RESTORED).id !== null) return false;
+    if (this.isPrepared) return false;
     if (this.#restore !== null) return true;
     const [manifest, planned] = [
       new StoredTree(store, `${attempt}.manifest`),
       new PlannedFolder(store, attempt + PLACED),
     ];
     planned.tree.remove();
-    this.#restore = this.#beginRestore(manifest, from);
+    this.#restore = this.#beginRestore(openStored(manifest, from.id), from);
     this.#restore.plan(planned);
     return true;
   }
 
-  #beginRestore(tree: StoredTree, from: Restore): DirectoryRestore {
+  #beginRestore(source: RestoreSource, from: Omit<Restore, "id">): DirectoryRestore {
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
     return new DirectoryRestore(
-      tree,
+      source,
       { folder, node: this.#options.node, isExcluded: this.#isExcluded },
       from,
     );
   }
 
+  #completeRestore(from: Restore | RestoreSource): void {
+    if ("id" in from) {
+      const tree = new StoredTree(this.#options.store, from.id);
+      this.#restore ??= this.#beginRestore(openStored(tree, from.id), from);
+      return this.#restore.complete();
+    }
+    const restore = this.#beginRestore(from, { hasNewCode: true });
+    try {
+      restore.complete();
+    } catch (error) {
+      restore.undo();
+      throw error;
+    }
+    this.#restore = restore;
+  }
+
   /**
    * Creates the directory, completes a restore, and records with what the attempt begins. Does nothing once it has succeeded.
    *
-   * @param from the checkpoint, which is laid out and filled, or else whole on this node; null for none; `present` if the caller
-   * has put one there
+   * @param from the checkpoint, which is laid out and filled, or whole on this node, or that of another job from a bucket; null
+   * for none; `present` if the caller has put one there
    */
-  prepare(from: Restore | "present" | null): void {
-    const { store, node, attemptDir, savers } = this.#options;
+  prepare(from: Restore | RestoreSource | "present" | null): void {
+    const { node, attemptDir, savers } = this.#options;
     const base = this.#tree(RESTORED);
     if (base.id !== null) return;
     const folder = this.#ownFolder();
     mkdirSync(folder, { recursive: true });
-    if (from !== null && from !== "present")
-      (this.#restore ??= this.#beginRestore(new StoredTree(store, from.id), from)).complete();
+    if (from !== null && from !== "present") this.#completeRestore(from);
     const restored = this.#restore?.entries ?? null;
     this.#restore = null;
     const listing = [...this.#rescan().values()];

@@ -3,6 +3,7 @@ import type { User } from "../executor/run-as.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { actAs } from "../artifacts/trees/rights.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
+import { DownloadedCheckpoint, type Download } from "./bucket-import.ts";
 import {
   CheckpointDirectory,
   type DirectoryOptions,
@@ -47,8 +48,20 @@ export const calls = {
 
   layOut: (input: WorkerDirectory & { readonly from: Restore }) => open(input).layOut(input.from),
 
-  prepare: (input: WorkerDirectory & { readonly from: Parameters<CheckpointDirectory["prepare"]>[0] }) =>
+  prepare: (input: WorkerDirectory & { readonly from: Restore | "present" | null }) =>
     open(input).prepare(input.from),
+
+  isPrepared: (input: WorkerDirectory) => open(input).isPrepared,
+
+  listWanted: (input: WorkerDirectory & Download): void => {
+    open(input);
+    new DownloadedCheckpoint(input, input.node).listWanted();
+  },
+
+  import: (input: WorkerDirectory & Download): void => {
+    const directory = open(input);
+    directory.prepare(new DownloadedCheckpoint(input, input.node));
+  },
 
   observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
 

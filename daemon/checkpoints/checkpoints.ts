@@ -6,13 +6,17 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import { LARGE_SAVE_BYTES, type CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import { bucketUrl } from "../../scheduler/model/job/export.ts";
+import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { resultsKey } from "../../scheduler/model/job/results.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
-import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
+import { findResumeBucket } from "../agent/part/hooks/checkpoint.ts";
+import { READY, readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
 import type { Cache } from "../artifacts/cache.ts";
 import type { Coverage, CoverageRecords } from "../artifacts/results/coverage.ts";
 import { PLACED } from "../artifacts/trees/placed-blocks.ts";
+import { toFailure } from "../buckets/bucket-client.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { CheckpointDownloads } from "./checkpoint-downloads.ts";
@@ -69,8 +73,10 @@ export class Checkpoints implements JobCheckpoints {
     });
   }
 
-  async restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness> {
+  async restore(place: CheckpointLocation, progress: RestoreProgress, password = ""): Promise<Readiness> {
     const { signal, onBytes } = progress;
+    const bucket = findResumeBucket(place);
+    if (bucket !== undefined) return this.#import(place, bucket, password, signal);
     if (place.isShared) return READY;
     const { entry } = place;
     const { from, parts } = entry.attempt;
@@ -90,6 +96,27 @@ export class Checkpoints implements JobCheckpoints {
         kind: "refused",
         reason: `the checkpoint directory cannot be prepared: ${errorMessage(error)}`,
       };
+    }
+  }
+
+  async #import(
+    place: CheckpointLocation,
+    bucket: Volume,
+    password: string,
+    signal: AbortSignal,
+  ): Promise<Readiness> {
+    if (place.isShared)
+      return readyUnless(
+        "resuming from a bucket needs a checkpoint directory in the job's own folder: add --upload",
+      );
+    try {
+      await this.#watch(place).directory.import(bucket, password, signal);
+      return READY;
+    } catch (error) {
+      signal.throwIfAborted();
+      const { failure, isPermanent } = toFailure(error);
+      const reason = `cannot resume from ${bucketUrl(bucket)}: ${failure}`;
+      return { kind: "refused", reason, ...(!isPermanent && { outage: "storage" }) };
     }
   }
 

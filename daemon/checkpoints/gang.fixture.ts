@@ -7,6 +7,7 @@ import { scanFolder } from "../artifacts/trees/scan-folder.ts";
 import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
+import type { RestoreSource } from "./restore-directory.ts";
 import { decideSnapshot, hasChanged, type NodeObservation } from "./snapshot-policy.ts";
 
 const ignore = (): void => undefined;
@@ -33,13 +34,17 @@ export class TestGang implements Disposable {
     this.restart(ship);
   }
 
-  /** Begins the next attempt. `ship` writes the files that come with the job. */
-  restart(ship: (gang: TestGang) => void = ignore, hasNewCode = false): void {
+  /** Begins the next attempt. `ship` writes the files that come with the job. `imports` has a checkpoint for each node. */
+  restart(
+    ship: (gang: TestGang) => void = ignore,
+    hasNewCode = false,
+    imports: readonly RestoreSource[] = [],
+  ): void {
     [this.#attempt, this.#generation] = [this.#attempt + 1, RESTORED];
     ship(this);
     this.restartDaemons();
-    for (const node of this.#nodes)
-      node.prepare(this.newest === null ? null : { id: this.newest, hasNewCode });
+    for (const [index, node] of this.#nodes.entries())
+      node.prepare(imports[index] ?? (this.newest === null ? null : { id: this.newest, hasNewCode }));
   }
 
   restartDaemons(): void {

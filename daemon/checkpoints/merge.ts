@@ -80,8 +80,8 @@ export function* mergeNodes(nodes: readonly (readonly NodeEntry[])[]): Generator
 }
 
 /** The directory that a node index restores. */
-export function entriesForNode(merged: Iterable<MergedEntry>, node: number): readonly MergedEntry[] {
-  const chosen = new Map<string, MergedEntry>();
+export function entriesForNode<E extends MergedEntry>(merged: Iterable<E>, node: number): readonly E[] {
+  const chosen = new Map<string, E>();
   for (const entry of merged)
     if (!chosen.has(entry.path) || entry.node === node) chosen.set(entry.path, entry);
   return [...chosen.values()];

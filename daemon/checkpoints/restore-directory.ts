@@ -23,6 +23,17 @@ export interface Restore {
 /** A moved file keeps its time of birth, so smaller ones are written anew, in their order. */
 export const REUSED_BYTES_MIN = 4e6;
 
+/** A checkpoint in the node's store, or from a bucket. */
+export interface RestoreSource {
+  readonly entries: Iterable<MergedEntry>;
+  /** Gives these laid-out files their bytes. */
+  write(folder: string, files: Iterable<FileEntry>): void;
+}
+
+export function openStored(tree: StoredTree, id: string): RestoreSource {
+  return { entries: tree.entries(id), write: (folder, files) => writeFiles(folder, files, tree) };
+}
+
 interface RestorePlace {
   readonly folder: string;
   readonly node: number;
@@ -32,8 +43,7 @@ interface RestorePlace {
 /** A folder on its way to a node's view of a checkpoint. */
 export class DirectoryRestore {
   readonly entries: ReadonlyMap<string, MergedEntry>;
-  /** Has the blocks of the files that `complete` writes. */
-  #tree: StoredTree;
+  readonly #source: RestoreSource;
   readonly #folder: string;
   readonly #layout: Layout<MergedEntry>;
   /** Each with the path from which it has come. */
@@ -42,13 +52,13 @@ export class DirectoryRestore {
   readonly #linkTargets = new Map<string, fs.PathLike>();
   /** The further names, which need no bytes. */
   readonly #linked = new Set<FileEntry>();
-  #isPlanned = false;
+  #planned: PlannedFolder | null = null;
 
-  /** Lays the folder out. @param tree has the manifest */
-  constructor(tree: StoredTree, place: RestorePlace, from: Restore) {
-    this.#tree = tree;
+  /** Lays the folder out. */
+  constructor(source: RestoreSource, place: RestorePlace, from: Omit<Restore, "id">) {
+    this.#source = source;
     this.#folder = place.folder;
-    this.entries = chooseEntries(tree, place, from);
+    this.entries = chooseEntries(source.entries, place, from);
     const earlier = Map.groupBy(
       (from.earlier ?? []).flatMap(({ root, directory, files }) =>
         files.map(([path]) => ({ path, folder: join(root, directory) })),
@@ -82,17 +92,18 @@ export class DirectoryRestore {
       };
     });
     planned.plan(this.#folder, files);
-    [this.#tree, this.#isPlanned] = [planned.tree, true];
+    this.#planned = planned;
   }
 
   complete(): void {
-    writeFiles(
-      this.#folder,
-      this.#filesToFill()
-        .map(([entry]) => entry)
-        .filter((entry) => !(this.#isPlanned && isLarge(entry))),
-      this.#tree,
-    );
+    const files = this.#filesToFill().map(([entry]) => entry);
+    if (this.#planned === null) this.#source.write(this.#folder, files);
+    else
+      writeFiles(
+        this.#folder,
+        files.filter((entry) => !isLarge(entry)),
+        this.#planned.tree,
+      );
     this.#layout.stamp();
   }
 
@@ -145,12 +156,12 @@ function isLarge({ size, offset }: FileEntry): boolean {
 }
 
 function chooseEntries(
-  tree: StoredTree,
+  merged: Iterable<MergedEntry>,
   { folder, node, isExcluded }: RestorePlace,
-  { id, hasNewCode = false }: Restore,
+  { hasNewCode = false }: Omit<Restore, "id">,
 ): ReadonlyMap<string, MergedEntry> {
   const saved = withParents(
-    entriesForNode(tree.entries(id), node),
+    entriesForNode(merged, node),
     ({ path, kind, shipped }) =>
       !(hasNewCode && shipped) && !isExcluded?.(kind === "folder" ? `${path}/` : path),
   );

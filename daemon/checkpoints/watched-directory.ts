@@ -1,17 +1,22 @@
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { TMP_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../scheduler/model/job/checkpoint.ts";
 import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
+import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { ProgressMeter } from "../artifacts/progress.ts";
 import type { CoveredFile } from "../artifacts/results/coverage.ts";
 import type { Lanes } from "../artifacts/streams/lanes.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
-import { runAs } from "../executor/run-as.ts";
+import { BucketClient } from "../buckets/bucket-client.ts";
+import { asUser, runAs } from "../executor/run-as.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
 import { NICE, WorkerProcess } from "../workers/worker-process.ts";
+import { downloadCheckpoint } from "./bucket-import.ts";
 import type { Observation, PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import type { Capture } from "./directory-snapshot.ts";
@@ -109,6 +114,18 @@ export class WatchedDirectory {
 
   prepare(from: Parameters<typeof calls.prepare>[0]["from"], context: Partial<CallContext>): Promise<void> {
     return this.#worker.call("prepare", { ...this.#directory, from }, context);
+  }
+
+  /** Prepares the directory from an exported checkpoint. rclone runs as the job's user. */
+  async import(bucket: Volume, password: string, signal: AbortSignal): Promise<void> {
+    if (await this.#worker.call("isPrepared", this.#directory, { signal })) return;
+    const { user, attemptDir } = this.#directory;
+    const client = new BucketClient(bucket, password, signal, (argv) => (user ? asUser(user, argv) : argv));
+    const staging = join(attemptDir, TMP_FOLDER_NAME, ".import");
+    const download = await downloadCheckpoint(client, bucket.source, staging, (begun) =>
+      this.#worker.call("listWanted", { ...this.#directory, ...begun }, { signal }),
+    );
+    await this.#worker.call("import", { ...this.#directory, ...download }, { signal });
   }
 
   async observe(): Promise<NodeObservation> {

@@ -426,6 +426,7 @@ export class Daemon {
     const mesh = { peers: this.#peers, leaderName: (): string | null => this.#leaderName(), log };
     const ownCommands = { stateDir: folder.ownCommands, cgroupBaseName: `${processes.cgroupBaseName}/own` };
     const nodeCommands = new NodeCommands(new ProcessExecutor(ownCommands), ownCommands.stateDir, log);
+    const exporter = new Exporter(stores, folder.scratch);
     const servers = createServers({
       self: this.#config.name,
       context: this.#apiContext(),
@@ -434,7 +435,7 @@ export class Daemon {
       commands: new ExecSessions(agent, nodeCommands),
       gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
       ...stores,
-      exporter: new Exporter(folder, () => this.#config, log),
+      exporter,
       trail: this.#trail,
       runAs: this.#config.runAs,
       replica: () => this.#raft.replica,
@@ -448,6 +449,7 @@ export class Daemon {
     });
     this.#stopAfterRaft.push(() => {
       servers.mutual.forceShutdown();
+      exporter.stop();
       servers.joining.forceShutdown();
     });
     return servers;

@@ -1,140 +1,130 @@
-import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rm, statfs, symlink } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { writeDisposable } from "../../runtime/node-files.ts";
 import type { BucketReply } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
-import { formatBytes } from "../../runtime/byte-size.ts";
+import type { JobFiles__Output } from "../../proto/gen/gpumesh/v1/JobFiles.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import type { Logger } from "../../runtime/logger.ts";
+import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import { bucketOrder, type ExportTask } from "../../scheduler/model/job/export.ts";
-import { systemPath } from "../executor/processes/system-programs.ts";
-import { BucketClient, BucketError } from "../buckets/bucket-client.ts";
-import { checkAccess, exportCopy, findCheckpoint, pruneCheckpoints } from "../buckets/layout.ts";
+import { Interrupted, toFault, type Fault } from "../../transfer/faults.ts";
+import { locateFiles } from "../api/jobs/locate-files.ts";
+import { findSources } from "../artifacts/streams/find-sources.ts";
+import { BucketClient, toFailure } from "../buckets/bucket-client.ts";
+import type { calls, GrantedFiles } from "../buckets/export-worker.ts";
+import { checkAccess, findCheckpoint, pruneCheckpoints } from "../buckets/layout.ts";
+import { resultSources } from "../mesh/members/preferred.ts";
+import { NICE, WorkerProcess } from "../workers/worker-process.ts";
+import type { NodeStorage } from "./artifact-services/open-storage.ts";
 
-/** The archive has the first, a checkout the second. */
-const CLI =
-  ["cjs", "ts"]
-    .map((ending) => join(fileURLToPath(new URL("../main.js", import.meta.url)), `../../cli/main.${ending}`))
-    .find(existsSync) ?? "";
-/** Left free for jobs and the daemon. */
-const SPARE_BYTES = 2 * 1024 ** 3;
+type Stores = Pick<NodeStorage, "mesh" | "transfers">;
 
-/** The daemon's own credentials, by the names that they have in a context of the CLI. */
-const CREDENTIALS = { "ca.pem": "ca.pem", "client.pem": "daemon.pem", "client.key": "daemon.key" };
-
-type Config = () => { readonly meshId: string; readonly advertise: string };
-
-/**
- * Carries out the leader's orders about buckets. `gpumesh job files get` stages a job's files, so a bucket gets exactly what a user
- * would, no byte passes through the daemon, and a slow upload does not need the checkpoint to stay.
- */
+/** Carries out the leader's orders about buckets. It finds the holders of a job's files, and a worker process moves the bytes. */
 export class Exporter {
-  readonly #identity: string;
-  readonly #stagingDir: string;
-  readonly #config: Config;
-  readonly #log: Logger;
-  readonly #cleared: Promise<void>;
+  readonly #stores: Stores;
+  readonly #worker = new WorkerProcess<typeof calls>("export");
 
-  constructor(folder: Readonly<Record<"identity" | "scratch", string>>, config: Config, log: Logger) {
-    [this.#identity, this.#stagingDir] = [folder.identity, join(folder.scratch, "export-staging")];
-    [this.#config, this.#log] = [config, log];
-    this.#cleared = this.#clear(this.#stagingDir);
+  constructor(stores: Stores, scratch: string) {
+    this.#stores = stores;
+    this.#worker.nice = NICE;
+    // An upgrade from gpumesh 0.4 may have interrupted an export.
+    rm(join(scratch, "export-staging"), { recursive: true, force: true }).catch((error: unknown) =>
+      stores.mesh.log(errorMessage(error), "warn"),
+    );
   }
 
   async serve(orderJson: string, signal: AbortSignal): Promise<BucketReply> {
+    const { mesh, transfers } = this.#stores;
     const { bucket, password, job, task } = bucketOrder.parse(JSON.parse(orderJson));
-    const client = new BucketClient(bucket, password, signal);
-    let staging: string | undefined;
     try {
+      const client = new BucketClient(bucket, password, signal);
       if (task.kind === "find") return { found: await findCheckpoint(client, bucket.source) };
       if (task.kind === "check") return await checkAccess(client, bucket.source).then(() => ({}));
-      await exportCopy(client, bucket.source, task.copy, async () => {
-        staging = await this.#makeStaging();
-        return this.#stage(staging, job, task, signal);
+      const granting =
+        task.kind === "results"
+          ? this.#grantResults(job, task, signal)
+          : this.#grantCheckpoint(job, task.name);
+      const files = await granting.catch((error: unknown) => {
+        throw new Interrupted(errorMessage(error));
       });
-      // Credentials need no right to delete.
-      await pruneCheckpoints(client, bucket.source).catch((error: unknown) =>
-        this.#log(`job ${job}: older checkpoints stay in its bucket: ${errorMessage(error)}`, "warn"),
+      const { credentials } = transfers.network();
+      const reply = await this.#worker.call(
+        "export",
+        { bucket, password, copy: task.copy, files, credentials },
+        { signal },
       );
-      return {};
+      // Credentials need no right to delete.
+      if (reply.failure === undefined)
+        await pruneCheckpoints(client, bucket.source).catch((error: unknown) =>
+          mesh.log(`job ${job}: older checkpoints stay in its bucket: ${errorMessage(error)}`, "warn"),
+        );
+      return reply;
     } catch (error) {
-      return { failure: errorMessage(error), isDenied: error instanceof BucketError && error.isDenied };
-    } finally {
-      if (staging !== undefined) await this.#clear(staging);
+      return toFailure(error);
     }
   }
 
-  /** The folder is also the CLI's context. */
-  async #makeStaging(): Promise<string> {
-    const { meshId, advertise } = this.#config();
-    await this.#cleared;
-    await mkdir(this.#stagingDir, { recursive: true, mode: 0o700 });
-    const folder = await mkdtemp(`${this.#stagingDir}/`);
-    for (const [name, own] of Object.entries(CREDENTIALS))
-      await symlink(join(this.#identity, own), join(folder, name));
-    writeDisposable(join(folder, "context.json"), JSON.stringify({ meshId, addresses: [advertise] }));
-    return folder;
+  stop(): void {
+    this.#worker.stop();
   }
 
-  async #stage(
-    folder: string,
+  async #grantCheckpoint(job: number, name: string): Promise<GrantedFiles> {
+    const { mesh, transfers } = this.#stores;
+    const located = await locateFiles(mesh, job);
+    const { parts = [] } = located?.checkpoints.findLast((one) => one.name === name) ?? {};
+    if (parts[0] === undefined) throw new Error(`the job has replaced its checkpoint ${name}`);
+    const granted = parts.map(({ id, nodes }) => {
+      const ownFirst = nodes.toSorted((a, b) => Number(b === mesh.self) - Number(a === mesh.self));
+      return findSources(ownFirst, undefined, (node) => transfers.askForBlocks(node, id, 0), true);
+    });
+    return { kind: "checkpoint", id: parts[0].id, parts: await Promise.all(granted) };
+  }
+
+  async #grantResults(
     job: number,
-    task: Exclude<ExportTask, { kind: "check" }>,
+    { attempt, merge }: Extract<ExportTask, { kind: "results" }>,
     signal: AbortSignal,
-  ): Promise<string> {
-    const which = [
-      `${job}`,
-      ...(task.kind === "results"
-        ? ["--attempt", `${task.attempt}`]
-        : ["--checkpoint", "--checkpoint-name", task.name]),
-    ];
-    const listing = await runCli(folder, [...which, "--output", "json"], signal);
-    const listed = JSON.parse(listing.stdout) as {
-      readonly size: number;
-    }[];
-    const bytes = listed.reduce((sum, { size }) => sum + size, 0);
-    const { bavail, bsize } = await statfs(folder);
-    if (bavail * bsize < bytes + Math.min(bytes, SPARE_BYTES))
-      throw new Error(
-        `the exporting node needs more than ${formatBytes(bytes)} of free space in ${this.#stagingDir}`,
-      );
-    const files = join(folder, "files");
-    await mkdir(files);
-    if (listed.length > 0)
-      await runCli(
-        folder,
-        ["get", ...which, "--to", files, ...(task.kind === "results" && task.merge ? ["--merge"] : [])],
-        signal,
-      );
-    const warnings = listing.stderr.match(/^.* may be truncated .*\n/gm);
-    if (warnings !== null) writeDisposable(join(files, "MAY-BE-TRUNCATED.txt"), warnings.join(""), 0o644);
-    return files;
+  ): Promise<GrantedFiles> {
+    const { mesh, transfers } = this.#stores;
+    const surveyed = await this.#surveyResults(job, attempt, signal);
+    const { parts = [] } = (await locateFiles(mesh, job))?.copied ?? {};
+    const faults: Fault[] = [];
+    const granted = surveyed.map(async ({ node, fault, fileCount, mayBeTruncated }) => {
+      const copied = parts.find((part) => part.node === node && part.attempt === attempt);
+      const mayReturn = copied?.lost === undefined && mesh.directory.byName(node) !== undefined;
+      if (fault !== "") faults.push(describeAbsence(node, fault, mayReturn));
+      const part = copied ?? { job: jobId(job), attempt, node: nodeId(node), holders: [] };
+      const holders = new Set([node, part.lost?.logsOn ?? node, ...resultSources(mesh.directory, part)]);
+      const ask = (holder: string) => transfers.askForFiles(holder, { jobId: job, attempt, node });
+      const { sources } = await findSources(fileCount > 0 ? [...holders] : [], undefined, ask, true);
+      return { node, fileCount, mayBeTruncated, sources };
+    });
+    return { kind: "results", merge, nodes: await Promise.all(granted), faults };
   }
 
-  #clear(folder: string): Promise<void> {
-    return rm(folder, { recursive: true, force: true }).catch((error: unknown) =>
-      this.#log(errorMessage(error), "warn"),
-    );
+  /** Sums up the listing that a user gets, for each node that has files, or may have. */
+  async #surveyResults(job: number, attempt: number, signal: AbortSignal) {
+    const { peers, self } = this.#stores.mesh;
+    const call = peers.connection(self)?.api.listJobFiles({ jobId: job, attempt });
+    if (call === undefined) throw new Error(`node ${self} has not registered yet`);
+    signal.addEventListener("abort", () => call.cancel());
+    const nodes = new Map<
+      string,
+      { node: string; fileCount: number; fault: string; mayBeTruncated: boolean }
+    >();
+    for await (const { node, files, fault, mayBeTruncated } of call as AsyncIterable<JobFiles__Output>) {
+      if (files.length === 0 && fault === "" && !mayBeTruncated) continue;
+      const sum = nodes.get(node) ?? { node, fileCount: 0, fault, mayBeTruncated };
+      sum.fileCount += files.length;
+      sum.fault ||= fault;
+      sum.mayBeTruncated ||= mayBeTruncated;
+      nodes.set(node, sum);
+    }
+    return [...nodes.values()].toSorted((a, b) => (a.node < b.node ? -1 : 1));
   }
 }
 
-function runCli(
-  context: string,
-  words: readonly string[],
-  signal: AbortSignal,
-): Promise<Record<"stdout" | "stderr", string>> {
-  const env = { PATH: systemPath, HOME: context, GPUMESH_CONTEXT: context, GPUMESH_AGENT: "off" };
-  return new Promise((resolve, reject) => {
-    execFile(
-      "nice",
-      [process.execPath, CLI, "job", "files", ...words],
-      { env, signal, maxBuffer: 256 * 1024 * 1024 },
-      (error, stdout, stderr) =>
-        error === null
-          ? resolve({ stdout, stderr })
-          : reject(new Error((stderr.trim().split("\n").at(-1) || error.message).slice(0, 400))),
-    );
-  });
+function describeAbsence(node: string, fault: string, mayReturn: boolean): Fault {
+  const message = `cannot list the files on ${node}: ${fault}`;
+  return toFault(
+    mayReturn ? new Interrupted(`${message} (if it is gone for good: gpumesh node remove ${node})`) : message,
+  );
 }

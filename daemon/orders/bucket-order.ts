@@ -26,16 +26,16 @@ export async function orderBucketTask(
     node,
   }: { readonly bucket: Volume; readonly task: BucketOrder["task"]; readonly node: NodeId | undefined },
 ): Promise<BucketReply__Output> {
-  const failed = (failure: string): BucketReply__Output => ({
+  const failed = (failure: string, isPermanent = false): BucketReply__Output => ({
     failure,
     isDenied: false,
-    isPermanent: false,
+    isPermanent,
     found: "",
   });
   const misuse = checkIdentityUse(view.mesh, job.spec.pool, bucket);
-  if (misuse !== null) return failed(describeFault(misuse));
+  if (misuse !== null) return failed(describeFault(misuse), true);
   const { fault, volumes } = secretsOfJob(view, job) ?? {};
-  if (fault) return failed(fault);
+  if (fault) return failed(fault, true);
   const peer = node && peers.connection(node)?.peer;
   if (!peer) return failed(whyNoExporter(bucket, job.spec.pool));
   const order: BucketOrder = { bucket, password: volumes?.[bucket.path] ?? "", job: job.id, task };

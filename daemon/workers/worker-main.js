@@ -8,7 +8,9 @@ const { calls } = await (kind === "checkpoint"
   ? import("../checkpoints/checkpoint-worker.ts")
   : kind === "sftp"
     ? import("../volumes/sftp/sftp-worker.ts")
-    : import("../artifacts/streams/transfer-worker.ts"));
+    : kind === "export"
+      ? import("../buckets/export-worker.ts")
+      : import("../artifacts/streams/transfer-worker.ts"));
 if (kind !== "sftp") await (await import("../../transfer/digest.ts")).loadBlake3();
 // Node would write the cache at exit, but a worker is ended with SIGKILL.
 flushCompileCache();

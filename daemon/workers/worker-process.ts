@@ -27,8 +27,8 @@ const SHORT_LIVED_HEAP = [
 /** Of workers that move files. Ranks have 0, and the daemon less. A transfer waits for its slowest lane, so none may starve on a busy node. */
 export const NICE = 1;
 
-/** The transfers of a node share a few processes, and its SFTP sessions one. The others have one task each, and may block. */
-type Kind = "transfer" | "sftp" | "checkpoint" | "unpack";
+/** The transfers of a node share a few processes, its SFTP sessions one, and its exports one. The others have one task each, and may block. */
+type Kind = "transfer" | "sftp" | "export" | "checkpoint" | "unpack";
 
 interface Waiting extends PromiseWithResolvers<unknown> {
   readonly onBytes: CallContext["onBytes"] | undefined;
@@ -84,7 +84,7 @@ export class WorkerProcess<Calls extends WorkerCalls> {
       signal?.removeEventListener("abort", abort);
       this.#waiting.delete(id);
       // A checkpoint worker remembers its scans, and ends with its attempt.
-      if (this.#waiting.size === 0 && (this.#kind === "transfer" || this.#kind === "sftp"))
+      if (this.#waiting.size === 0 && ["transfer", "sftp", "export"].includes(this.#kind))
         this.#idle = setTimeout(() => this.#end("was idle"), IDLE_MS_MAX).unref();
     }
   }

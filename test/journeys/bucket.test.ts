@@ -82,7 +82,8 @@ it("a training outlives its exporting node and its mesh, and ends with the undis
   let exporter: CleanMachine | undefined;
   while (exporter === undefined)
     for (const node of [1, 2, 3].map(host))
-      if ((await node.type("grep -qsa 'copy-des[t]' /proc/*/cmdline")).code === 0) exporter = node;
+      if ((await node.type("grep -qsa ':htt[p]:.bucket:.*/checkpoint-' /proc/*/cmdline")).code === 0)
+        exporter = node;
   await exporter.off();
   const interrupted = await user(`sudo iptables -F INPUT; ${listing}`);
   expect(interrupted.match(/\.files/g)?.length).toBeGreaterThan(

@@ -26,6 +26,7 @@ const EXEMPT = new Set(
     "artifacts/trees/unpack-tree",
     "artifacts/trees/verify-unpacked",
     "artifacts/trees/write-tree",
+    "checkpoints/bucket-import",
     "checkpoints/checkpoints",
     "checkpoints/pinned-files",
     "checkpoints/read-watch",

@@ -83,7 +83,6 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/executor", ["daemon/guarded-fs", "scheduler/model"]),
   layer("daemon/hardware", ["daemon/guarded-fs", "scheduler/model", "daemon/hardware/nvidia-smi-parser"]),
   layer("daemon/agent", [
-    "daemon/buckets",
     "daemon/artifacts",
     "transfer",
     "daemon/mesh",
@@ -109,6 +108,7 @@ const daemonLayers: readonly Layer[] = [
   ]),
   layer("daemon/workers", ["transfer"]),
   layer("daemon/workers/worker-main", [
+    "daemon/buckets",
     "daemon/workers",
     "daemon/artifacts",
     "daemon/checkpoints",
@@ -117,10 +117,16 @@ const daemonLayers: readonly Layer[] = [
     "transfer",
   ]),
   layer("daemon/artifacts", BELOW_ARTIFACTS),
-  layer("daemon/checkpoints", ["daemon/agent", "daemon/artifacts", "scheduler/launch", ...BELOW_ARTIFACTS]),
+  layer("daemon/checkpoints", [
+    "daemon/buckets",
+    "daemon/agent",
+    "daemon/artifacts",
+    "scheduler/launch",
+    ...BELOW_ARTIFACTS,
+  ]),
   layer("daemon/checkpoints/lane-main", ["daemon/checkpoints", "package"]),
   layer("daemon/volumes", ["daemon/buckets", "daemon/agent", "scheduler/launch", ...BELOW_ARTIFACTS]),
-  layer("daemon/buckets", ["daemon/executor", "scheduler/model"]),
+  layer("daemon/buckets", ["daemon/artifacts", ...BELOW_ARTIFACTS]),
   layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "scheduler/model", "scheduler/state"]),
   layer("daemon/security", ["scheduler/model"]),
   layer("daemon/installer", ["daemon/security", "package"]),
@@ -152,6 +158,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/model",
   ]),
   layer("daemon/node", [
+    "daemon/workers",
     "daemon/buckets",
     "daemon/agent",
     "daemon/api",

@@ -1,4 +1,5 @@
-import { dirname, join, resolve, sep } from "node:path";
+import { join, resolve, sep } from "node:path";
+import { arrangeResults } from "../../../transfer/arrange-results.ts";
 import type { JobFile } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -10,22 +11,9 @@ export interface PlacedFile {
   readonly path: string;
 }
 
-/**
- * Gives each file of a job a place of its own below the folder. If the files come from several nodes, each node has a
- * folder. What the job wrote beside its code has the place that it has there, unless other files of the job are in a folder
- * of that name. With `merge` only the usage logs stay apart, and files may get the same place: see `resolveConflicts`.
- */
+/** As `arrangeResults`, below the folder. */
 export function placeFiles(files: readonly JobFile[], folder: string, merge: boolean): readonly PlacedFile[] {
-  const isOneNode = new Set(files.map(({ node }) => node)).size === 1;
-  const firstOf = (path: string): string => path.split("/", 1)[0] ?? "";
-  const others = new Set(files.map(({ path }) => firstOf(path)).filter((name) => name !== "code"));
-  const isTaken = files.some(({ path }) => path.startsWith(CODE) && others.has(firstOf(path.slice(5))));
-  return files.map((file) => {
-    const isBesideCode = !isTaken && file.checkpoint === undefined && file.path.startsWith(CODE);
-    const below = isBesideCode ? file.path.slice(CODE.length) : file.path;
-    const merged = file.path.startsWith(USAGE) ? join(USAGE, file.node, below.slice(USAGE.length)) : below;
-    return { file, path: pathBelow(folder, isOneNode ? below : merge ? merged : join(file.node, below)) };
-  });
+  return arrangeResults(files, merge).map(({ file, path }) => ({ file, path: pathBelow(folder, path) }));
 }
 
 /** The absolute path for a name that a node chose. */
@@ -35,46 +23,6 @@ export function pathBelow(folder: string, name: string): string {
   if (!path.startsWith(join(root, sep))) throw new CliError(`${name} is not a valid file name`, EXIT.failed);
   return path;
 }
-
-const CODE = "code/";
-const USAGE = "usage/";
-
-/**
- * Leaves one file at each place: the newest, or none where another node has a folder. Each conflict is a line for
- * the user. Equal links are no conflict, nor are files of equal size and time, such as those of a restored checkpoint.
- */
-export function resolveConflicts(all: readonly PlacedFile[]): {
-  readonly placed: readonly PlacedFile[];
-  readonly conflicts: readonly string[];
-} {
-  const folders = new Set<string>();
-  for (const { path } of all)
-    for (let up = dirname(path); !folders.has(up); up = dirname(up)) folders.add(up);
-  const placed: PlacedFile[] = [];
-  const conflicts: string[] = [];
-  for (const [path, versions] of Map.groupBy(all, (one) => one.path)) {
-    const newest = versions.reduce((a, b) => (b.file.changedAtMs > a.file.changedAtMs ? b : a));
-    const { file } = newest;
-    if (folders.has(path)) {
-      conflicts.push(
-        `${file.path}: kept the folder of that name, and skipped the file from ${nodeNames(versions)}`,
-      );
-      continue;
-    }
-    placed.push(newest);
-    const others = versions.filter((other) => version(other.file) !== version(file));
-    if (others.length > 0)
-      conflicts.push(
-        `${file.path}: kept the newest version, from ${file.node}, and skipped the version from ${nodeNames(others)}`,
-      );
-  }
-  return { placed, conflicts };
-}
-
-const version = ({ link, size, changedAtMs }: JobFile): string => link || `${size} ${changedAtMs}`;
-
-const nodeNames = (versions: readonly PlacedFile[]): string =>
-  versions.map(({ file }) => file.node).join(", ");
 
 export function describe({ node, path }: Pick<JobFile, "node" | "path">): string {
   return node === "" ? path : `${path} on ${node}`;

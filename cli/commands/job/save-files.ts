@@ -5,6 +5,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { hasErrorCode } from "../../../runtime/errors.ts";
+import { resolveConflicts } from "../../../transfer/arrange-results.ts";
 import { loadBlake3 } from "../../../transfer/digest.ts";
 import { keepIntactStart, stampFile } from "../../../transfer/download-files.ts";
 import type { Mesh } from "../../client/client.ts";
@@ -13,7 +14,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { Progress } from "../../output/progress.ts";
 import { collidingPaths } from "../submit/code/file-names.ts";
-import { describe, resolveConflicts, type PlacedFile } from "./place-files.ts";
+import { describe, type PlacedFile } from "./place-files.ts";
 
 const AT_ONCE = 6;
 /** For fewer bytes and files, a node need not start its transfer process. */

@@ -108,8 +108,8 @@ export interface RestoreProgress {
 
 /** Each call is safe to repeat, also by the next daemon. */
 export interface JobCheckpoints {
-  /** Creates the directory, with the checkpoint from which the attempt resumes. */
-  restore(place: CheckpointLocation, progress: RestoreProgress): Promise<Readiness>;
+  /** Creates the directory, with the checkpoint from which the attempt resumes. The password is that of its `resumeBucket`. */
+  restore(place: CheckpointLocation, progress: RestoreProgress, password?: string): Promise<Readiness>;
   /** An earlier daemon has left the attempt. Its gang waits for the last snapshot until `finish`. */
   adopt(place: CheckpointLocation): void;
   /** Replicates what the attempt saves, until `finish`. */

@@ -5,7 +5,6 @@ import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { linkCompileCache } from "./hooks/compile-cache.ts";
 import { linkFolders } from "./hooks/links.ts";
-import { resumeFromBucket } from "./hooks/resume-bucket.ts";
 import { trackTree } from "./hooks/tree-changes.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartPlan } from "./part-plan.ts";
@@ -68,8 +67,7 @@ export class Preparation {
       [inputsOf(context, plan), linkFolders(context, plan)],
       [linkProjectData(context, plan)],
       [trackTree(plan)],
-      [resumeFromBucket(context, plan, secrets)],
-      [checkpointOf(context, plan), linkCompileCache(plan)],
+      [checkpointOf(context, plan, secrets), linkCompileCache(plan)],
       [commands.setup],
       [linkCode(plan, this.#volumes, "after setup")],
       [commands],

@@ -143,7 +143,7 @@ export class Transfers {
     if (!this.#offers.values().some((offered) => offered === lane)) return void socket.destroy();
     const worker = this.lanes.worker(lane);
     handOver(socket, worker)
-      .then((handed) => worker.call("serve", { ...handed, ...this.#network() }))
+      .then((handed) => worker.call("serve", { ...handed, ...this.network() }))
       .catch(() => undefined);
   }
 
@@ -208,11 +208,11 @@ export class Transfers {
       const pullFrom = (sources: readonly Grant[], context: Progress): Promise<void> =>
         call(
           this.lanes.worker(lane),
-          { ...this.#network(), store, name, sources, upstream, lane: { index, count } },
+          { ...this.network(), store, name, sources, upstream, lane: { index, count } },
           context,
         );
       const ask = (node: string): Promise<Grant> =>
-        this.#askForBlocks(node, node === upstream ? name : nameThere, lane);
+        this.askForBlocks(node, node === upstream ? name : nameThere, lane);
       let tries = 0;
       return resume({ ...progress, signal }, async (context) => {
         // A holder needs the others only for a damaged block.
@@ -238,15 +238,15 @@ export class Transfers {
   /** Copies a job's folders from a node that has them. If it grants nothing, throws its gRPC error. */
   async copy(from: string, part: GrantFilesRequest, copy: Copy, progress: Progress): Promise<void> {
     await resume(progress, async (context) => {
-      const source = await this.#askForFiles(from, { ...part, names: [...copy.names] });
-      await this.#worker.call("copy", { ...copy, ...this.#network(), source }, context);
+      const source = await this.askForFiles(from, { ...part, names: [...copy.names] });
+      await this.#worker.call("copy", { ...copy, ...this.network(), source }, context);
     });
   }
 
   /** The same for the damaged blocks of this node's copy. Returns those that are left. */
   async repair(from: string, part: GrantFilesRequest, repair: Repair, progress: Progress): Promise<Damage[]> {
-    const source = await this.#askForFiles(from, part);
-    return this.#worker.call("repairResults", { ...repair, ...this.#network(), source }, progress);
+    const source = await this.askForFiles(from, part);
+    return this.#worker.call("repairResults", { ...repair, ...this.network(), source }, progress);
   }
 
   /** Makes a folder of a tree whose manifest is here. Its layout takes a process of its own, which leaves the streams running. */
@@ -389,7 +389,7 @@ export class Transfers {
     }
   }
 
-  async #askForFiles(node: string, request: GrantFilesRequest): Promise<Grant> {
+  async askForFiles(node: string, request: GrantFilesRequest): Promise<Grant> {
     const line = this.#options.peers.connection(node);
     if (line === null) throw new CallError(status.UNAVAILABLE, "its address is not known");
     const call = line.peer.grantFiles(request, { deadline: Date.now() + GRANT_MS_MAX });
@@ -397,7 +397,7 @@ export class Transfers {
     return this.#locate(grant);
   }
 
-  async #askForBlocks(node: string, tree: string, lane: number): Promise<Grant> {
+  async askForBlocks(node: string, tree: string, lane: number): Promise<Grant> {
     const signal = AbortSignal.timeout(GRANT_MS_MAX);
     const { peers } = this.#options;
     return this.#locate(await callPeer(peers, node, signal, "peer.grantTransfer", { tree, lane }));
@@ -407,7 +407,7 @@ export class Transfers {
     return { node, grant, address: this.#options.directory.byName(node)?.address ?? "" };
   }
 
-  #network(): Network {
+  network(): Network {
     const { credentials, transferLimit } = this.#options;
     return {
       credentials: secureContextOptions(credentials()),

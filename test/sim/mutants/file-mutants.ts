@@ -21,9 +21,9 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     what: "an export is marked as complete before its files are there",
     edits: [
       {
-        file: "daemon/buckets/layout.ts",
-        find: ".files`, await client.listLocal",
-        put: ".complete`, await client.listLocal",
+        file: "daemon/buckets/export-copy.ts",
+        find: ".files`]:",
+        put: ".complete`]:",
       },
     ],
     unitTests: "daemon/buckets/layout.test.ts",
@@ -35,7 +35,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
       {
         file: "daemon/buckets/layout.ts",
         find: "client.readLines(`${folder}/${copy}.files`)",
-        put: "client.list(`${folder}/${copy}`, true)",
+        put: "client.list(`${folder}/${copy}`)",
       },
     ],
     unitTests: "daemon/buckets/layout.test.ts",

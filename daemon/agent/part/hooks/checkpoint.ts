@@ -6,12 +6,14 @@ import {
   TMP_FOLDER_NAME,
 } from "../../../../scheduler/launch/layout.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
+import { bucketUrl } from "../../../../scheduler/model/job/export.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { isCodeLinked } from "../../output/job-files.ts";
 import type { CheckpointLocation } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
+import type { PartSecrets } from "../part-secrets.ts";
 import { READY, type PreparationHook } from "./hook.ts";
 
 /** The attempt's checkpoint directory on this node; null for a job without one. */
@@ -45,10 +47,16 @@ export function checkpointLocation(
   };
 }
 
+/** The exported checkpoint with which this directory begins; undefined once the job has one of its own. */
+export function findResumeBucket({ entry, isStandIn }: CheckpointLocation) {
+  return entry.attempt.from === undefined && !isStandIn ? entry.spec.resumeBucket : undefined;
+}
+
 /** Restores the checkpoint with which the attempt begins, and replicates the last one when it ends. */
 export function checkpointOf(
   context: Pick<PartContext, "storage" | "runningMs" | "executor">,
   plan: PartPlan,
+  secrets: PartSecrets,
 ): PreparationHook {
   const { checkpoints } = context.storage;
   let activity: string | null = null;
@@ -62,9 +70,11 @@ export function checkpointOf(
         counted.add(more);
         activity = `is restoring the checkpoint: ${counted.text}`;
       };
+      const bucket = findResumeBucket(place);
+      if (bucket) activity = `is fetching the checkpoint from ${bucketUrl(bucket)}`;
       const beganMs = performance.now();
       const readiness = await checkpoints
-        .restore(place, { signal, onBytes })
+        .restore(place, { signal, onBytes }, bucket && secrets.ofVolumes[bucket.path])
         .finally(() => (activity = null));
       const isTimed = readiness.kind === "prepared" && all > 0 && supports(entry.attempt, "goodput");
       return isTimed ? { ...readiness, restoreMs: Math.round(performance.now() - beganMs) } : readiness;

@@ -1,0 +1,34 @@
+import { hash } from "node:crypto";
+import { shownPath, storedPath, type Entry } from "../../transfer/manifest.ts";
+
+/** In a copy, the folder of the objects that cannot have their own path. */
+const ASIDE = ".gpumesh-export";
+/** `rclone copy --links` makes a link of such an object. */
+const LINK_ENDING = ".rclonelink";
+/** A key has at most 1,024 bytes, with the job's folder. MinIO keeps objects as files, whose names have at most 255. */
+const BYTES_MAX = { path: 768, name: 255 };
+/** rclone gives these a meaning of its own (lib/encoder). */
+const SPECIAL = /[‛␀-␡]|(?:^|\/)．{1,2}(?:\/|$)|\.rclonelink(?:\/|$)/;
+const SYMBOL_FOR_NULL = 0x24_00;
+
+/**
+ * The path of a file or link within a copy. No two entries get the same.
+ *
+ * @param node given for a further version of the path
+ */
+export function nameObject({ path, kind }: Pick<Entry, "path" | "kind">, node?: number): string {
+  const shown = shownPath(path);
+  const ending = kind === "link" ? LINK_ENDING : "";
+  const names = (path + ending).split("/");
+  const fits = path.length <= BYTES_MAX.path && names.every(({ length }) => length <= BYTES_MAX.name);
+  const isPlain = fits && storedPath(shown) === path && !SPECIAL.test(shown) && names[0] !== ASIDE;
+  const name = (isPlain ? shown : `${ASIDE}/${hash("sha256", path)}`) + ending;
+  return node === undefined ? name : `${ASIDE}/node-${node}/${name}`;
+}
+
+/** As rclone takes and prints an object's path: with symbols for control characters, so it fits on a line. */
+export function toRcloneName(object: string): string {
+  return object.replaceAll(/[^ -~\u0080-\uFFFF]/g, (control) =>
+    control === "\u007F" ? "␡" : String.fromCodePoint(SYMBOL_FOR_NULL + (control.codePointAt(0) ?? 0)),
+  );
+}
