@@ -43,7 +43,7 @@ export function jobFacts(job: Job): ComponentChild {
     ...(checkpoint === null ? [] : checkpointFacts(checkpoint)),
     ...(invocation === null ? [] : codeFacts(invocation)),
     ["Workspace", `${job.workspace}/${job.experiment}`],
-    ["Export", [job.export?.url, job.export?.problem].filter(Boolean).join(": ")],
+    ["Export", [job.export?.url, job.export?.failure ?? job.export?.problem].filter(Boolean).join(": ")],
     ["Lost", job.lostFiles ?? ""],
     ["At risk", job.filesAtRisk ?? ""],
     ["Removed", job.removedAtMs === 0 ? "" : [ago(job.removedAtMs), ` by ${job.removedBy}`]],

@@ -100,6 +100,7 @@ const API_CALLS = {
     dashboard: true,
     changesJobs: true,
   },
+  ExportJob: { role: "contributor", scope: { jobId: "job" }, changesJobs: true },
   RemoveJobs: { role: "contributor", scope: { jobIds: "job" }, changesJobs: true },
   NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false, changesJobs: true },
   // An upload is audited through the call that uses it.

@@ -30,7 +30,7 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     .argument("<name>", "a name for it")
     .option(
       "--on <events...>",
-      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle",
+      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle. Both defaults also have job.exportFailed",
       FAILURE_EVENTS,
     )
     .option("--user <name>", "of jobs, only those of this user, or me")
@@ -49,8 +49,11 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const user = options.user === "me" ? mesh.user : options.user;
       const isPersonal = options.on === FAILURE_EVENTS && way === "mail" && !(await isOwner(mesh));
+      // Both came with one format. An older leader refuses that kind of event.
+      const hearsOfExports = options.on === FAILURE_EVENTS && (await mesh.takesCodeTrees());
+      const on = isPersonal ? OWN_JOB_EVENTS : options.on;
       const wish: SubscriptionWish = {
-        on: isPersonal ? OWN_JOB_EVENTS : options.on,
+        on: hearsOfExports ? [...on, "job.exportFailed"] : on,
         way,
         place,
         ...(user === undefined ? {} : { user }),

@@ -211,7 +211,10 @@ class Mesh:
         until = None if timeout is None else time.monotonic() + timeout
         while True:
             found = self.job(job)
-            if found["state"] in ENDED and not (found.get("export") or {}).get("pending"):
+            export = found.get("export") or {}
+            if found["state"] in ENDED and export.get("stopped"):
+                raise GpumeshError("failed_precondition", export["failure"])
+            if found["state"] in ENDED and not export.get("pending"):
                 return found
             if until is not None and time.monotonic() >= until:
                 raise TimeoutError("job {} is {}: {}".format(job, found["state"], found["reason"]))

@@ -19,6 +19,7 @@ import * as subscriptionCalls from "./events/subscription-calls.ts";
 import { takeBackup } from "./backups/take-backup.ts";
 import * as scheduleCalls from "./backups/schedule-calls.ts";
 import * as changeJob from "./jobs/change-job.ts";
+import * as exportJob from "./jobs/export-job.ts";
 import * as jobCalls from "./jobs/job-calls.ts";
 import * as removalCalls from "./jobs/removal-calls.ts";
 import * as resubmitJob from "./jobs/resubmit-job.ts";
@@ -68,6 +69,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...subscriptionCalls,
     ...scheduleCalls,
     ...changeJob,
+    ...exportJob,
     ...jobCalls,
     ...removalCalls,
     ...resubmitJob,

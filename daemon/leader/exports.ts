@@ -2,18 +2,28 @@ import { backoffMs } from "../../runtime/backoff.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { JobId, NodeId, PoolId } from "../../scheduler/model/ids.ts";
-import type { ExportTask } from "../../scheduler/model/job/export.ts";
-import type { JobSummary } from "../../scheduler/model/job/job.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
-import { exportFolder, listExporters, nextExportTask } from "../../scheduler/state/files/exports.ts";
+import { findExportTarget, type ExportTarget, type ExportTask } from "../../scheduler/model/job/export.ts";
+import { isTerminal, type JobSummary } from "../../scheduler/model/job/job.ts";
+import {
+  exportFolder,
+  findResultsTask,
+  listExporters,
+  mayGetExporter,
+  nextExportTask,
+} from "../../scheduler/state/files/exports.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";
+import { supports } from "../../scheduler/model/format.ts";
+import { defined } from "../../scheduler/model/defined.ts";
+import { remainsOf } from "../../scheduler/model/job/removal.ts";
 
 const CHECK_INTERVAL_MS = 1_000;
 /** For each node. A copy takes its size on that node's disk; a check of credentials must not wait for one. */
 const AT_ONCE_MAX = { copies: 2, checks: 4 };
 const RETRY = { firstMs: 5_000, maxMs: 300_000 };
+/** A pool has the time of so many tries to order a machine in place of its last exporter. */
+const TRIES_WITHOUT_EXPORTER = 3;
 
 interface ExportsOptions {
   readonly store: Store;
@@ -26,6 +36,12 @@ interface Running {
   readonly node: NodeId | undefined;
   readonly kind: keyof typeof AT_ONCE_MAX;
   readonly stop: AbortController;
+  readonly revision: number | undefined;
+}
+
+interface Retry extends Pick<Running, "revision"> {
+  readonly times: number;
+  readonly notBefore: number;
 }
 
 /**
@@ -34,52 +50,66 @@ interface Running {
  */
 export function startExports({ store, peers, now, log }: ExportsOptions): () => void {
   const running = new Map<JobId, Running>();
-  const retries = new Map<JobId, { readonly times: number; readonly notBefore: number }>();
+  const retries = new Map<JobId, Retry>();
   const onError = (error: unknown): void => log(`cannot record an export: ${String(error)}`, "warn");
 
   const perform = async (
     job: JobSummary,
-    root: Volume,
+    target: ExportTarget,
     task: ExportTask,
-    { node, stop: { signal } }: Running,
+    { node, revision, stop: { signal } }: Running,
   ): Promise<void> => {
     const [view, { id }] = [store.view(), job];
     const folder = exportFolder(view, job);
-    const bucket = { ...root, source: `${root.source}/${folder}` };
+    const bucket = { ...target.bucket, source: `${target.bucket.source}/${folder}` };
     if (node !== undefined && task.kind !== "check") log(`job ${id}: ${node} exports ${task.copy}`);
-    const { failure: message, isDenied } = await orderBucketTask({ view, peers, signal }, job, {
-      bucket,
-      task,
-      node,
-    });
+    // The job's other secrets are not needed, and may be gone.
+    const exported = { ...job, spec: { ...remainsOf(job.spec), export: target } };
+    const order = (one: ExportTask) =>
+      orderBucketTask({ view, peers, signal }, exported, { bucket, task: one, node });
+    const { failure: message, isDenied, ...reply } = await order(task);
     if (signal.aborted) return;
     const times = (retries.get(id)?.times ?? 0) + 1;
-    if (message === "") retries.delete(id);
-    else retries.set(id, { times, notBefore: performance.now() + backoffMs(RETRY, times) });
-    if (message === view.files.exports.get(id)?.problem) return;
-    await store.propose({
-      kind: "noteExport",
-      at: now(),
-      job: id,
-      folder,
-      task,
-      ...(message !== "" && { failure: { message, isDenied } }),
-    });
+    const hasNobody =
+      node === undefined && isTerminal(job.state) && !mayGetExporter(view, bucket, job.spec.pool);
+    const hasWaited = times >= TRIES_WITHOUT_EXPORTER || view.files.exports.get(id)?.failures !== undefined;
+    const isPermanent =
+      supports(view, "exportRepair") && (reply.isPermanent || isDenied || (hasNobody && hasWaited));
+    const isOutage = message !== "" && !isPermanent;
+    if (isOutage)
+      retries.set(id, { times, revision, notBefore: performance.now() + backoffMs(RETRY, times) });
+    else retries.delete(id);
+    const failure = message === "" ? undefined : { message, isDenied, ...(isPermanent && { isPermanent }) };
+    if (!isOutage || message !== view.files.exports.get(id)?.problem)
+      await store.propose({
+        kind: "noteExport",
+        at: now(),
+        job: id,
+        folder,
+        task,
+        ...defined({ failure, revision }),
+      });
+    // The outage may be of the checkpoint's holders alone. The results go ahead, and are recorded in their own turn.
+    const results = isOutage && task.kind === "checkpoint" ? findResultsTask(view, job) : null;
+    if (results !== null) await order(results);
   };
 
   const round = (): void => {
     const view = store.view();
-    const { exporting } = view.files;
-    for (const [id, { node, stop }] of running)
-      if (!exporting.has(id) || (node && view.nodes.get(node)?.state.kind !== "ready")) stop.abort();
-    for (const id of retries.keys()) if (!exporting.has(id)) retries.delete(id);
+    const { exporting, exports } = view.files;
+    const isCurrent = (id: JobId, revision?: number): boolean =>
+      exporting.has(id) && exports.get(id)?.revision === revision;
+    for (const [id, { node, stop, revision }] of running)
+      if (!isCurrent(id, revision) || (node && view.nodes.get(node)?.state.kind !== "ready")) stop.abort();
+    for (const [id, { revision }] of retries) if (!isCurrent(id, revision)) retries.delete(id);
     const exporters = new Map<PoolId | null, readonly NodeId[]>();
     for (const job of exporting.values()) {
       const { times = 0, notBefore = 0 } = retries.get(job.id) ?? {};
       const task =
         running.has(job.id) || performance.now() < notBefore ? null : nextExportTask(view, job, now());
-      if (task === null || job.spec.export === undefined) continue;
-      const { bucket } = job.spec.export;
+      const target = findExportTarget(exports, job);
+      if (task === null || target === undefined) continue;
+      const { bucket } = target;
       const onlyPool = bucket.identity ? job.spec.pool : null;
       const nodes = exporters.get(onlyPool) ?? listExporters(view, bucket, job.spec.pool);
       exporters.set(onlyPool, nodes);
@@ -93,9 +123,9 @@ export function startExports({ store, peers, now, log }: ExportsOptions): () => 
         AT_ONCE_MAX[kind]
       )
         continue;
-      const work = { node, kind, stop: new AbortController() };
+      const work = { node, kind, stop: new AbortController(), revision: exports.get(job.id)?.revision };
       running.set(job.id, work);
-      void perform(job, bucket, task, work)
+      void perform(job, target, task, work)
         .catch(onError)
         .finally(() => running.delete(job.id));
     }

@@ -58,6 +58,8 @@ import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFol
 import type { Event as _gpumesh_v1_Event, Event__Output as _gpumesh_v1_Event__Output } from './gpumesh/v1/Event.ts';
 import type { Eviction as _gpumesh_v1_Eviction, Eviction__Output as _gpumesh_v1_Eviction__Output } from './gpumesh/v1/Eviction.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
+import type { ExportJobReply as _gpumesh_v1_ExportJobReply, ExportJobReply__Output as _gpumesh_v1_ExportJobReply__Output } from './gpumesh/v1/ExportJobReply.ts';
+import type { ExportJobRequest as _gpumesh_v1_ExportJobRequest, ExportJobRequest__Output as _gpumesh_v1_ExportJobRequest__Output } from './gpumesh/v1/ExportJobRequest.ts';
 import type { ExportStatus as _gpumesh_v1_ExportStatus, ExportStatus__Output as _gpumesh_v1_ExportStatus__Output } from './gpumesh/v1/ExportStatus.ts';
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from './gpumesh/v1/Fault.ts';
 import type { FetchResultsRequest as _gpumesh_v1_FetchResultsRequest, FetchResultsRequest__Output as _gpumesh_v1_FetchResultsRequest__Output } from './gpumesh/v1/FetchResultsRequest.ts';
@@ -348,6 +350,8 @@ export interface ProtoGrpcType {
       Event: MessageTypeDefinition<_gpumesh_v1_Event, _gpumesh_v1_Event__Output>
       Eviction: MessageTypeDefinition<_gpumesh_v1_Eviction, _gpumesh_v1_Eviction__Output>
       Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
+      ExportJobReply: MessageTypeDefinition<_gpumesh_v1_ExportJobReply, _gpumesh_v1_ExportJobReply__Output>
+      ExportJobRequest: MessageTypeDefinition<_gpumesh_v1_ExportJobRequest, _gpumesh_v1_ExportJobRequest__Output>
       ExportStatus: MessageTypeDefinition<_gpumesh_v1_ExportStatus, _gpumesh_v1_ExportStatus__Output>
       Fault: MessageTypeDefinition<_gpumesh_v1_Fault, _gpumesh_v1_Fault__Output>
       FetchResultsRequest: MessageTypeDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_FetchResultsRequest__Output>

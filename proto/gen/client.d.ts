@@ -514,6 +514,9 @@ interface Goodput__Output {
   'idleMs'?: (number);
   '_idleMs'?: "idleMs";
 }
+/**
+ * For an array or a sweep, it sums up all jobs, and `url` is the folder above theirs.
+ */
 interface ExportStatus__Output {
   /**
    * Of the job's own folder in the bucket.
@@ -536,6 +539,16 @@ interface ExportStatus__Output {
    * Why the last try has failed; empty if it has not.
    */
   'problem': (string);
+  /**
+   * Set after a failure that is no outage: its cause, and the command that repairs it.
+   */
+  'failure'?: (string);
+  /**
+   * It stays `pending`, but nothing more is tried until ExportJob is called.
+   */
+  'stopped'?: (boolean);
+  '_failure'?: "failure";
+  '_stopped'?: "stopped";
 }
 interface Job__Output {
   'id': (number);
@@ -906,6 +919,10 @@ interface Sweep__Output {
    */
   'ranking': (RankedTrial__Output)[];
   /**
+   * Absent if its trials have no export.
+   */
+  'export'?: (ExportStatus__Output | null);
+  /**
    * Only from StopSweep, as in CancelJobReply.
    */
   'remark'?: (string);
@@ -917,6 +934,7 @@ interface Sweep__Output {
   '_stoppedEarly'?: "stoppedEarly";
   '_bestJobId'?: "bestJobId";
   '_warning'?: "warning";
+  '_export'?: "export";
   '_remark'?: "remark";
 }
 interface JobSummary__Output {

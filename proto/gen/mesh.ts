@@ -53,6 +53,8 @@ import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output 
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
 import type { ExpectedArtifact as _gpumesh_v1_ExpectedArtifact, ExpectedArtifact__Output as _gpumesh_v1_ExpectedArtifact__Output } from './gpumesh/v1/ExpectedArtifact.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
+import type { ExportJobReply as _gpumesh_v1_ExportJobReply, ExportJobReply__Output as _gpumesh_v1_ExportJobReply__Output } from './gpumesh/v1/ExportJobReply.ts';
+import type { ExportJobRequest as _gpumesh_v1_ExportJobRequest, ExportJobRequest__Output as _gpumesh_v1_ExportJobRequest__Output } from './gpumesh/v1/ExportJobRequest.ts';
 import type { ExportStatus as _gpumesh_v1_ExportStatus, ExportStatus__Output as _gpumesh_v1_ExportStatus__Output } from './gpumesh/v1/ExportStatus.ts';
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from './gpumesh/v1/Fault.ts';
 import type { Fence as _gpumesh_v1_Fence, Fence__Output as _gpumesh_v1_Fence__Output } from './gpumesh/v1/Fence.ts';
@@ -320,6 +322,8 @@ export interface ProtoGrpcType {
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
       ExpectedArtifact: MessageTypeDefinition<_gpumesh_v1_ExpectedArtifact, _gpumesh_v1_ExpectedArtifact__Output>
       Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
+      ExportJobReply: MessageTypeDefinition<_gpumesh_v1_ExportJobReply, _gpumesh_v1_ExportJobReply__Output>
+      ExportJobRequest: MessageTypeDefinition<_gpumesh_v1_ExportJobRequest, _gpumesh_v1_ExportJobRequest__Output>
       ExportStatus: MessageTypeDefinition<_gpumesh_v1_ExportStatus, _gpumesh_v1_ExportStatus__Output>
       Fault: MessageTypeDefinition<_gpumesh_v1_Fault, _gpumesh_v1_Fault__Output>
       Fence: MessageTypeDefinition<_gpumesh_v1_Fence, _gpumesh_v1_Fence__Output>

@@ -13,8 +13,11 @@ import { isConfined, type Principal } from "../model/users/principal.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
-import { CAPACITY_RULES, RIGHTS, RULES, type Review } from "./rules.ts";
+import { CAPACITY_RULES, missingSecrets, RIGHTS, RULES, type Review } from "./rules.ts";
 import { withUploadedData } from "../model/data/project-data.ts";
+import { hasOwnFiles, type ExportTarget } from "../model/job/export.ts";
+import { remainsOf } from "../model/job/removal.ts";
+import { exporterFaults, identityFaults } from "../state/files/exports.ts";
 
 export type Verdict<Value = JobSpec> =
   | { readonly kind: "admitted"; readonly value: Admitted<Value> }
@@ -112,6 +115,23 @@ export class Admission {
     const submitter = this.#findSubmitter(job) ?? this.#caller;
     const denials = listNew((spec) => this.#listDenials(spec, submitter));
     return decide(update, denials, () => listNew((spec) => this.#listFaults(spec, job.submittedBy)));
+  }
+
+  /** The job does not run for this, so only the export counts. It uses the caller's secrets, and needs the caller's rights. */
+  export(job: JobSpec, asked: ExportTarget): Verdict<ExportTarget> {
+    const target = { ...asked, merge: job.shared === true };
+    const spec = { ...remainsOf(job), ...defined({ alternatives: job.alternatives }), export: target };
+    const inPlace = {
+      path: "export",
+      found: `a job that runs in place in ${job.workingDirectory}`,
+      allowed:
+        "a job that runs on an uploaded copy, because the mesh knows only the files in a job's own folders",
+    };
+    return decide(target, this.#listDenials(spec, this.#caller), () =>
+      hasOwnFiles(job)
+        ? [identityFaults, missingSecrets, exporterFaults].flatMap((check) => check(this.#view, spec))
+        : [inPlace],
+    );
   }
 
   #admit(asked: JobSpec, details: Details): Verdict {

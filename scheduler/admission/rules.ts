@@ -65,7 +65,7 @@ export const CAPACITY_RULES = {
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
 
 /** A fault for each secret of the job that neither the user nor the mesh has. */
-function missingSecrets({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
+export function missingSecrets({ mesh }: StateView, spec: JobSpec): readonly Fault[] {
   const known = new Set(mesh?.secrets?.map(({ name }) => name));
   return secretsIn(spec).flatMap((secret) => {
     if (!("kept" in secret) || known.has(secret.kept)) return [];

@@ -5,6 +5,7 @@ import { located } from "../state/artifacts/holders.ts";
 import { listExporters } from "../state/files/exports.ts";
 import { neededInputs, resultParts } from "../state/files/results.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
+import { findExportTarget, isExportStopped } from "../model/job/export.ts";
 
 /**
  * The nodes that scale-down must spare, each with a job that needs it: the most durable holder of each input and of
@@ -26,9 +27,13 @@ export function lastHolders({ committed: view }: PlanView): ReadonlyMap<NodeId, 
     for (const part of steps?.at(-1)?.parts ?? []) spare(located(view, part).nodes.map(nodeId), id);
   for (const [source, reader] of neededInputs(view))
     for (const { holders } of resultParts(view, source)) spare(holders, reader);
-  // Without a permanent node that can export, one machine stays for it, but not through an outage of the bucket.
-  for (const { id, state, spec } of view.files.exporting.values())
-    if (isTerminal(state) && spec.export && view.files.exports.get(id)?.problem === undefined)
-      spare(listExporters(view, spec.export.bucket, spec.pool), id);
+  // Without a permanent node that can export, one machine stays for it, but not through an outage or until a repair.
+  const { exports, exporting } = view.files;
+  for (const job of exporting.values()) {
+    const target = findExportTarget(exports, job);
+    const isStalled = exports.get(job.id)?.problem !== undefined || isExportStopped(exports, job);
+    if (isTerminal(job.state) && target && !isStalled)
+      spare(listExporters(view, target.bucket, job.spec.pool), job.id);
+  }
   return spared;
 }

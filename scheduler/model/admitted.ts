@@ -2,6 +2,7 @@ import type { Command, SubmitJob } from "./command.ts";
 import type { ChangeJob, JobUpdate, Requeue } from "./job/job-change.ts";
 import type { JobSpec } from "./job/job.ts";
 import type { SubmitTrial } from "./job/sweep-command.ts";
+import type { ExportTarget, SetExport } from "./job/export.ts";
 
 declare const admitted: unique symbol;
 
@@ -15,6 +16,7 @@ export type AdmittedChange =
 
 /** A command that a daemon may propose: one that makes or changes a job has passed admission. */
 export type Proposal =
-  | Exclude<Command, SubmitJob | SubmitTrial | ChangeJob>
+  | Exclude<Command, SubmitJob | SubmitTrial | ChangeJob | SetExport>
+  | (SetExport & { readonly added?: { readonly target: Admitted<ExportTarget> } })
   | ((SubmitJob | SubmitTrial) & { readonly spec: Admitted<JobSpec> })
   | (ChangeJob & { readonly change: AdmittedChange });

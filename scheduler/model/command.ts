@@ -1,5 +1,5 @@
 import type { NoteClockJump } from "./clock-jump.ts";
-import type { NoteExport } from "./job/export.ts";
+import type { NoteExport, SetExport } from "./job/export.ts";
 import type { NoteIdle } from "./job/idle-limit.ts";
 import type { CaRotationCommand } from "./secrets/ca-rotation.ts";
 import type { ApiTokenCommand } from "./tokens/api-token.ts";
@@ -96,6 +96,7 @@ export type Command =
   | MoveGang
   | EndOverdue
   | NoteExport
+  | SetExport
   | NoteHang
   | NoteIdle
   | NoteCheckpoint

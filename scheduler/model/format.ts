@@ -76,6 +76,7 @@ const FEATURES = {
   savedBytes: 5,
   sharedFolder: 5,
   codeTrees: 6,
+  exportRepair: 6,
   gateAtCommit: 6,
   jobSummaries: 6,
   lostTogether: 6,

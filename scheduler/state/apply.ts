@@ -6,7 +6,7 @@ import { applyCaRotation } from "./apply/ca-rotation.ts";
 import { noteClockJump } from "./apply/clock-jump.ts";
 import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
-import { noteExport } from "./apply/export.ts";
+import { noteExport, setExport } from "./apply/export.ts";
 import { noteIdle } from "./apply/idle-limit.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
 import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
@@ -187,6 +187,8 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return noteIdle(state, command);
     case "noteExport":
       return noteExport(state, command);
+    case "setExport":
+      return setExport(state, command);
     case "noteHang":
       return noteHang(state, command);
     case "noteCheckpoint":

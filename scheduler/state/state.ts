@@ -95,7 +95,7 @@ export class State implements StateView {
     this.#onChange = onChange;
     this.cloud = new CloudRecords(onChange);
     this.resources = new ResourceRecords(onChange);
-    this.files = new FileRecords(onChange);
+    this.files = new FileRecords(this.#jobs, onChange);
   }
 
   get version(): number {

@@ -75,3 +75,18 @@ it("holds such a token to its role in a mesh of format 5, or refuses it", async 
   );
   await expect(scene.call("ChangeJob", { jobId: 4, action: "hold" })).rejects.toThrow("upgrade them first");
 });
+
+it("exports neither another user's job, nor with another workspace's secret", async () => {
+  const scene = await open(CALLERS.find(({ rights }) => rights === "one workspace")?.title ?? "");
+  await expect(scene.call("ExportJob", { jobId: 3 })).rejects.toThrow("own-jobs-only");
+  const own = {
+    jobId: await scene.storeJob(scene.job),
+    export: { url: "s3://models", user: "lab", secret: "theirs" },
+  };
+  await expect(scene.call("ExportJob", own)).rejects.toThrow("only to workspace vision");
+});
+
+it("adds no export while an older voter would not know it", async () => {
+  const scene = await open("an operator", { format: 5 });
+  await expect(scene.call("ExportJob", { jobId: 3 })).rejects.toThrow("upgrade them first");
+});

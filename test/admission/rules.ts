@@ -83,15 +83,22 @@ export const ROWS: Record<
   ],
   identity: [
     {
+      job: { pool: "strict", time: "1h", export: { url: "s3://models", identity: "true" } },
+      says: /cloudIdentity/,
+    },
+    {
       job: { pool: "strict", time: "1h", volumes: { v: { url: "s3://models", identity: true } } },
       says: /cloudIdentity/,
       update: MOVED,
     },
   ],
-  secrets: [{ job: { secrets: { S: { secret: "unset" } } }, says: /no secret unset/ }],
+  secrets: [
+    { job: { secrets: { S: { secret: "unset" } } }, says: /no secret unset/ },
+    { job: { export: { url: "s3://models", user: "lab", secret: "unset" } }, says: /no secret unset/ },
+  ],
   dataSets: [{ job: { data: [{ name: "unknown", path: "/data" }] }, says: /no data set unknown/ }],
   fileServers: [{ job: { volumes: { v: "fileserver://unknown" } }, says: /no file server unknown/ }],
-  exporter: [{ job: { export: "s3://models" }, says: /rclone/ }],
+  exporter: [{ job: { export: { url: "s3://models" } }, says: /rclone/ }],
   copies: [{ job: { outputs: { keep: 4 } }, says: /outputs.keep/ }],
   feasibility: [
     {

@@ -56,6 +56,12 @@ const byUpdate = (store: (scene: Scene, job: object) => Promise<JobId>): Way => 
   setsNoAccount: true,
 });
 
+const byExport = (store: (scene: Scene) => Promise<JobId>): Way => ({
+  ...byCall("ExportJob", async (scene) => ({ jobId: await store(scene), export: scene.job["export"] })),
+  suits: ({ job }) => "export" in job,
+  setsNoAccount: true,
+});
+
 export const SUBMIT = byCall("SubmitJob", request);
 
 export const WAYS: Readonly<Record<string, Way>> = {
@@ -99,6 +105,9 @@ export const WAYS: Readonly<Record<string, Way>> = {
     return { jobId, failed: true };
   }),
   requeue: byCall("ChangeJob", async (scene) => ({ ...(await ended(scene)), action: "requeue" })),
+  export: byExport(async (scene) => (await ended(scene, { export: false })).jobId),
+  "export of an array": byExport((scene) => scene.storeJob({ ...scene.job, export: false }, ONE_TASK)),
+  "export of a sweep": byExport((scene) => scene.storeSweep({ ...scene.job, export: false })),
   update: byUpdate((scene, job) => scene.storeJob(job)),
   "update of an array": byUpdate((scene, job) => scene.storeJob(job, ONE_TASK)),
   "update of a sweep": thenTrial(byUpdate((scene, job) => scene.storeSweep(job))),

@@ -51,10 +51,10 @@ async function expectDenials(): Promise<void> {
     "AWS_SECRET_ACCESS_KEY=wrong gpumesh run --export s3://models/x",
     "gpumesh run --export s3://typo/x",
   ])
-    expect(await user(`! ${line} -- sleep 600`)).toMatch(/failed.*its export was denied/);
+    expect(await user(`! ${line} -- sleep 600`)).toMatch(/cannot export to s3:|its export was denied/);
 }
 
-it("wrong credentials and a wrong bucket fail the job at its start", expectDenials);
+it("wrong credentials and a wrong bucket are refused", expectDenials);
 
 it("a job outlasts an outage of its bucket, and is exported afterwards", async () => {
   await user(

@@ -21,6 +21,12 @@ export interface ChangeCalls {
   releaseJob(id: number, options?: { readonly requestId?: string }): Promise<void>;
   /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
   updateJob(id: number, update: JobUpdate, options?: { readonly requestId?: string }): Promise<void>;
+  /** Adds or repairs an export, also after the end. `to` is as a job file's `export`; without it, the present one is tried again. */
+  exportJob(
+    id: number,
+    to?: Readonly<Record<string, string>>,
+    options?: { readonly requestId?: string; readonly secrets?: Readonly<Record<string, string>> },
+  ): Promise<{ readonly warning?: string }>;
   /** Queues a running or ended job again under its number. This counts as no failure. */
   requeueJob(
     id: number,
@@ -51,6 +57,8 @@ export function changeCalls(connection: Connection): ChangeCalls {
         ...others,
         ...(priority !== undefined && { priority: String(priority) }),
       }),
+    exportJob: (jobId, to = {}, { requestId = randomUUID(), secrets = {} } = {}) =>
+      connection.unary("exportJob", { jobId, requestId, export: to, secrets }),
     requeueJob: (id, options) => change(options?.hold ? "requeueHold" : "requeue", id, options),
   };
 }

@@ -8,7 +8,7 @@ import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Connection } from "../connection.ts";
 
 export type Submitted =
-  | { readonly kind: "submitted"; readonly jobId: number }
+  | { readonly kind: "submitted"; readonly jobId: number; readonly warning?: string }
   /** All faults of the job file. Nothing was queued. */
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
@@ -93,6 +93,8 @@ export function submitCalls(connection: Connection): SubmitCalls {
   };
 }
 
-function submitted({ jobId, faults }: SubmitJobReply__Output): Submitted {
-  return faults.length > 0 ? { kind: "faults", faults } : { kind: "submitted", jobId };
+function submitted({ jobId, faults, warning }: SubmitJobReply__Output): Submitted {
+  return faults.length > 0
+    ? { kind: "faults", faults }
+    : { kind: "submitted", jobId, ...(warning && { warning }) };
 }

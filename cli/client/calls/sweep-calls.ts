@@ -15,6 +15,7 @@ export type SubmittedSweep =
       readonly jobId: number;
       /** An earlier call with the same request id made the sweep; this call changed nothing. */
       readonly wasThere: boolean;
+      readonly warning?: string;
     }
   /** All faults of the sweep file. Nothing was submitted. */
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
@@ -50,7 +51,7 @@ export function sweepCalls(connection: Connection): SweepCalls {
     async createSweep(text, { requestId = randomUUID(), ...attached } = {}) {
       const request = { requestId, sweepFile: text, ...attached };
       const begun = performance.now();
-      const { jobId, faults, ageMs } = await connection.unary("createSweep", request);
+      const { jobId, faults, ageMs, warning } = await connection.unary("createSweep", request);
       if (faults.length > 0) return { kind: "faults", faults };
       // A sweep that this call made is younger than the call, even if the answer to its first try was lost.
       const wasThere = ageMs > performance.now() - begun;
@@ -60,7 +61,7 @@ export function sweepCalls(connection: Connection): SweepCalls {
         const message = `sweep ${jobId} was stopped: the mesh runs an older gpumesh, which cannot send uploads to trials. Upgrade the mesh, or add --no-upload`;
         throw new ApiError("FAILED_PRECONDITION", message);
       }
-      return { kind: "submitted", jobId, wasThere };
+      return { kind: "submitted", jobId, wasThere, ...(warning && { warning }) };
     },
     sweep(sweepId, { ranked = 0 } = {}) {
       return connection.unary("getSweep", { sweepId, ranked: Math.min(ranked, RANKED_MAX) });

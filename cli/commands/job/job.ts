@@ -11,7 +11,7 @@ import { describeEnd, describeJob } from "./describe-job.ts";
 import { describeNetwork } from "./describe-network.ts";
 import { addExecCommand } from "./exec.ts";
 import { addExplainCommands, addWhyCommand } from "./explain-job.ts";
-import { awaitExport } from "./export-status.ts";
+import { awaitExport, exitCodeOfExport } from "./export-status.ts";
 import { addFilesCommand } from "./files.ts";
 import { addForwardCommand } from "./forward.ts";
 import { addJobFileCommands } from "../submit/job-file.ts";
@@ -24,8 +24,9 @@ import { addRemoveCommand } from "./remove.ts";
 import { addStacksCommand } from "./stacks.ts";
 import { addChangeCommands } from "./change.ts";
 import { addHoldCommands } from "./hold.ts";
+import { addExportCommand } from "./export.ts";
 
-/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
+/** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
   const group = program.command("job").description("submit, follow and end jobs");
   addJobFileCommands(group, bind);
@@ -37,6 +38,7 @@ export function addJobCommands(program: Command, bind: Bind): void {
   addJobLogsCommand(group, bind);
   addExplainCommands(group, bind);
   addFilesCommand(group, bind);
+  addExportCommand(group, bind);
   addExecCommand(group, bind);
   addForwardCommand(group, bind);
   addStacksCommand(group, bind);
@@ -104,9 +106,13 @@ function addWaitCommand(group: Command, bind: Bind): void {
   bind<ChoiceFlags>(addChoice(command), (cli, options, words) =>
     answerForJobs(cli, options, words, {
       ask: async (mesh, id) => {
-        const job = await awaitExport(cli, mesh, await mesh.wait(id));
+        const job = await awaitExport(cli, await mesh.wait(id), () => mesh.job(id));
         await noteLeftOut(cli, job);
-        return { document: job, text: () => `${describeEnd(job)}\n`, exitCode: exitCodeOfJob(job) };
+        return {
+          document: job,
+          text: () => `${describeEnd(job)}\n`,
+          exitCode: exitCodeOfJob(job) || exitCodeOfExport(job),
+        };
       },
     }),
   );

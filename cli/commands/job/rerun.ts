@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 import { withMesh, type Bind } from "../../cli.ts";
-import { printFaults } from "../submit/print-faults.ts";
+import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 
@@ -25,6 +25,7 @@ export function addRerunCommand(group: Command, bind: Bind): void {
     checkOneJob(word);
     return withMesh(cli, options, async (mesh) => {
       const submitted = await mesh.rerun(await jobNamed(mesh, word), options);
+      noteWarnings(cli, submitted);
       return submitted.kind === "faults"
         ? printFaults(cli, options, { jobId: 0, faults: submitted.faults })
         : leaveRunning(cli, options, mesh, submitted.jobId);

@@ -7,6 +7,7 @@ import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { describeEnd, jobName } from "../job/describe-job.ts";
 import { reportStateChanges } from "../job/report-state.ts";
 import { describeItems } from "./describe-items.ts";
+import { awaitExport, exitCodeOfExport } from "../job/export-status.ts";
 
 const PROGRESS_EVERY_MS = 2_000;
 const NAMED_MAX = 10;
@@ -36,8 +37,9 @@ export async function followMap(cli: Cli, options: GlobalOptions, mesh: Mesh, id
     cli,
     `To fetch the outputs${items?.failed ? ` and ${FAILED_ITEMS_NAME}` : ""}: gpumesh job files get ${id}`,
   );
-  await present(cli, options, job, () => "");
-  return items?.failed ? EXIT.failed : exitCodeOfJob(job);
+  const exported = await awaitExport(cli, job, () => mesh.job(id));
+  await present(cli, options, exported, () => "");
+  return items?.failed ? EXIT.failed : exitCodeOfJob(job) || exitCodeOfExport(exported);
 }
 
 /** Returns the ended map, or null after Ctrl-C. */

@@ -19,6 +19,7 @@ import { withOptions, withPlace } from "../submit/over-file.ts";
 import type { Submission } from "../submit/prepare-files.ts";
 import { prepareSubmission } from "../submit/submission.ts";
 import { commandsOf, requestFolder, warnOfOwnCopies } from "./script-folder.ts";
+import { noteWarnings } from "../submit/print-faults.ts";
 
 export interface ScriptSubmission extends Submission {
   /** It runs in the submitter's own folder. */
@@ -38,6 +39,7 @@ export async function submitScript(
 ): Promise<{ readonly jobId: number; readonly isInPlace: boolean }> {
   const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, flags);
   const submitted = await mesh.submit(jobFile, attached);
+  noteWarnings(cli, submitted);
   if (submitted.kind === "faults") throw errorOfFaults(submitted.faults, script.options);
   return { jobId: submitted.jobId, isInPlace };
 }

@@ -4,7 +4,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
-import { awaitExport } from "../job/export-status.ts";
+import { awaitExport, exitCodeOfExport } from "../job/export-status.ts";
 import { reportStateChanges } from "../job/report-state.ts";
 import { copyLogs } from "../job/copy-logs.ts";
 import { describeEnd } from "../job/describe-job.ts";
@@ -58,8 +58,8 @@ export async function attend(
     if (lost > 0) note(cli, "Some of the job's output is lost; see the messages above.");
     // Nothing is left to cancel, so the next Ctrl-C stops watching.
     interrupts++;
-    await awaitExport(cli, mesh, job, signal);
-    return exitCodeOfJob(job);
+    const exported = await awaitExport(cli, job, () => mesh.job(jobId), signal);
+    return exitCodeOfJob(job) || exitCodeOfExport(exported);
   } catch (error) {
     if (!signal.aborted) throw error;
     note(cli, `Stopped watching. To see how the job ended: gpumesh job show ${jobId}`);

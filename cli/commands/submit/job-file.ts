@@ -10,7 +10,7 @@ import { leaveRunning } from "./leave-running.ts";
 import { withOptions } from "./over-file.ts";
 import { readPipeline } from "./pipeline-files.ts";
 import { filePreparer, type Submission } from "./prepare-files.ts";
-import { printFaults, printFileFaults } from "./print-faults.ts";
+import { noteWarnings, printFaults, printFileFaults } from "./print-faults.ts";
 import {
   addFiles,
   FILE_HELP,
@@ -107,6 +107,7 @@ async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: s
     const { array } = options;
     const choice = { ...prepared, ...(array === undefined ? {} : { array }) };
     const submitted = await mesh.submit(jobFile, choice);
+    noteWarnings(cli, submitted);
     if (submitted.kind === "faults") {
       return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
     }
@@ -131,6 +132,7 @@ async function submitSeveral(
     const jobs: Submission[] = [];
     for (const [nth, one] of asked.entries()) jobs.push(await prepare(one, pipeline[nth]));
     const submitted = await mesh.submitAll(jobs);
+    noteWarnings(cli, ...submitted);
     const results = submitted.map((one, nth) => ({
       file: paths[nth] ?? "",
       jobId: one.kind === "submitted" ? one.jobId : 0,

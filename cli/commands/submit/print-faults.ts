@@ -41,3 +41,12 @@ export async function printFileFaults(
   note(cli, `${files} of ${jobs.length} job files have errors; ${others}.`);
   return EXIT.usage;
 }
+
+/** Prints the warnings in the mesh's answers to a submit, each once. */
+export function noteWarnings(
+  cli: Cli,
+  ...answers: readonly { readonly kind?: string; readonly warning?: string }[]
+): void {
+  for (const warning of new Set(answers.flatMap((answer) => answer.warning ?? [])))
+    note(cli, `warning: ${warning}`);
+}

@@ -19,6 +19,7 @@ import { ownSecrets } from "./own-secrets.ts";
 import { withSettings } from "./settings.ts";
 import { sendData } from "./code/send-data.ts";
 import { shownPath } from "./file-path.ts";
+import { noteWarnings } from "./print-faults.ts";
 
 /** The facts of a job that decide what travels with it. */
 export interface SubmissionRequest {
@@ -96,6 +97,7 @@ export async function submitPrepared(
   const jobFile = await withJobNumbers(mesh, await withActivation(cli, text, attached));
   const options = { ...attached, secrets: await ownSecrets(cli, jobFile) };
   const submitted = await mesh.submit(jobFile, options);
+  noteWarnings(cli, submitted);
   const forOlderMesh = submitted.kind === "faults" && withoutRefusedRegion(cli, jobFile, submitted.faults);
   return forOlderMesh ? mesh.submit(forOlderMesh, options) : submitted;
 }

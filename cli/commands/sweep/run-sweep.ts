@@ -5,7 +5,7 @@ import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { withActivation } from "../submit/environment/project.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
-import { printFaults } from "../submit/print-faults.ts";
+import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
@@ -31,6 +31,7 @@ export async function runSweep(
   });
   const secrets = await ownSecrets(cli, JSON.stringify(job));
   const submitted = await mesh.createSweep(file, { ...attached, secrets });
+  noteWarnings(cli, submitted);
   if (submitted.kind === "faults") {
     const faults = submitted.faults.flatMap((fault) => asTyped(fault, options));
     return printFaults(cli, { output: options.output }, { jobId: 0, faults });

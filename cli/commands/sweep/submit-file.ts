@@ -9,7 +9,7 @@ import { instant } from "../../output/times.ts";
 import { withCallerValues } from "../submit/common-options.ts";
 import { expandFileParameters } from "../submit/file-parameters.ts";
 import { noteOddLetter } from "../submit/read-job-file.ts";
-import { printFaults } from "../submit/print-faults.ts";
+import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { type SubmitFlags } from "../submit/file-options.ts";
 import { withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
@@ -34,6 +34,7 @@ export async function submitSweepFile(
       ...attached,
       ...(!options.again && { requestId: fingerprint(file, attached) }),
     });
+    noteWarnings(cli, submitted);
     if (submitted.kind === "faults") return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
     noteOddLetter(cli, path, text);
     if (!submitted.wasThere) noteSweepEnvironment(cli, attached);

@@ -4,6 +4,7 @@ import { EXIT } from "../../exit-code.ts";
 import { describeEnd, parametersOf } from "../job/describe-job.ts";
 import { describeSweep, shownValue } from "./describe-sweep.ts";
 import { bestFirst } from "./find-sweep.ts";
+import { awaitExport, exitCodeOfExport } from "../job/export-status.ts";
 
 const TRIALS_SHOWN = 10;
 
@@ -16,12 +17,13 @@ export async function waitForSweep(
   watch: { readonly signal?: AbortSignal } = {},
 ): Promise<number> {
   await reportProgress(cli, mesh, mesh.watchSweep(id, watch));
-  const sweep = await mesh.sweep(id, { ranked: TRIALS_SHOWN });
+  const read = () => mesh.sweep(id, { ranked: TRIALS_SHOWN });
+  const sweep = await awaitExport(cli, await read(), read, watch.signal);
   const { jobs, more } = await mesh.jobs({ sweep: id, limit: TRIALS_SHOWN });
   const trials = (await bestFirst(mesh, sweep, jobs)).slice(0, TRIALS_SHOWN);
   await present(cli, options, sweep, () => describeSweep(sweep, trials));
   if (more > 0) note(cli, `To see all trials: gpumesh sweep show ${id} --limit all`);
-  return sweep.stopped === "" && "succeeded" in sweep.trialsByState ? EXIT.ok : EXIT.failed;
+  return sweep.stopped === "" && "succeeded" in sweep.trialsByState ? exitCodeOfExport(sweep) : EXIT.failed;
 }
 
 /** Notes each end of trials, and once a warning and a failure. */

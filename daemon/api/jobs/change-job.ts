@@ -123,7 +123,7 @@ async function admitRequeue(context: ApiContext, request: Request, by: Principal
   return { ...requeue, ended: { ...ended, spec: unwrap(outcome, refusal) } };
 }
 
-function unwrap<Value>(outcome: Outcome<Value>, refusal: string): Admitted<Value> {
+export function unwrap<Value>(outcome: Outcome<Value>, refusal: string): Admitted<Value> {
   if (outcome.kind === "admitted") return outcome.value;
   throw new CallError(
     status.FAILED_PRECONDITION,
@@ -132,7 +132,7 @@ function unwrap<Value>(outcome: Outcome<Value>, refusal: string): Admitted<Value
 }
 
 /** The trials that were checked when the sweep was created. */
-async function sampleTrials(
+export async function sampleTrials(
   { file, update, attached, data, confined, credential }: Sweep,
   defaults: DefaultsLookup,
 ): Promise<readonly JobSpec[]> {

@@ -7,6 +7,8 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { presentJob, presentRemoval } from "./present-job.ts";
 import { presentItems } from "./map-items.ts";
+import { describeGroupExport } from "../../../scheduler/explain/export-status.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -61,6 +63,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     invocation: presentInvocation(array),
     secrets: namesOfSecrets(array.spec),
     ...presentRemoval(array),
+    ...defined({ export: describeGroupExport(view, array.id) }),
     ...(next?.held && { heldBy: next.held.by }),
     array: {
       indexes: formatIndexes(array.indexes),

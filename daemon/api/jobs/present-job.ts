@@ -20,7 +20,7 @@ import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
-import { describeExport } from "../../../scheduler/state/files/exports.ts";
+import { describeExport } from "../../../scheduler/explain/export-status.ts";
 import { goodputUntil } from "../../../scheduler/state/goodput.ts";
 import { gpuFailure } from "../../../scheduler/state/nodes/gpu-failure.ts";
 import { pauseStatus } from "../../../scheduler/state/pause-status.ts";

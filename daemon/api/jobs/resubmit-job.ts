@@ -19,6 +19,8 @@ import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { findAny } from "./job-calls.ts";
 import { queue } from "./submit-calls.ts";
+import { ExportCheck } from "./export-check.ts";
+import { findAddedExport } from "../../../scheduler/model/job/export.ts";
 
 /** Queues a new job like an earlier one, which starts from scratch. */
 export function resubmitJob(
@@ -92,13 +94,23 @@ async function rerun(
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   const expired = describeExpiredUpload(store.view(), earlier, context.now());
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
-  const same = locatedSpec(store.view(), standalone(reseal(store, earlier, requestId)));
+  const same = locatedSpec(
+    store.view(),
+    standalone(reseal(store, withAddedExport(store, earlier, user), requestId)),
+  );
   const spec = adapt(same, earlier);
   const inputs = await loadInputs(store, spec);
   const outcome = await new Admitter(context, user).ask((admission) => admission.rerun(spec, inputs));
   if (outcome.kind === "faults") return { jobId: 0, faults: [...outcome.faults] };
   const job = { kind: "job", requestId, spec: outcome.value, array } as const;
-  return { jobId: await queue(context, job, user), faults: [] };
+  const warning = await new ExportCheck(context).check(requestId, job.spec);
+  return { jobId: await queue(context, job, user), faults: [], ...defined({ warning }) };
+}
+
+/** Another user has given their bucket and key only for the earlier job. */
+function withAddedExport(store: Store, earlier: Earlier, user: Principal): Earlier {
+  const added = findAddedExport(store.view().files.exports, earlier);
+  return added?.by === user.name ? { ...earlier, spec: { ...earlier.spec, export: added.target } } : earlier;
 }
 
 type Earlier = JobSummary & { readonly spec: JobSpec };

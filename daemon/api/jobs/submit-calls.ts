@@ -39,6 +39,9 @@ import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
 import { requestedArray, requestedItems } from "./map-items.ts";
 import { attachData } from "./uploaded-data.ts";
+import { describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
+import { ExportCheck } from "./export-check.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -103,6 +106,7 @@ interface ParsedJob {
   readonly references?: readonly Reference[];
   /** The jobs of the same call that have those names. */
   readonly links?: readonly Link<ParsedJob>[];
+  readonly warning?: string;
 }
 type AdmittedJob = ParsedJob & { readonly spec: Admitted<JobSpec> };
 type Faults = { readonly kind: "faults"; readonly faults: readonly Fault[] };
@@ -157,7 +161,11 @@ async function submitAll(
     else faults.set(job, [...verdict.faults]);
   }
   const ids = new Map<Verdict, JobId>();
+  const warnings = new Map<Verdict, string | undefined>();
   if (faults.size === 0) {
+    const exportCheck = new ExportCheck(context);
+    for (const [job, { requestId, spec, warning }] of admitted)
+      warnings.set(job, spec.export ? await exportCheck.check(requestId, spec) : warning);
     const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
     await Promise.all(
       sourcesFirst.map(async (job) => {
@@ -166,7 +174,11 @@ async function submitAll(
       }),
     );
   }
-  return jobs.map((job) => ({ jobId: ids.get(job) ?? findKnown(job) ?? 0, faults: faults.get(job) ?? [] }));
+  return jobs.map((job) => ({
+    jobId: ids.get(job) ?? findKnown(job) ?? 0,
+    faults: faults.get(job) ?? [],
+    ...defined({ warning: warnings.get(job) }),
+  }));
 }
 
 async function admit(context: ApiContext, admitter: Admitter, job: ParsedJob): Promise<AdmittedJob | Faults> {
@@ -234,6 +246,8 @@ async function parse(
     },
     array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
     references: findReferences(parsed.job),
+    ...(job.export === undefined &&
+      defined({ warning: describeSkippedExport(storeOf(context).view(), spec) })),
   };
 }
 

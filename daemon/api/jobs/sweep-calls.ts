@@ -30,6 +30,9 @@ import { confinementOf, findSubmitterRights } from "../../../scheduler/model/use
 import { isConfined, seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
 import { Admitter, needRoleSupport } from "./admit.ts";
+import { describeGroupExport, describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
+import { ExportCheck } from "./export-check.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -56,8 +59,8 @@ export async function createSweep(
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
-  const faults = isKnown
-    ? []
+  const { faults = [], first } = isKnown
+    ? {}
     : await checkSample(context, submittedBy, { id: jobId(0), ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
@@ -66,6 +69,8 @@ export async function createSweep(
   if (parsed.hasLiterals) needSupport(context, "literalValues", "read literal or lower-case parameters");
   if (isPattern(rules.metric?.name ?? ""))
     needSupport(context, "metricPatterns", "read a metric by a regular expression");
+  const unchecked = first && (await new ExportCheck(context).check(requestId, first));
+  const warning = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
   const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...rights };
   const asked = { requestId, submittedBy: submittedBy.name, sweep };
@@ -74,7 +79,12 @@ export async function createSweep(
   );
   if (result.kind !== "job") throw new CallError(status.INTERNAL, `unexpected result ${result.kind}`);
   const submittedAt = storeOf(context).view().sweeps.get(result.job)?.submittedAt;
-  return { jobId: result.job, faults: [], ageMs: context.now() - (submittedAt ?? context.now()) };
+  return {
+    jobId: result.job,
+    faults: [],
+    ageMs: context.now() - (submittedAt ?? context.now()),
+    ...defined({ warning }),
+  };
 }
 
 /** The CLI makes the id from the file, so two users may send the same. */
@@ -85,7 +95,7 @@ function ownRequestId(view: StateView, requestId: string, user: Principal): stri
 }
 
 /**
- * The faults of the first sampled trial that would be refused today. This is only for an early message: each trial is
+ * The faults of the first sampled trial that would be refused today, or else the first trial. This is only for an early message: each trial is
  * admitted when it is made. It checks one trial a turn, so that the daemon can do other work.
  */
 async function checkSample(
@@ -93,19 +103,21 @@ async function checkSample(
   user: Principal,
   sweep: TrialSource,
   file: ParsedSweep,
-): Promise<readonly Fault[]> {
+): Promise<{ readonly faults?: readonly Fault[]; readonly first?: JobSpec }> {
   // Each later leader reads the sweep's file again.
   if (file.hasShorthands)
     needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
   const admitter = new Admitter(context, user);
+  let first: JobSpec | undefined;
   for (const index of file.trialsToCheck()) {
     const outcome = await admitter.ask((admission) => admission.trial(sweep, file, index));
-    if (outcome.kind === "faults") return outcome.faults;
+    if (outcome.kind === "faults") return outcome;
+    first ??= outcome.value;
     if ((outcome.value.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
       needSupport(context, "sweepRules", "give trials a time limit above 7 days");
     await nextTurn();
   }
-  return [];
+  return defined({ first });
 }
 
 export async function getSweep(
@@ -220,7 +232,7 @@ export function presentSweep(
     ...(sweep.held && { heldBy: sweep.held.by }),
     sweepFile: sweep.file,
     ended: isOver(view, sweep),
-    ...defined({ earlyStopping, maxFailures }),
+    ...defined({ earlyStopping, maxFailures, export: describeGroupExport(view, sweep.id) }),
     ...(metric && {
       metric: { name: metric.name, goal: metric.goal },
       ...presentResults([...trials], ranked),

@@ -44,6 +44,7 @@ export const EVENT_KINDS = [
   "job.succeeded",
   "job.failed",
   "job.cancelled",
+  "job.exportFailed",
   "node.joined",
   "node.ready",
   "node.preparing",

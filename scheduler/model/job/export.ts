@@ -1,16 +1,33 @@
 import { z } from "zod";
 import type { JobId } from "../ids.ts";
 import { volume, type Volume } from "./volume.ts";
-import { endedAttempts, isTerminal, type JobSummary } from "./job.ts";
+import { endedAttempts, isTerminal, type JobSpec, type JobSummary } from "./job.ts";
+import { locatePath } from "./locate-path.ts";
 
 /** In a node's facts, the kind of volume that stands for copying to and from buckets. */
 export const EXPORT_KIND = "export";
+
+export type ExportTarget = NonNullable<JobSpec["export"]>;
+
+/** A target that a user has given after the submit. Its secret is sealed like the job's own, and opens with `formerKeys`. */
+export interface AddedExport {
+  readonly target: ExportTarget;
+  readonly by: string;
+}
+
+/** A failure that is no outage. Its task is not tried again until a user says so. */
+interface ExportFailure {
+  readonly task: ExportTask;
+  readonly message: string;
+  /** Unix ms. */
+  readonly at: number;
+}
 
 /** How far a job's export has come. It has a record of its own, because an ended job never changes. Format 5. */
 export interface JobExport {
   readonly job: JobId;
   /** The job's folder below the URL. It stays when the job is renamed. */
-  readonly folder: string;
+  readonly folder?: string;
   /** The bucket has taken a file with the job's credentials. */
   readonly isChecked?: true;
   /** The newest complete copy of a checkpoint: `number` counts the copies, and `at` is when it was complete (Unix ms). */
@@ -21,8 +38,16 @@ export interface JobExport {
     readonly at: number;
   };
   readonly results?: { readonly attempt: number; readonly copy: string };
-  /** Why the last try has failed. */
+  /** The outage that has ended the last try. */
   readonly problem?: string;
+  /** At most one for each kind of task, the newest last; never empty. Format 6, as all below. */
+  readonly failures?: readonly ExportFailure[];
+  /** Replaces the export of the job's spec. The record of an array or a sweep has only this, for all its jobs. */
+  readonly added?: AddedExport;
+  /** Counts the `SetExport` commands for this job. */
+  readonly revision?: number;
+  /** The number of the last checkpoint at an earlier URL. Numbers never fall, because the job may return there. */
+  readonly earlierNumber?: number;
 }
 
 /** `copy` is the name of a folder in the job's own. */
@@ -49,7 +74,35 @@ export interface NoteExport {
   readonly folder: string;
   readonly task: ExportTask;
   /** Absent if the task is done. With `isDenied`, the server has answered, and refuses the credentials or the bucket. */
-  readonly failure?: { readonly message: string; readonly isDenied: boolean };
+  readonly failure?: { readonly message: string; readonly isDenied: boolean; readonly isPermanent?: true };
+  /** As in the job's record when the task began. Format 6, as `isPermanent`. */
+  readonly revision?: number;
+}
+
+/** Has the failed exports of a job, an array or a sweep tried again; with `added`, to that target. Format 6. */
+export interface SetExport {
+  readonly kind: "setExport";
+  readonly at: number;
+  readonly requestId: string;
+  readonly job: JobId;
+  readonly added?: AddedExport;
+}
+
+type Exports = ReadonlyMap<JobId, JobExport>;
+type JobOrArray = Pick<JobSummary, "id" | "spec">;
+
+/** The array or sweep to which the job belongs. */
+export function findGroup({ spec }: JobOrArray): JobId | undefined {
+  return spec.member?.array ?? spec.trial?.sweep;
+}
+
+export function findAddedExport(exports: Exports, job: JobOrArray): AddedExport | undefined {
+  return exports.get(job.id)?.added ?? exports.get(findGroup(job) ?? job.id)?.added;
+}
+
+/** Where the job exports to now. */
+export function findExportTarget(exports: Exports, job: JobOrArray): ExportTarget | undefined {
+  return findAddedExport(exports, job)?.target ?? job.spec.export;
 }
 
 /** The attempt whose files are the results of an ended job; undefined if it has not ended, or never ran. */
@@ -60,15 +113,50 @@ export function findFinalAttempt(job: JobSummary): number | undefined {
 }
 
 /** Whether the job has something to export, or may get it. */
-export function isExportOpen(job: JobSummary, done: JobExport | undefined): boolean {
-  if (job.spec.export === undefined || job.removed !== undefined || job.attempts === 0) return false;
+export function isExportOpen(exports: Exports, job: JobSummary): boolean {
+  if (job.removed !== undefined || job.attempts === 0 || !findExportTarget(exports, job)) return false;
   if (!isTerminal(job.state)) return true;
+  const { results, failures, revision } = exports.get(job.id) ?? {};
   const wasDenied = job.state.kind === "failed" && job.state.reason.startsWith(EXPORT_DENIED);
-  return !wasDenied && findFinalAttempt(job) !== done?.results?.attempt;
+  const attempt = findFinalAttempt(job);
+  if (attempt === undefined || (wasDenied && revision === undefined)) return false;
+  return attempt !== results?.attempt || failures !== undefined;
+}
+
+/** Whether the export has failed and has tried its last task, the results. It stays open, so the mesh keeps the files. */
+export function isExportStopped(exports: Exports, job: JobSummary): boolean {
+  const { results, failures } = exports.get(job.id) ?? {};
+  const attempt = findFinalAttempt(job);
+  if (failures === undefined || attempt === undefined) return false;
+  return (
+    results?.attempt === attempt ||
+    failures.some(({ task }) => task.kind === "results" && task.attempt === attempt)
+  );
 }
 
 export const EXPORT_DENIED = "its export was denied";
 
 export function bucketUrl({ kind, source, user }: Volume): string {
   return `${kind === "azureBlob" ? `azblob://${user}/` : kind === "gcs" ? "gs://" : "s3://"}${source}`;
+}
+
+/** The newest failure that is no outage, with the commands that repair it; undefined for none. */
+export function describeExportFailure({ job, failures }: JobExport, repaired = job): string | undefined {
+  const failure = failures?.at(-1);
+  if (failure === undefined) return undefined;
+  const what = failure.task.kind === "check" ? "" : ` at ${failure.task.copy}`;
+  const repair = `To try again: gpumesh job export ${repaired}; with another bucket or key: gpumesh job export ${repaired} URL`;
+  return `the export of job ${job} failed${what}: ${failure.message}${failure.message.endsWith(".") ? "" : "."} The mesh keeps the files. ${repair}`;
+}
+
+/** Whether the mesh knows any result of the job: it does not for one that runs in place and names no output directory. */
+export function hasOwnFiles({ workingDirectory, outputDirectories }: JobSpec): boolean {
+  return (
+    workingDirectory === null || locatePath(workingDirectory) === "ownFolder" || outputDirectories.length > 0
+  );
+}
+
+/** A job file for an export alone, so that its fields and its secret are read as at a submit. */
+export function toExportFile(fields: Readonly<Record<string, string>>): string {
+  return JSON.stringify({ name: "export", command: "true", export: fields });
 }

@@ -1,25 +1,40 @@
 import { isLive } from "../../model/job/job.ts";
 import type { ApplyResult } from "../../model/command.ts";
-import { EXPORT_DENIED, type ExportTask, type JobExport, type NoteExport } from "../../model/job/export.ts";
+import {
+  bucketUrl,
+  EXPORT_DENIED,
+  findExportTarget,
+  type ExportTarget,
+  type ExportTask,
+  type JobExport,
+  type NoteExport,
+  type SetExport,
+} from "../../model/job/export.ts";
 import { settle, terminating } from "../finish.ts";
-import { APPLIED, stale } from "../refusal.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { defined } from "../../model/defined.ts";
+import { once } from "../once.ts";
 
 /** After an outage at the job's start, a denial may come hours later. The job then runs on, with a warning. */
 const DENIAL_MS_MAX = 300_000;
 
-export function noteExport(state: State, { at, job: id, folder, task, failure }: NoteExport): ApplyResult {
+export function noteExport(state: State, note: NoteExport): ApplyResult {
+  const { at, job: id, folder, task, failure, revision } = note;
   const job = state.jobs.get(id);
-  if (job?.spec.export === undefined) return stale(`job ${id} has no export`);
-  const { problem: _, ...done }: JobExport = state.files.exports.get(id) ?? { job: id, folder };
-  state.files.putExport({ ...done, ...(failure ? { problem: failure.message } : describeDone(task, at)) });
+  if (job === undefined || job.removed !== undefined || !findExportTarget(state.files.exports, job))
+    return stale(`job ${id} has no export`);
+  const before = state.files.exports.get(id);
+  if (before?.revision !== revision) return stale(`the export of job ${id} has changed`);
+  state.files.putExport(withOutcome({ job: id, folder, ...before }, note));
   const { state: present } = job;
   const hasJustBegun =
     present.kind === "starting" || (present.kind === "running" && at - present.startedAt < DENIAL_MS_MAX);
   if (
     isLive(job) &&
     task.kind === "check" &&
-    failure?.isDenied &&
+    (failure?.isDenied || failure?.isPermanent) &&
+    revision === undefined &&
     hasJustBegun &&
     job.savedRunMs === undefined
   ) {
@@ -27,6 +42,52 @@ export function noteExport(state: State, { at, job: id, folder, task, failure }:
     settle(state, job, terminating(present, present.attempt, { kind: "fail", exitCode: 1, reason }), at);
   }
   return APPLIED;
+}
+
+export function setExport(state: State, { requestId, job: id, added }: SetExport): ApplyResult {
+  return once(state, requestId, () => {
+    const { files } = state;
+    const named = state.job(id) ?? state.array(id) ?? state.sweeps.get(id);
+    if (named === undefined) return refused("not-found", `there is no job ${id}`);
+    if (named.removed !== undefined) return refused("impossible", `job ${id} was removed, with its files`);
+    const jobs = files.listCovered(id).filter(({ removed }) => removed === undefined);
+    if (added === undefined && !jobs.some((job) => findExportTarget(files.exports, job)))
+      return refused(
+        "impossible",
+        `job ${id} has no export to try again; to add one: gpumesh job export ${id} URL`,
+      );
+    for (const job of jobs) {
+      const again = withoutFailures(files.exports.get(job.id) ?? { job: job.id });
+      files.putExport(added ? redirect(again, findExportTarget(files.exports, job), added.target) : again);
+    }
+    if (added) files.putExport({ job: id, ...files.exports.get(id), added });
+    return APPLIED;
+  });
+}
+
+/** The results close an export, so they are due again after any failure. A copy that is complete is not sent twice. */
+function withoutFailures(record: JobExport): JobExport {
+  const { problem: _, isChecked: __, failures, results, revision = 0, ...rest } = record;
+  return { ...rest, revision: revision + 1, ...(results && !failures && { results }) };
+}
+
+/** New credentials keep the copies that are complete. A new place has none. */
+function redirect(record: JobExport, from: ExportTarget | undefined, { bucket }: ExportTarget): JobExport {
+  const { added: _, checkpoint, results, ...rest } = record;
+  const isSamePlace =
+    from && bucketUrl(from.bucket) === bucketUrl(bucket) && from.bucket.endpoint === bucket.endpoint;
+  if (isSamePlace) return { ...rest, ...defined({ checkpoint, results }) };
+  return { ...rest, ...defined({ earlierNumber: checkpoint?.number }) };
+}
+
+function withOutcome(record: JobExport, { task, failure, at }: NoteExport): JobExport {
+  if (failure && !failure.isPermanent) return { ...record, problem: failure.message };
+  const { problem: _, failures = [], ...rest } = record;
+  const others = failures.filter((one) => one.task.kind !== task.kind);
+  if (failure) return { ...rest, failures: [...others, { task, message: failure.message, at }] };
+  // A copy that has arrived proves more than a check.
+  const left = others.filter((one) => one.task.kind !== "check");
+  return { ...rest, ...describeDone(task, at), ...(left.length > 0 && { failures: left }) };
 }
 
 function describeDone(task: ExportTask, at: number): Partial<JobExport> {

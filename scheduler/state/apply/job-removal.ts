@@ -61,6 +61,7 @@ function remove(state: State, id: JobId, removed: Removal): void {
     state.putArray({ ...array, spec: remainsOf(array.spec), removed });
   const sweep = state.sweeps.get(id);
   if (sweep !== undefined && sweep.removed === undefined) state.putSweep({ ...sweep, file: "", removed });
+  if (!state.jobs.has(id)) state.files.remove(id);
   // Members of a cancelled array that never had nodes have no record, and nothing to remove.
   const job = state.jobs.get(id);
   if (job === undefined || job.removed !== undefined) return;

@@ -9,10 +9,11 @@ import { conditionOf } from "../../model/node/node-condition.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { recordAt, type StateRecord } from "../records.ts";
 import type { RecordKey, StateView } from "../state-view.ts";
-import { eventOfArray, eventOfJob, type Happening } from "./job-events.ts";
+import { eventOfArray, eventOfFailedExport, eventOfJob, type Happening } from "./job-events.ts";
 import { NOTICE_FAULTS } from "../../model/node/notice.ts";
+import type { JobExport } from "../../model/job/export.ts";
 
-type Watched = JobSummary | JobArray | NodeRecord | Machine | PoolPlan;
+type Watched = JobSummary | JobArray | NodeRecord | Machine | PoolPlan | JobExport;
 
 /** Tells what each command has brought about. For this it remembers the newest records that can still change. */
 export class EventWatch {
@@ -22,6 +23,7 @@ export class EventWatch {
   restored(key: RecordKey, record: StateRecord): void {
     if (record.kind === "job" && !isTerminal(record.job.state)) this.#known.set(key, record.job);
     else if (record.kind === "array") this.#known.set(key, record.array);
+    else if (record.kind === "export" && record.done.failures) this.#known.set(key, record.done);
     else if (record.kind === "node") this.#known.set(key, record.node);
     else if (record.kind === "machine") this.#known.set(key, record.machine);
     else if (record.kind === "plan") this.#known.set(key, record.plan);
@@ -51,7 +53,7 @@ export class EventWatch {
   }
 
   #happeningAt(view: StateView, key: RecordKey, at: number): Happening | null {
-    if (!/^(?:job|array|node|machine|plan)\//.test(key)) return null;
+    if (!/^(?:job|array|export|node|machine|plan)\//.test(key)) return null;
     const record = recordAt(view, key);
     const before = this.#known.get(key);
     switch (record?.kind) {
@@ -65,6 +67,10 @@ export class EventWatch {
       case "array":
         this.#known.set(key, record.array);
         return eventOfArray(before as JobArray | undefined, record.array);
+      case "export":
+        if (record.done.failures) this.#known.set(key, record.done);
+        else this.#known.delete(key);
+        return before === undefined ? eventOfFailedExport(view, record.done) : null;
       case "node":
         this.#known.set(key, record.node);
         return eventOfNode(before as NodeRecord | undefined, record.node);

@@ -7,6 +7,7 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
 import { pauseStatus } from "../pause-status.ts";
+import { describeExportFailure, type JobExport } from "../../model/job/export.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;
@@ -25,15 +26,21 @@ export function eventOfJob(
   const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
   return {
     kind,
-    job: job.id,
-    ...(job.spec.member === undefined ? {} : { array: job.spec.member.array }),
-    pool: job.spec.pool,
-    workspace: job.spec.workspace,
-    user: job.submittedBy,
+    ...identifyJob(job),
     ...(nodes.length === 0 ? {} : { nodes }),
     ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, attempt)),
     text: `job ${numberOf(job)} (${job.spec.name}) ${what}`,
   };
+}
+
+export function eventOfFailedExport({ jobs }: Pick<StateView, "jobs">, record: JobExport): Happening | null {
+  const job = jobs.get(record.job);
+  const text = describeExportFailure(record);
+  return job && text ? { kind: "job.exportFailed", ...identifyJob(job), text } : null;
+}
+
+function identifyJob({ id, spec: { member, pool, workspace }, submittedBy }: JobSummary) {
+  return { job: id, ...(member && { array: member.array }), pool, workspace, user: submittedBy };
 }
 
 function releasedBy(

@@ -1,7 +1,14 @@
 import type { Fault } from "../../model/fault.ts";
 import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
-import { bucketUrl, EXPORT_KIND, findFinalAttempt, type ExportTask } from "../../model/job/export.ts";
-import { isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../../model/job/job.ts";
+import {
+  bucketUrl,
+  EXPORT_KIND,
+  findExportTarget,
+  findFinalAttempt,
+  isExportStopped,
+  type ExportTask,
+} from "../../model/job/export.ts";
+import { type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import type { Volume } from "../../model/job/volume.ts";
 import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
 import { listStorage } from "../../model/secrets/secret.ts";
@@ -11,6 +18,7 @@ import { isPermanent } from "../artifacts/placement.ts";
 import { retainedUntil } from "../artifacts/retention.ts";
 import { isWhole } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
 
 const pad = (number: number): string => String(number).padStart(5, "0");
 
@@ -21,8 +29,16 @@ export function exportFolder({ files, mesh }: StateView, { id, spec }: JobSummar
 
 /** The step of an open export that is due at `now` (Unix ms); null for none. Names of later copies sort later. */
 export function nextExportTask(view: StateView, job: JobSummary, now: number): ExportTask | null {
-  const { isChecked, checkpoint: last, problem } = view.files.exports.get(job.id) ?? {};
-  if (!isChecked) return { kind: "check" };
+  const { exports } = view.files;
+  if (isExportStopped(exports, job)) return null;
+  const {
+    isChecked,
+    checkpoint: last,
+    earlierNumber = 0,
+    problem,
+    failures = [],
+  } = exports.get(job.id) ?? {};
+  if (!isChecked && failures.length === 0) return { kind: "check" };
   const attempt = findFinalAttempt(job);
   const newest = job.steps?.findLast(
     (step) => isWhole(step) && step.verdict !== "skipped" && step.gang?.split === undefined,
@@ -33,17 +49,26 @@ export function nextExportTask(view: StateView, job: JobSummary, now: number): E
     newest.parts.length > 0 &&
     now < retainedUntil(view, job) &&
     newest.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
+  const { everySeconds = 0 } = findExportTarget(exports, job) ?? {};
+  const failed = failures.find(({ task }) => task.kind === "checkpoint");
+  const hasFailed = failed?.task.kind === "checkpoint" && failed.task.name === newest?.name;
   const isDue =
     attempt !== undefined ||
     problem !== undefined ||
-    Math.abs(now - (last?.at ?? 0)) >= (job.spec.export?.everySeconds ?? 0) * 1_000;
-  if (isReadable && isDue && newest.name !== last?.name) {
-    const number = (last?.number ?? 0) + 1;
+    Math.abs(now - ((failed ?? last)?.at ?? 0)) >= everySeconds * 1_000;
+  if (isReadable && isDue && !hasFailed && newest.name !== last?.name) {
+    const number = (last?.number ?? earlierNumber) + 1;
     const copy = `checkpoint-${pad(number)}-${formatInstant(newest.at).replaceAll(/[-:]/g, "")}`;
     return { kind: "checkpoint", name: newest.name, number, copy };
   }
+  return findResultsTask(view, job);
+}
+
+/** Null until the job has ended with results. */
+export function findResultsTask({ files }: StateView, job: JobSummary): ExportTask | null {
+  const attempt = findFinalAttempt(job);
   if (attempt === undefined) return null;
-  const merge = job.spec.export?.merge === true;
+  const merge = findExportTarget(files.exports, job)?.merge === true;
   return { kind: "results", attempt, merge, copy: job.reopened ? `results-${pad(attempt)}` : "results" };
 }
 
@@ -51,17 +76,29 @@ export function nextExportTask(view: StateView, job: JobSummary, now: number): E
  * The nodes that can reach the bucket for a job of this pool. A cloud identity serves only its own pool's jobs.
  * Rented machines serve only if no other node can, because they cost money.
  */
-export function listExporters(view: StateView, { identity }: Volume, pool: PoolId): readonly NodeId[] {
+export function listExporters(view: StateView, bucket: Volume, pool: PoolId): readonly NodeId[] {
   const able = [...view.nodes.values()]
     .filter(({ state, leaving }) => state.kind === "ready" && state.silence === null && leaving === undefined)
-    .filter(({ facts }) =>
-      facts?.volumes?.some(({ kind, missing }) => kind === EXPORT_KIND && missing === undefined),
-    )
-    .filter(({ facts }) => !identity || facts?.pool === pool)
+    .filter((node) => canExport(node, bucket, pool))
     .map(({ id }) => id)
     .toSorted();
   const permanent = able.filter((name) => isPermanent(view, name));
   return permanent.length > 0 ? permanent : able.slice(0, 1);
+}
+
+/** Whether a node that could export may still return, or join. */
+export function mayGetExporter({ nodes, cloud }: StateView, bucket: Volume, pool: PoolId): boolean {
+  return (
+    nodes.values().some((node) => canExport(node, bucket, pool)) ||
+    cloud.machines.values().some(({ state }) => state.kind === "asked" || state.kind === "made")
+  );
+}
+
+function canExport({ facts }: NodeRecord, { identity }: Volume, pool: PoolId): boolean {
+  const hasRclone = facts?.volumes?.some(
+    ({ kind, missing }) => kind === EXPORT_KIND && missing === undefined,
+  );
+  return hasRclone === true && (!identity || facts?.pool === pool);
 }
 
 export function whyNoExporter({ identity }: Volume, pool: PoolId): string {
@@ -91,18 +128,4 @@ export function exporterFaults(view: StateView, spec: JobSpec): readonly Fault[]
       allowed: `none yet, because ${whyNoExporter(bucket, spec.pool)}`,
     },
   ];
-}
-
-/** As `ExportStatus` in jobs.proto describes it; undefined for a job without an export. */
-export function describeExport(view: StateView, job: JobRecord) {
-  if (job.spec.export === undefined) return undefined;
-  const { checkpoint, results, problem = "" } = view.files.exports.get(job.id) ?? {};
-  return {
-    url: `${bucketUrl(job.spec.export.bucket)}/${exportFolder(view, job)}`,
-    everyMs: job.spec.export.everySeconds * 1_000,
-    checkpoint: checkpoint?.copy ?? "",
-    results: results?.copy ?? "",
-    pending: isTerminal(job.state) && view.files.exporting.has(job.id),
-    problem,
-  };
 }

@@ -1,5 +1,5 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
-import { isExportOpen, type JobExport } from "../../model/job/export.ts";
+import { findGroup, isExportOpen, type JobExport } from "../../model/job/export.ts";
 import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { resultsKey, type JobResults } from "../../model/job/results.ts";
 import type { Copies } from "../../model/copies.ts";
@@ -37,9 +37,14 @@ export class FileRecords implements FileView {
   audits = 0;
   readonly #copiesOn = new Map<NodeId, Set<string>>();
   readonly #resultsOn = new Map<NodeId, Set<string>>();
+  readonly #jobs: ReadonlyMap<JobId, JobSummary>;
   readonly #onChange: (key: `${"results" | "copies" | "export"}/${string}`) => void;
 
-  constructor(onChange: (key: `${"results" | "copies" | "export"}/${string}`) => void) {
+  constructor(
+    jobs: ReadonlyMap<JobId, JobSummary>,
+    onChange: (key: `${"results" | "copies" | "export"}/${string}`) => void,
+  ) {
+    this.#jobs = jobs;
     this.#onChange = onChange;
   }
 
@@ -57,14 +62,26 @@ export class FileRecords implements FileView {
   remove(job: JobId): void {
     this.#indexResults(job, false);
     if (this.copied.delete(job)) this.#onChange(`results/${job}`);
-    if (this.exports.delete(job)) this.#onChange(`export/${job}`);
+    if (!this.exports.delete(job)) return;
+    for (const one of this.listCovered(job)) this.#indexExport(one);
+    this.#onChange(`export/${job}`);
   }
 
   putExport(done: JobExport): void {
     this.exports.set(done.job, done);
-    const job = this.exporting.get(done.job);
-    if (job !== undefined && !isExportOpen(job, done)) this.exporting.delete(job.id);
+    for (const job of this.listCovered(done.job)) this.#indexExport(job);
     this.#onChange(`export/${done.job}`);
+  }
+
+  /** The job of this number, or those of the array or sweep. */
+  listCovered(id: JobId): readonly JobSummary[] {
+    const job = this.#jobs.get(id);
+    return job
+      ? [job]
+      : this.#jobs
+          .values()
+          .filter((one) => findGroup(one) === id)
+          .toArray();
   }
 
   putCopies(copies: Copies): void {
@@ -83,8 +100,7 @@ export class FileRecords implements FileView {
     const reads = isLive(job) && (job.spec.inputsFrom ?? job.steps) !== undefined;
     if (reads) this.readers.set(job.id, job);
     else this.readers.delete(job.id);
-    if (isExportOpen(job, this.exports.get(job.id))) this.exporting.set(job.id, job);
-    else this.exporting.delete(job.id);
+    this.#indexExport(job);
     if (before?.spec === job.spec && before.steps === job.steps) return;
     const [old, present] = [namedDigests(before), namedDigests(job)];
     for (const id of old.difference(present)) {
@@ -94,6 +110,11 @@ export class FileRecords implements FileView {
     }
     for (const id of present.difference(old))
       if (this.owners.get(id)?.push(job.id) === undefined) this.owners.set(id, [job.id]);
+  }
+
+  #indexExport(job: JobSummary): void {
+    if (isExportOpen(this.exports, job)) this.exporting.set(job.id, job);
+    else this.exporting.delete(job.id);
   }
 
   #indexResults(job: JobId, isIn: boolean): void {

@@ -29,6 +29,8 @@ import type { DeletePoolReply as _gpumesh_v1_DeletePoolReply, DeletePoolReply__O
 import type { DeletePoolRequest as _gpumesh_v1_DeletePoolRequest, DeletePoolRequest__Output as _gpumesh_v1_DeletePoolRequest__Output } from '../../gpumesh/v1/DeletePoolRequest.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from '../../gpumesh/v1/DrainNodesRequest.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from '../../gpumesh/v1/Explanation.ts';
+import type { ExportJobReply as _gpumesh_v1_ExportJobReply, ExportJobReply__Output as _gpumesh_v1_ExportJobReply__Output } from '../../gpumesh/v1/ExportJobReply.ts';
+import type { ExportJobRequest as _gpumesh_v1_ExportJobRequest, ExportJobRequest__Output as _gpumesh_v1_ExportJobRequest__Output } from '../../gpumesh/v1/ExportJobRequest.ts';
 import type { FilePiece as _gpumesh_v1_FilePiece, FilePiece__Output as _gpumesh_v1_FilePiece__Output } from '../../gpumesh/v1/FilePiece.ts';
 import type { FindEndedJobsReply as _gpumesh_v1_FindEndedJobsReply, FindEndedJobsReply__Output as _gpumesh_v1_FindEndedJobsReply__Output } from '../../gpumesh/v1/FindEndedJobsReply.ts';
 import type { FindEndedJobsRequest as _gpumesh_v1_FindEndedJobsRequest, FindEndedJobsRequest__Output as _gpumesh_v1_FindEndedJobsRequest__Output } from '../../gpumesh/v1/FindEndedJobsRequest.ts';
@@ -390,6 +392,21 @@ export interface ApiClient extends grpc.Client {
   explainJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   explainJob(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
   explainJob(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Adds or repairs the export of a job, an array or a sweep, also after its end.
+   */
+  ExportJob(argument: _gpumesh_v1_ExportJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  ExportJob(argument: _gpumesh_v1_ExportJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  ExportJob(argument: _gpumesh_v1_ExportJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  ExportJob(argument: _gpumesh_v1_ExportJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Adds or repairs the export of a job, an array or a sweep, also after its end.
+   */
+  exportJob(argument: _gpumesh_v1_ExportJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  exportJob(argument: _gpumesh_v1_ExportJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  exportJob(argument: _gpumesh_v1_ExportJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
+  exportJob(argument: _gpumesh_v1_ExportJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ExportJobReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Finds the ended jobs that match a filter and have not been removed.
@@ -1577,6 +1594,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ExplainJob: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Explanation>;
   
   /**
+   * Adds or repairs the export of a job, an array or a sweep, also after its end.
+   */
+  ExportJob: grpc.handleUnaryCall<_gpumesh_v1_ExportJobRequest__Output, _gpumesh_v1_ExportJobReply>;
+  
+  /**
    * Finds the ended jobs that match a filter and have not been removed.
    */
   FindEndedJobs: grpc.handleUnaryCall<_gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply>;
@@ -1977,6 +1999,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   DeletePool: MethodDefinition<_gpumesh_v1_DeletePoolRequest, _gpumesh_v1_DeletePoolReply, _gpumesh_v1_DeletePoolRequest__Output, _gpumesh_v1_DeletePoolReply__Output>
   DrainNodes: MethodDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_DrainNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   ExplainJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Explanation__Output>
+  ExportJob: MethodDefinition<_gpumesh_v1_ExportJobRequest, _gpumesh_v1_ExportJobReply, _gpumesh_v1_ExportJobRequest__Output, _gpumesh_v1_ExportJobReply__Output>
   FindEndedJobs: MethodDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply__Output>
   FindFolder: MethodDefinition<_gpumesh_v1_FindFolderRequest, _gpumesh_v1_FindFolderReply, _gpumesh_v1_FindFolderRequest__Output, _gpumesh_v1_FindFolderReply__Output>
   FinishCaRotation: MethodDefinition<_gpumesh_v1_FinishCaRotationRequest, _gpumesh_v1_CaRotation, _gpumesh_v1_FinishCaRotationRequest__Output, _gpumesh_v1_CaRotation__Output>

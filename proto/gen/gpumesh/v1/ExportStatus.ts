@@ -1,7 +1,10 @@
-// Original file: proto/gpumesh/v1/jobs.proto
+// Original file: proto/gpumesh/v1/exports.proto
 
 import type { Long } from '@grpc/proto-loader';
 
+/**
+ * For an array or a sweep, it sums up all jobs, and `url` is the folder above theirs.
+ */
 export interface ExportStatus {
   /**
    * Of the job's own folder in the bucket.
@@ -24,8 +27,21 @@ export interface ExportStatus {
    * Why the last try has failed; empty if it has not.
    */
   'problem'?: (string);
+  /**
+   * Set after a failure that is no outage: its cause, and the command that repairs it.
+   */
+  'failure'?: (string);
+  /**
+   * It stays `pending`, but nothing more is tried until ExportJob is called.
+   */
+  'stopped'?: (boolean);
+  '_failure'?: "failure";
+  '_stopped'?: "stopped";
 }
 
+/**
+ * For an array or a sweep, it sums up all jobs, and `url` is the folder above theirs.
+ */
 export interface ExportStatus__Output {
   /**
    * Of the job's own folder in the bucket.
@@ -48,4 +64,14 @@ export interface ExportStatus__Output {
    * Why the last try has failed; empty if it has not.
    */
   'problem': (string);
+  /**
+   * Set after a failure that is no outage: its cause, and the command that repairs it.
+   */
+  'failure'?: (string);
+  /**
+   * It stays `pending`, but nothing more is tried until ExportJob is called.
+   */
+  'stopped'?: (boolean);
+  '_failure'?: "failure";
+  '_stopped'?: "stopped";
 }

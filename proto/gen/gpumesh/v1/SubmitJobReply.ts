@@ -16,6 +16,11 @@ export interface SubmitJobReply {
    * For a sweep: how long ago it was submitted. If that is longer than this call took, an earlier call created it.
    */
   'ageMs'?: (number | string | Long);
+  /**
+   * Set if the job's bucket could not be checked, or its pool's default export does not apply.
+   */
+  'warning'?: (string);
+  '_warning'?: "warning";
 }
 
 export interface SubmitJobReply__Output {
@@ -31,4 +36,9 @@ export interface SubmitJobReply__Output {
    * For a sweep: how long ago it was submitted. If that is longer than this call took, an earlier call created it.
    */
   'ageMs': (number);
+  /**
+   * Set if the job's bucket could not be checked, or its pool's default export does not apply.
+   */
+  'warning'?: (string);
+  '_warning'?: "warning";
 }

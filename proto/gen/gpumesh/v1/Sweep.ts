@@ -3,6 +3,7 @@
 import type { SweepMetric as _gpumesh_v1_SweepMetric, SweepMetric__Output as _gpumesh_v1_SweepMetric__Output } from '../../gpumesh/v1/SweepMetric.ts';
 import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from '../../gpumesh/v1/EarlyStopping.ts';
 import type { RankedTrial as _gpumesh_v1_RankedTrial, RankedTrial__Output as _gpumesh_v1_RankedTrial__Output } from '../../gpumesh/v1/RankedTrial.ts';
+import type { ExportStatus as _gpumesh_v1_ExportStatus, ExportStatus__Output as _gpumesh_v1_ExportStatus__Output } from '../../gpumesh/v1/ExportStatus.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Sweep {
@@ -61,6 +62,10 @@ export interface Sweep {
    */
   'ranking'?: (_gpumesh_v1_RankedTrial)[];
   /**
+   * Absent if its trials have no export.
+   */
+  'export'?: (_gpumesh_v1_ExportStatus | null);
+  /**
    * Only from StopSweep, as in CancelJobReply.
    */
   'remark'?: (string);
@@ -72,6 +77,7 @@ export interface Sweep {
   '_stoppedEarly'?: "stoppedEarly";
   '_bestJobId'?: "bestJobId";
   '_warning'?: "warning";
+  '_export'?: "export";
   '_remark'?: "remark";
 }
 
@@ -131,6 +137,10 @@ export interface Sweep__Output {
    */
   'ranking': (_gpumesh_v1_RankedTrial__Output)[];
   /**
+   * Absent if its trials have no export.
+   */
+  'export'?: (_gpumesh_v1_ExportStatus__Output | null);
+  /**
    * Only from StopSweep, as in CancelJobReply.
    */
   'remark'?: (string);
@@ -142,5 +152,6 @@ export interface Sweep__Output {
   '_stoppedEarly'?: "stoppedEarly";
   '_bestJobId'?: "bestJobId";
   '_warning'?: "warning";
+  '_export'?: "export";
   '_remark'?: "remark";
 }

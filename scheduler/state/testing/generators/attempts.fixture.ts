@@ -17,6 +17,8 @@ import {
   type Fields,
   type Generators,
 } from "./draw.fixture.ts";
+import { defined } from "../../../model/defined.ts";
+import { BUCKET } from "./specs.fixture.ts";
 
 /** The commands about attempts and their files. Those that move a job forward are the most frequent of all. */
 export const ATTEMPT_GENERATORS = {
@@ -63,12 +65,28 @@ export const ATTEMPT_GENERATORS = {
     make: ({ state, at, a, b, d }) => {
       const job = pickIfAny(state.files.exporting.values(), a);
       const task = job && nextExportTask(state, job, at);
+      const isPermanent = supports(state, "exportRepair") && d % 3 > 0;
       return {
         job: job?.id ?? someJob(state, a),
         folder: "train",
         task: task ?? { kind: "check" },
-        ...(b % 4 === 3 && { failure: { message: "no access", isDenied: d % 2 === 0 } }),
+        ...(b % 4 === 3 && {
+          failure: { message: "no access", isDenied: d % 2 === 0, ...(isPermanent && { isPermanent }) },
+        }),
+        ...defined({ revision: job && state.files.exports.get(job.id)?.revision }),
       };
+    },
+  },
+  setExport: {
+    weight: 2,
+    needs: "exportRepair",
+    make: ({ state, requestId, a, b, d }) => {
+      const target = {
+        bucket: { ...BUCKET, source: pickFrom(["models", "other"], d) },
+        everySeconds: 0,
+        merge: false,
+      };
+      return { requestId, job: someJob(state, a), ...(b % 3 > 0 && { added: { target, by: "ann" } }) };
     },
   },
   noteResultCopy: {

@@ -43,7 +43,13 @@ export const JOB_GENERATORS = {
   },
   beginDue: { weight: 3, needs: "jobChanges", make: () => ({}) },
   cancelLate: { weight: 3, make: () => ({}) },
-  leaveSpot: { make: ({ state, a }) => ({ job: someJob(state, a, state.queuedJobs()), reason: "waited" }) },
+  leaveSpot: {
+    weight: 3,
+    make: ({ state, a }) => {
+      const onSpot = [...state.queuedJobs()].filter(({ spec }) => spec.prefersSpot);
+      return { job: someJob(state, a, onSpot), reason: "waited" };
+    },
+  },
   removeJobs: {
     weight: 8,
     make: ({ state, requestId, by, a }) => ({ requestId, by, jobs: [someJob(state, a)] }),

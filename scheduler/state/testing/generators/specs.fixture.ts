@@ -27,7 +27,7 @@ const TOOLKITS: readonly Toolkit[] = [
   { kind: "pyTorch", script: SCRIPT, processCount: 2, backend: "gloo" },
 ];
 
-const BUCKET = { path: "/export", kind: "s3", source: "models", password: { sealed: "old" } } as const;
+export const BUCKET = { path: "/export", kind: "s3", source: "models", password: { sealed: "old" } } as const;
 
 /** A job with files and secrets, and with properties of the mesh's format. */
 export function drawSpec({ state, a, b, c, d }: Draw): JobSpec {

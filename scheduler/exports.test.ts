@@ -1,0 +1,136 @@
+import { assert, beforeEach, expect, it } from "vitest";
+import { lastHolders } from "./autoscale/spared.ts";
+import { describeExport, describeGroupExport } from "./explain/export-status.ts";
+import { defined } from "./model/defined.ts";
+import { FORMAT } from "./model/format.ts";
+import type { JobId } from "./model/ids.ts";
+import { EXPORT_KIND, type ExportTask } from "./model/job/export.ts";
+import { memberId } from "./model/job/job-array.ts";
+import { EventWatch } from "./state/events/event-watch.ts";
+import { nextExportTask } from "./state/files/exports.ts";
+import { recordsOf, restoreRecord, restoreState } from "./state/records.ts";
+import { TestCluster } from "./state/testing/cluster.fixture.ts";
+
+const to = (source: string) =>
+  ({ bucket: { path: "/export", kind: "s3", source }, everySeconds: 0, merge: false }) as const;
+const REFUSED = { message: "no access", isDenied: true, isPermanent: true } as const;
+
+let cluster: TestCluster;
+beforeEach(() => {
+  cluster = new TestCluster();
+  cluster.register("a", { format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
+});
+
+function finish(job: JobId): JobId {
+  cluster.run(job, "a");
+  cluster.exit(job, "a");
+  cluster.stop(job);
+  return job;
+}
+
+function note(job: JobId, task: ExportTask, failure?: typeof REFUSED) {
+  const revision = cluster.state.files.exports.get(job)?.revision;
+  return {
+    kind: "noteExport",
+    at: cluster.now,
+    job,
+    folder: "f",
+    task,
+    ...defined({ failure, revision }),
+  } as const;
+}
+
+/** Does the tasks that are due, and returns their kinds. */
+function work(job: JobId, failing?: ExportTask["kind"]): string[] {
+  const kinds = [];
+  while (cluster.state.files.exporting.has(job)) {
+    const task = nextExportTask(cluster.state, cluster.job(job), cluster.now);
+    if (task === null) break;
+    assert(kinds.push(task.kind) < 5, "a task is repeated");
+    cluster.must(note(job, task, task.kind === failing ? REFUSED : undefined));
+  }
+  return kinds;
+}
+
+function setExport(job: JobId, source?: string): void {
+  const added = source && { added: { target: to(source), by: "ann" } };
+  cluster.must({
+    kind: "setExport",
+    at: cluster.now,
+    requestId: `export-${cluster.log.length}`,
+    job,
+    ...added,
+  });
+}
+
+const status = (job: JobId) => describeExport(cluster.state, cluster.job(job));
+const spared = () => [...lastHolders({ committed: cluster.state } as never).keys()];
+
+it("a failed export keeps the files but no machine, and waits for its repair", () => {
+  const job = finish(cluster.submit({ export: to("models") }));
+  expect(spared()).toEqual(["a"]);
+  expect(work(job, "results")).toEqual(["check", "results"]);
+  expect(status(job)).toMatchObject({ pending: true, stopped: true, problem: "no access" });
+  expect(spared()).toEqual([]);
+  setExport(job);
+  work(job);
+  expect(status(job)).toMatchObject({ pending: false, results: "results", problem: "" });
+});
+
+it("the results follow a failed checkpoint, and the export stays open", () => {
+  const job = finish(cluster.submit({ export: to("models") }));
+  const steps = [
+    { name: "1", attempt: 1, at: cluster.now, parts: [{ id: "e".repeat(64), bytes: 1, nodes: ["a"] }] },
+  ];
+  restoreRecord(cluster.state, { kind: "job", job: { ...cluster.job(job), steps } } as never);
+  expect(work(job, "checkpoint")).toEqual(["check", "checkpoint", "results"]);
+  expect(status(job)).toMatchObject({ results: "results", stopped: true });
+  setExport(job);
+  expect(work(job)).toEqual(["check", "checkpoint", "results"]);
+  setExport(job, "other");
+  work(job);
+  expect(status(job)?.checkpoint).toContain("00002");
+});
+
+it("a copy to the earlier URL does not count for the new one", () => {
+  const job = finish(cluster.submit({ export: to("models") }));
+  const late = note(job, { kind: "results", attempt: 1, copy: "results", merge: false });
+  setExport(job, "other");
+  expect(cluster.apply(late)).toMatchObject({ code: "stale" });
+});
+
+it("an array's new export covers its ended and its later tasks, also after a restore in any order", () => {
+  const array = cluster.submitArray(2);
+  const first = finish(memberId(array, 0));
+  setExport(array, "models");
+  const second = finish(memberId(array, 1));
+  const records = [...recordsOf(cluster.state)];
+  for (const order of [records, records.toReversed()])
+    expect(new Set(restoreState(order, 1).files.exporting.keys())).toEqual(new Set([first, second]));
+  work(first, "results");
+  expect(describeGroupExport(cluster.state, array)?.stopped).toBeUndefined();
+  work(second);
+  expect(describeGroupExport(cluster.state, array)?.stopped).toBe(true);
+  setExport(array, "models");
+  expect([...cluster.state.files.exporting.keys()]).toEqual([first]);
+  cluster.must({
+    kind: "removeJobs",
+    at: cluster.now,
+    requestId: "remove",
+    by: "ann",
+    jobs: [array, first, second],
+  });
+  expect(cluster.state.files.exports.size).toBe(0);
+});
+
+it("a failure raises one event, and another after each repair", () => {
+  const job = finish(cluster.submit({ export: to("models") }));
+  const watch = new EventWatch();
+  const events = () => watch.eventsOf(cluster.state, [`export/${job}`], { index: 1, at: 0 });
+  for (let round = 0; round < 2; round++) {
+    work(job, "results");
+    expect([...events(), ...events()]).toMatchObject([{ kind: "job.exportFailed", job }]);
+    setExport(job);
+    expect(events()).toEqual([]);
+  }
+});
