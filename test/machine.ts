@@ -23,6 +23,12 @@ export const TOOLS_PREFIX = "/var/cache/gpumesh-tests/tools";
 /** The conda environment that test/set-up.sh makes from test/slurm/tools/environment.yml. */
 export const SLURM_TOOLS_PREFIX = "/var/cache/gpumesh-tests/slurm-tools";
 
+/** The conda environment that test/set-up.sh makes from test/buckets/environment.yml. */
+export const BUCKETS_PREFIX = "/var/cache/gpumesh-tests/buckets";
+
+/** Where test/set-up.sh puts rclone 1.53 of Debian 11, the version that Ubuntu 22.04 has too. */
+export const OLD_RCLONE = "/var/cache/gpumesh-tests/old-rclone/usr/bin/rclone";
+
 /** Where test/set-up.sh puts the nvidia-smi, NVML and NCCL of Debian 13. */
 export const NVIDIA_STACK = "/var/cache/gpumesh-tests/nvidia";
 
@@ -153,6 +159,12 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       ? undefined
       : "nothing to mount volumes with (install rclone fuse3)";
   },
+  minio: () =>
+    isInstalled("test/buckets", BUCKETS_PREFIX)
+      ? undefined
+      : "MinIO is missing or outdated (test/set-up.sh all installs it with micromamba)",
+  "old rclone": () =>
+    existsSync(OLD_RCLONE) ? undefined : "no rclone 1.53 (test/set-up.sh long gets it on Debian)",
   gcc: () => (works("gcc", ["--version"]) ? undefined : "no gcc command (install gcc)"),
   docker: () => {
     if (!works("dockerd", ["--version"])) return "no dockerd (install docker.io)";

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
 # and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
-# Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba the linters, Open MPI 5 and the frameworks
+# Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba the linters, MinIO, Open MPI 5 and the frameworks
 # of test/journeys.
 # `long` adds qemu, XFS, Prometheus, Slurm, PyTorch for CUDA and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
@@ -120,6 +120,7 @@ if wants_all && command -v micromamba >/dev/null; then
     # Outside the checkout, so that all clones share these gigabytes.
     conda_environment test/journeys/environment.yml /var/cache/gpumesh-tests/frameworks
     conda_environment test/hosts/environment.yml /var/cache/gpumesh-tests/open-mpi-5
+    conda_environment test/buckets/environment.yml /var/cache/gpumesh-tests/buckets
     if [ "$level" = long ]; then
       conda_environment test/tools/environment.yml /var/cache/gpumesh-tests/tools
       conda_environment test/slurm/tools/environment.yml /var/cache/gpumesh-tests/slurm-tools
@@ -147,6 +148,10 @@ install_missing() {
 if wants_all; then
   "$node" test/make-images.ts || say "could not make the images of test hosts and containers"
   sh test/nvidia/install.sh trixie /var/cache/gpumesh-tests/nvidia || say "could not get nvidia-smi and NCCL"
+fi
+old_rclone=/var/cache/gpumesh-tests/old-rclone
+if [ "$level" = long ] && ! [ -d "$old_rclone" ]; then
+  sh test/unpack-debian.sh bullseye "$old_rclone" rclone || say "could not get rclone 1.53"
 fi
 stack=/var/cache/gpumesh-tests/nvidia-torch torch=/var/cache/gpumesh-tests/cuda-torch
 if [ "$level" = long ] && command -v micromamba >/dev/null && sh test/nvidia/install.sh sid "$stack"; then

@@ -20,6 +20,8 @@ export type Need =
   | "chromium"
   | "tmux"
   | "storage servers"
+  | "minio"
+  | "old rclone"
   | "gcc"
   | "docker"
   | "debootstrap"

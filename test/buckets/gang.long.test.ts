@@ -1,0 +1,10 @@
+import { testGangs } from "./gang-suite.ts";
+
+// rclone 1.53 cannot reach Azurite: it takes the account in the path of its URL for the container.
+testGangs([
+  ["rclone 1.53", "MinIO with a region and KMS"],
+  ["the newest rclone", "MinIO with a region and KMS"],
+  ["the system's rclone", "a stand-in for R2"],
+  ["the system's rclone", "Azurite"],
+  ["the newest rclone", "Azurite"],
+]);

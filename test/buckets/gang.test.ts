@@ -1,0 +1,3 @@
+import { testGangs } from "./gang-suite.ts";
+
+testGangs([["the system's rclone", "MinIO with a region and KMS"]]);
