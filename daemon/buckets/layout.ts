@@ -39,11 +39,16 @@ export async function findCheckpoint(client: BucketClient, path: string): Promis
   if (newest !== undefined) return `${path}/${newest}`;
   const runs = names.filter((name) => /-\d+-\w{6}\/$/.test(name)).map((name) => name.slice(0, -1));
   if (runs.length === 1) return findCheckpoint(client, `${path}/${runs[0]}`);
+  if (runs.length === 0) throw new Error("it has no complete checkpoint of an export");
+  const named = await Promise.all(runs.slice(-RUNS_NAMED_MAX).map((run) => describeRun(client, path, run)));
   throw new Error(
-    runs.length === 0
-      ? "it has no complete checkpoint of an export"
-      : `it has the exports of ${runs.length} jobs; add the folder of one to the URL: ${runs.slice(-RUNS_NAMED_MAX).join(", ")}`,
+    `it has the exports of ${runs.length} jobs; add the folder of one to the URL: ${named.join(", ")}`,
   );
+}
+
+async function describeRun(client: BucketClient, path: string, run: string): Promise<string> {
+  const newest = listCheckpoints(await client.list(`${path}/${run}`), "complete").at(-1);
+  return `${run} (${newest ?? "no checkpoint"})`;
 }
 
 /** Rejects if the copy has no marker, or has lost a file. */
