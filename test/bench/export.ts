@@ -49,7 +49,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const gpumesh = `GPUMESH_CONTEXT=${mesh.contextDir} gpumesh`;
   await shell(`${RCLONE} mkdir :s3:models; mkdir project`);
   const fileBytes = Math.round(bytes / Number(values.files));
-  const script = `mkdir out; cd out; pwd -P; for n in $(seq ${values.files}); do head -c ${fileBytes} /dev/urandom >$n; done`;
+  const script = `mkdir out; cd out; for n in $(seq ${values.files}); do head -c ${fileBytes} /dev/urandom >$n; done`;
   writeFileSync(join(cwd, "project/save.sh"), script);
   await shell(
     `cd project; ${gpumesh} run -d --pool default --gpus 0 --upload --export s3://models/mesh -- sh save.sh`,
@@ -65,7 +65,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const exporters = (await mesh.leader()).log().match(/\S+(?= exports results)/g);
   if (exporters?.join() !== mesh.daemons[1]?.name)
     throw new Error(`the results went through ${exporters?.join()}`);
-  const out = (await mesh.log(1)).trim();
+  const out = await shell(`find ${mesh.daemons[0]?.folder}/jobs -path "*/code/out"`);
   const rcloneSeconds = await seconds(`${RCLONE} copy ${out} :s3:models/plain`);
   await shell(
     `${RCLONE} check --download ${out} ":s3:models/mesh/$(${RCLONE} lsf :s3:models/mesh)results/out"`,
