@@ -130,7 +130,7 @@ export class BucketClient {
 
   /** The server copies these files itself. */
   async copyWithin(from: string, to: string, files: readonly string[]): Promise<void> {
-    await this.#run([...COPY_LISTED, "-", ...PATIENT, `bucket:${from}`, `bucket:${to}`], files.join("\n"));
+    await this.#run([...COPY_LISTED, "-", `bucket:${from}`, `bucket:${to}`], files.join("\n"));
   }
 
   /** Passes over files that do not exist. @param files their names, or a local file that lists them */

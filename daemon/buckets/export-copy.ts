@@ -74,7 +74,8 @@ export async function exportCopy(
   const earlier = listCheckpoints(names, "complete").at(-1);
   const unchanged = (await findEqualIn(earlier)).difference(present);
   if (unchanged.size > 0) {
-    await client.copyWithin(`${folder}/${earlier}`, path, [...unchanged]).catch(rethrowOutage);
+    // Not every server can copy. The listing shows which objects have to be sent after all.
+    await client.copyWithin(`${folder}/${earlier}`, path, [...unchanged]).catch(() => undefined);
     for (const name of unchanged.intersection(await findPresent(client, path, objects))) done.add(name);
   }
 

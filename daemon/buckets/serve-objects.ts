@@ -45,7 +45,8 @@ export async function serveObjects(objects: ReadonlyMap<string, Content>) {
     }
   };
   const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
-    answer(request, response).catch(() => response.destroy());
+    // For Azure, rclone 1.60 takes a connection that is merely closed for the end of the file.
+    answer(request, response).catch(() => request.socket.destroyed || request.socket.resetAndDestroy());
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return {
