@@ -114,9 +114,16 @@ it("a folder of the project is the job's own, at its relative path, and in no re
   expect(await output((await run("--resume-from", id)).stdout)).toBe("old\n3\nnew\n3\n");
   const again = await mesh.client.rerun(Number(id));
   expect(again.kind === "submitted" && (await output(String(again.jobId)))).toBe("old\n3\n");
-  const sweep = await gpumesh("run", "--data", "./sets", "--param", "w=n,e", "grep {w} sets/words/word");
+  const sweep = await gpumesh(
+    "run",
+    "--data",
+    "./sets/words",
+    "--param",
+    "w=n,e",
+    "grep {w} sets/words/word",
+  );
   expect(sweep.stderr).not.toContain("excluded");
-  expect(sweep.stderr).toContain("sets as a data set (1 file, 4 bytes): the mesh has it already");
+  expect(sweep.stderr).toContain("sets/words as a data set (1 file, 4 bytes): the mesh has it already");
   expect(await mesh.client.dataSets()).toMatchObject([{ name: "stored" }]);
 });
 

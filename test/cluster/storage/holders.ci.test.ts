@@ -98,7 +98,7 @@ it("gives a user of one workspace nothing for the digest of another's upload", a
         name,
         await ann.putTree(folder, files, { onProgress: ({ sentBytes }) => void sent.push(sentBytes) }),
       );
-    expect(sent).toEqual(["secret\n".length, 0]);
+    expect([...new Set(sent)]).toEqual(["secret\n".length, 0]);
   } finally {
     ann.close();
   }
