@@ -68,7 +68,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const out = await shell(`find ${mesh.daemons[0]?.folder}/jobs -path "*/code/out"`);
   const rcloneSeconds = await seconds(`${RCLONE} copy ${out} :s3:models/plain`);
   await shell(
-    `${RCLONE} check --download ${out} ":s3:models/mesh/$(${RCLONE} lsf :s3:models/mesh)results/out"`,
+    `${RCLONE} check --download ${out} ":s3:models/mesh/$(${RCLONE} lsf :s3:models/mesh | grep ^sh-1-)results/out"`,
   );
 
   const ratio = exportSeconds / rcloneSeconds;
