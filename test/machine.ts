@@ -9,7 +9,7 @@ export const repositoryRoot = join(import.meta.dirname, "..");
 export const sharedData = join(repositoryRoot, "../shared/data");
 
 /** Where test/set-up.sh puts the servers that come from npm. */
-const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules");
+export const storageServers = join(repositoryRoot, "node_modules/.servers/node_modules");
 
 /** The conda environment that test/set-up.sh makes from test/journeys/environment.yml. */
 export const FRAMEWORKS_PREFIX = "/var/cache/gpumesh-tests/frameworks";

@@ -51,7 +51,7 @@ const UNUSED_UNITS = [
 ];
 
 export function baseImage(): Promise<string> {
-  return debianWith(["busybox-static", "docker.io", "openmpi-bin", "sshfs"]);
+  return debianWith(["busybox-static", "docker.io", "openmpi-bin", "rclone", "sshfs"]);
 }
 
 /** Makes the files that all hosts have on top of `baseImage`, and returns their folder. The archive is in /srv/gpumesh. */

@@ -45,6 +45,13 @@ export function parseOptions(args: readonly string[]): Options {
 }
 
 export function needsOf({ fileSystem }: Options): readonly Need[] {
-  const needs = ["root", "network namespaces", "loop devices", "debootstrap", "gcc"] as const;
+  const needs = [
+    "root",
+    "network namespaces",
+    "loop devices",
+    "debootstrap",
+    "gcc",
+    "storage servers",
+  ] as const;
   return fileSystem === "xfs" ? [...needs, "xfs"] : needs;
 }

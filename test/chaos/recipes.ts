@@ -55,12 +55,16 @@ export const LANES: readonly (readonly Recipe[])[] = [
     { features: ["container", "code", "data", "secrets"], steps: 25, file: IN_CONTAINER },
   ],
   [
-    { features: ["code", "result", "producer"], steps: 10, file: { gpus: 1, outputs: { keep: 2 } } },
+    {
+      features: ["code", "result", "producer", "export"],
+      steps: 10,
+      file: { gpus: 1, outputs: { keep: 2 } },
+    },
     { features: ["array", "gpu-fraction"], steps: 12, file: { gpus: 0.5, array: `1-${TASKS}` } },
     { features: ["sweep"], steps: 12, file: { gpus: 1 } },
   ],
   [
-    { features: ["pool", "code", "result"], steps: 15, file: { pool: POOL } },
+    { features: ["pool", "code", "result", "export"], steps: 15, file: { pool: POOL } },
     { features: ["gang", "cancel"], steps: 30, file: { nodes: 2, gpus: 1 } },
     { features: ["bug", "data"], steps: 25, file: { gpus: 1 } },
   ],
@@ -74,7 +78,7 @@ export const LANES: readonly (readonly Recipe[])[] = [
   ],
   [
     {
-      features: ["gang", "shared", "checkpoint", "code"],
+      features: ["gang", "shared", "checkpoint", "code", "result", "export"],
       steps: 20,
       file: { nodes: 2, gpus: 1, shared: true, checkpoint: "out" },
     },

@@ -8,6 +8,7 @@ import { MetadataService } from "../harness/metadata-service.ts";
 import type { Hosts } from "../hosts/hosts.ts";
 import { joinLineIn } from "../install/archive.ts";
 import { CleanMachines } from "../install/clean-machines.ts";
+import { Bucket } from "./bucket.ts";
 import { Cloud } from "./cloud.ts";
 import { parseJournal, type Entry } from "./history.ts";
 import { DATA_DISK, Host, SCRATCH_DISK } from "./host.ts";
@@ -33,6 +34,7 @@ export class Site {
   readonly first: Host;
   readonly network: Hosts;
   readonly cloud: Cloud;
+  readonly bucket: Bucket;
   /** The hosts have this folder at /chaos, whatever happens to their disks and network. */
   readonly common: string;
   /** The mount points of the disks that a host has for gpumesh alone. */
@@ -77,6 +79,7 @@ export class Site {
     this.first = first;
     this.network = all.hosts;
     this.cloud = new Cloud(spare);
+    this.bucket = new Bucket(all.hosts.address(OWN_NUMBER));
     this.common = common;
     this.disks = disks;
   }
@@ -113,6 +116,7 @@ export class Site {
       this.#logIn("vera", "vision"),
       this.owner.setSecret("stored", "stored"),
       this.cloud.open(this.owner, ownAddress),
+      this.bucket.open(join(this.common, "bucket")),
     ]);
     await waitFor(
       "all nodes are witnesses",

@@ -9,7 +9,7 @@ import type { Random } from "../sim/random.ts";
 import type { FollowedLog, History, Submission } from "./history.ts";
 import { consume, LANES, RANK, TASKS, type Recipe } from "./recipes.ts";
 import { USERS, type Site, type User } from "./site.ts";
-import { say, sleep } from "./time.ts";
+import { say, sleep, waitFor } from "./time.ts";
 
 /** The exit code of rank.sh with the trait `bug`. */
 const BUG_EXIT_CODE = 7;
@@ -69,6 +69,8 @@ export class Workload {
     for (const { id, name, features } of this.submissions) {
       if (jobs.find((job) => job.id === id)?.state !== "succeeded") continue;
       if (features.includes("result")) results.push({ name, text: await download(id).catch(errorMessage) });
+      if (features.includes("export"))
+        results.push({ name, text: await this.#readExport(id).catch(errorMessage) });
       if (features.includes("volume"))
         results.push({
           name,
@@ -76,6 +78,12 @@ export class Workload {
         });
     }
     return results;
+  }
+
+  async #readExport(id: number): Promise<string> {
+    const { owner, bucket } = this.#site;
+    await waitFor(`job ${id} is exported`, async () => (await owner.job(id)).export?.pending === false);
+    return bucket.readResult(await owner.job(id));
   }
 
   async #runJob(user: User, name: string, recipe: Recipe, random: Random): Promise<void> {
@@ -110,6 +118,7 @@ export class Workload {
       ...file,
       ...(has("mpi") ? { customMpiSettings: { commandLine } } : { launch: { everyNode: { commandLine } } }),
       ...(has("secrets") && { secrets: { OWN: name, STORED: { secret: "stored" } } }),
+      ...(has("export") && this.#site.bucket.properties),
       ...(has("data") && { data: [{ name, path: "/data" }] }),
     };
     if (has("sweep"))
