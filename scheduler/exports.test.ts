@@ -87,9 +87,11 @@ it("the results follow a failed checkpoint, and the export stays open", () => {
   expect(status(job)).toMatchObject({ results: "results", stopped: true });
   setExport(job);
   expect(work(job)).toEqual(["check", "checkpoint", "results"]);
-  setExport(job, "other");
-  work(job);
-  expect(status(job)?.checkpoint).toContain("00002");
+  for (const source of [undefined, "other"]) {
+    setExport(job, source);
+    expect(work(job)).toEqual(["check", "checkpoint", "results"]);
+    expect(status(job)?.checkpoint).toContain("00001");
+  }
 });
 
 it("a copy to the earlier URL does not count for the new one", () => {
@@ -112,7 +114,7 @@ it("an array's new export covers its ended and its later tasks, also after a res
   work(second);
   expect(describeGroupExport(cluster.state, array)?.stopped).toBe(true);
   setExport(array, "models");
-  expect([...cluster.state.files.exporting.keys()]).toEqual([first]);
+  expect(new Set(cluster.state.files.exporting.keys())).toEqual(new Set([first, second]));
   cluster.must({
     kind: "removeJobs",
     at: cluster.now,

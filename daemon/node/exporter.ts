@@ -6,6 +6,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
 import { bucketOrder, type ExportTask } from "../../scheduler/model/job/export.ts";
 import { Interrupted, toFault, type Fault } from "../../transfer/faults.ts";
+import { NO_FILES } from "../agent/output/job-files-service.ts";
 import { locateFiles } from "../api/jobs/locate-files.ts";
 import { findSources } from "../artifacts/streams/find-sources.ts";
 import { BucketClient, toFailure } from "../buckets/bucket-client.ts";
@@ -89,7 +90,8 @@ export class Exporter {
     const faults: Fault[] = [];
     const granted = surveyed.map(async ({ node, fault, fileCount, mayBeTruncated }) => {
       const copied = parts.find((part) => part.node === node && part.attempt === attempt);
-      const mayReturn = copied?.lost === undefined && mesh.directory.byName(node) !== undefined;
+      const areGone = copied?.lost !== undefined || fault.includes(NO_FILES);
+      const mayReturn = !areGone && mesh.directory.byName(node) !== undefined;
       if (fault !== "") faults.push(describeAbsence(node, fault, mayReturn));
       const part = copied ?? { job: jobId(job), attempt, node: nodeId(node), holders: [] };
       const holders = new Set([node, part.lost?.logsOn ?? node, ...resultSources(mesh.directory, part)]);

@@ -11,6 +11,9 @@ import { listJobFiles, readJobFile, writtenFolders, type JobPlaces, type ListedF
 import { hasRebootMark } from "../../artifacts/results/reboot-mark.ts";
 import { restoreLogs } from "./restore-logs.ts";
 
+/** Begins the answer of a node that has deleted or lost them. */
+export const NO_FILES = "this node has no files";
+
 /** Gives another daemon the files that an attempt has written on this node. */
 export class JobFilesService {
   readonly #agent: Agent;
@@ -56,7 +59,7 @@ export class JobFilesService {
   #part({ jobId: job, attempt }: { readonly jobId: number; readonly attempt: number }): PartRunner {
     const part = this.#agent.part(jobId(job), attempt);
     if (part === undefined || (part.entry.kind === "stopped" && this.#isWiped(part.entry)))
-      throw new Error(`this node has no files of attempt ${attempt} of job ${job}`);
+      throw new Error(`${NO_FILES} of attempt ${attempt} of job ${job}`);
     return part;
   }
 }

@@ -46,7 +46,7 @@ export interface JobExport {
   readonly added?: AddedExport;
   /** Counts the `SetExport` commands for this job. */
   readonly revision?: number;
-  /** The number of the last checkpoint at an earlier URL. Numbers never fall, because the job may return there. */
+  /** After a `SetExport`, checkpoints count on from this. Numbers never fall, because the job may return to an earlier URL. */
   readonly earlierNumber?: number;
 }
 

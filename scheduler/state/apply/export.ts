@@ -1,10 +1,8 @@
 import { isLive } from "../../model/job/job.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import {
-  bucketUrl,
   EXPORT_DENIED,
   findExportTarget,
-  type ExportTarget,
   type ExportTask,
   type JobExport,
   type NoteExport,
@@ -57,27 +55,22 @@ export function setExport(state: State, { requestId, job: id, added }: SetExport
         `job ${id} has no export to try again; to add one: gpumesh job export ${id} URL`,
       );
     for (const job of jobs) {
-      const again = withoutFailures(files.exports.get(job.id) ?? { job: job.id });
-      files.putExport(added ? redirect(again, findExportTarget(files.exports, job), added.target) : again);
+      const again = reopen(files.exports.get(job.id) ?? { job: job.id });
+      const { added: _, ...withoutTarget } = again;
+      files.putExport(added ? withoutTarget : again);
     }
     if (added) files.putExport({ job: id, ...files.exports.get(id), added });
     return APPLIED;
   });
 }
 
-/** The results close an export, so they are due again after any failure. A copy that is complete is not sent twice. */
-function withoutFailures(record: JobExport): JobExport {
-  const { problem: _, isChecked: __, failures, results, revision = 0, ...rest } = record;
-  return { ...rest, revision: revision + 1, ...(results && !failures && { results }) };
-}
-
-/** New credentials keep the copies that are complete. A new place has none. */
-function redirect(record: JobExport, from: ExportTarget | undefined, { bucket }: ExportTarget): JobExport {
-  const { added: _, checkpoint, results, ...rest } = record;
-  const isSamePlace =
-    from && bucketUrl(from.bucket) === bucketUrl(bucket) && from.bucket.endpoint === bucket.endpoint;
-  if (isSamePlace) return { ...rest, ...defined({ checkpoint, results }) };
-  return { ...rest, ...defined({ earlierNumber: checkpoint?.number }) };
+/**
+ * Makes the newest copies due again, under the same names. Only the bucket knows whether it still has them, and a copy that is
+ * complete there is not sent twice.
+ */
+function reopen({ job, folder, added, checkpoint, earlierNumber, revision = 0 }: JobExport): JobExport {
+  const before = checkpoint === undefined ? earlierNumber : checkpoint.number - 1;
+  return { job, revision: revision + 1, ...defined({ folder, added, earlierNumber: before }) };
 }
 
 function withOutcome(record: JobExport, { task, failure, at }: NoteExport): JobExport {
