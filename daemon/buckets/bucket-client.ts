@@ -1,4 +1,5 @@
-import { execFile } from "node:child_process";
+import { execFile, type ExecFileException } from "node:child_process";
+import { basename, dirname } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import { proxyVariables } from "../../runtime/proxy-variables.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
@@ -6,12 +7,15 @@ import { Interrupted } from "../../transfer/faults.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { isOutage } from "./outage.ts";
 import { identityVariables, remoteOptions, transferVariables } from "./remote-options.ts";
-import { lastErrorIn } from "./rclone-log.ts";
-import { serveObjects, toContent, type Content } from "./serve-objects.ts";
+import { lastErrorIn, splitEntries } from "./rclone-log.ts";
+import { serveObjects, toContent, type Content, type ObjectServer } from "./serve-objects.ts";
 
 /** The answers of S3, Google and Azure that no retry changes, as rclone 1.60 and 1.73 print them. */
 const DENIED =
   /AccessDenied|InvalidAccessKeyId|SignatureDoesNotMatch|NoSuchBucket|InvalidBucketName|ContainerNotFound|Authentication(?:Failed)|Authorization(?:Failure|PermissionMismatch)|invalid_grant|error processing credentials|NoCredentialProviders|(?:status ?code:|Error) 40[13]\b|bucket does not exist|Forbidden/i;
+
+/** A folder that a bucket does not have is merely empty. */
+const NO_BUCKET = /^Failed to lsf.*: directory not found$/;
 
 export class BucketError extends Error {
   readonly isDenied: boolean;
@@ -19,16 +23,31 @@ export class BucketError extends Error {
   readonly isOutage: boolean;
 
   constructor(log: string) {
-    // Without the id of the request, equal failures have equal words.
+    const cause = lastErrorIn(log) ?? log.trim();
+    // Without the id and the signature of the request, equal failures have equal words.
     super(
-      (lastErrorIn(log) ?? log.trim())
+      cause
+        .replace(NO_BUCKET, "the bucket does not exist: check its name, or create it")
         .replace(/,? (?:RequestID|HostID): [^,]*/gi, "")
-        .replaceAll(/\bsig=[^&\s"]+/g, "")
+        .replaceAll(/(https?:\/\/[^\s"?]+)\?[^\s"]*/g, "$1")
         .slice(0, 400),
     );
-    this.isDenied = DENIED.test(log);
+    this.isDenied = DENIED.test(log) || NO_BUCKET.test(cause);
     this.isOutage = isOutage(log);
   }
+}
+
+/** rclone was ended before it had tried every file. */
+class CutShort extends BucketError {
+  override readonly isOutage = true;
+}
+
+function explainExit({ code, signal, message }: ExecFileException, log: string): BucketError {
+  if (code === 127) return new BucketError("this node needs: apt-get install rclone");
+  // rclone catches SIGINT and SIGTERM, and exits as a shell would.
+  if (signal || Number(code) > 128)
+    return new CutShort(`rclone was ended by signal ${signal ?? Number(code) - 128}`);
+  return new BucketError(log || message);
 }
 
 /** As in `BucketReply`. */
@@ -40,6 +59,7 @@ export function toFailure(error: unknown) {
 
 /** Runs rclone on one bucket. Paths begin with the bucket's name. Every call rejects with a BucketError. */
 export class BucketClient {
+  readonly kind: Volume["kind"];
   readonly #environment: NodeJS.ProcessEnv;
   readonly #signal: AbortSignal;
   readonly #wrap: (argv: readonly string[]) => readonly string[];
@@ -68,6 +88,7 @@ export class BucketClient {
       ...transferVariables(bucket),
       ...remote,
     };
+    this.kind = bucket.kind;
     [this.#signal, this.#wrap] = [signal, wrap];
   }
 
@@ -84,12 +105,15 @@ export class BucketClient {
     return new Map(lines.map((line) => [line.slice(line.indexOf(";") + 1), Number.parseInt(line, 10)]));
   }
 
-  read(path: string): Promise<Buffer> {
-    return this.#run(["cat", `bucket:${path}`]);
+  /** Empty if the file does not exist. */
+  read(path: string, flags: readonly string[] = []): Promise<Buffer> {
+    // Given the file's own path, rclone 1.53 and 1.60 take it for an empty folder if their HEAD request fails.
+    const words = ["cat", ...flags, "--no-traverse", "--files-from-raw", "-", `bucket:${dirname(path)}`];
+    return this.#run(words, basename(path));
   }
 
   readStart(path: string): Promise<Buffer> {
-    return this.#run(["cat", "--head", "1024", `bucket:${path}`]);
+    return this.read(path, ["--head", "1024"]);
   }
 
   async readLines(path: string): Promise<readonly string[]> {
@@ -121,9 +145,9 @@ export class BucketClient {
       `bucket:${folder}`,
     ];
     try {
-      await this.#run(words, [...objects.keys()].join("\n"), { RCLONE_HTTP_URL: source.url });
+      await this.#run(words, [...objects.keys()].join("\n"), source);
     } catch (error) {
-      if (source.unreadable.size === 0) throw error;
+      if (error instanceof CutShort || source.unreadable.size === 0) throw error;
     }
     return source.unreadable;
   }
@@ -151,7 +175,8 @@ export class BucketClient {
       await this.#run(["delete", "--files-from-raw", "-", `bucket:${folder}`], inside.join("\n"));
   }
 
-  #run([verb = "", ...words]: readonly string[], input = "", variables = {}): Promise<Buffer> {
+  /** Ends rclone when an outage has cost it one file: it would go through all its retries for each of the others. */
+  #run([verb = "", ...words]: readonly string[], input = "", source?: ObjectServer): Promise<Buffer> {
     const limits = ["--contimeout", "10s", "--timeout", "2m", "--retries", "1", "--low-level-retries", "2"];
     const [program = "", ...args] = this.#wrap([
       "nice",
@@ -163,27 +188,41 @@ export class BucketClient {
       ...words,
     ]);
     const options = {
-      env: { ...this.#environment, ...variables },
+      env: { ...this.#environment, RCLONE_HTTP_URL: source?.url },
       encoding: "buffer" as const,
       cwd: "/",
       signal: this.#signal,
       maxBuffer: 256 * 1024 * 1024,
     };
     return new Promise((resolve, reject) => {
+      let outage: string | undefined;
       const child = execFile(program, args, options, (error, stdout, stderr) => {
-        if (error === null) resolve(stdout);
-        else
-          reject(
-            new BucketError(
-              error.code === 127
-                ? "this node needs: apt-get install rclone"
-                : stderr.toString() || error.message,
-            ),
-          );
+        if (outage !== undefined) reject(new CutShort(outage));
+        else if (error === null) resolve(stdout);
+        else reject(explainExit(error, stderr.toString()));
+      });
+      let unseen = "";
+      child.stderr?.on("data", (piece: Buffer) => {
+        unseen += piece.toString();
+        if (!unseen.endsWith("\n")) return;
+        outage ??= splitEntries(unseen)
+          .map((entry) => findBucketOutage(entry, source))
+          .find(Boolean);
+        unseen = "";
+        if (outage !== undefined) child.kill("SIGKILL");
       });
       child.stdin?.on("error", () => undefined).end(input);
     });
   }
+}
+
+/** The log entry without the file's name, if it says that rclone has given up on a file because the bucket is out. */
+function findBucketOutage(entry: string, source: ObjectServer | undefined): string | undefined {
+  const [, start, name = "", failure] = /^(\S+ \S+ ERROR : )(.*?): (Failed to copy: .*)/s.exec(entry) ?? [];
+  if (failure === undefined) return undefined;
+  if (source && (source.unreadable.has(name) || failure.includes(new URL(source.url).host))) return undefined;
+  const nameless = `${start}${failure}`;
+  return isOutage(nameless) ? nameless : undefined;
 }
 
 /** The file with the names follows. rclone skips none for its size or time, or because another name looks the same. */

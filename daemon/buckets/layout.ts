@@ -13,6 +13,8 @@ const RUNS_NAMED_MAX = 10;
 
 /** Makes the calls without which no export completes, in the same way. */
 export async function checkAccess(client: BucketClient, folder: string): Promise<void> {
+  // With its first write, rclone 1.60 would create a container whose name is mistyped.
+  if (client.kind === "azureBlob") await client.list(folder);
   await client.write(folder, { "README.txt": README });
   await client.list(folder);
 }
@@ -36,7 +38,11 @@ export async function findCheckpoint(client: BucketClient, path: string): Promis
     return assertComplete(client, path).then(() => path);
   const names = await client.list(path);
   const newest = listCheckpoints(names, "complete").at(-1);
-  if (newest !== undefined) return `${path}/${newest}`;
+  if (newest !== undefined) {
+    // A key may have the right to list, but not to read.
+    await client.read(`${path}/${newest}.complete`);
+    return `${path}/${newest}`;
+  }
   const runs = names.filter((name) => /-\d+-\w{6}\/$/.test(name)).map((name) => name.slice(0, -1));
   if (runs.length === 1) return findCheckpoint(client, `${path}/${runs[0]}`);
   if (runs.length === 0) throw new Error("it has no complete checkpoint of an export");

@@ -11,3 +11,10 @@ it.each(["Fatal error: unknown flag: --size", "Failed to copy: open step-503/tim
   "waiting does not cure: %s",
   (line) => expect(isOutage(`2026/01/01 00:00:00 ${line}`)).toBe(false),
 );
+
+it.each([
+  "expected element type <Error> but have <html>",
+  "set tcp 127.0.0.1:42958: use of closed network connection",
+])("waiting can cure: %s", (cause) =>
+  expect(isOutage(`2026/01/01 00:00:00 Failed to copy: ${cause}`)).toBe(true),
+);

@@ -27,10 +27,13 @@ export function lastErrorIn(log: string): string | null {
 
 /** The whole entry, which may have several lines. The count with which `rclone delete` ends would hide the cause. */
 export function findLastError(log: string): string | undefined {
-  const entries = log.split(/^(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )/m);
-  return entries
+  return splitEntries(log)
     .filter((each) => !/failed to delete \d+ files/.test(each))
     .findLast((each) => /^\S+ \S+ (?:ERROR|CRITICAL|Fatal|(?:NOTICE: )?Failed)/.test(each));
+}
+
+export function splitEntries(log: string): readonly string[] {
+  return log.split(/^(?=\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )/m);
 }
 
 /** How often the newest upload that failed was tried (vfs/vfscache/writeback/writeback.go); 0 if none has failed. */

@@ -15,6 +15,8 @@ export function toContent(bytes: Buffer, mtimeMs = Date.now()): Content {
   return { size: bytes.length, mtimeMs, read: (start) => [bytes.subarray(start)] };
 }
 
+export type ObjectServer = Awaited<ReturnType<typeof serveObjects>>;
+
 /**
  * Serves objects on loopback for rclone's backend `http`, so that an upload needs no disk. Unlike a pipe, this tells rclone
  * each size, lets it read again after a failure, and makes no object of a file that breaks off.

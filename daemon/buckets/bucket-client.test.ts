@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import { BucketClient } from "./bucket-client.ts";
+import { toContent } from "./serve-objects.ts";
+
+/** With this script in rclone's place. */
+function upload(script: string) {
+  const client = new BucketClient(
+    { kind: "s3", source: "", path: "" },
+    "",
+    new AbortController().signal,
+    () => ["sh", "-c", script],
+  );
+  return client.upload("models", new Map([["a", toContent(Buffer.of())]]));
+}
+const logFailure = (cause: string) => `echo "2026/01/01 00:00:00 ERROR : a: Failed to copy: ${cause}" >&2`;
+
+it.each(["kill -9 $$", "exit 143"])(
+  "an rclone that a signal has ended is tried again: %s",
+  async (script) => {
+    await expect(upload(script)).rejects.toMatchObject({ isOutage: true });
+  },
+);
+
+it("an outage of the bucket ends rclone, and is told without the signature", async () => {
+  const script = `${logFailure("Put http://bucket/a?X-Amz-Signature=1 dial tcp")}; exec sleep 600`;
+  await expect(upload(script)).rejects.toMatchObject({
+    isOutage: true,
+    message: "Failed to copy: Put http://bucket/a dial tcp",
+  });
+});
+
+it("a failure of the source does not end rclone", async () => {
+  await expect(upload(logFailure("Get $RCLONE_HTTP_URL: EOF"))).resolves.toEqual(new Map());
+});
