@@ -1,4 +1,5 @@
 import { SHARED_BYTES_MAX } from "../../transfer/block-cutter.ts";
+import { digestBlock } from "../../transfer/digest.ts";
 import { decodeManifest, type Entry, type Root } from "../../transfer/manifest.ts";
 import type { ExportSource, SourceEntry } from "./export-copy.ts";
 
@@ -30,5 +31,14 @@ export async function openCheckpoint(
     };
     return { ...entry, blocks: [], readBlock };
   });
-  return { entries: entries.toArray(), faults: [] };
+  return { entries: await Array.fromAsync(entries, addDigest), faults: [] };
+}
+
+/** A small file's digest lets a later try skip it. The upload reports a file that cannot be read. */
+async function addDigest(entry: SourceEntry): Promise<SourceEntry> {
+  if (entry.kind !== "file" || entry.size === 0 || entry.blocks.length > 0) return entry;
+  return entry.readBlock(0).then(
+    (bytes) => ({ ...entry, blocks: [digestBlock(bytes, "blake3")] }),
+    () => entry,
+  );
 }

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../runtime/errors.ts";
 import { releaseBuffer } from "../../transfer/buffers.ts";
-import { digestBlock } from "../../transfer/digest.ts";
+import { digestBlock, hasDigest } from "../../transfer/digest.ts";
 import { Interrupted } from "../../transfer/faults.ts";
 import { BLOCK_BYTES, type Entry, type FileEntry } from "../../transfer/manifest.ts";
 import { BucketError, type BucketClient } from "./bucket-client.ts";
@@ -9,6 +9,7 @@ import {
   formatMarker,
   hasAllDigests,
   parseManifest,
+  parseMarker,
   type BucketEntry,
 } from "./bucket-manifest.ts";
 import { listCheckpoints } from "./layout.ts";
@@ -51,7 +52,6 @@ export async function exportCopy(
   source: ExportSource,
 ): Promise<void> {
   const names = await client.list(folder);
-  if (names.includes(`${copy}.complete`)) return;
   const path = `${folder}/${copy}`;
   const { entries, objects } = planObjects(source.entries);
   const findEqualIn = async (other: string | undefined): Promise<ReadonlySet<string>> =>
@@ -64,14 +64,21 @@ export async function exportCopy(
     );
 
   const all = new Set(objects.keys());
-  const present = names.includes(`${copy}/`) ? await findPresent(client, path, objects) : new Set<string>();
+  const sizes = names.includes(`${copy}/`) ? await client.listSizes(path) : new Map<string, number>();
+  const present = selectPresent(objects, sizes);
+  if (names.includes(`${copy}.complete`)) {
+    // For a key that may not read, the listing decides.
+    const isWhole = (await isIntact(client, path, sizes).catch(rethrowOutage)) ?? present.size === all.size;
+    if (isWhole) return;
+    if (source.faults.length > 0) throw joinFaults(copy, source.faults);
+  }
   const done = present.intersection(await findEqualIn(copy));
   await client.write(folder, {
     [`${copy}.files`]: Array.from(all, (name) => `${name}\n`).join(""),
     [`${copy}.manifest`]: manifestWithout(present.difference(done)),
   });
 
-  const earlier = listCheckpoints(names, "complete").at(-1);
+  const earlier = listCheckpoints(names, "complete").findLast((other) => other !== copy);
   const unchanged = (await findEqualIn(earlier)).difference(present);
   if (unchanged.size > 0) {
     // Not every server can copy. The listing shows which objects have to be sent after all.
@@ -93,6 +100,18 @@ export async function exportCopy(
   const manifest = manifestWithout(new Set());
   await client.write(folder, { [`${copy}.manifest`]: manifest });
   await client.write(folder, { [`${copy}.complete`]: formatMarker(copy, manifest) });
+}
+
+/** Whether a copy with a marker still has its files, and the manifest that the marker names. */
+async function isIntact(
+  client: BucketClient,
+  path: string,
+  sizes: ReadonlyMap<string, number>,
+): Promise<boolean> {
+  const files = await client.readLines(`${path}.files`);
+  if (files.length === 0 || files.some((file) => !sizes.has(file))) return false;
+  const digest = parseMarker(await client.read(`${path}.complete`));
+  return digest === undefined || hasDigest(await client.read(`${path}.manifest`), digest);
 }
 
 /** The first version of a path has that path. Further versions get objects of their own unless they are known to equal it. */
@@ -157,7 +176,10 @@ async function findEqual(client: BucketClient, path: string, objects: Objects): 
 
 /** The objects that the copy has with their size. */
 async function findPresent(client: BucketClient, path: string, objects: Objects): Promise<Set<string>> {
-  const sizes = await client.listSizes(path);
+  return selectPresent(objects, await client.listSizes(path));
+}
+
+function selectPresent(objects: Objects, sizes: ReadonlyMap<string, number>): Set<string> {
   return new Set(objects.keys().filter((name) => sizes.get(name) === objects.get(name)?.size));
 }
 

@@ -161,6 +161,20 @@ it("a file that breaks off holds back only the marker, and the next try sends th
   await resume(gang);
 });
 
+it.each(["/lost", ".manifest"])("a copy without its %s is completed again", async (lost) => {
+  using gang = new TestGang(1);
+  for (const name of ["lost", "kept"]) gang.write(0, name, name);
+  await exportNewest(gang);
+  const kept = join(copyPath(gang), "kept");
+  fs.utimesSync(kept, 1, 1);
+  fs.rmSync(`${copyPath(gang)}${lost}`);
+  await exportNewest(gang);
+  const isSentAgain = fs.statSync(kept).mtimeMs !== 1_000;
+  expect(isSentAgain).toBe(lost === ".manifest");
+  await resume(gang);
+  expect(gang.files(0)).toMatchObject({ lost: "lost", kept: "kept" });
+});
+
 it("an export of gpumesh 0.4 is restored in the order of its times", async () => {
   using gang = new TestGang(1);
   const path = copyPath(gang);
