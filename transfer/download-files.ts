@@ -4,7 +4,7 @@ import { hasDigest } from "./digest.ts";
 import { writeAt, writeAtSync } from "./direct-io.ts";
 import { Interrupted } from "./faults.ts";
 import { NO_DATA } from "./frames.ts";
-import { BLOCK_BYTES } from "./manifest.ts";
+import { BLOCK_BYTES, fileTime } from "./manifest.ts";
 import { WINDOW_BYTES, type TransferStream } from "./stream.ts";
 
 const REQUESTS_AT_ONCE = 2_048;
@@ -108,7 +108,7 @@ async function append(path: fs.PathLike, data: Buffer, offset: number): Promise<
 /** Gives a complete download the time and the permissions of its source. */
 export function stampFile(path: fs.PathLike, changedAtMs: number, mode: number | undefined): void {
   // Without the extra microseconds, rounding may yield the millisecond before.
-  const seconds = (changedAtMs + 0.002) / 1_000;
+  const seconds = fileTime(changedAtMs + 0.002);
   fs.lutimesSync(path, seconds, seconds);
   if (mode) fs.chmodSync(path, mode & 0o777);
 }

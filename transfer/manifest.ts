@@ -127,3 +127,8 @@ export function pathOnDisk(folder: string, path: string): string | Buffer {
   if (!/[\u0080-\uFFFF]/.test(path)) return `${folder}/${path}`;
   return Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(path, "latin1")]);
 }
+
+/** The time of an entry for `utimes`, in seconds. It is text, because Node takes a negative number for the present. */
+export function fileTime(unixMs: number): string {
+  return String(unixMs / 1_000);
+}

@@ -6,7 +6,7 @@ import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { isWholeBlock, writeAll } from "../../../transfer/direct-io.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
-import { BLOCK_BYTES, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
+import { BLOCK_BYTES, fileTime, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { runAs } from "../../executor/run-as.ts";
 import { shareThread } from "../../workers/worker-calls.ts";
 import { findFiles, type FoundFile } from "./find-files.ts";
@@ -175,7 +175,7 @@ class ResultFile implements Disposable {
     undo.defer(() => fs.fsyncSync(this.#file));
     fs.fchmodSync(this.#file, mode | S_IWUSR);
     undo.defer(() => fs.fchmodSync(this.#file, mode));
-    undo.defer(() => fs.futimesSync(this.#file, atimeMs / 1_000, mtimeMs / 1_000));
+    undo.defer(() => fs.futimesSync(this.#file, fileTime(atimeMs), fileTime(mtimeMs)));
     writeAll(undo.adopt(fs.openSync(`/proc/self/fd/${this.#file}`, O_WRONLY), fs.closeSync), block, offset);
     return true;
   }

@@ -3,6 +3,7 @@ import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { writeAll } from "../../../transfer/direct-io.ts";
 import {
   BLOCK_BYTES,
+  fileTime,
   parentPath,
   pathOnDisk,
   shownPath,
@@ -90,7 +91,7 @@ function stampEntries(folder: string, entries: readonly Entry[]): void {
   for (const entry of replayInOrder(folder, timed, ({ times }) => times?.[1] ?? 0)) {
     const { mtimeMs = 0, times } = entry;
     // Hugging Face's Trainer finds its oldest checkpoint by the times of the folders (transformers/trainer_utils.py).
-    fs.lutimesSync(pathOnDisk(folder, entry.path), (times?.[2] ?? mtimeMs) / 1_000, mtimeMs / 1_000);
+    fs.lutimesSync(pathOnDisk(folder, entry.path), fileTime(times?.[2] ?? mtimeMs), fileTime(mtimeMs));
     if (entry.kind !== "link") fs.chmodSync(pathOnDisk(folder, entry.path), entry.mode & 0o777);
   }
 }
