@@ -21,6 +21,8 @@ const bootScript = join(import.meta.dirname, "boot-machine.sh");
 const BOOT_MS_MAX = 120_000;
 /** Where boot-machine.sh mounts the disk that has a machine's changes. */
 const ROOT_DISK = "/.disk";
+/** apt leaves these when the installer asks it for packages. */
+const APT_RECORDS = /^var\/(?:cache\/apt\/|lib\/apt\/lists\/|lib\/dpkg\/lock)/;
 /** Takes FOLDER CGROUP_PREFIX NAMESPACE..., and removes them when its input ends, because the test's process is gone. */
 const SWEEP = `read -r _
   folder=$1 groups=$2
@@ -104,13 +106,14 @@ export class CleanMachine {
     cpSync(path, this.path(to), { recursive: true });
   }
 
-  /** All files that were made, changed or removed since a machine without systemd was new. */
+  /** All files that were made, changed or removed since a machine without systemd was new, but apt's caches and locks. */
   changes(): readonly string[] {
     const changes = join(this.#plan.folder, "changes");
     return readdirSync(changes, { recursive: true, encoding: "utf8", withFileTypes: true })
       .map((entry) => ({ entry, path: relative(changes, join(entry.parentPath, entry.name)) }))
       .filter(({ entry, path }) => !entry.isDirectory() || !existsSync(join(this.#plan.system, path)))
       .map(({ path }) => path)
+      .filter((path) => !APT_RECORDS.test(path))
       .toSorted();
   }
 
