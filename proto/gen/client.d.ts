@@ -2439,6 +2439,13 @@ interface ChangeCalls {
   updateJob(id: number, update: JobUpdate, options?: {
     readonly requestId?: string;
   }): Promise<void>;
+  /** Adds or repairs an export, also after the end. `to` is as a job file's `export`; without it, the present one is tried again. */
+  exportJob(id: number, to?: Readonly<Record<string, string>>, options?: {
+    readonly requestId?: string;
+    readonly secrets?: Readonly<Record<string, string>>;
+  }): Promise<{
+    readonly warning?: string;
+  }>;
   /** Queues a running or ended job again under its number. This counts as no failure. */
   requeueJob(id: number, options?: {
     readonly requestId?: string;
@@ -2939,6 +2946,7 @@ interface SecretCalls {
 type Submitted = {
   readonly kind: "submitted";
   readonly jobId: number;
+  readonly warning?: string;
 } |
 /** All faults of the job file. Nothing was queued. */
 {
@@ -3026,6 +3034,7 @@ type SubmittedSweep = {
   readonly jobId: number;
   /** An earlier call with the same request id made the sweep; this call changed nothing. */
   readonly wasThere: boolean;
+  readonly warning?: string;
 } |
 /** All faults of the sweep file. Nothing was submitted. */
 {
