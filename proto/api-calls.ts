@@ -144,6 +144,7 @@ const API_CALLS = {
   TakeBackup: { role: "owner", scope: "mesh", route: "watch", tokens: false },
   SetBackupSchedule: { role: "owner", scope: "mesh", tokens: false },
   DeletePool: { role: "owner", scope: "mesh" },
+  PlanPoolDeletion: { role: "owner", scope: "mesh", audit: false },
   SetProvider: { role: "owner", scope: "mesh" },
   // It can run a command as the daemon.
   SetSubscription: { role: "owner", scope: "mesh", selfService: true },

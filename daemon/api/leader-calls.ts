@@ -11,6 +11,7 @@ import { explainCalls } from "./jobs/explain-calls.ts";
 import { watchJob } from "./jobs/watch-job.ts";
 import { authorizeRequest } from "./middleware/workspace-scope.ts";
 import { findingCalls } from "./nodes/list-findings.ts";
+import { planPoolDeletion } from "./pools/deletion-plan.ts";
 import { planPoolBy } from "./pools/scaling-plan-calls.ts";
 import * as contentCalls from "./data/content-calls.ts";
 import * as dataCalls from "./data/data-calls.ts";
@@ -97,6 +98,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...historyCalls(events),
     ...findingCalls(events),
     listEvents: listEventsOf(events),
+    planPoolDeletion,
     planPool: planPoolBy(planScaling),
   }),
   watchJob,

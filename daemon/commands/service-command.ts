@@ -32,6 +32,7 @@ import {
 } from "./node-options.ts";
 import { readOwnDaemon } from "../setup/own-daemon.ts";
 import { overSshCommand } from "./over-ssh-command.ts";
+import { refuseWhileRenting } from "./rented-machines.ts";
 import { restoreCommand } from "./restore/restore-command.ts";
 import { removeIfEmpty } from "../../runtime/remove-if-empty.ts";
 
@@ -74,7 +75,11 @@ export function serviceCommand(): Command {
     .command("uninstall")
     .description("end the node and remove its service")
     .option("--purge", "also remove the node's data and the client's credentials", false)
-    .option("--force", "also if the mesh does not let the node go, or cannot be reached", false)
+    .option(
+      "--force",
+      "also if the mesh does not let the node go, cannot be reached, or still rents machines",
+      false,
+    )
     .action(uninstall);
   command
     .command("start")
@@ -190,7 +195,10 @@ interface UninstallOptions {
 
 async function uninstall({ purge, force }: UninstallOptions): Promise<void> {
   const { installation, service, folder, contextDir } = installedNode();
-  if (!force) await leaveMesh(installation, folder);
+  if (!force) {
+    await refuseWhileRenting(folder, say);
+    await leaveMesh(installation, folder);
+  }
   await service.stop();
   await service.remove();
   await endNode(folder);

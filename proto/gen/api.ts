@@ -172,11 +172,14 @@ import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output
 import type { NodeWait as _gpumesh_v1_NodeWait, NodeWait__Output as _gpumesh_v1_NodeWait__Output } from './gpumesh/v1/NodeWait.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from './gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from './gpumesh/v1/NoteCheckpointRequest.ts';
+import type { OpenExport as _gpumesh_v1_OpenExport, OpenExport__Output as _gpumesh_v1_OpenExport__Output } from './gpumesh/v1/OpenExport.ts';
 import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from './gpumesh/v1/OpenLinkReply.ts';
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from './gpumesh/v1/OpenLinkRequest.ts';
 import type { PendingInRotation as _gpumesh_v1_PendingInRotation, PendingInRotation__Output as _gpumesh_v1_PendingInRotation__Output } from './gpumesh/v1/PendingInRotation.ts';
 import type { Person as _gpumesh_v1_Person, Person__Output as _gpumesh_v1_Person__Output } from './gpumesh/v1/Person.ts';
 import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from './gpumesh/v1/PinDirectoryReply.ts';
+import type { PlanPoolDeletionReply as _gpumesh_v1_PlanPoolDeletionReply, PlanPoolDeletionReply__Output as _gpumesh_v1_PlanPoolDeletionReply__Output } from './gpumesh/v1/PlanPoolDeletionReply.ts';
+import type { PlanPoolDeletionRequest as _gpumesh_v1_PlanPoolDeletionRequest, PlanPoolDeletionRequest__Output as _gpumesh_v1_PlanPoolDeletionRequest__Output } from './gpumesh/v1/PlanPoolDeletionRequest.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from './gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from './gpumesh/v1/PlanPoolRequest.ts';
 import type { PlannedMachine as _gpumesh_v1_PlannedMachine, PlannedMachine__Output as _gpumesh_v1_PlannedMachine__Output } from './gpumesh/v1/PlannedMachine.ts';
@@ -465,11 +468,14 @@ export interface ProtoGrpcType {
       NodeWait: MessageTypeDefinition<_gpumesh_v1_NodeWait, _gpumesh_v1_NodeWait__Output>
       NoteCheckpointReply: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointReply__Output>
       NoteCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointRequest__Output>
+      OpenExport: MessageTypeDefinition<_gpumesh_v1_OpenExport, _gpumesh_v1_OpenExport__Output>
       OpenLinkReply: MessageTypeDefinition<_gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkReply__Output>
       OpenLinkRequest: MessageTypeDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkRequest__Output>
       PendingInRotation: MessageTypeDefinition<_gpumesh_v1_PendingInRotation, _gpumesh_v1_PendingInRotation__Output>
       Person: MessageTypeDefinition<_gpumesh_v1_Person, _gpumesh_v1_Person__Output>
       PinDirectoryReply: MessageTypeDefinition<_gpumesh_v1_PinDirectoryReply, _gpumesh_v1_PinDirectoryReply__Output>
+      PlanPoolDeletionReply: MessageTypeDefinition<_gpumesh_v1_PlanPoolDeletionReply, _gpumesh_v1_PlanPoolDeletionReply__Output>
+      PlanPoolDeletionRequest: MessageTypeDefinition<_gpumesh_v1_PlanPoolDeletionRequest, _gpumesh_v1_PlanPoolDeletionRequest__Output>
       PlanPoolReply: MessageTypeDefinition<_gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolReply__Output>
       PlanPoolRequest: MessageTypeDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolRequest__Output>
       PlannedMachine: MessageTypeDefinition<_gpumesh_v1_PlannedMachine, _gpumesh_v1_PlannedMachine__Output>

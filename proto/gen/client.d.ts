@@ -2187,6 +2187,28 @@ interface Subscription__Output {
   'failedAtMs': (number);
   'failures': (number);
 }
+interface OpenExport__Output {
+  'jobId': (number);
+  /**
+   * No permanent node can write to its bucket, and one of these machines does.
+   */
+  'needsMachines': (boolean);
+  /**
+   * As in ExportStatus, as the next.
+   */
+  'problem': (string);
+  'stopped': (boolean);
+}
+interface PlanPoolDeletionReply__Output {
+  /**
+   * The artifacts that only the machines of these pools have.
+   */
+  'lastCopies': (string)[];
+  /**
+   * Of the whole mesh: those of ended jobs, and those of running jobs that need these machines. At most 1000.
+   */
+  'exports': (OpenExport__Output)[];
+}
 interface PlannedMachine__Output {
   /**
    * Empty for one that is not ordered yet.
@@ -2857,6 +2879,8 @@ interface PoolCalls {
     readonly now?: boolean;
     readonly requestId?: string;
   }): Promise<void>;
+  /** The files and exports that depend on the machines of these pools. */
+  planPoolDeletion(pools: readonly string[]): Promise<PlanPoolDeletionReply__Output>;
   /** What the mesh would do now for a pool whose machines it makes: for the queue, or if this job were in it too. */
   planPool(pool: string, job?: {
     readonly jobFile: string;

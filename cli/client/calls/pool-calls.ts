@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import type { Node__Output } from "../../../proto/gen/gpumesh/v1/Node.ts";
+import type { PlanPoolDeletionReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolDeletionReply.ts";
 import type { PlanPoolReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { Provider, Provider__Output } from "../../../proto/gen/gpumesh/v1/Provider.ts";
@@ -32,6 +33,8 @@ export interface PoolCalls {
       readonly requestId?: string;
     },
   ): Promise<void>;
+  /** The files and exports that depend on the machines of these pools. */
+  planPoolDeletion(pools: readonly string[]): Promise<PlanPoolDeletionReply__Output>;
   /** What the mesh would do now for a pool whose machines it makes: for the queue, or if this job were in it too. */
   planPool(
     pool: string,
@@ -75,6 +78,7 @@ export function poolCalls(connection: Connection): PoolCalls {
       const { lost } = await connection.unary("deletePool", { requestId, pool, atOnce: now });
       for (const title of lost) onLost?.(title);
     },
+    planPoolDeletion: (pools) => connection.unary("planPoolDeletion", { pools: [...pools] }),
     planPool: (pool, job) => connection.unary("planPool", { pool, ...(job === undefined ? {} : { job }) }),
     async drainPool(pool, { reason = "", deadlineAfterMs = 0, requestId = randomUUID() } = {}) {
       const reply = await connection.unary("drainNodes", { requestId, pool, reason, deadlineAfterMs });

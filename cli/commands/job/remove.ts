@@ -1,9 +1,9 @@
-import { createInterface } from "node:readline/promises";
 import { Option, type Command } from "commander";
 import { note, present, requireOwnProcess, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { FreedRoom, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
+import { confirm } from "../confirm.ts";
 import { spanOf } from "../time-flags.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 
@@ -90,12 +90,7 @@ async function ask(cli: Cli, mesh: Mesh, jobs: readonly number[], whose: string)
     `This removes ${whose} and frees ${formatBytes(space.bytes)}. The mesh has no other copy of the files ` +
       `in the job folders; to fetch them first: gpumesh job files get ${first}`,
   );
-  note(cli, "Remove? (y/N)");
-  const lines = createInterface({ input: cli.stdin });
-  const { value } = await lines[Symbol.asyncIterator]().next();
-  lines.close();
-  if (!/^y(?:es)?$/i.test(value?.trim() ?? ""))
-    throw new CliError("nothing was removed; to skip the confirmation, add --yes", EXIT.failed);
+  await confirm(cli, "Remove?", "nothing was removed");
 }
 
 /** Scripts get all jobs, as they always did, unless the mesh would refuse that. */

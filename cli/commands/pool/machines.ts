@@ -8,14 +8,14 @@ import { defined, given } from "../../../scheduler/model/defined.ts";
 import type { JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { describeProperties } from "../../../scheduler/model/text/properties.ts";
 import type { Mesh } from "../../client/client.ts";
-import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
-import { visible } from "../../output/visible.ts";
 import { another } from "../submit/common-options.ts";
 import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { addDeleteCommand } from "./delete.ts";
 import { addVmFlags, describeVm, parseVmFlags, type VmFlags } from "./vm-flags.ts";
 
 interface ShapeFlags {
@@ -103,24 +103,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
       withMesh(cli, options, async (mesh) => shown(cli, options, mesh, pool)),
   );
 
-  const remove = named("delete", "delete a pool and the machines that the mesh has made for it").option(
-    "--now",
-    "queue its jobs again, and lose the files that no other node has",
-  );
-  bind<{ readonly now?: boolean }>(remove, async (cli, options, [pool = ""]) =>
-    withMesh(cli, options, async (mesh) => {
-      await mesh.deletePool(pool, {
-        now: options.now === true,
-        onLost: (title) => note(cli, `Lost with its machines: ${visible(title)}.`),
-      });
-      await present(cli, options, { name: pool }, () => "");
-      note(
-        cli,
-        `Its machines will be deleted ${options.now === true ? "now" : "as soon as their jobs have ended"}. To check: gpumesh pool show ${pool}`,
-      );
-      return EXIT.ok;
-    }),
-  );
+  addDeleteCommand(group, bind);
 }
 
 function addSupplyFlags(command: Command): Command {

@@ -98,6 +98,8 @@ import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckp
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from '../../gpumesh/v1/NoteCheckpointRequest.ts';
 import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from '../../gpumesh/v1/OpenLinkReply.ts';
 import type { OpenLinkRequest as _gpumesh_v1_OpenLinkRequest, OpenLinkRequest__Output as _gpumesh_v1_OpenLinkRequest__Output } from '../../gpumesh/v1/OpenLinkRequest.ts';
+import type { PlanPoolDeletionReply as _gpumesh_v1_PlanPoolDeletionReply, PlanPoolDeletionReply__Output as _gpumesh_v1_PlanPoolDeletionReply__Output } from '../../gpumesh/v1/PlanPoolDeletionReply.ts';
+import type { PlanPoolDeletionRequest as _gpumesh_v1_PlanPoolDeletionRequest, PlanPoolDeletionRequest__Output as _gpumesh_v1_PlanPoolDeletionRequest__Output } from '../../gpumesh/v1/PlanPoolDeletionRequest.ts';
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from '../../gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from '../../gpumesh/v1/PlanPoolRequest.ts';
 import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gpumesh_v1_PoolHistory__Output } from '../../gpumesh/v1/PoolHistory.ts';
@@ -971,6 +973,21 @@ export interface ApiClient extends grpc.Client {
   planPool(argument: _gpumesh_v1_PlanPoolRequest, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Says which files and exports depend on the machines of pools. Nothing changes.
+   */
+  PlanPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  PlanPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  PlanPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  PlanPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Says which files and exports depend on the machines of pools. Nothing changes.
+   */
+  planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Stores a folder that travels with a job, on two nodes if the mesh has two. Safe to repeat.
    */
   PutContent(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput__Output>;
@@ -1789,6 +1806,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   PlanPool: grpc.handleUnaryCall<_gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply>;
   
   /**
+   * Says which files and exports depend on the machines of pools. Nothing changes.
+   */
+  PlanPoolDeletion: grpc.handleUnaryCall<_gpumesh_v1_PlanPoolDeletionRequest__Output, _gpumesh_v1_PlanPoolDeletionReply>;
+  
+  /**
    * Stores a folder that travels with a job, on two nodes if the mesh has two. Safe to repeat.
    */
   PutContent: grpc.handleBidiStreamingCall<_gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput>;
@@ -2038,6 +2060,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   OpenLink: MethodDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply__Output>
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>
   PlanPool: MethodDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply__Output>
+  PlanPoolDeletion: MethodDefinition<_gpumesh_v1_PlanPoolDeletionRequest, _gpumesh_v1_PlanPoolDeletionReply, _gpumesh_v1_PlanPoolDeletionRequest__Output, _gpumesh_v1_PlanPoolDeletionReply__Output>
   PutContent: MethodDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput__Output>
   PutTree: MethodDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeRequest__Output, _gpumesh_v1_PutTreeOutput__Output>
   ReadJobFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>

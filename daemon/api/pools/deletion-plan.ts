@@ -1,0 +1,44 @@
+import type { OpenExport } from "../../../proto/gen/gpumesh/v1/OpenExport.ts";
+import type { PlanPoolDeletionReply } from "../../../proto/gen/gpumesh/v1/PlanPoolDeletionReply.ts";
+import type { PlanPoolDeletionRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolDeletionRequest.ts";
+import { findExportProblem } from "../../../scheduler/explain/export-status.ts";
+import { nameLosses } from "../../../scheduler/explain/storage.ts";
+import type { NodeId } from "../../../scheduler/model/ids.ts";
+import { findExportTarget, isExportStopped } from "../../../scheduler/model/job/export.ts";
+import { isTerminal } from "../../../scheduler/model/job/job.ts";
+import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
+import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
+import { listExporters } from "../../../scheduler/state/files/exports.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { freshStore, type ApiContext } from "../api-context.ts";
+
+const EXPORTS_MAX = 1_000;
+
+export async function planPoolDeletion(
+  context: ApiContext,
+  { pools }: PlanPoolDeletionRequest__Output,
+): Promise<PlanPoolDeletionReply> {
+  const view = (await freshStore(context)).view();
+  const going = [...view.cloud.machines.values()]
+    .filter(({ pool }) => pools.includes(pool))
+    .map(({ name }) => name);
+  const artifacts = catalogue(view, context.now(), going).values();
+  return {
+    lastCopies: nameLosses(lastCopies(view, artifacts, ...going)),
+    exports: listOpenExports(view, going).take(EXPORTS_MAX).toArray(),
+  };
+}
+
+export function* listOpenExports(view: StateView, going: readonly NodeId[]): Generator<OpenExport> {
+  const { exports, exporting } = view.files;
+  for (const job of exporting.values()) {
+    const target = findExportTarget(exports, job);
+    if (target === undefined || job.state.kind === "queued") continue;
+    const needsMachines = listExporters(view, target.bucket, job.spec.pool).some((name) =>
+      going.includes(name),
+    );
+    if (!needsMachines && !isTerminal(job.state)) continue;
+    const problem = findExportProblem(exports.get(job.id)) ?? "";
+    yield { jobId: job.id, needsMachines, problem, stopped: isExportStopped(exports, job) };
+  }
+}
