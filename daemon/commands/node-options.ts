@@ -45,6 +45,7 @@ export interface NodeOptions {
   readonly cloud?: string;
   readonly metadataUrl?: string;
   readonly evictionNotice?: number;
+  readonly powerOffAfter?: number;
   readonly contextDir: string;
 }
 
@@ -140,6 +141,11 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
     .option("--cloud <name>", `move jobs away when this cloud evicts the VM: ${CLOUDS.join(", ")}`)
     .option("--eviction-notice <time>", "gcp: the VM's preemption notice duration (default: 30s)", spanMs)
     .option("--metadata-url <url>", "the address of the cloud's metadata service, if it is not the usual one")
+    .addOption(
+      new Option("--power-off-after <time>", "set by the pool that made this machine")
+        .argParser(spanMs)
+        .hideHelp(),
+    )
     .addOption(contextOption(contextDir));
 }
 
@@ -175,7 +181,7 @@ export async function configOf(
     failureDomain,
     slots,
     ...gpuTolerance(options),
-    ...defined({ scratch: options.scratch }),
+    ...defined({ scratch: options.scratch, powerOffAfterMs: options.powerOffAfter }),
     ...(runAs === undefined ? {} : { runAs }),
     ...(labels === undefined ? {} : { labels }),
     ...(keepOutputMs === undefined ? {} : { keepOutputMs }),
@@ -227,6 +233,7 @@ const OPTION_OF: Readonly<Record<string, string>> = {
   ignoredGpuPrograms: "ignoreGpuProcess",
   foreignGpuMemoryMiB: "foreignGpuMemory",
   evictionNoticeMs: "evictionNotice",
+  powerOffAfterMs: "powerOffAfter",
   keepOutputMs: "keepOutput",
   keepJobFilesMs: "keepJobFiles",
 };

@@ -3,6 +3,7 @@ import { findPlan, type ProviderOptions } from "../../scheduler/model/pool/choic
 import type { Machine } from "../../scheduler/model/pool/machine.ts";
 import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
+import type { VmOptions } from "../../scheduler/model/pool/vm-options.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import type { Done, Provider } from "../cloud/providers/provider.ts";
 import { hashSecret, tokenOfRequest } from "../security/join-token.ts";
@@ -22,7 +23,7 @@ export interface MachineMaker {
   invite(
     name: string,
     token: { readonly id: string; readonly secret: string },
-    scratch?: string,
+    vm?: VmOptions,
   ): {
     readonly joinToken: string;
     readonly userData: string;
@@ -199,7 +200,7 @@ class Rounds {
       ...(plan.choice && { options: plan.choice.options }),
     };
     const done: Done = await provider.create(
-      { ...order, ...maker.invite(name, token, plan.vm?.scratch) },
+      { ...order, ...maker.invite(name, token, plan.vm) },
       this.#signal,
     );
     this.#signal.throwIfAborted();

@@ -57,6 +57,7 @@ import { DiskWatch } from "../disk-space/disk-watch.ts";
 import { AuditTrail } from "../api/audit/audit-trail.ts";
 import { HttpService, openHttp } from "../http/http-service.ts";
 import { OwnCertificate, renewalBy } from "../node/own-certificate.ts";
+import { powerOffMachine, powerOffWhenOrphaned } from "../node/power-off.ts";
 import { OwnFacts } from "../node/own-facts.ts";
 import { machineMaker, ownProviders } from "./machine-maker.ts";
 import { VERSION } from "../setup/version.ts";
@@ -342,6 +343,12 @@ export class Daemon {
 
   async #openAgent({ processes, executor, jobs }: Execution, { storage }: NodeStorage): Promise<Agent> {
     const { folder, log } = this.#options;
+    const noteLeader = powerOffWhenOrphaned(this.#config, {
+      holdsState: () => this.#raft.replica !== null,
+      powerOff: powerOffMachine,
+      signal: this.#ending.signal,
+      log,
+    });
     const agent = await Agent.open({
       self: this.#config.name,
       dataDir: folder.path,
@@ -383,6 +390,7 @@ export class Daemon {
       },
       onWelcome: () => this.#welcomed(),
       onLeaderClock: (nowMs) => {
+        noteLeader();
         if (this.#leaderName() !== this.#config.name) this.#clock.set(nowMs);
         this.#facts.leaderClock(nowMs);
       },

@@ -1,4 +1,5 @@
 import { JOIN_MS_MAX } from "../../scheduler/model/pool/machine.ts";
+import type { VmOptions } from "../../scheduler/model/pool/vm-options.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import type { InstallerEndpoint } from "../installer/join-line.ts";
 
@@ -12,8 +13,11 @@ export function firstBootScript(
   { url, pin }: InstallerEndpoint,
   token: string,
   name: string,
-  scratch?: string,
+  { scratch, powerOffAfterSeconds }: VmOptions = {},
 ): string {
+  const options = ["--name", name];
+  if (scratch !== undefined) options.push("--scratch", shellWord(scratch));
+  if (powerOffAfterSeconds !== undefined) options.push("--power-off-after", `${powerOffAfterSeconds}s`);
   return `#!/bin/sh
 install_gpumesh() {
   tries=${JOIN_MS_MAX / 1_000 / PAUSE_SECONDS}
@@ -26,6 +30,6 @@ install_gpumesh() {
     sleep ${PAUSE_SECONDS}
   done
 }
-install_gpumesh join ${token} --name ${name}${scratch === undefined ? "" : ` --scratch ${shellWord(scratch)}`}
+install_gpumesh join ${token} ${options.join(" ")}
 `;
 }

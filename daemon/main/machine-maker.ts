@@ -24,10 +24,10 @@ export function machineMaker(
       providers ??= load();
       return (await providers).find(...asked);
     },
-    invite(name, token, scratch) {
+    invite(name, token, vm) {
       const joinToken = tokenOf(token);
       const place = installer();
-      const userData = place === null ? "" : firstBootScript(place, joinToken, name, scratch);
+      const userData = place === null ? "" : firstBootScript(place, joinToken, name, vm);
       return { joinToken, userData };
     },
   };

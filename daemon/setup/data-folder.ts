@@ -72,6 +72,8 @@ export interface DaemonConfig {
   readonly metadataUrl?: string;
   /** The time that jobs have after an eviction notice that names none. */
   readonly evictionNoticeMs?: number;
+  /** A machine that a pool made powers off after so long without a leader; absent for never. */
+  readonly powerOffAfterMs?: number;
 }
 
 export const CLOUDS = ["azure", "aws", "gcp"] as const;
@@ -124,6 +126,7 @@ const configSchema = z.object({
   machines: z.string().exactOptional(),
   cloud: z.enum(CLOUDS, `must be one of ${CLOUDS.join(", ")}`).exactOptional(),
   evictionNoticeMs: z.number().positive().exactOptional(),
+  powerOffAfterMs: z.number().positive().exactOptional(),
   metadataUrl: z.url({ protocol: /^https?$/, error: "is not such as http://127.0.0.1:8080" }).exactOptional(),
 });
 
@@ -222,6 +225,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   machines: "--data",
   cloud: "--cloud",
   evictionNoticeMs: "--eviction-notice",
+  powerOffAfterMs: "--power-off-after",
   metadataUrl: "--metadata-url",
 };
 

@@ -1637,6 +1637,10 @@ interface PoolPlan {
    * A change replaces all of them.
    */
   'choices'?: (PoolChoices | null);
+  /**
+   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   */
+  'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1661,6 +1665,7 @@ interface PoolPlan {
   '_spotPricePerHour'?: "spotPricePerHour";
   '_gangWaitSeconds'?: "gangWaitSeconds";
   '_choices'?: "choices";
+  '_powerOffAfterSeconds'?: "powerOffAfterSeconds";
 }
 interface PoolPlan__Output {
   /**
@@ -1738,6 +1743,10 @@ interface PoolPlan__Output {
    * A change replaces all of them.
    */
   'choices'?: (PoolChoices__Output | null);
+  /**
+   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   */
+  'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -1762,6 +1771,7 @@ interface PoolPlan__Output {
   '_spotPricePerHour'?: "spotPricePerHour";
   '_gangWaitSeconds'?: "gangWaitSeconds";
   '_choices'?: "choices";
+  '_powerOffAfterSeconds'?: "powerOffAfterSeconds";
 }
 /**
  * With this a script may call the HTTPS port.

@@ -82,6 +82,7 @@ const FEATURES = {
   lostTogether: 6,
   machinePlatform: 6,
   ncclLinkLocal: 6,
+  powerOff: 6,
   preparationLimits: 6,
   principals: 6,
   projectData: 6,

@@ -1,5 +1,7 @@
 import type { Command } from "commander";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
+import { given } from "../../../scheduler/model/defined.ts";
+import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
 
 const LABELS = [
@@ -11,10 +13,15 @@ const LABELS = [
   ["scaleSet", "scale set"],
   ["availabilitySet", "availability set"],
   ["acceleratedNetworking", "accelerated networking"],
+  ["powerOffAfterSeconds", "power off after (s)"],
 ] as const;
 
-export interface VmFlags extends Pick<PoolPlan, Exclude<(typeof LABELS)[number][0], "diskGib">> {
+export interface VmFlags extends Pick<
+  PoolPlan,
+  Exclude<(typeof LABELS)[number][0], "diskGib" | "powerOffAfterSeconds">
+> {
   readonly disk?: string;
+  readonly powerOffAfter?: string;
 }
 
 export function addVmFlags(command: Command): Command {
@@ -22,6 +29,10 @@ export function addVmFlags(command: Command): Command {
     .option("--image <name>", "the VM image, as the provider names it (default: the provider's)")
     .option("--disk <GiB>", "the size of the boot disk (default: the provider's)")
     .option("--scratch <dir>", "folder on the VM's large disk for jobs, checkpoints and data sets")
+    .option(
+      "--power-off-after <time>",
+      "machines power off after this long without a leader, which can lose results (default: 0s, never)",
+    )
     .option("--image-plan <plan>", "Azure: PUBLISHER:PRODUCT:NAME of a marketplace image with terms")
     .option("--security-type <type>", "Azure: Standard or TrustedLaunch (default: Standard)")
     .option("--scale-set <name>", "Azure: create the VMs in this flexible scale set")
@@ -33,7 +44,13 @@ export function addVmFlags(command: Command): Command {
 }
 
 export function parseVmFlags(flags: VmFlags): PoolPlan {
-  const values = { ...flags, diskGib: wholeNumber("--disk", flags.disk) };
+  const values = {
+    ...flags,
+    diskGib: wholeNumber("--disk", flags.disk),
+    powerOffAfterSeconds: given(flags.powerOffAfter, (text) =>
+      Math.ceil(spanOf("--power-off-after", text) / 1_000),
+    ),
+  };
   return Object.fromEntries(
     LABELS.flatMap(([field]) => (values[field] === undefined ? [] : [[field, values[field]]])),
   );

@@ -174,3 +174,12 @@ it("keeps the options of a pool's VMs until they are emptied, from format 3 on",
   expect(await update("update-one", { image: "", scaleSet: "ib" })).toEqual({ diskGib: 256, scaleSet: "ib" });
   expect(await update("update-two", { diskGib: 0, scaleSet: "" })).toEqual({});
 });
+
+it("refuses a power-off before format 6, after a short time, and for the local provider", async () => {
+  const plan = { ...shape, powerOffAfterSeconds: 600 };
+  await useFormat(5);
+  await expect(create(plan)).rejects.toThrow("upgrade them first");
+  await useFormat(6);
+  await expect(create({ ...plan, powerOffAfterSeconds: 599 })).rejects.toThrow("10 minutes or more");
+  await expect(create(plan)).rejects.toThrow("leave out --power-off-after");
+});

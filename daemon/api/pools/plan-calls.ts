@@ -14,6 +14,7 @@ import type {
   Range,
 } from "../../../scheduler/model/pool/pool-plan.ts";
 import { findImageFault, findOptionFault } from "../../../scheduler/model/pool/azure-account.ts";
+import { LOCAL_PROVIDER } from "../../../scheduler/model/pool/provider.ts";
 import { vmOptions, withoutDefaults } from "../../../scheduler/model/pool/vm-options.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { ChangePoolReply } from "../../../proto/gen/gpumesh/v1/ChangePoolReply.ts";
@@ -300,6 +301,11 @@ function mergeVmOptions(
   if (Object.keys(vm).length === 0) return before.vm === undefined ? {} : { vm };
   needSupport(context, "poolSettings", "give a pool its own image, disk or network");
   if (vm.scratch !== undefined) needSupport(context, "scratch", "give a pool a scratch folder");
+  if (vm.powerOffAfterSeconds !== undefined) {
+    needSupport(context, "powerOff", "have a pool's machines power off");
+    if (before.provider === LOCAL_PROVIDER)
+      throw invalid("the machines of provider local are only processes: leave out --power-off-after");
+  }
   if (vm.availabilitySet !== undefined)
     needSupport(context, "availabilitySets", "give a pool an availability set");
   if (vm.availabilitySet !== undefined && vm.scaleSet !== undefined)

@@ -18,6 +18,12 @@ export const vmOptions = z.object({
     .regex(/^\w[\w.-]*$/, "must be the name of an availability set in the VMs' resource group")
     .exactOptional(),
   acceleratedNetworking: z.boolean().exactOptional(),
+  /** From format 6 on. The minimum outlasts a reboot of the only voter. */
+  powerOffAfterSeconds: z
+    .int()
+    .min(600, "give 10 minutes or more")
+    .max(30 * 86_400, "give at most 30 days")
+    .exactOptional(),
 });
 
 /** A pool's choices for its new machines. The provider has a default for each. */

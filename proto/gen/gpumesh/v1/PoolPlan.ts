@@ -78,6 +78,10 @@ export interface PoolPlan {
    * A change replaces all of them.
    */
   'choices'?: (_gpumesh_v1_PoolChoices | null);
+  /**
+   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   */
+  'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -102,6 +106,7 @@ export interface PoolPlan {
   '_spotPricePerHour'?: "spotPricePerHour";
   '_gangWaitSeconds'?: "gangWaitSeconds";
   '_choices'?: "choices";
+  '_powerOffAfterSeconds'?: "powerOffAfterSeconds";
 }
 
 export interface PoolPlan__Output {
@@ -180,6 +185,10 @@ export interface PoolPlan__Output {
    * A change replaces all of them.
    */
   'choices'?: (_gpumesh_v1_PoolChoices__Output | null);
+  /**
+   * A new machine powers off after so long without a leader; 0 for never. From format 6 on.
+   */
+  'powerOffAfterSeconds'?: (number);
   '_provider'?: "provider";
   '_size'?: "size";
   '_gpus'?: "gpus";
@@ -204,4 +213,5 @@ export interface PoolPlan__Output {
   '_spotPricePerHour'?: "spotPricePerHour";
   '_gangWaitSeconds'?: "gangWaitSeconds";
   '_choices'?: "choices";
+  '_powerOffAfterSeconds'?: "powerOffAfterSeconds";
 }
