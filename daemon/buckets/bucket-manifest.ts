@@ -34,7 +34,6 @@ const bucketEntry = z.discriminatedUnion("kind", [
     .refine(hasAllDigests, "the digests do not fit the size"),
 ]);
 export type BucketEntry = Readonly<z.infer<typeof bucketEntry>>;
-type BucketFile = Extract<BucketEntry, { kind: "file" }>;
 
 export function hasAllDigests(file: { readonly size: number; readonly blocks: readonly string[] }): boolean {
   return file.blocks.length === Math.ceil(file.size / BLOCK_BYTES);

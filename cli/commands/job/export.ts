@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { toExportFile } from "../../../scheduler/model/job/export.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
 import type { Job, Mesh, Sweep } from "../../client/client.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
@@ -18,6 +17,7 @@ export function addExportCommand(group: Command, bind: Bind): void {
     .option("-d, --detach", "do not wait");
   bind<{ readonly detach?: true }>(command, async (cli, options, [word, url]) => {
     checkOneJob(word);
+    const { toExportFile } = await import("../../../scheduler/model/job/export.ts");
     const to = url === undefined ? undefined : parseStorage(withAwsVariables(cli, url));
     const secrets = to ? await ownSecrets(cli, toExportFile(to)) : {};
     return withMesh(cli, options, async (mesh) => {
