@@ -1,6 +1,6 @@
 import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
-import { isTerminal } from "../../model/job/job.ts";
+import { activeAttempt, isTerminal } from "../../model/job/job.ts";
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
 import type { StateView } from "../state-view.ts";
 import { COPIES, holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
@@ -128,7 +128,7 @@ function durabilityNeeded(view: StateView, { kind, job: id }: Artifact, holders:
   if (holders.some((node) => view.cloud.machines.get(node)?.evacuatingSince !== undefined))
     return DURABILITY.permanent;
   const job = kind === "checkpoint" && id !== undefined ? view.jobs.get(id) : undefined;
-  const isGang = job !== undefined && !isTerminal(job.state) && job.spec.nodeCount > 1;
+  const isGang = job !== undefined && activeAttempt(job) !== null && job.spec.nodeCount > 1;
   return isGang && supports(view, "checkpointParts") ? DURABILITY.scaled : DURABILITY.permanent;
 }
 
