@@ -2,6 +2,8 @@ import { status } from "@grpc/grpc-js";
 import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
 import { supports, type Feature } from "../../scheduler/model/format.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
+import type { Finding } from "../../scheduler/model/node/finding.ts";
+import type { StateView } from "../../scheduler/state/state-view.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../installer/join-line.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -39,6 +41,8 @@ export interface ApiContext {
   readonly installer: () => InstallerEndpoint | null;
   /** Where scripts call this daemon with a token; null if it has no HTTPS port that they can trust. */
   readonly httpUrl: () => Promise<string | null>;
+  /** The autoscaler's reasons for keeping paid machines that have no job. */
+  readonly explainStays: (view: StateView, now: number) => ReadonlyMap<NodeId, Finding>;
   /** The providers of machines that need no programs. */
   readonly ownProviders: readonly string[];
 }

@@ -121,6 +121,7 @@ export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> =
     joinToken: ({ id, secret }) => `token/${id}/${secret}`,
     installer: () => null,
     httpUrl: () => Promise.resolve(null),
+    explainStays: () => new Map(),
     ownProviders: [],
     ...over,
   };

@@ -3,6 +3,7 @@ import type { NodeId } from "../../scheduler/model/ids.ts";
 import { isShortage } from "../../scheduler/model/pool/choice.ts";
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
+import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
 import { decideDeletion } from "../../scheduler/state/artifacts/gate.ts";
 import { CatalogueLookup } from "../../scheduler/state/artifacts/lookup.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -19,6 +20,8 @@ export interface Look {
   /** The provider's name. */
   readonly provider: string;
   readonly listed: readonly ListedMachine[];
+  /** Why the list does not cover the machine's place. By default it covers all. */
+  readonly whyUnlisted?: (machine: Machine) => Problem | undefined;
   /** When the list was asked for (Unix ms). */
   readonly listedAt: number;
   readonly settleMs: number;
@@ -109,8 +112,18 @@ function withMachine(
   });
 }
 
-function withoutMachine({ listedAt, settleMs, missed }: Look, machine: Machine): readonly MachineStep[] {
+function withoutMachine(
+  { listedAt, settleMs, missed, whyUnlisted }: Look,
+  machine: Machine,
+): readonly MachineStep[] {
   const { name, state } = machine;
+  const problem = whyUnlisted?.(machine);
+  if (problem !== undefined) {
+    // Its absence proves nothing. An order is withdrawn, so that another choice is tried.
+    const reason = "the provider does not answer for its place";
+    const command = { kind: "giveUpMachine", at: listedAt, machine: name, reason, problem } as const;
+    return state.kind === "asked" ? [{ kind: "propose", command }] : [];
+  }
   if (state.kind === "asked") return [{ kind: "create", machine }];
   const before = missed.get(name);
   // One that a list had and that is given up has been deleted. Any other may be too new for the lists.

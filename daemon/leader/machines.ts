@@ -1,5 +1,8 @@
 import type { Logger } from "../../runtime/logger.ts";
-import { findPlan, type ProviderOptions } from "../../scheduler/model/pool/choice.ts";
+import { defined } from "../../scheduler/model/defined.ts";
+import { supports } from "../../scheduler/model/format.ts";
+import { nodeId } from "../../scheduler/model/ids.ts";
+import { findPlan, listChoices, type ProviderOptions } from "../../scheduler/model/pool/choice.ts";
 import type { Machine } from "../../scheduler/model/pool/machine.ts";
 import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
@@ -8,6 +11,7 @@ import type { Command } from "../../scheduler/model/command.ts";
 import type { Done, Provider } from "../cloud/providers/provider.ts";
 import { hashSecret, tokenOfRequest } from "../security/join-token.ts";
 import type { Store } from "../state-store/store.ts";
+import { Places, type Survey } from "./machine-places.ts";
 import { machineSteps } from "./machine-steps.ts";
 import { secretsOfProvider } from "../orders/open-secrets.ts";
 
@@ -69,6 +73,7 @@ class Rounds {
   readonly #name: string;
   readonly #options: MachinesOptions;
   readonly #signal: AbortSignal;
+  readonly #places: Places;
   readonly #missed = new Map<string, number>();
   /** The machines that are being created or deleted now. */
   readonly #changing = new Set<string>();
@@ -80,6 +85,7 @@ class Rounds {
     this.#name = name;
     this.#options = options;
     this.#signal = signal;
+    this.#places = new Places(options.now);
     this.#start();
   }
 
@@ -139,20 +145,26 @@ class Rounds {
     if (provider === null)
       return this.#suffer({ kind: "invalid", message: `this mesh has no provider ${this.#name}` });
     const [listedAt, choices] = [now(), this.#listOptions()];
-    const listing = await provider.list(mesh.id, this.#signal, choices);
+    const listing = await this.#places.survey(choices ?? [{}], (places) =>
+      provider.list(mesh.id, this.#signal, choices && places),
+    );
     this.#signal.throwIfAborted();
     if (listing.kind === "failed") return this.#suffer(listing.problem);
+    await this.#noteListFailures(listing);
     await this.#recover();
     const { settleMs, listEveryMs } = provider;
     const view = store.view();
-    const look = { view, provider: this.#name, listed: listing.machines, listedAt, settleMs };
+    const whyUnlisted = (machine: Machine): Problem | undefined => listing.problemAt(this.#placeOf(machine));
+    const look = { view, whyUnlisted, provider: this.#name, listed: listing.machines, listedAt, settleMs };
     for (const step of machineSteps({ ...look, missed: this.#missed, changing: this.#changing })) {
       if (step.kind === "propose") await this.#propose(step.command);
       else if (step.kind === "create")
         this.#change(step.machine.name, () => this.#create(provider, step.machine));
-      else this.#change(step.name, () => this.#delete(provider, step.name, mesh.id));
+      else this.#change(step.name, () => this.#delete(provider, step.name, mesh.id, listing));
     }
-    return this.#own().length > 0 || listing.machines.length > 0 ? listEveryMs : IDLE_LIST_EVERY_MS;
+    const isWatchful =
+      this.#own().length > 0 || listing.machines.length > 0 || choices?.some(listing.problemAt);
+    return isWatchful ? listEveryMs : IDLE_LIST_EVERY_MS;
   }
 
   #change(name: string, work: () => Promise<void>): void {
@@ -219,14 +231,35 @@ class Rounds {
     });
   }
 
-  async #delete(provider: Provider, name: string, mesh: string): Promise<void> {
-    this.#options.log(`asking ${this.#name} to delete machine ${name}`);
-    const done = await provider.delete(name, mesh, this.#signal, this.#listOptions());
-    if (done.kind === "failed")
-      this.#options.log(
-        `cannot delete machine ${name}: ${done.problem.kind}: ${done.problem.message}`,
-        "warn",
-      );
+  async #delete(provider: Provider, name: string, mesh: string, survey: Survey): Promise<void> {
+    const { store, now, log } = this.#options;
+    const machine = store.view().cloud.machines.get(nodeId(name));
+    const place = machine && this.#placeOf(machine);
+    const places = place === undefined || survey.problemAt(place) ? survey.answered : [place];
+    log(`asking ${this.#name} to delete machine ${name}`);
+    const done = await provider.delete(name, mesh, this.#signal, this.#listOptions() && places);
+    if (done.kind === "done") return;
+    this.#signal.throwIfAborted();
+    const { kind, message: cause } = done.problem;
+    log(`cannot delete machine ${name}: ${kind}: ${cause}`, "warn");
+    if (machine !== undefined && machine.deleteRefusal !== cause && supports(store.view(), "choiceFaults"))
+      await this.#propose({ kind: "noteMachine", at: now(), machine: machine.name, is: "undeleted", cause });
+  }
+
+  #placeOf(machine: Machine): ProviderOptions {
+    return findPlan(this.#options.store.view().cloud.plans, machine)?.choice?.options ?? {};
+  }
+
+  async #noteListFailures({ problemAt }: Survey): Promise<void> {
+    const { store, now } = this.#options;
+    if (!supports(store.view(), "choiceFaults")) return;
+    const plans = [...store.view().cloud.plans.values()].filter(({ provider }) => provider === this.#name);
+    for (const { pool, choice, listFailure } of plans.flatMap(listChoices)) {
+      const problem = problemAt(choice?.options ?? {}) ?? null;
+      const place = defined({ choice: choice?.name });
+      if (problem?.message !== listFailure)
+        await this.#propose({ kind: "noteTrouble", at: now(), pool, place, problem });
+    }
   }
 
   /** The provider has not answered. Resolves to the pause before it is asked again (ms). */

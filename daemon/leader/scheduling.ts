@@ -13,6 +13,8 @@ export const decide: Decide = (view, now) => cycle(view, now, { token: () => "" 
 /** The same for the machines of one pool. */
 export const planScaling: PlanScaling = scalingPlanOf;
 
+export { explainStays } from "../../scheduler/autoscale/stays.ts";
+
 export interface SchedulingOptions {
   readonly store: Store;
   readonly now: () => number;

@@ -59,6 +59,7 @@ import { HttpService, openHttp } from "../http/http-service.ts";
 import { OwnCertificate, renewalBy } from "../node/own-certificate.ts";
 import { powerOffMachine, powerOffWhenOrphaned } from "../node/power-off.ts";
 import { OwnFacts } from "../node/own-facts.ts";
+import { explainStays } from "../leader/scheduling.ts";
 import { machineMaker, ownProviders } from "./machine-maker.ts";
 import { VERSION } from "../setup/version.ts";
 import { processesOf } from "../node/processes-of.ts";
@@ -541,6 +542,7 @@ export class Daemon {
       joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest: digest(), ...parts }),
       installer: () => this.#http?.installer() ?? null,
       httpUrl: async () => (await this.#http?.url()) ?? null,
+      explainStays,
       ownProviders: ownProviders(this.#config),
     };
   }

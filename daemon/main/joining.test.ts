@@ -81,6 +81,7 @@ beforeEach(async () => {
     joinToken,
     installer: () => null,
     httpUrl: () => Promise.resolve(null),
+    explainStays: () => new Map(),
     ownProviders: [],
   };
   const joining = new grpc.Server(SERVER_OPTIONS);

@@ -2036,7 +2036,12 @@ interface PoolMachine__Output {
    * The name of its choice.
    */
   'choice'?: (string);
+  /**
+   * Why it stays without a job beyond its pool's idle time, what it costs, and how to end that.
+   */
+  'stays'?: (string);
   '_choice'?: "choice";
+  '_stays'?: "stays";
 }
 interface Pool__Output {
   'name': (string);

@@ -1,5 +1,4 @@
 import { defined } from "../model/defined.ts";
-import { supports } from "../model/format.ts";
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud-command.ts";
 import {
   EVACUATION_MS_MAX,
@@ -9,25 +8,15 @@ import {
   type Machine,
 } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
-import type { JobId, NodeId } from "../model/ids.ts";
-import { decideDeletion, silenceEndsAt } from "../state/artifacts/gate.ts";
-import { CatalogueLookup } from "../state/artifacts/lookup.ts";
-import { idleLimitSeconds, isInShortage, isPartOfRefusedGang } from "./shortage.ts";
-import { lastHolders } from "./spared.ts";
+import { silenceEndsAt } from "../state/artifacts/gate.ts";
+import { decideFates, type Decision } from "./fate.ts";
+import { isInShortage } from "./shortage.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, rankChoices, type Demand } from "./demand.ts";
-import { findDefect, unservedJob, verdicts } from "./verdicts.ts";
-import { isReady } from "../model/node/node.ts";
+import { verdicts } from "./verdicts.ts";
 import { GPU_START_MS } from "../state/cloud/probation.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
-
-interface Stored {
-  readonly holders: ReadonlyMap<NodeId, JobId>;
-  readonly lookup: CatalogueLookup;
-  /** The machines of all pools that this call has retired so far. */
-  readonly retired: Set<NodeId>;
-}
 
 /**
  * Says which machines the pools need and which they do not. A pool gets what its waiting gangs would need to start, each
@@ -47,9 +36,6 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
   const due = [...verdicts(view, now)];
   if (due.length > 0) return due;
   const demand = known ?? demandOf(view, now);
-  const holders = lastHolders(view);
-  const lookup = new CatalogueLookup(view.committed, now);
-  const retired = new Set<NodeId>();
   const asks = demand.missing.map((order): AskMachine => ({ kind: "askMachine", at: now, ...order }));
   const commands: AutoscaleCommand[] = [...asks];
   for (const plan of plans.values()) {
@@ -60,12 +46,10 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
     for (const spot of [false, true]) {
       const kind = own.filter((machine) => machine.spot === spot);
       const coming = asks.filter((ask) => ask.pool === plan.pool && ask.spot === spot);
-      commands.push(
-        ...fewest(view, plan, spot, [...kind, ...coming], now),
-        ...commandsForKind(view, plan, kind, { ...demand, holders, lookup, retired }, now),
-      );
+      commands.push(...fewest(view, plan, spot, [...kind, ...coming], now));
     }
   }
+  for (const decision of decideFates(view, demand, now)) commands.push(...carryOut(decision, now));
   return commands;
 }
 
@@ -78,7 +62,7 @@ export function* autoscaleDue({
   for (const plan of cloud.plans.values()) {
     for (const { trouble } of [plan, ...(plan.choices ?? [])])
       if (trouble !== undefined) yield* new Set([trouble.until, trouble.gangsUntil ?? trouble.until]);
-    if (Number.isFinite(backOffUntil(plan))) yield backOffUntil(plan);
+    yield* [plan, ...(plan.choices ?? [])].map(backOffUntil).filter(Number.isFinite);
   }
   for (const { name, pool, idleSince, evacuatingSince, probation, state } of cloud.machines.values()) {
     if (state.kind === "unwanted") continue;
@@ -124,93 +108,32 @@ function fewest(
   }));
 }
 
-/** The commands for these machines, which are all of one pool and kind. The one that is idle for longest goes first. */
-function commandsForKind(
-  view: PlanView,
-  plan: PoolPlan,
-  machines: readonly Machine[],
-  demand: Demand & Stored,
-  now: number,
-): readonly AutoscaleCommand[] {
-  const { needed, holders, retired } = demand;
-  const commands: AutoscaleCommand[] = [];
-  const { least, most } = machines[0]?.spot === true ? plan.spot : plan.dedicated;
-  let left = machines.length;
-  const giveUp = (machine: Machine, reason: string, more: Partial<GiveUpMachine> = {}): void => {
-    left -= 1;
-    commands.push({ kind: "giveUpMachine", at: now, machine: machine.name, reason, ...more });
-  };
-  for (const machine of machines.toSorted(
-    (a, b) => (a.idleSince ?? Infinity) - (b.idleSince ?? Infinity) || 0,
-  )) {
-    const { name, state, idleSince, evacuatingSince } = machine;
-    const node = view.nodes.get(name);
-    if (node !== undefined && node.vote !== "barred") continue;
-    const isBusy = view.allocationsOf(name).length > 0;
-    const note = (is: NoteMachine["is"]): number =>
-      commands.push({ kind: "noteMachine", at: now, machine: name, is });
-    const retire = (reason: string, more?: Partial<GiveUpMachine>): void => {
-      retired.add(name);
-      if (!mustEvacuate(demand, machine)) return giveUp(machine, reason, more);
-      left -= 1;
-      if (evacuatingSince === undefined) note("evacuating");
-    };
-    const idleSeconds = idleLimitSeconds(view, plan, machine, demand, now);
-    const expiry = idleExpiry(view, { ...plan, idleSeconds }, machine, left > least, now);
-    if (state.kind !== "joined" && (node?.facts ?? null) !== null) note("joined");
-    else if (plan.leaving !== undefined && (!isBusy || plan.leaving.atOnce))
-      retire("its pool is deleted", { atOnce: true });
-    else if (plan.drained !== undefined && !isBusy && !holders.has(name)) retire("its pool is drained");
-    else if (state.kind === "joined" && node === undefined) giveUp(machine, "its node has left the mesh");
-    else if (state.kind === "made" && now - state.since >= JOIN_MS_MAX) {
-      const message = `machine ${name} was created, but did not join within ${JOIN_MS_MAX / 60_000} min`;
-      retire(
-        "it did not join",
-        machine.probation ? { failed: true } : { problem: { kind: "passing", message } },
-      );
-    } else if (isBusy || needed.has(name) || holders.has(name)) {
+function carryOut({ plan, machine, fate }: Decision, now: number): readonly AutoscaleCommand[] {
+  const about = { at: now, machine: machine.name };
+  const note = (is: NoteMachine["is"]): readonly NoteMachine[] => [{ kind: "noteMachine", ...about, is }];
+  const isIdle = machine.idleSince !== null;
+  const isEvacuating = machine.evacuatingSince !== undefined;
+  switch (fate.kind) {
+    case "paused":
+    case "votes":
+    case "givenUp":
+      return [];
+    case "joins":
+      return note("joined");
+    case "goes":
+      return [{ kind: "giveUpMachine", ...about, ...fate.cause }];
+    case "evacuates":
+      return isEvacuating ? [] : note("evacuating");
+    case "works":
+    case "holds":
+    case "awaited": {
       // Each try of a gang in a shortage would otherwise begin the idle time anew.
-      const countsOn = !isBusy && !holders.has(name) && isInShortage(plan, machine, now);
-      if ((idleSince !== null && !countsOn) || evacuatingSince !== undefined) note("needed");
-    } else if (left > most) retire("its pool has more machines than its maximum");
-    else if (idleSince === null) note("idle");
-    else if (expiry !== null) retire(expiry.reason, expiry);
-    else if (evacuatingSince !== undefined) note("needed");
+      const countsOn = fate.kind === "awaited" && isInShortage(plan, machine, now);
+      return (isIdle && !countsOn) || isEvacuating ? note("needed") : [];
+    }
+    case "minimum":
+    case "idles":
+      if (!isIdle) return note("idle");
+      return isEvacuating ? note("needed") : [];
   }
-  return commands;
-}
-
-/** Why an idle machine goes now; null if it stays. One that is of no use goes even if it is not spare. */
-function idleExpiry(
-  view: PlanView,
-  plan: PoolPlan,
-  machine: Machine,
-  isSpare: boolean,
-  now: number,
-): Pick<GiveUpMachine, "reason" | "failed" | "partial"> | null {
-  const { idleSeconds } = plan;
-  if (machine.idleSince === null || now - machine.idleSince < idleSeconds * 1_000) return null;
-  const defect = findDefect(view, machine, now);
-  if (defect !== null) return { reason: defect };
-  const node = view.nodes.get(machine.name);
-  if (!isSpare && node?.state.kind !== "lost") return null;
-  // The provider may yet refuse this one too.
-  if (isPartOfRefusedGang(view, plan, machine))
-    return machine.state.kind === "asked"
-      ? null
-      : { reason: `the provider has too few machines for job ${machine.probation?.job}`, partial: true };
-  const job = node !== undefined && isReady(node) ? unservedJob(view, machine) : null;
-  return job === null
-    ? { reason: `no job needed it for ${idleSeconds} s` }
-    : { reason: `it was ordered for job ${job}, which could not start on it`, failed: true };
-}
-
-/** A machine stays until its last copies have moved. Before format 4, only results move, and for a limited time. */
-function mustEvacuate({ lookup, retired }: Stored, { name, pool, evacuatingSince }: Machine): boolean {
-  const { view, now } = lookup;
-  if (view.cloud.plans.get(pool)?.leaving?.atOnce === true) return false;
-  if (supports(view, "artifacts"))
-    return decideDeletion(lookup, name, { kind: "scaleDown", goesWith: retired }).kind === "keep";
-  const mayWait = now - (evacuatingSince ?? now) < EVACUATION_MS_MAX;
-  return mayWait && view.nodes.get(name)?.state.kind === "ready" && view.files.atRisk.has(name);
 }

@@ -1,6 +1,13 @@
 import { defined, given } from "../model/defined.ts";
 import { alternativesOf } from "../model/job/alternatives.ts";
-import { findPlan, listChoices, recentTrouble, type Choice, type ChosenPlan } from "../model/pool/choice.ts";
+import {
+  findPlan,
+  isReserved,
+  listChoices,
+  recentTrouble,
+  type Choice,
+  type ChosenPlan,
+} from "../model/pool/choice.ts";
 import type { Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
@@ -33,7 +40,7 @@ type Order = Pick<Machine, "pool" | "spot" | "choice">;
 
 /**
  * Places the queue, in its order, on the nodes and the machines that are on their way. Where a gang does not fit, it adds
- * as many machines as the whole gang lacks in one choice, or none if its pool may not have that many. Spot machines come first.
+ * as many machines as the whole gang lacks in one choice, or none if its pool may not have that many. Reserved machines come first, then spot machines.
  *
  * It runs when the cycle can place nothing more, so each job that it places waits for a machine.
  */
@@ -98,7 +105,7 @@ function reservationBeingFreed(view: PlanView, draft: Draft, job: JobRecord): re
 
 /** Whether the mesh may ask for so many such machines of the pool now. */
 export function isOpen(plan: PoolPlan, spot: boolean, now: number, count = 1): boolean {
-  if (plan.paused === true) return false;
+  if (plan.paused === true || plan.listFailure !== undefined) return false;
   const { trouble, drained, leaving } = plan;
   const others = spot ? "dedicated" : "spot";
   const { until = 0, gangsUntil = 0 } = trouble ?? {};
@@ -106,12 +113,20 @@ export function isOpen(plan: PoolPlan, spot: boolean, now: number, count = 1): b
   return leaving === undefined && drained === undefined && !isTroubled && backOffUntil(plan) <= now;
 }
 
-/** The choices in the order in which they are tried: by preference, and those that have failed in turn. */
-export function rankChoices(plan: PoolPlan, now: number): readonly ChosenPlan[] {
+/**
+ * The choices in the order in which they are tried: reservations, the others by preference, and those that have failed in turn.
+ *
+ * @param since Unix ms; earlier failures do not count, so that each job begins with the preferred choice
+ */
+export function rankChoices(plan: PoolPlan, now: number, since = 0): readonly ChosenPlan[] {
   // A trouble of the pool itself means that its provider does not answer.
   if (plan.choices?.length && (plan.trouble?.until ?? 0) > now) return [];
-  const failedAt = (chosen: ChosenPlan): number => recentTrouble(chosen, now)?.at ?? 0;
-  return listChoices(plan).toSorted((a, b) => failedAt(a) - failedAt(b));
+  const rank = (chosen: ChosenPlan): number => {
+    if (isReserved(chosen) && isOpen(chosen, false, now)) return -1;
+    const failedAt = Math.max(recentTrouble(chosen, now)?.at ?? 0, chosen.choice?.failures?.at ?? 0);
+    return failedAt < since ? 0 : failedAt;
+  };
+  return listChoices(plan).toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** The machines that the pools could still get. */
@@ -140,7 +155,7 @@ class Growth {
           ({ traits }) => traits.kind?.choice === name && firstObjection(traits, job) === null,
         ),
       );
-    return rankChoices(plan, this.#now)
+    return rankChoices(plan, this.#now, job.submittedAt)
       .map((chosen) => ({ chosen, lacks: spec.nodeCount - (given(chosen.choice, countIn) ?? fits) }))
       .toSorted((a, b) => a.lacks - b.lacks)
       .some(({ chosen, lacks }) => lacks > 0 && this.#grow(chosen, lacks, spec, helps));
@@ -149,9 +164,10 @@ class Growth {
   /** Adds so many machines, and takes them back if that does not help. */
   #grow(plan: ChosenPlan, count: number, { pool, spot }: JobSpec, helps: () => boolean): boolean {
     const headroom = this.#headroom.get(pool) ?? machineHeadroom(plan, this.#view);
-    const spots =
-      spot === "never" || !isOpen(plan, true, this.#now, count) ? 0 : Math.min(count, headroom.spot);
     const dedicated = spot === "only" || !isOpen(plan, false, this.#now, count) ? 0 : headroom.dedicated;
+    const unreserved = isReserved(plan) ? Math.max(0, count - dedicated) : count;
+    const spots =
+      spot === "never" || !isOpen(plan, true, this.#now, count) ? 0 : Math.min(unreserved, headroom.spot);
     if (count - spots > dedicated) return false;
     const before = this.asked.length;
     for (let nth = 0; nth < count; nth += 1) this.#add(plan, nth < spots);

@@ -1,14 +1,19 @@
 import { given } from "../model/defined.ts";
-import { isShortage, planFor, recentTrouble } from "../model/pool/choice.ts";
+import { planFor, recentTrouble } from "../model/pool/choice.ts";
 import type { Machine } from "../model/pool/machine.ts";
-import type { PoolPlan } from "../model/pool/pool-plan.ts";
+import type { PoolPlan, Trouble } from "../model/pool/pool-plan.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { Demand } from "./demand.ts";
 
-/** Whether the provider lacks further machines like this one. Only from format 5 on. */
+/** Only a first passing failure is worth waiting out. */
+function isLasting(trouble: Trouble | undefined): boolean {
+  return trouble !== undefined && (trouble.kind !== "passing" || trouble.times > 1);
+}
+
+/** Whether the provider refuses further machines like this one. Only from format 5 on. */
 export function isInShortage(plan: PoolPlan, { choice }: Machine, now: number): boolean {
   const trouble = recentTrouble(planFor(plan, choice), now);
-  return trouble?.at !== undefined && isShortage(trouble);
+  return trouble?.at !== undefined && isLasting(trouble);
 }
 
 /** Whether the machine was ordered for a gang whose other machines the provider has refused, and has not served it since. */
@@ -17,7 +22,7 @@ export function isPartOfRefusedGang({ jobs }: PlanView, plan: PoolPlan, machine:
   const { trouble } = planFor(plan, choice);
   const job = given(probation?.job, (id) => jobs.get(id));
   return (
-    isShortage(trouble) &&
+    isLasting(trouble) &&
     (trouble?.at ?? -1) >= askedAt &&
     job?.history.at(-1)?.nodes.includes(name) !== true &&
     job !== undefined

@@ -1,7 +1,12 @@
 import { dayOf } from "../model/job/day-sums.ts";
-import { machinePrice, planFor, recentTrouble, type ChosenPlan } from "../model/pool/choice.ts";
+import { listChoices, machinePrice, planFor, recentTrouble, type ChosenPlan } from "../model/pool/choice.ts";
 import type { Machine } from "../model/pool/machine.ts";
-import { describeFailures, usualJoinMs, type PoolPlan } from "../model/pool/pool-plan.ts";
+import {
+  describeFailures,
+  describeListFailure,
+  usualJoinMs,
+  type PoolPlan,
+} from "../model/pool/pool-plan.ts";
 import type { PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
@@ -103,7 +108,10 @@ export function describeTrouble(plan: PoolPlan, now: number): string {
     others.length === 0
       ? ""
       : `; ${others.length} more of its ${choices.length} choices failed, see gpumesh pool show ${pool}`;
-  return failures || describeRefusal(newest, now) + more;
+  const faults = listChoices(plan).map(
+    (chosen) => describeListFailure(chosen) || describeFailures(chosen, now),
+  );
+  return failures || [...faults, describeRefusal(newest, now) + more].filter(Boolean).join("; ");
 }
 
 function describeRefusal(

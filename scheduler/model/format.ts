@@ -75,6 +75,7 @@ const FEATURES = {
   poolRules: 5,
   savedBytes: 5,
   sharedFolder: 5,
+  choiceFaults: 6,
   codeTrees: 6,
   exportRepair: 6,
   gateAtCommit: 6,

@@ -186,7 +186,8 @@ function describePool(pool: Pool__Output): string {
     instant(sinceMs),
     reason,
   ]);
-  return `${text}\n${table(["MACHINE", "KIND", "STATE", "SINCE", "WHY"], rows)}`;
+  const stays = machines.map((one) => (one.stays ? `\n${visible(one.stays)}\n` : "")).join("");
+  return `${text}\n${table(["MACHINE", "KIND", "STATE", "SINCE", "WHY"], rows)}${stays}`;
 }
 
 const WORDS: Readonly<Record<string, string>> = { asked: "ordered", made: "starting", unwanted: "deleting" };

@@ -89,6 +89,9 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
           ...ofPeers,
           ...(await Promise.all(ofDisks)),
           ...idleMachineFindings(mesh),
+          ...[...context.explainStays(view, mesh.now)].flatMap(([name, finding]) =>
+            visibility.showsNode(name) ? finding : [],
+          ),
           ...exportFindings(mesh),
           ...(visibility.showsAll ? [...keptMachineFindings(mesh), ...tokenFindings(mesh)] : []),
           ...storageFindings(reportStorage(view, visibility, mesh.now, artifacts)),

@@ -4,6 +4,7 @@ import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
 import { supports } from "../../../scheduler/model/format.ts";
+import { inOneLine, type Finding } from "../../../scheduler/model/node/finding.ts";
 import { CHOICES_MAX, recentTrouble } from "../../../scheduler/model/pool/choice.ts";
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
@@ -160,15 +161,17 @@ export async function deletePool(
 export function presentPlan(
   plan: Plan | undefined,
   machines: Iterable<Machine>,
+  stays: ReadonlyMap<string, Finding>,
   now: number,
 ): Pick<Pool, "plan" | "machines" | "trouble" | "leaving"> {
   if (plan === undefined) return {};
   const { provider, machine, dedicated, spot, idleSeconds, workspace = "", leaving } = plan;
+  const texts = new Map([...stays].map(([name, finding]) => [name, inOneLine(finding)]));
   const list = plan.choices?.map((choice) => ({
     ...presentMachine(choice.machine),
     name: choice.name,
     options: choice.options,
-    trouble: recentTrouble(choice, now)?.message ?? "",
+    trouble: choice.listFailure ?? recentTrouble(choice, now)?.message ?? choice.failures?.cause ?? "",
   }));
   return {
     plan: {
@@ -187,7 +190,7 @@ export function presentPlan(
       .filter(({ pool }) => pool === plan.pool)
       .map(({ name, spot: isSpot, state, idleSince, choice }) => ({
         name,
-        ...given({ choice }),
+        ...given({ choice, stays: texts.get(name) }),
         spot: isSpot,
         state: state.kind,
         sinceMs: state.since,

@@ -67,6 +67,7 @@ export async function listPools(
 ): Promise<ListPoolsReply> {
   const view = (await freshStore(context)).view();
   const { mesh, nodes, cloud } = view;
+  const stays = context.explainStays(view, context.now());
   const isSeen = seenBy(user);
   const members = new Map<PoolId, NodeRecord[]>();
   for (const name of [...Object.keys(mesh?.pools ?? {}), ...cloud.plans.keys()])
@@ -98,7 +99,7 @@ export async function listPools(
             defaultsJson: JSON.stringify(settings.rules.defaults),
             limits: describeLimits(settings.rules.limits),
           }),
-          ...presentPlan(cloud.plans.get(name), cloud.machines.values(), context.now()),
+          ...presentPlan(cloud.plans.get(name), cloud.machines.values(), stays, context.now()),
         };
       }),
   };

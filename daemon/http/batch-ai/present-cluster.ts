@@ -32,8 +32,8 @@ export function presentCluster({ store }: Pick<AuthorizedRequest, "store">, reso
     machines.some(({ state }) => state.kind !== "joined") ||
     machines.length < sum("least") ||
     machines.length > sum("most");
-  const trouble =
-    plan?.trouble ?? (plan?.failures && { kind: "invalid" as const, message: plan.failures.cause });
+  const failures = [plan, ...(plan?.choices ?? [])].find((one) => one?.failures)?.failures;
+  const trouble = plan?.trouble ?? (failures && { kind: "invalid" as const, message: failures.cause });
   const movedAt = Math.max(changedAt, ...machines.map(({ state }) => state.since));
   return {
     ...presentName(id, "workspaces/clusters"),

@@ -9,7 +9,7 @@ export const CHOICES_MAX = 32;
 export type ProviderOptions = Readonly<Record<string, string>>;
 
 /** One way for a pool to get machines. A gang runs on machines of one choice. Format 5. */
-export interface Choice extends Pick<PoolPlan, "seen" | "trouble"> {
+export interface Choice extends Pick<PoolPlan, "seen" | "trouble" | "failures" | "listFailure"> {
   /** Follows from its size and options, such as `size=p4d zone=a`. */
   readonly name: string;
   /** Its differences from the pool's machine. */
@@ -26,13 +26,13 @@ export interface ChosenPlan extends PoolPlan {
 export function planFor(plan: PoolPlan, name: string | undefined): ChosenPlan {
   const choice = plan.choices?.find((one) => one.name === name);
   if (choice === undefined) return plan;
-  const { seen: _, trouble: __, ...common } = plan;
-  const { seen, trouble } = choice;
+  const { seen: _, trouble: __, listFailure: ___, ...common } = plan;
+  const { seen, trouble, failures, listFailure } = choice;
   return {
     ...common,
     choice,
     machine: { ...plan.machine, ...choice.machine },
-    ...defined({ seen, trouble }),
+    ...defined({ seen, trouble, failures, listFailure }),
   };
 }
 
@@ -63,6 +63,22 @@ export function updateChoice(
       one.name === name ? defined({ ...one, seen, trouble }) : one,
     ),
   };
+}
+
+/** Sets or removes faults of one choice, or without a name those of the pool. The pool's `failures` hold for all its choices. */
+export function withFaults(
+  plan: PoolPlan,
+  name: string | undefined,
+  faults: { readonly [Key in "failures" | "listFailure"]?: PoolPlan[Key] | undefined },
+): PoolPlan {
+  if (name === undefined) return defined({ ...plan, ...faults });
+  const choices = plan.choices?.map((one) => (one.name === name ? defined({ ...one, ...faults }) : one));
+  return defined({ ...plan, choices });
+}
+
+/** Whether its dedicated machines are paid for in advance. */
+export function isReserved({ choice }: ChosenPlan): boolean {
+  return choice?.options["reservation"] !== undefined;
 }
 
 export function isShortage(problem: Problem | undefined): boolean {

@@ -65,15 +65,17 @@ export interface AskMachine {
 /**
  * `made`: the provider has it. `joined`: its daemon has registered. `needed` and `idle`: whether a job needs it.
  * From format 3 on, `proven` and `failed`: the result of its probation. `evacuating`: it goes once its files are moved.
+ * From format 6 on, `undeleted`: the provider has refused to delete it.
  */
 export interface NoteMachine {
   readonly kind: "noteMachine";
   readonly at: number;
   readonly machine: NodeId;
-  readonly is: "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating" | "audited";
+  readonly is:
+    "made" | "joined" | "needed" | "idle" | "proven" | "failed" | "evacuating" | "audited" | "undeleted";
   /** With `audited`, from format 5 on. */
   readonly audit?: NonNullable<Machine["audit"]>;
-  /** Why it has failed. */
+  /** Why it has failed, or is not deleted. */
   readonly cause?: string;
 }
 
@@ -111,4 +113,6 @@ export interface NoteTrouble {
   readonly at: number;
   readonly pool: PoolId;
   readonly problem: Problem | null;
+  /** It is only about the list of this choice, or of a pool without choices. Format 6. */
+  readonly place?: { readonly choice?: string };
 }

@@ -27,6 +27,8 @@ export interface Machine {
   };
   /** Since when (Unix ms) it stays only until its logs and results are moved. From format 3 on. */
   readonly evacuatingSince?: number;
+  /** The provider's answer when it last refused to delete it. Format 6. */
+  readonly deleteRefusal?: string;
   /** Its report after the restore with this epoch: some attempts with files there that the backup does not know. Format 5. */
   readonly audit?: { readonly epoch: number; readonly unknown: readonly string[] };
 }

@@ -2,7 +2,7 @@ import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
 import type { PoolId } from "../ids.ts";
 import type { Platform } from "../job/uploaded-environment.ts";
 import { formatInstant } from "../text/instant.ts";
-import type { Choice } from "./choice.ts";
+import type { Choice, ChosenPlan } from "./choice.ts";
 import type { VmOptions } from "./vm-options.ts";
 
 /** What the mesh may make for a pool, and what became of it. Only pools that `gpumesh pool create` made have a plan. */
@@ -36,6 +36,8 @@ export interface PoolPlan {
   readonly trouble?: Trouble;
   /** Machines were made, and were of no use; absent once one has passed its probation. From format 3 on. */
   readonly failures?: Failures;
+  /** Why the provider cannot list this place, while it lists others. Nothing is ordered there meanwhile. Format 6. */
+  readonly listFailure?: string;
   /** An operator has deleted the pool. It goes with its last machine. */
   readonly leaving?: { readonly since: number; readonly atOnce: boolean };
 }
@@ -56,13 +58,20 @@ export function backOffUntil({ failures }: Pick<PoolPlan, "failures">): number {
 }
 
 /** Empty unless failed machines keep the pool from ordering now. */
-export function describeFailures(plan: PoolPlan, now: number): string {
-  const { pool, failures } = plan;
+export function describeFailures(plan: ChosenPlan, now: number): string {
+  const { pool, failures, choice } = plan;
+  const machines = choice?.failures ? `machines with ${choice.name}` : "machines";
   const until = backOffUntil(plan);
   if (failures === undefined || until <= now) return "";
   return until === Infinity
-    ? `pool ${pool} stopped ordering machines after ${failures.rounds} failures in a row (${failures.cause}); fix the cause, then run: gpumesh pool resume ${pool}`
-    : `pool ${pool} orders no machines until ${formatInstant(until)} (${failures.cause})`;
+    ? `pool ${pool} stopped ordering ${machines} after ${failures.rounds} failures in a row (${failures.cause}); fix the cause, then run: gpumesh pool resume ${pool}`
+    : `pool ${pool} orders no ${machines} until ${formatInstant(until)} (${failures.cause})`;
+}
+
+/** Empty unless the provider cannot list this place. */
+export function describeListFailure({ pool, choice, listFailure }: ChosenPlan): string {
+  if (listFailure === undefined) return "";
+  return `pool ${pool} cannot list its machines${choice ? ` with ${choice.name}` : ""}, so it orders and deletes none of them (${listFailure})`;
 }
 
 /** The fields of a plan that users may change. */

@@ -1,6 +1,14 @@
 import { defined } from "../../model/defined.ts";
 import { supports } from "../../model/format.ts";
-import { isShortage, listChoices, recentTrouble, updateChoice } from "../../model/pool/choice.ts";
+import {
+  findPlan,
+  isReserved,
+  isShortage,
+  listChoices,
+  planFor,
+  recentTrouble,
+  updateChoice,
+} from "../../model/pool/choice.ts";
 import type {
   AskMachine,
   ForgetMachine,
@@ -68,7 +76,8 @@ export function noteMachine(
   { machine: name, is, cause = "", audit, at }: NoteMachine,
 ): ApplyResult {
   const machine = state.cloud.machines.get(name);
-  if (machine === undefined || machine.state.kind === "unwanted") return stale(`${name} is not wanted`);
+  if (machine === undefined || (machine.state.kind === "unwanted" && is !== "undeleted"))
+    return stale(`${name} is not wanted`);
   const put = (change: Partial<Machine>): ApplyResult => {
     state.cloud.put({ kind: "machine", machine: { ...machine, ...change } });
     return APPLIED;
@@ -83,6 +92,8 @@ export function noteMachine(
     }
     case "evacuating":
       return put({ evacuatingSince: machine.evacuatingSince ?? at });
+    case "undeleted":
+      return put({ deleteRefusal: cause });
     case "audited":
       return put(audit ? { audit } : {});
     case "proven":
@@ -129,7 +140,8 @@ export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult
   if (isKeptByGate(state, machine, command)) return stale(`${name} may have the last copy of stored files`);
   if (command.failed === true) failMachine(state, machine, reason, at);
   const hasChoices = supports(state, "poolChoices");
-  const refused = hasChoices && machine.state.kind === "asked" && isShortage(problem);
+  const isUnlisted = problem !== undefined && findPlan(state.cloud.plans, machine)?.listFailure !== undefined;
+  const refused = hasChoices && machine.state.kind === "asked" && (isShortage(problem) || isUnlisted);
   const { unusedSince: _, ...unpaid } = machine;
   state.cloud.put({
     kind: "machine",
@@ -182,8 +194,19 @@ export function forgetMachine(state: State, { machine: name, at }: ForgetMachine
   revokeTokens(state, name);
   endIdleTime(state, [name], at);
   state.cloud.removeMachine(name);
+  reopenReservation(state, machine, at);
   endPlan(state, machine.pool);
   return APPLIED;
+}
+
+/** A machine that has served leaves room in its reservation, which ends the back-off. */
+function reopenReservation(state: State, { pool, choice, spot, probation }: Machine, at: number): void {
+  const plan = state.cloud.plans.get(pool);
+  if (plan === undefined || spot || probation !== undefined || !supports(state, "choiceFaults")) return;
+  const chosen = planFor(plan, choice);
+  if (!isReserved(chosen) || chosen.trouble?.kind !== "capacity" || chosen.trouble.until <= at) return;
+  const trouble = { ...chosen.trouble, until: at };
+  state.cloud.put({ kind: "plan", plan: updateChoice(plan, choice, (one) => ({ ...one, trouble })) });
 }
 
 /** A machine that comes late must not join any more. */

@@ -1,5 +1,5 @@
 import { given } from "../../model/defined.ts";
-import { updateChoice } from "../../model/pool/choice.ts";
+import { updateChoice, withFaults } from "../../model/pool/choice.ts";
 import type {
   ChangePool,
   CreatePool,
@@ -48,9 +48,10 @@ export function changePool(state: State, { requestId, pool, change }: ChangePool
         "impossible",
         `the choice ${kept.choice} still has the machine ${kept.name}: keep that choice, or first run gpumesh pool drain ${pool}`,
       );
-    const { failures: _, seen, ...rest } = withoutAnyTrouble(known);
+    const { seen, ...rest } = withoutAnyTrouble(known);
     const isSame = change.machine === undefined && seen !== undefined;
     state.cloud.put({ kind: "plan", plan: { ...rest, ...(isSame && { seen }), ...change } });
+    forgetFailures(state, pool);
     return APPLIED;
   });
 }
@@ -83,9 +84,16 @@ export function endPlan(state: State, pool: PoolId): void {
   state.setMesh({ ...mesh, pools, queueOrders });
 }
 
-export function noteTrouble(state: State, { pool, problem, at }: NoteTrouble): ApplyResult {
+export function noteTrouble(state: State, { pool, problem, place, at }: NoteTrouble): ApplyResult {
   const plan = state.cloud.plans.get(pool);
   if (plan === undefined) return stale(`pool ${pool} has no plan`);
+  if (place !== undefined) {
+    state.cloud.put({
+      kind: "plan",
+      plan: withFaults(plan, place.choice, { listFailure: problem?.message }),
+    });
+    return APPLIED;
+  }
   state.cloud.put({
     kind: "plan",
     plan: problem === null ? withoutTrouble(plan) : troubled(plan, problem, at),

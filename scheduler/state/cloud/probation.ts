@@ -1,3 +1,5 @@
+import { supports } from "../../model/format.ts";
+import { planFor, withFaults } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { NodeId, PoolId } from "../../model/ids.ts";
@@ -21,19 +23,21 @@ export function failsByVanishing({ probation, spot, state }: Machine): boolean {
   return probation !== undefined && (state.kind === "made" || (state.kind === "joined" && !spot));
 }
 
-/** Counts a machine on probation against its pool, once. */
+/** Counts a machine on probation against its choice, once. Before format 6, it counts against its pool. */
 export function failMachine(state: State, machine: Machine, failure: string, at: number): void {
   const { name, pool, probation, askedAt = at } = machine;
   const plan = state.cloud.plans.get(pool);
   if (plan === undefined || probation === undefined || probation.failure !== undefined) return;
   state.cloud.put({ kind: "machine", machine: { ...machine, probation: { ...probation, failure } } });
-  if (plan.failures !== undefined && askedAt <= plan.failures.at) return;
+  const choice = supports(state, "choiceFaults") ? machine.choice : undefined;
+  const before = planFor(plan, choice).failures;
+  if (before !== undefined && askedAt <= before.at) return;
   const failures = {
-    rounds: (plan.failures?.rounds ?? 0) + 1,
+    rounds: (before?.rounds ?? 0) + 1,
     at,
     cause: `machine ${name} failed: ${failure}`,
   };
-  state.cloud.put({ kind: "plan", plan: { ...plan, failures } });
+  state.cloud.put({ kind: "plan", plan: withFaults(plan, choice, { failures }) });
 }
 
 /** Does nothing for a node that is no machine on probation. */
@@ -42,13 +46,15 @@ export function passProbation(state: State, name: NodeId): void {
   if (known?.probation === undefined) return;
   const { probation: _, ...machine } = known;
   state.cloud.put({ kind: "machine", machine });
-  forgetFailures(state, machine.pool);
+  forgetFailures(state, machine.pool, [machine.choice]);
 }
 
-/** Lets the pool order machines again. */
-export function forgetFailures(state: State, pool: PoolId): void {
-  const known = state.cloud.plans.get(pool);
-  if (known?.failures === undefined) return;
-  const { failures: _, ...plan } = known;
-  state.cloud.put({ kind: "plan", plan });
+/** Lets the pool order machines again: with these choices, or else with all. */
+export function forgetFailures(state: State, pool: PoolId, only?: readonly Machine["choice"][]): void {
+  const choices = only ?? state.cloud.plans.get(pool)?.choices?.map(({ name }) => name) ?? [];
+  for (const choice of [undefined, ...choices]) {
+    const plan = state.cloud.plans.get(pool);
+    if (plan !== undefined && planFor(plan, choice).failures !== undefined)
+      state.cloud.put({ kind: "plan", plan: withFaults(plan, choice, { failures: undefined }) });
+  }
 }

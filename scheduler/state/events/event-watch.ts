@@ -1,7 +1,7 @@
 import { defined } from "../../model/defined.ts";
 import { planFor } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
-import { describeFailures, type PoolPlan } from "../../model/pool/pool-plan.ts";
+import { describeFailures, describeListFailure, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { isTerminal, type JobSummary } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
@@ -120,10 +120,17 @@ const MACHINE_WORDS = {
 /** @param state null if the machine is gone */
 function eventOfMachine(
   view: StateView,
-  { name, pool, spot, choice }: Machine,
+  { name, pool, spot, choice, deleteRefusal }: Machine,
   before: Machine | undefined,
   state: Machine["state"] | null,
 ): Happening | null {
+  if (deleteRefusal !== undefined && before?.deleteRefusal === undefined)
+    return {
+      kind: "pool.trouble",
+      nodes: [name],
+      pool,
+      text: `cannot delete machine ${name} of pool ${pool}, which is still paid for: ${deleteRefusal}`,
+    };
   const [was, is] = [before?.state.kind, state?.kind ?? "gone"] as const;
   if (was === is) return null;
   const what =
@@ -147,12 +154,15 @@ function isTakenAway(node: NodeRecord | undefined): boolean {
 }
 
 function eventOfPlan(before: PoolPlan | undefined, plan: PoolPlan): Happening | null {
-  const { pool, failures, choices = [] } = plan;
-  if (failures !== undefined && failures.cause !== before?.failures?.cause)
-    return { kind: "pool.trouble", pool, text: describeFailures(plan, failures.at) };
+  const { pool, choices = [] } = plan;
   for (const name of [undefined, ...choices.map((choice) => choice.name)]) {
-    const message = planFor(plan, name).trouble?.message;
-    if (message !== undefined && message !== (before && planFor(before, name).trouble?.message))
+    const [was, is] = [before && planFor(before, name), planFor(plan, name)];
+    if (is.failures !== undefined && is.failures.cause !== was?.failures?.cause)
+      return { kind: "pool.trouble", pool, text: describeFailures(is, is.failures.at) };
+    if (is.listFailure !== undefined && was?.listFailure === undefined)
+      return { kind: "pool.trouble", pool, text: describeListFailure(is) };
+    const message = is.trouble?.message;
+    if (message !== undefined && message !== was?.trouble?.message)
       return {
         kind: "pool.trouble",
         pool,

@@ -94,7 +94,7 @@ export class TestCluster {
     if (this.state.mesh === null) this.must(initialise(node, this.now));
     if (!this.state.nodes.has(node)) {
       const token = { id: "token", secretHash: "hash" };
-      if (this.state.tokens.size === 0) {
+      if (!this.state.tokens.has(token.id)) {
         this.must({ kind: "addJoinToken", at: this.now, ...token, expiresAt: Number.MAX_SAFE_INTEGER });
       }
       const { id: tokenId, secretHash } = token;

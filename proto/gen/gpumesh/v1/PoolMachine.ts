@@ -25,7 +25,12 @@ export interface PoolMachine {
    * The name of its choice.
    */
   'choice'?: (string);
+  /**
+   * Why it stays without a job beyond its pool's idle time, what it costs, and how to end that.
+   */
+  'stays'?: (string);
   '_choice'?: "choice";
+  '_stays'?: "stays";
 }
 
 export interface PoolMachine__Output {
@@ -51,5 +56,10 @@ export interface PoolMachine__Output {
    * The name of its choice.
    */
   'choice'?: (string);
+  /**
+   * Why it stays without a job beyond its pool's idle time, what it costs, and how to end that.
+   */
+  'stays'?: (string);
   '_choice'?: "choice";
+  '_stays'?: "stays";
 }
