@@ -1,3 +1,4 @@
+import { BILL_MUTANTS } from "./bill-mutants.ts";
 import { CORE_MUTANTS } from "./core-mutants.ts";
 import { FENCING_MUTANTS } from "./fencing-mutants.ts";
 import { FILE_MUTANTS } from "./file-mutants.ts";
@@ -166,7 +167,7 @@ export const MUTANTS: Readonly<Record<"replicas" | "mesh" | "fencing" | "year", 
   replicas: [...CORE_MUTANTS, ...LOG_MUTANTS, ...DRIVER_MUTANTS].toSorted((a, b) =>
     a.bug.localeCompare(b.bug, "en", { numeric: true }),
   ),
-  mesh: [...MESH_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS],
+  mesh: [...MESH_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS, ...BILL_MUTANTS],
   fencing: FENCING_MUTANTS,
   year: YEAR_MUTANTS,
 };

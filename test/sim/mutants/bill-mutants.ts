@@ -1,0 +1,61 @@
+import type { Mutant } from "./mutant.ts";
+
+const BUGS: readonly (readonly [bug: string, what: string, file: string, find: string, put: string])[] = [
+  [
+    "held-gang-keeps-machines",
+    "the checkpoint of a held gang stays on its rented machines",
+    "scheduler/state/artifacts/plan.ts",
+    "activeAttempt(job) !== null",
+    "!isTerminal(job.state)",
+  ],
+  [
+    "bad-choice-stops-pool",
+    "failed machines count against all choices",
+    "scheduler/state/cloud/probation.ts",
+    'supports(state, "choiceFaults")',
+    "false",
+  ],
+  [
+    "one-list-stops-all",
+    "a place that cannot be listed stops the deletions in all others",
+    "daemon/leader/machine-places.ts",
+    "asked.length === 1",
+    "true",
+  ],
+  [
+    "unlisted-is-gone",
+    "machines are forgotten because their place cannot be listed",
+    "daemon/leader/machine-steps.ts",
+    "whyUnlisted?.(machine)",
+    "undefined",
+  ],
+  [
+    "failed-delete-unseen",
+    "a refused deletion is only logged",
+    "daemon/leader/machines.ts",
+    "machine.deleteRefusal !== cause",
+    "false",
+  ],
+  [
+    "half-gang-stays",
+    "half a gang stays through repeated passing failures",
+    "scheduler/autoscale/shortage.ts",
+    "trouble.times > 1",
+    "false",
+  ],
+  [
+    "first-choice-passed-over",
+    "a choice that was full once comes last for an hour",
+    "scheduler/autoscale/demand.ts",
+    "failedAt < since",
+    "false",
+  ],
+];
+
+/** The faults that cost money. */
+export const BILL_MUTANTS: readonly Mutant[] = BUGS.map(([bug, what, file, find, put]) => ({
+  bug,
+  what,
+  edits: [{ file, find, put }],
+  unitTests: "test/sim/bill/bill.test.ts",
+}));
