@@ -6,14 +6,14 @@ import type { PlanView } from "../state/planning/what-if.ts";
 import type { Demand } from "./demand.ts";
 
 /** Only a first passing failure is worth waiting out. */
-function isLasting(trouble: Trouble | undefined): boolean {
+function isPersistent(trouble: Trouble | undefined): boolean {
   return trouble !== undefined && (trouble.kind !== "passing" || trouble.times > 1);
 }
 
 /** Whether the provider refuses further machines like this one. Only from format 5 on. */
 export function isInShortage(plan: PoolPlan, { choice }: Machine, now: number): boolean {
   const trouble = recentTrouble(planFor(plan, choice), now);
-  return trouble?.at !== undefined && isLasting(trouble);
+  return trouble?.at !== undefined && isPersistent(trouble);
 }
 
 /** Whether the machine was ordered for a gang whose other machines the provider has refused, and has not served it since. */
@@ -22,7 +22,7 @@ export function isPartOfRefusedGang({ jobs }: PlanView, plan: PoolPlan, machine:
   const { trouble } = planFor(plan, choice);
   const job = given(probation?.job, (id) => jobs.get(id));
   return (
-    isLasting(trouble) &&
+    isPersistent(trouble) &&
     (trouble?.at ?? -1) >= askedAt &&
     job?.history.at(-1)?.nodes.includes(name) !== true &&
     job !== undefined

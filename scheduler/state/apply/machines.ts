@@ -199,7 +199,7 @@ export function forgetMachine(state: State, { machine: name, at }: ForgetMachine
   return APPLIED;
 }
 
-/** A machine that has served leaves room in its reservation, which ends the back-off. */
+/** A machine that has served frees capacity in its reservation, which ends the back-off. */
 function reopenReservation(state: State, { pool, choice, spot, probation }: Machine, at: number): void {
   const plan = state.cloud.plans.get(pool);
   if (plan === undefined || spot || probation !== undefined || !supports(state, "choiceFaults")) return;

@@ -60,7 +60,7 @@ export class World extends TestCluster {
       view: () => this.state,
       propose: async (command) => this.apply(command),
       watch: (wake) => {
-        this.#wake = wake as () => void;
+        this.#wake = wake;
         return () => {};
       },
     };
