@@ -90,11 +90,16 @@ export class World extends TestCluster {
     });
   }
 
-  /** The running gang saves a checkpoint on its own machines, and is held. */
+  /** The running gang saves a shard on each machine, with a copy on the other, and is held. */
   saveAndHold(job: JobId): void {
     const [at, { number, parts }] = [this.now, this.attempt(job)];
-    const part = { id: String(job).padStart(64, "0"), bytes: 1, nodes: parts.map(({ node }) => node) };
-    this.must({ kind: "noteCheckpoint", at, job, step: { name: "1", at, attempt: number, parts: [part] } });
+    const pair = parts.map(({ node }) => node);
+    const shards = [pair, pair.toReversed()].map((nodes, nth) => ({
+      id: `${job}${nth}`.padStart(64, "0"),
+      bytes: 1,
+      nodes,
+    }));
+    this.must({ kind: "noteCheckpoint", at, job, step: { name: "1", at, attempt: number, parts: shards } });
     const change = { kind: "requeue", hold: true } as const;
     this.must({ kind: "changeJob", at, requestId: `hold-${job}`, job, change, by: "alice" });
   }
