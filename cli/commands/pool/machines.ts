@@ -12,6 +12,7 @@ import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../.
 import { CliError, EXIT } from "../../exit-code.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
+import { visible } from "../../output/visible.ts";
 import { another } from "../submit/common-options.ts";
 import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
