@@ -126,6 +126,7 @@ const API_CALLS = {
   SetFileServer: { role: "operator", scope: "mesh" },
   // It shows programs, which may contain a password.
   ListProviders: { role: "operator", scope: "mesh" },
+  CheckProvider: { role: "operator", scope: "mesh", route: "watch", audit: false },
   ChangePool: { role: "operator", scope: "mesh" },
   SetSecret: { role: "operator", scope: "handler" },
   SetQuota: { role: "operator", scope: "mesh" },

@@ -1,3 +1,4 @@
+import { existsSync, readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -7,7 +8,7 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { wholeNumber } from "./whole-number.ts";
 
-/** `gpumesh provider set|azure|list|remove` */
+/** `gpumesh provider set|azure|check|list|remove` */
 export function addProviderCommands(program: Command, bind: Bind): void {
   const group = program
     .command("provider")
@@ -18,13 +19,14 @@ export function addProviderCommands(program: Command, bind: Bind): void {
       "keep the programs create, delete and list of a folder in the mesh, and use them from then on",
     )
     .argument("<name>", "the provider's name")
-    .argument("<folder>", "for example examples/providers/aws")
+    .argument("[folder]", "default: the provider of this name that comes with gpumesh, such as aws or gcloud")
     .option(
       "--secret <VARIABLE=SECRET>",
       "give the programs a secret of the mesh as a variable; may be given again",
       (text, all: readonly string[] | undefined) => [...(all ?? []), text],
     );
-  bind<{ readonly secret?: readonly string[] }>(set, async (cli, options, [name = "", folder = ""]) => {
+  bind<{ readonly secret?: readonly string[] }>(set, async (cli, options, [name = "", given]) => {
+    const folder = given ?? findShipped(name);
     const [create = "", remove = "", list = ""] = await Promise.all(
       ["create", "delete", "list"].map(async (task) => textOf(join(folder, task))),
     );
@@ -36,6 +38,7 @@ export function addProviderCommands(program: Command, bind: Bind): void {
     });
   });
   addAzureCommand(group, bind);
+  addCheckCommand(group, bind);
   bind(
     group.command("remove").description("forget a provider").argument("<name>", "the provider's name"),
     async (cli, options, [name = ""]) =>
@@ -55,6 +58,34 @@ export function addProviderCommands(program: Command, bind: Bind): void {
         ),
       );
       return EXIT.ok;
+    }),
+  );
+}
+
+/** The examples are in the root of a checkout or npm package, and beside `lib` in an archive. */
+function findShipped(name: string): string {
+  const root = join(import.meta.dirname, "../..");
+  const places = ["examples/providers", "../examples/providers"].map((place) => join(root, place));
+  const folder = places.find((place) => existsSync(place));
+  const names = folder === undefined ? [] : readdirSync(folder);
+  if (folder !== undefined && names.includes(name)) return join(folder, name);
+  throw new CliError(
+    `gpumesh comes with no provider ${name} (it has ${names.join(", ") || "none"}): give a folder after the name`,
+    EXIT.usage,
+  );
+}
+
+function addCheckCommand(group: Command, bind: Bind): void {
+  const command = group
+    .command("check")
+    .description("try a provider's credentials, tools and each choice of its pools; rents nothing")
+    .argument("<name>", "the provider's name");
+  bind(command, async (cli, options, [name = ""]) =>
+    withMesh(cli, options, async (mesh) => {
+      const checks = await mesh.checkProvider(name);
+      const rows = checks.map(({ subject, check, result, message }) => [subject, check, result, message]);
+      await present(cli, options, { checks }, () => table(["FOR", "CHECK", "RESULT", "WHY"], rows));
+      return checks.some(({ result }) => result === "failed") ? EXIT.failed : EXIT.ok;
     }),
   );
 }

@@ -4,6 +4,7 @@ import { supports, type Feature } from "../../scheduler/model/format.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import type { Finding } from "../../scheduler/model/node/finding.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { ProviderCheck, ProviderSetup } from "../../scheduler/model/pool/provider.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../installer/join-line.ts";
 import type { Directory } from "../mesh/members/directory.ts";
@@ -45,6 +46,7 @@ export interface ApiContext {
   readonly explainStays: (view: StateView, now: number) => ReadonlyMap<NodeId, Finding>;
   /** The providers of machines that need no programs. */
   readonly ownProviders: readonly string[];
+  readonly checkProvider: (setup: ProviderSetup, signal: AbortSignal) => AsyncIterable<ProviderCheck>;
 }
 
 /** A call whose caller may leave before the answer. Long reads stop then. */

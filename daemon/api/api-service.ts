@@ -153,6 +153,14 @@ export function apiService(options: ApiOptions): ApiHandlers {
         if (calls !== null) return calls.takeBackup(options, call);
         return forwarder.stream(call, user, (api, metadata) => api.takeBackup(call.request, metadata));
       }),
+    CheckProvider: (call) =>
+      answerStream(call, async () => {
+        await leaderWait.settled(null, heldUntil(call));
+        const user = authenticate(options, call);
+        const calls = ownCalls();
+        if (calls !== null) return calls.checkProvider(options, call);
+        return forwarder.stream(call, user, (api, metadata) => api.checkProvider(call.request, metadata));
+      }),
     ReadLog: (call) =>
       answerStream(call, async () =>
         readLog(

@@ -123,6 +123,7 @@ export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> =
     httpUrl: () => Promise.resolve(null),
     explainStays: () => new Map(),
     ownProviders: [],
+    async *checkProvider() {},
     ...over,
   };
 }

@@ -35,6 +35,7 @@ import * as removeNode from "./nodes/remove-node.ts";
 import * as reservationCalls from "./nodes/reservation-calls.ts";
 import * as resetGpus from "./nodes/reset-gpus.ts";
 import * as voterCalls from "./nodes/voter-calls.ts";
+import { checkProvider } from "./pools/check-provider.ts";
 import * as planCalls from "./pools/plan-calls.ts";
 import * as poolCalls from "./pools/pool-calls.ts";
 import * as providerCalls from "./pools/provider-calls.ts";
@@ -104,6 +105,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
   watchJob,
   watchMesh,
   takeBackup,
+  checkProvider,
 });
 
 export type LeaderCalls = ReturnType<typeof leaderCalls>;

@@ -60,7 +60,7 @@ import { OwnCertificate, renewalBy } from "../node/own-certificate.ts";
 import { powerOffMachine, powerOffWhenOrphaned } from "../node/power-off.ts";
 import { OwnFacts } from "../node/own-facts.ts";
 import { explainStays } from "../leader/scheduling.ts";
-import { machineMaker, ownProviders } from "./machine-maker.ts";
+import { checkWith, machineMaker, ownProviders } from "./machine-maker.ts";
 import { VERSION } from "../setup/version.ts";
 import { processesOf } from "../node/processes-of.ts";
 import { maintainStorage, openCollector } from "./maintain-storage.ts";
@@ -544,6 +544,8 @@ export class Daemon {
       httpUrl: async () => (await this.#http?.url()) ?? null,
       explainStays,
       ownProviders: ownProviders(this.#config),
+      checkProvider: (...asked) =>
+        checkWith(machineMaker(this.#options.folder, this.#config, this.#apiContext()), ...asked),
     };
   }
 }

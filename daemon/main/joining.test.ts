@@ -83,6 +83,7 @@ beforeEach(async () => {
     httpUrl: () => Promise.resolve(null),
     explainStays: () => new Map(),
     ownProviders: [],
+    async *checkProvider() {},
   };
   const joining = new grpc.Server(SERVER_OPTIONS);
   joining.addService(loadMesh().Join.service, { Join: joinHandler(context, () => null) });

@@ -1,5 +1,9 @@
 import { join } from "node:path";
-import { LOCAL_PROVIDER } from "../../scheduler/model/pool/provider.ts";
+import {
+  LOCAL_PROVIDER,
+  type ProviderCheck,
+  type ProviderSetup,
+} from "../../scheduler/model/pool/provider.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { Providers } from "../cloud/providers.ts";
 import { firstBootScript } from "./first-boot.ts";
@@ -31,6 +35,19 @@ export function machineMaker(
       return { joinToken, userData };
     },
   };
+}
+
+/** Checks the provider as the maker would use it. */
+export async function* checkWith(
+  maker: MachineMaker,
+  setup: ProviderSetup,
+  signal: AbortSignal,
+): AsyncGenerator<ProviderCheck> {
+  const { checkProvider } = await import("../cloud/check-provider.ts");
+  const { record, variables } = setup;
+  const provider = await maker.provider(record.name, record, variables);
+  if (provider === null) throw new Error(`this daemon cannot use provider ${record.name}`);
+  yield* checkProvider(provider, setup, signal);
 }
 
 /** The providers that need no programs: see `ApiContext`. */

@@ -24,6 +24,7 @@ import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from './gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from './gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from './gpumesh/v1/ChangeSweepRequest.ts';
+import type { CheckProviderRequest as _gpumesh_v1_CheckProviderRequest, CheckProviderRequest__Output as _gpumesh_v1_CheckProviderRequest__Output } from './gpumesh/v1/CheckProviderRequest.ts';
 import type { CheckpointProblem as _gpumesh_v1_CheckpointProblem, CheckpointProblem__Output as _gpumesh_v1_CheckpointProblem__Output } from './gpumesh/v1/CheckpointProblem.ts';
 import type { CheckpointStatus as _gpumesh_v1_CheckpointStatus, CheckpointStatus__Output as _gpumesh_v1_CheckpointStatus__Output } from './gpumesh/v1/CheckpointStatus.ts';
 import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from './gpumesh/v1/ClearNodesRequest.ts';
@@ -190,6 +191,7 @@ import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gp
 import type { PoolMachine as _gpumesh_v1_PoolMachine, PoolMachine__Output as _gpumesh_v1_PoolMachine__Output } from './gpumesh/v1/PoolMachine.ts';
 import type { PoolPlan as _gpumesh_v1_PoolPlan, PoolPlan__Output as _gpumesh_v1_PoolPlan__Output } from './gpumesh/v1/PoolPlan.ts';
 import type { Provider as _gpumesh_v1_Provider, Provider__Output as _gpumesh_v1_Provider__Output } from './gpumesh/v1/Provider.ts';
+import type { ProviderCheck as _gpumesh_v1_ProviderCheck, ProviderCheck__Output as _gpumesh_v1_ProviderCheck__Output } from './gpumesh/v1/ProviderCheck.ts';
 import type { PruneDirectoryRequest as _gpumesh_v1_PruneDirectoryRequest, PruneDirectoryRequest__Output as _gpumesh_v1_PruneDirectoryRequest__Output } from './gpumesh/v1/PruneDirectoryRequest.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from './gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from './gpumesh/v1/PutContentOutput.ts';
@@ -319,6 +321,7 @@ export interface ProtoGrpcType {
       ChangePoolReply: MessageTypeDefinition<_gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolReply__Output>
       ChangePoolRequest: MessageTypeDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolRequest__Output>
       ChangeSweepRequest: MessageTypeDefinition<_gpumesh_v1_ChangeSweepRequest, _gpumesh_v1_ChangeSweepRequest__Output>
+      CheckProviderRequest: MessageTypeDefinition<_gpumesh_v1_CheckProviderRequest, _gpumesh_v1_CheckProviderRequest__Output>
       CheckpointProblem: MessageTypeDefinition<_gpumesh_v1_CheckpointProblem, _gpumesh_v1_CheckpointProblem__Output>
       CheckpointStatus: MessageTypeDefinition<_gpumesh_v1_CheckpointStatus, _gpumesh_v1_CheckpointStatus__Output>
       ClearNodesRequest: MessageTypeDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ClearNodesRequest__Output>
@@ -486,6 +489,7 @@ export interface ProtoGrpcType {
       PoolMachine: MessageTypeDefinition<_gpumesh_v1_PoolMachine, _gpumesh_v1_PoolMachine__Output>
       PoolPlan: MessageTypeDefinition<_gpumesh_v1_PoolPlan, _gpumesh_v1_PoolPlan__Output>
       Provider: MessageTypeDefinition<_gpumesh_v1_Provider, _gpumesh_v1_Provider__Output>
+      ProviderCheck: MessageTypeDefinition<_gpumesh_v1_ProviderCheck, _gpumesh_v1_ProviderCheck__Output>
       PruneDirectoryRequest: MessageTypeDefinition<_gpumesh_v1_PruneDirectoryRequest, _gpumesh_v1_PruneDirectoryRequest__Output>
       PutContentInput: MessageTypeDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentInput__Output>
       PutContentOutput: MessageTypeDefinition<_gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentOutput__Output>

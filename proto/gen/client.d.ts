@@ -2321,6 +2321,24 @@ interface PoolHistory__Output {
   'cost'?: (number);
   '_cost'?: "cost";
 }
+interface ProviderCheck__Output {
+  /**
+   * Such as a pool and one of its choices.
+   */
+  'subject': (string);
+  /**
+   * "secret", "keys", "list", "create dedicated" or "create spot".
+   */
+  'check': (string);
+  /**
+   * "ok", "failed" or "skipped".
+   */
+  'result': (string);
+  /**
+   * Why it is not ok.
+   */
+  'message': (string);
+}
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
   /**
@@ -2911,6 +2929,8 @@ interface PoolCalls {
   setProvider(name: string, provider: Omit<Provider, "name"> | null, options?: {
     readonly requestId?: string;
   }): Promise<void>;
+  /** Tries the provider and each choice of its pools, without renting anything. */
+  checkProvider(name: string): Promise<readonly ProviderCheck__Output[]>;
   providers(): Promise<readonly Provider__Output[]>;
 }
 interface DataCalls {

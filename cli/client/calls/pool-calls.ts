@@ -5,8 +5,11 @@ import type { PlanPoolDeletionReply__Output } from "../../../proto/gen/gpumesh/v
 import type { PlanPoolReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { Provider, Provider__Output } from "../../../proto/gen/gpumesh/v1/Provider.ts";
+import type { ProviderCheck__Output } from "../../../proto/gen/gpumesh/v1/ProviderCheck.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { Connection } from "../connection.ts";
+import { BrokenCall } from "../broken-call.ts";
+import { Retrying } from "../retrying.ts";
 import type { DrainOptions } from "./node-calls.ts";
 
 export interface PoolCalls {
@@ -53,6 +56,8 @@ export interface PoolCalls {
     provider: Omit<Provider, "name"> | null,
     options?: { readonly requestId?: string },
   ): Promise<void>;
+  /** Tries the provider and each choice of its pools, without renting anything. */
+  checkProvider(name: string): Promise<readonly ProviderCheck__Output[]>;
   providers(): Promise<readonly Provider__Output[]>;
 }
 
@@ -91,6 +96,25 @@ export function poolCalls(connection: Connection): PoolCalls {
     async setProvider(name, provider, { requestId = randomUUID() } = {}) {
       const request = { requestId, name, provider: provider === null ? null : { ...provider, name } };
       await connection.unary("setProvider", request);
+    },
+    async checkProvider(name) {
+      const signal = connection.signalWith(undefined);
+      const retrying = new Retrying(connection, signal);
+      for (;;) {
+        const { address } = connection;
+        try {
+          const stream = connection.stream<ProviderCheck__Output>(
+            (api) => api.checkProvider({ name }),
+            signal,
+          );
+          const checks: ProviderCheck__Output[] = [];
+          for await (const check of stream) checks.push(check);
+          return checks;
+        } catch (error) {
+          if (!(error instanceof BrokenCall)) throw error;
+          await retrying.after(address, error);
+        }
+      }
     },
     async providers() {
       const reply = await connection.unary("listProviders", {});

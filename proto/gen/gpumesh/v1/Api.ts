@@ -13,6 +13,7 @@ import type { ChangeJobRequest as _gpumesh_v1_ChangeJobRequest, ChangeJobRequest
 import type { ChangePoolReply as _gpumesh_v1_ChangePoolReply, ChangePoolReply__Output as _gpumesh_v1_ChangePoolReply__Output } from '../../gpumesh/v1/ChangePoolReply.ts';
 import type { ChangePoolRequest as _gpumesh_v1_ChangePoolRequest, ChangePoolRequest__Output as _gpumesh_v1_ChangePoolRequest__Output } from '../../gpumesh/v1/ChangePoolRequest.ts';
 import type { ChangeSweepRequest as _gpumesh_v1_ChangeSweepRequest, ChangeSweepRequest__Output as _gpumesh_v1_ChangeSweepRequest__Output } from '../../gpumesh/v1/ChangeSweepRequest.ts';
+import type { CheckProviderRequest as _gpumesh_v1_CheckProviderRequest, CheckProviderRequest__Output as _gpumesh_v1_CheckProviderRequest__Output } from '../../gpumesh/v1/CheckProviderRequest.ts';
 import type { ClearNodesRequest as _gpumesh_v1_ClearNodesRequest, ClearNodesRequest__Output as _gpumesh_v1_ClearNodesRequest__Output } from '../../gpumesh/v1/ClearNodesRequest.ts';
 import type { ConfigureMeshReply as _gpumesh_v1_ConfigureMeshReply, ConfigureMeshReply__Output as _gpumesh_v1_ConfigureMeshReply__Output } from '../../gpumesh/v1/ConfigureMeshReply.ts';
 import type { ConfigureMeshRequest as _gpumesh_v1_ConfigureMeshRequest, ConfigureMeshRequest__Output as _gpumesh_v1_ConfigureMeshRequest__Output } from '../../gpumesh/v1/ConfigureMeshRequest.ts';
@@ -103,6 +104,7 @@ import type { PlanPoolDeletionRequest as _gpumesh_v1_PlanPoolDeletionRequest, Pl
 import type { PlanPoolReply as _gpumesh_v1_PlanPoolReply, PlanPoolReply__Output as _gpumesh_v1_PlanPoolReply__Output } from '../../gpumesh/v1/PlanPoolReply.ts';
 import type { PlanPoolRequest as _gpumesh_v1_PlanPoolRequest, PlanPoolRequest__Output as _gpumesh_v1_PlanPoolRequest__Output } from '../../gpumesh/v1/PlanPoolRequest.ts';
 import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gpumesh_v1_PoolHistory__Output } from '../../gpumesh/v1/PoolHistory.ts';
+import type { ProviderCheck as _gpumesh_v1_ProviderCheck, ProviderCheck__Output as _gpumesh_v1_ProviderCheck__Output } from '../../gpumesh/v1/ProviderCheck.ts';
 import type { PutContentInput as _gpumesh_v1_PutContentInput, PutContentInput__Output as _gpumesh_v1_PutContentInput__Output } from '../../gpumesh/v1/PutContentInput.ts';
 import type { PutContentOutput as _gpumesh_v1_PutContentOutput, PutContentOutput__Output as _gpumesh_v1_PutContentOutput__Output } from '../../gpumesh/v1/PutContentOutput.ts';
 import type { PutTreeOutput as _gpumesh_v1_PutTreeOutput, PutTreeOutput__Output as _gpumesh_v1_PutTreeOutput__Output } from '../../gpumesh/v1/PutTreeOutput.ts';
@@ -230,6 +232,17 @@ export interface ApiClient extends grpc.Client {
   changePool(argument: _gpumesh_v1_ChangePoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   changePool(argument: _gpumesh_v1_ChangePoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
   changePool(argument: _gpumesh_v1_ChangePoolRequest, callback: grpc.requestCallback<_gpumesh_v1_ChangePoolReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Tries a provider and each choice of its pools on the leader. It rents nothing.
+   */
+  CheckProvider(argument: _gpumesh_v1_CheckProviderRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ProviderCheck__Output>;
+  CheckProvider(argument: _gpumesh_v1_CheckProviderRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ProviderCheck__Output>;
+  /**
+   * Tries a provider and each choice of its pools on the leader. It rents nothing.
+   */
+  checkProvider(argument: _gpumesh_v1_CheckProviderRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ProviderCheck__Output>;
+  checkProvider(argument: _gpumesh_v1_CheckProviderRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_ProviderCheck__Output>;
   
   /**
    * Confirms that somebody has checked the nodes. Earlier failed jobs and lost GPUs no longer count against them.
@@ -1554,6 +1567,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ChangePool: grpc.handleUnaryCall<_gpumesh_v1_ChangePoolRequest__Output, _gpumesh_v1_ChangePoolReply>;
   
   /**
+   * Tries a provider and each choice of its pools on the leader. It rents nothing.
+   */
+  CheckProvider: grpc.handleServerStreamingCall<_gpumesh_v1_CheckProviderRequest__Output, _gpumesh_v1_ProviderCheck>;
+  
+  /**
    * Confirms that somebody has checked the nodes. Earlier failed jobs and lost GPUs no longer count against them.
    * Returns the same as DrainNodes.
    */
@@ -2011,6 +2029,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   CancelJob: MethodDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobRequest__Output, _gpumesh_v1_CancelJobReply__Output>
   ChangeJob: MethodDefinition<_gpumesh_v1_ChangeJobRequest, _gpumesh_v1_ChangeJobReply, _gpumesh_v1_ChangeJobRequest__Output, _gpumesh_v1_ChangeJobReply__Output>
   ChangePool: MethodDefinition<_gpumesh_v1_ChangePoolRequest, _gpumesh_v1_ChangePoolReply, _gpumesh_v1_ChangePoolRequest__Output, _gpumesh_v1_ChangePoolReply__Output>
+  CheckProvider: MethodDefinition<_gpumesh_v1_CheckProviderRequest, _gpumesh_v1_ProviderCheck, _gpumesh_v1_CheckProviderRequest__Output, _gpumesh_v1_ProviderCheck__Output>
   ClearNodes: MethodDefinition<_gpumesh_v1_ClearNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ClearNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   ConfigureMesh: MethodDefinition<_gpumesh_v1_ConfigureMeshRequest, _gpumesh_v1_ConfigureMeshReply, _gpumesh_v1_ConfigureMeshRequest__Output, _gpumesh_v1_ConfigureMeshReply__Output>
   ConfirmDead: MethodDefinition<_gpumesh_v1_ConfirmDeadRequest, _gpumesh_v1_ConfirmDeadReply, _gpumesh_v1_ConfirmDeadRequest__Output, _gpumesh_v1_ConfirmDeadReply__Output>
