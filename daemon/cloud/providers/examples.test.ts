@@ -57,7 +57,7 @@ describe.each([
 });
 
 it.each([
-  ["aws", /--image-id \S+nvidia-driver.*"VolumeSize": 300/],
+  ["aws", /--image-id \S+nvidia-driver.*"VolumeSize": 300.*"Throughput": 500, "Iops": 3000/],
   ["az", /--image \S+ubuntu-hpc.*--os-disk-size-gb 300 --security-type Standard --vmss ib/],
   ["gcloud", /--no-address --image \S+with-nvidia\S+ --boot-disk-size 300GB/],
   ["virsh", /size=300.*,meta-data=/],
@@ -67,6 +67,21 @@ it.each([
   const calls = readFileSync(join(dir, "vms.calls"), "utf8");
   expect(calls).toMatch(request);
   expect(calls).toContain("https_proxy=http://127.0.0.1:0 ");
+});
+
+it.each([
+  ["aws", "An error occurred (InsufficientFreeAddressesInSubnet) when calling the RunInstances operation"],
+  ["gcloud", "Specified reservation h100 does not have available resources for the request."],
+] as const)("the example for %s sees a shortage in: %s", async (cloud, text) => {
+  expect(await exampleOf(cloud, text).create(SPOT_ORDER, signal)).toMatchObject({
+    problem: { kind: "capacity" },
+  });
+});
+
+it.each(["aws", "gcloud"] as const)("the example for %s names its missing tool", async (cloud) => {
+  const provider = exampleOf(cloud);
+  rmSync(join(dir, "bin", cloud));
+  expect(JSON.stringify(await provider.list("m1", signal))).toContain(`PATH has no ${cloud}`);
 });
 
 it("the example for az does not take every forbidden operation for a quota", async () => {
