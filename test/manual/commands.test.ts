@@ -59,6 +59,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/\b(?:gpu-13|gpu-2)\b/, () => "dev2"],
   [/gpu-3/, () => "dev1"],
   [/(?<=-- )python(?= )/, () => "python3"],
+  [/provider set aws/, () => "provider set aws examples/providers/aws"],
   [/files get/, () => "files get --force"],
   [/torchrun/, () => join(dir, "bin/torchrun")],
   [/(?<=tar c )(?:results|\/var\/log)/, () => `-C ${env.HOME} mnist`],
@@ -160,7 +161,9 @@ afterAll(async () => {
 });
 
 // The reference has only synopses in its code blocks, and test/install runs the quickstart on clean machines.
-const pages = readManual().filter((page) => !isReference(page) && page.path !== "docs/quickstart.md");
+// test/tools follows the page on AWS against an emulator.
+const testedElsewhere = new Set(["docs/quickstart.md", "docs/operating/aws.md"]);
+const pages = readManual().filter((page) => !isReference(page) && !testedElsewhere.has(page.path));
 
 for (const round of [undefined, ...lastRounds])
   for (const page of pages) {
