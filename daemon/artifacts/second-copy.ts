@@ -11,7 +11,7 @@ import type { Peers } from "../mesh/peers.ts";
 const ASK_MS_MAX = 3_000;
 const NODES_TRIED_MAX = 8;
 
-/** What a node's stores need to reach those of other nodes. */
+/** The access of a node's stores to those of other nodes. */
 export interface StorageMesh extends MeshAccess {
   readonly directory: Directory;
   readonly peers: Peers;

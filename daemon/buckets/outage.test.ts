@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { isOutage } from "./outage.ts";
-// What real rclones have logged when a server answered with that status, hung, closed the connection or refused it.
+// The logs of real rclones when a server answered with that status, hung, closed the connection or refused it.
 import failures from "./testing/rclone-failures.json" with { type: "json" };
 
 it.each(failures)("rclone $rclone on $storage: $server", ({ server, log }) => {

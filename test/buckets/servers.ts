@@ -12,7 +12,7 @@ import {
 } from "../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { BUCKETS_PREFIX } from "../machine.ts";
 
-/** What a user types, and has in the shell. */
+/** A user's words and shell variables. */
 interface Access {
   readonly url: string;
   readonly variables: Readonly<Record<string, string>>;

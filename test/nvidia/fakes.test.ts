@@ -13,7 +13,7 @@ import { GpuHost } from "./gpu-host.ts";
 
 const UUIDS = [0, 1].map((index) => `GPU-010${index}aaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa`);
 const APPS = COMPUTE_APPS_QUERY.join(" ");
-/** What the sampler asks for after driver 550 has refused one field. */
+/** The sampler's query after driver 550 has refused one field. */
 const SAMPLES = `--query-gpu=${SAMPLE_FIELDS.filter((field) => field !== "gpu_recovery_action").join()} --format=csv`;
 
 /** The product's queries. The fake has no answer to the `-q` of a pool test, nor to resets: see reset.test.ts. */

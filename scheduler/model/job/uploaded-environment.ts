@@ -2,7 +2,7 @@ import { supports } from "../format.ts";
 import type { NodeFacts } from "../node/node.ts";
 import type { JobSpec } from "./job.ts";
 
-/** What an uploaded environment depends on. */
+/** The facts of a node on which an uploaded environment depends. */
 export type Platform = Pick<NodeFacts, "architecture" | "canMount" | "format">;
 
 /** Why a node cannot run the job in its uploaded environment, as words that follow the node's name; null if it can. */

@@ -19,7 +19,7 @@ export type VolumeKind = (typeof VOLUME_KINDS)[number];
 
 export const ADDRESSING_STYLES = ["path", "virtual"] as const;
 
-/** What only S3 has. Format 6. */
+/** The settings that only S3 has. Format 6. */
 export interface S3Settings {
   readonly region?: string;
   /** Requested with each upload: `AES256`, `aws:kms`, or `aws:kms:KEY`. */

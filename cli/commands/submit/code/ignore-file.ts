@@ -12,7 +12,7 @@ export class IgnoreFile {
   readonly #base: string;
   readonly #ignoreCase: boolean;
   #lines: readonly string[];
-  /** What the patterns call the base. */
+  /** The base's path in the patterns. */
   #prefix = "";
   readonly #byDepth: Ignore[] = [];
 
