@@ -10,7 +10,7 @@ const TICK_MS = { coarse: 2_000, fine: 50 };
 /** Linux writes a changed page to the disk within about half of this. */
 const WRITEBACK_MS_MAX = 60_000;
 
-/** What shows that a file is unchanged. */
+/** The metadata by which a file counts as unchanged. */
 export interface FileStatus extends Pick<fs.Stats, "size" | "ino" | "uid" | "mode" | "mtimeMs" | "ctimeMs"> {
   readonly name: string;
 }

@@ -20,7 +20,7 @@ cp "$nvml" stack/lib/libnvidia-ml.so.1
 printf %s "${nvml##*.so.}" >stack/driver-version
 cp "$(find files -type f -executable -name nvidia-smi)" stack/bin
 
-# Debian's static NCCL leaves the CUDA runtime to whoever links it. Here that is an empty libcuda, and later cuda.c.
+# Debian's static NCCL includes no CUDA runtime. Here it is linked to an empty libcuda, and later cuda.c.
 nccl=$(find files -name libnccl_static.a)
 ar d "$nccl" enhcompat.o # placeholders for functions that old runtimes lack
 nm -u "$nccl" | awk '{ print $2 }' | sort -u >wanted
