@@ -65,12 +65,13 @@ async function train(keep: number) {
     outputs: { keep },
     customToolkitSettings: { commandLine: "seq 800000 >model" },
   });
-  await mesh.succeeded(id);
+  // A node that the last test has restarted may cost the job an attempt.
+  const attempt = (await mesh.succeeded(id)).attempts.at(-1)!.number;
   const file = (await mesh.client.jobFiles(id)).files.find(({ path }) => path === "code/model")!;
   await mesh.until(async () => (await mesh.client.jobFileDigests(id, file)).length > 0, "the digests");
   const daemon = mesh.daemon(file.node);
   const get = () => gpumesh("job", "files", "get", String(id), "model", "--to", join(mesh.dir, `got${id}`));
-  return { id, daemon, get, model: join(daemon.folder, `jobs/${id}.1/model`) };
+  return { id, daemon, get, model: join(daemon.folder, `jobs/${id}.${attempt}/model`) };
 }
 
 it("a damaged result comes from its other holder, and is repaired after a read or by the audit", async () => {
