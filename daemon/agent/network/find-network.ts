@@ -23,7 +23,7 @@ import { surveyNetworks, surveyRdma, type Surveyed, type SurveyedNode } from "./
  * Rounds for a job that needs a network; they take 12 s. By then the mesh has noticed if a node is dead, and places no
  * next attempt there. So a node that does not answer counts as no failure of the job.
  */
-const ROUNDS_MAX = 5;
+export const ROUNDS_MAX = 5;
 /** Rounds for commands that can do without a network. These take 3 s, then the commands start. */
 const ROUNDS_WITHOUT_NEED = 3;
 /** After this time the gang starts without a result: its ranks use the addresses of the mesh. */

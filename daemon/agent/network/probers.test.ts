@@ -1,6 +1,7 @@
 import { createServer, type AddressInfo } from "node:net";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
+import { ROUNDS_MAX } from "./find-network.ts";
 import { Prober, type NodeProber, type ProbeCall } from "./prober.ts";
 import { reachNodes, type Reached } from "./reach-nodes.ts";
 import { openRemoteProbers, serveProbe } from "./remote-prober.ts";
@@ -16,11 +17,14 @@ beforeAll(async () => {
   await behind.start("n3", { Probe: (call) => serveProbe(behind.peers, call) });
   await servers.start("n2", { Probe: (call) => serveProbe(behind.peers, call) });
   here = await Prober.open();
+});
+// A node ends its prober after a while.
+beforeEach(async () => {
   [there, further] = await open("n2", "n3");
+  return () => there.close();
 });
 afterAll(() => {
   here.close();
-  there.close();
   servers.stop();
   behind.stop();
 });
@@ -30,8 +34,8 @@ async function open(...nodes: readonly string[]): Promise<[NodeProber, NodeProbe
   return [first!, second!];
 }
 
-function reached(gang: readonly string[], helpers: readonly string[] = []): Promise<Reached> {
-  return reachNodes({ peers: servers.peers, helpers, rounds: 3 }, gang, stopped.signal);
+function reached(gang: readonly string[], helpers: readonly string[] = [], rounds = 3): Promise<Reached> {
+  return reachNodes({ peers: servers.peers, helpers, rounds }, gang, stopped.signal);
 }
 
 function callTo({ listener }: Pick<NodeProber, "listener">): ProbeCall {
@@ -65,7 +69,7 @@ describe("nodes that look for a network", () => {
     const gone = { name: "gone", number: 99, address: "127.0.0.1:1", raftRole: "client" } as const;
     const members = names.map((name, index) => ({ ...member, name, number: 100 + index }));
     servers.directory.replace([member, gone, ...members]);
-    const result = await reached(["n1", "gone", ...names]);
+    const result = await reached(["n1", "gone", ...names], [], ROUNDS_MAX);
     const cut = result.kind === "some" ? result.cut : [];
     expect(new Set(cut.map(({ to }) => to))).toEqual(new Set([1]));
   });

@@ -99,6 +99,7 @@ export function openRemoteProbers(
       reject(signal.reason as Error);
     };
     stream.on("error", reject);
+    stream.on("end", () => reject(new Error("it has ended the call")));
     if (signal.aborted) abort();
     else signal.addEventListener("abort", abort, { once: true });
   });
