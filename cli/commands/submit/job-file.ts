@@ -11,6 +11,7 @@ import { withOptions } from "./over-file.ts";
 import { readPipeline } from "./pipeline-files.ts";
 import { filePreparer, type Submission } from "./prepare-files.ts";
 import { noteWarnings, printFaults, printFileFaults } from "./print-faults.ts";
+import { submitWithRegionFallback } from "./older-mesh-region.ts";
 import {
   addFiles,
   FILE_HELP,
@@ -106,7 +107,7 @@ async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: s
     const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
     const { array } = options;
     const choice = { ...prepared, ...(array === undefined ? {} : { array }) };
-    const submitted = await mesh.submit(jobFile, choice);
+    const submitted = await submitWithRegionFallback(cli, jobFile, (file) => mesh.submit(file, choice));
     noteWarnings(cli, submitted);
     if (submitted.kind === "faults") {
       return printFaults(cli, options, { jobId: 0, faults: submitted.faults });

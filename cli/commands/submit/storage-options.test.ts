@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Cli } from "../../cli.ts";
 import { withCallerValues, type CommonFlags } from "./common-options.ts";
-import { withoutRefusedRegion } from "./older-mesh-region.ts";
+import { submitWithRegionFallback } from "./older-mesh-region.ts";
 import { parseStorage } from "./storage-options.ts";
 
 const aws = { AWS_ACCESS_KEY_ID: "ann", AWS_ENDPOINT_URL: "http://store", AWS_DEFAULT_REGION: "fr-par" };
@@ -50,11 +50,16 @@ it.each([
   expect(parseStorage(word, "--volume")).toEqual(fields);
 });
 
-it("an older mesh gets the job without the shell's region", () => {
+it("an older mesh gets the job without the shell's region", async () => {
   const resumeFrom = { url: "s3://b", region: "typed" };
   const job = JSON.stringify({ export: { url: "s3://b", region: "fr-par" }, resumeFrom });
-  const after = (found: string) =>
-    withoutRefusedRegion({ environment: aws }, job, [{ path: "export.region", found, allowed: "" }]);
-  expect(after("an unknown property")).toBe(JSON.stringify({ export: { url: "s3://b" }, resumeFrom }));
-  expect(after('"fr-par"')).toBeUndefined();
+  const sentLast = async (found: string) => {
+    const faults = [{ path: "export.region", found, allowed: "" }];
+    const refuse = (file: string) => Promise.resolve({ kind: "faults", faults, file });
+    return (await submitWithRegionFallback({ environment: aws }, job, refuse)).file;
+  };
+  expect(await sentLast("an unknown property")).toBe(
+    JSON.stringify({ export: { url: "s3://b" }, resumeFrom }),
+  );
+  expect(await sentLast('"fr-par"')).toBe(job);
 });

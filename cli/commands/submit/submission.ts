@@ -14,7 +14,7 @@ import {
 } from "./environment/python-environment.ts";
 import { environmentToUpload, findJobCode, uploadEnvironment } from "./environment/upload-environment.ts";
 import type { JobFlags } from "./job-options.ts";
-import { withoutRefusedRegion } from "./older-mesh-region.ts";
+import { submitWithRegionFallback } from "./older-mesh-region.ts";
 import { ownSecrets } from "./own-secrets.ts";
 import { withSettings } from "./settings.ts";
 import { sendData } from "./code/send-data.ts";
@@ -96,10 +96,9 @@ export async function submitPrepared(
 ): ReturnType<Mesh["submit"]> {
   const jobFile = await withJobNumbers(mesh, await withActivation(cli, text, attached));
   const options = { ...attached, secrets: await ownSecrets(cli, jobFile) };
-  const submitted = await mesh.submit(jobFile, options);
+  const submitted = await submitWithRegionFallback(cli, jobFile, (file) => mesh.submit(file, options));
   noteWarnings(cli, submitted);
-  const forOlderMesh = submitted.kind === "faults" && withoutRefusedRegion(cli, jobFile, submitted.faults);
-  return forOlderMesh ? mesh.submit(forOlderMesh, options) : submitted;
+  return submitted;
 }
 
 function memoize<Args extends readonly unknown[], Result>(

@@ -9,6 +9,7 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
 import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
+import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { waitForSweep } from "./wait.ts";
 
 /** A typed sweep with its job, which has the sweep's name. */
@@ -30,7 +31,9 @@ export async function runSweep(
     job: JSON.parse(await withActivation(cli, JSON.stringify(job), attached)) as unknown,
   });
   const secrets = await ownSecrets(cli, JSON.stringify(job));
-  const submitted = await mesh.createSweep(file, { ...attached, secrets });
+  const submitted = await submitWithRegionFallback(cli, file, (sweep) =>
+    mesh.createSweep(sweep, { ...attached, secrets }),
+  );
   noteWarnings(cli, submitted);
   if (submitted.kind === "faults") {
     const faults = submitted.faults.flatMap((fault) => asTyped(fault, options));

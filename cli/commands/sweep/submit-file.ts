@@ -13,6 +13,7 @@ import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { type SubmitFlags } from "../submit/file-options.ts";
 import { withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
+import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 
 export function isSweepFile(text: string): boolean {
@@ -30,10 +31,8 @@ export async function submitSweepFile(
   const expanded = await expandFileParameters(text, resolve(cli.cwd, dirname(path)));
   return withMesh(cli, options, async (mesh) => {
     const { file, ...attached } = await prepare(cli, mesh, options, expanded);
-    const submitted = await mesh.createSweep(file, {
-      ...attached,
-      ...(!options.again && { requestId: fingerprint(file, attached) }),
-    });
+    const choice = { ...attached, ...(!options.again && { requestId: fingerprint(file, attached) }) };
+    const submitted = await submitWithRegionFallback(cli, file, (sweep) => mesh.createSweep(sweep, choice));
     noteWarnings(cli, submitted);
     if (submitted.kind === "faults") return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
     noteOddLetter(cli, path, text);
