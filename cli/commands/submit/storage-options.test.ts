@@ -34,6 +34,7 @@ it("a temporary key is refused with the reason, and a public bucket is still rea
 
 it.each([
   ["--export", "s3://b/x,regoin=eu", "regoin"],
+  ["--export", "s3://b/lr=1,regoin=eu", "regoin"],
   ["--export", "s3://b/x,options=ro", "options"],
   ["--export", "s3://b/x,endpont=http://store/", "endpont"],
   ["--resume-from", "gs://b,every=1h", "every"],
@@ -44,6 +45,7 @@ it.each([
 
 it.each([
   ["s3://b/lr=1,seed=2/,region=eu", { url: "s3://b/lr=1,seed=2/", region: "eu" }],
+  ["s3://b/lr=1,seed=2", { url: "s3://b/lr=1,seed=2" }],
   ["/runs/lr=1,seed=2", { url: "/runs/lr=1,seed=2" }],
   ["nfs://s/e,options=vers=4.2,nconnect=8", { url: "nfs://s/e", options: "vers=4.2,nconnect=8" }],
 ])("%s keeps its commas", (word, fields) => {

@@ -1,3 +1,4 @@
+import { nearestName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -34,7 +35,12 @@ export function parseStorage(
 function mayContainPairs(field: string, value: string): boolean {
   if (field !== "url") return field === "options" || field === "password";
   const isBucket = /^(?:s3|gs|azblob|https):/.test(value);
-  return !isBucket || (value.endsWith("/") && !/=https?:/.test(value));
+  if (!isBucket) return true;
+  if (/=https?:/.test(value)) return false;
+  const beginsWithPair = /^[^,]*=[^,/]*,/.test(value);
+  const names = value.matchAll(/,\s*([\w-]+)=/g).map(([, name = ""]) => name);
+  const resemblesField = names.some((name) => nearestName(name, Object.values(FIELDS).flat()) !== null);
+  return value.endsWith("/") || (beginsWithPair && !resemblesField);
 }
 
 export function parseVolumes(
