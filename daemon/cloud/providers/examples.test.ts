@@ -57,7 +57,7 @@ describe.each([
 });
 
 it.each([
-  ["aws", /--image-id \S+nvidia-driver.*"VolumeSize": 300.*"Throughput": 500, "Iops": 3000/],
+  ["aws", /--image-id \S+nvidia-driver.*"VolumeSize": 300.*"Throughput": 125, "Iops": 3000/],
   ["az", /--image \S+ubuntu-hpc.*--os-disk-size-gb 300 --security-type Standard --vmss ib/],
   ["gcloud", /--no-address --image \S+with-nvidia\S+ --boot-disk-size 300GB/],
   ["virsh", /size=300.*,meta-data=/],
