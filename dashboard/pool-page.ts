@@ -165,7 +165,11 @@ const machineColumns: readonly Column<PoolMachine>[] = [
   { title: "Kind", of: ({ spot }) => (spot ? "spot" : "dedicated") },
   { title: "Since", of: ({ sinceMs }) => ago(sinceMs), look: "fact" },
   { title: "Idle since", of: ({ idleSinceMs }) => ago(idleSinceMs), look: "fact" },
-  { title: "State", of: ({ state, reason }) => [stateMark({ state }), withLinks(reason)], look: "reason" },
+  {
+    title: "State",
+    of: ({ state, reason, stays }) => [stateMark({ state }), withLinks(stays ?? reason)],
+    look: "reason",
+  },
 ];
 
 const nextColumns: readonly Column<PlannedMachine>[] = [

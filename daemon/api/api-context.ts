@@ -43,7 +43,7 @@ export interface ApiContext {
   /** Where scripts call this daemon with a token; null if it has no HTTPS port that they can trust. */
   readonly httpUrl: () => Promise<string | null>;
   /** The autoscaler's reasons for keeping paid machines that have no job. */
-  readonly explainStays: (view: StateView, now: number) => ReadonlyMap<NodeId, Finding>;
+  readonly explainStays: (view: StateView, now: number, namesFiles?: boolean) => ReadonlyMap<NodeId, Finding>;
   /** The providers of machines that need no programs. */
   readonly ownProviders: readonly string[];
   readonly checkProvider: (setup: ProviderSetup, signal: AbortSignal) => AsyncIterable<ProviderCheck>;

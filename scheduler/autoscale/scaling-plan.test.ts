@@ -6,6 +6,7 @@ import { newJob, submissionOf } from "../state/new-job.ts";
 import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 import { autoscale } from "./autoscale.ts";
 import { scalingPlanOf } from "./scaling-plan.ts";
+import { explainStays } from "./stays.ts";
 
 const pool = poolId("cloud");
 let cluster: TestCluster;
@@ -50,17 +51,23 @@ const plans = (...supposed: readonly JobId[]): readonly string[] => {
 it("a pool's plan is what the scheduler then does, with the reasons", () => {
   expect(plans()).toEqual(["order dedicated: the pool's minimum size is 1"]);
   settle();
-  expect(plans()).toEqual(["wait dedicated: the pool's minimum size is 1"]);
+  expect(plans()).toEqual(["wait dedicated: its pool's minimum size is 1"]);
   const job = cluster.submit(gang);
-  expect(plans()).toEqual([`order spot: job ${job} needs it`, `wait dedicated: job ${job} needs it`]);
+  expect(plans()).toEqual([
+    `order spot: job ${job} needs it`,
+    `wait dedicated: job ${job} waits to start on it`,
+  ]);
   settle();
-  expect(plans()).toEqual([`wait dedicated: job ${job} needs it`, `wait spot: job ${job} needs it`]);
+  expect(plans()).toEqual([
+    `wait dedicated: job ${job} waits to start on it`,
+    `wait spot: job ${job} waits to start on it`,
+  ]);
   cluster.cancel(job);
   settle();
   const { machines } = scalingPlan();
   expect(machines.map(({ action, reason }) => `${action}: ${reason}`)).toEqual([
-    "wait: the pool's minimum size is 1",
-    "delete: no job needs it",
+    "wait: its pool's minimum size is 1",
+    expect.stringContaining("delete: it waits for jobs until"),
   ]);
   cluster.skip((machines[1]?.at ?? 0) - cluster.now);
   expect(plans()).toContain("delete spot: no job needed it for 60 s");
@@ -73,6 +80,27 @@ it("jobs that nobody has submitted get machines in a plan, and change nothing", 
   expect(plans(first, second)).toHaveLength(4);
   expect(scalingPlan(first, second, third).unserved).toEqual([third]);
   expect(JSON.stringify([...cluster.state.cloud.machines])).toBe(before);
+});
+
+it("the plan and the findings give one reason for a machine with unknown files", () => {
+  cluster.register("n1", { format: 5 });
+  settle();
+  const [name = nodeId("")] = cluster.state.cloud.machines.keys();
+  cluster.register(name, { format: 5, pool });
+  cluster.must({
+    kind: "recoverMesh",
+    at: cluster.now,
+    survivor: nodeId("n1"),
+    leftBehind: [],
+    restoreEpoch: 5_000,
+  });
+  const reason = scalingPlan().machines[0]?.reason;
+  expect(reason).toContain("may have the last copies");
+  expect(explainStays(cluster.state, cluster.now).get(name)?.what).toContain(reason);
+  expect(explainStays(cluster.state, cluster.now, true).get(name)).toMatchObject({
+    grade: "error",
+    what: expect.stringContaining("has not reported its files"),
+  });
 });
 
 it("a drained pool gets no machines and loses those that no job uses, until it is resumed", () => {

@@ -1,13 +1,13 @@
-import type { Machine } from "../model/pool/machine.ts";
 import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../model/pool/scaling-plan.ts";
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import type { JobId, PoolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { idleLimitSeconds } from "./shortage.ts";
-import { lastHolders } from "./spared.ts";
+import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 import { autoscale } from "./autoscale.ts";
 import { demandOf, type Demand } from "./demand.ts";
+import { decideFates, type Decision } from "./fate.ts";
+import { describeFate } from "./stays.ts";
 
 /**
  * What `autoscale` does for the pool now, and what it leaves as it is, each with the reason. Null if the mesh makes no
@@ -27,53 +27,35 @@ export function scalingPlanOf(
   const view = supposed.length === 0 ? present : overlay(present, { kind: "queued", jobs: supposed });
   const demand = demandOf(view, now);
   const ids = new Set(supposed.map(({ id }) => id));
-  const neededBy = (job: JobId): string => `${ids.has(job) ? "this job" : `job ${job}`} needs it`;
+  const nameJob = (job: JobId): string => (ids.has(job) ? "this job" : `job ${job}`);
 
   const missing = demand.missing.filter((one) => one.pool === pool);
   const orders: PlannedMachine[] = [];
-  const given = new Map<Machine["name"], string>();
   for (const command of autoscale(view, now, demand)) {
-    if (command.kind === "giveUpMachine") given.set(command.machine, command.reason);
     if (command.kind !== "askMachine" || command.pool !== pool) continue;
     const { spot } = command;
     // It asks first for what the jobs need.
     const job = missing[orders.length]?.job;
-    const reason = job === undefined ? keepsAtLeast(plan, spot) : neededBy(job);
+    const reason = job === undefined ? keepsAtLeast(plan, spot) : `${nameJob(job)} needs it`;
     orders.push({ name: null, spot, action: "order", at: null, reason });
   }
 
-  const own = [...view.cloud.machines.values()]
-    .filter((machine) => machine.pool === pool)
-    .toSorted((a, b) => (a.idleSince ?? Infinity) - (b.idleSince ?? Infinity) || 0);
-  const goneFor = ({ name, state, evacuatingSince }: Machine): string | undefined =>
-    state.kind === "unwanted"
-      ? state.reason
-      : (given.get(name) ??
-        (evacuatingSince === undefined ? undefined : "its logs and results are being moved"));
-  const spare = (spot: boolean): number =>
-    own.filter((one) => one.spot === spot && goneFor(one) === undefined).length - rangeOf(plan, spot).least;
-  const spares = new Map([false, true].map((spot) => [spot, spare(spot)]));
-
-  const holders = lastHolders(view);
-  const others = own.map((machine): PlannedMachine => {
-    const { name, spot, state, idleSince } = machine;
-    const gone = goneFor(machine);
-    if (gone !== undefined) return { name, spot, action: "delete", at: null, reason: gone };
-    const action = state.kind === "joined" ? "keep" : "wait";
-    const job = view.allocationsOf(name)[0]?.job ?? demand.needed.get(name);
-    if (job !== undefined) return { name, spot, action, at: null, reason: neededBy(job) };
-    const reader = holders.get(name);
-    if (reader !== undefined)
-      return { name, spot, action, at: null, reason: `it holds the checkpoint or inputs of job ${reader}` };
-    if ((view.nodes.get(name)?.vote ?? "barred") !== "barred")
-      return { name, spot, action, at: null, reason: "it may vote" };
-    const left = spares.get(spot) ?? 0;
-    if (left <= 0) return { name, spot, action, at: null, reason: keepsAtLeast(plan, spot) };
-    spares.set(spot, left - 1);
-    const at = (idleSince ?? now) + idleLimitSeconds(view, plan, machine, demand, now) * 1_000;
-    return { name, spot, action: "delete", at, reason: "no job needs it" };
-  });
+  const lookup = new CatalogueLookup(view.committed, now);
+  const others = decideFates(view, demand, now)
+    .filter(({ machine }) => machine.pool === pool)
+    .map((decision): PlannedMachine => {
+      const { name, spot } = decision.machine;
+      const { reason } = describeFate(lookup, decision, { nameJob });
+      return { name, spot, ...nextStep(decision), reason };
+    });
   return { machines: [...orders, ...others], unserved: unservedIn(view, pool, demand) };
+}
+
+function nextStep({ machine, fate }: Decision): Pick<PlannedMachine, "action" | "at"> {
+  if (fate.kind === "idles") return { action: "delete", at: fate.until };
+  if (fate.kind === "goes" || fate.kind === "evacuates" || machine.state.kind === "unwanted")
+    return { action: "delete", at: null };
+  return { action: machine.state.kind === "joined" ? "keep" : "wait", at: null };
 }
 
 const rangeOf = ({ spot, dedicated }: PoolPlan, isSpot: boolean): PoolPlan["spot"] =>

@@ -1,60 +1,87 @@
-import type { NodeId } from "../model/ids.ts";
+import type { JobId, NodeId } from "../model/ids.ts";
 import type { Finding } from "../model/node/finding.ts";
 import { machinePrice, planFor } from "../model/pool/choice.ts";
 import type { Machine } from "../model/pool/machine.ts";
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import { formatInstant } from "../model/text/instant.ts";
+import { decideDeletion, mayHaveUnknownFiles } from "../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf } from "./demand.ts";
-import { decideFates, type Fate } from "./fate.ts";
+import { decideFates, type Decision } from "./fate.ts";
 
-/** Why a paid machine without work is still there, and how to end that. */
+/** Why a machine is there, or goes. */
 interface Stay {
   readonly reason: string;
-  readonly cure: string;
-  readonly isFault?: true;
+  /** How to end that; absent if there is nothing to end. */
+  readonly cure?: string;
+  /** Only for a fault. */
+  readonly grade?: "warning" | "error";
 }
 
-/** A finding for each paid machine that has had no job for its pool's idle time, or that its provider does not delete. */
-export function explainStays(view: PlanView, now: number): ReadonlyMap<NodeId, Finding> {
+interface Wording {
+  /** Only for users who may see all workspaces. */
+  readonly namesFiles?: boolean;
+  readonly nameJob?: (job: JobId) => string;
+}
+
+/** A finding for each paid machine that has had no job for its pool's idle time, or that a fault keeps. */
+export function explainStays(view: PlanView, now: number, namesFiles = false): ReadonlyMap<NodeId, Finding> {
   const { plans, machines } = view.cloud;
+  const lookup = new CatalogueLookup(view.committed, now);
   const isOverdue = ({ pool, unusedSince = now, deleteRefusal }: Machine): boolean =>
     deleteRefusal !== undefined || now - unusedSince > (plans.get(pool)?.idleSeconds ?? 0) * 1_000;
+  const due = new Set(
+    machines.values().filter((one) => isOverdue(one) || describeStuckFiles(lookup, one) !== null),
+  );
   const findings = new Map<NodeId, Finding>();
-  if (!machines.values().some(isOverdue)) return findings;
-  for (const { plan, machine, fate } of decideFates(view, demandOf(view, now), now)) {
-    const stay = isOverdue(machine) ? describeFate(plan, machine, fate) : null;
-    if (stay === null) continue;
+  if (due.size === 0) return findings;
+  for (const decision of decideFates(view, demandOf(view, now), now)) {
+    const { plan, machine } = decision;
+    if (!due.has(machine)) continue;
+    const { reason, cure, grade = "note" } = describeFate(lookup, decision, { namesFiles });
+    if (cure === undefined) continue;
     const price = machinePrice(plan, machine);
     findings.set(machine.name, {
-      grade: stay.isFault ? "warning" : "note",
-      what: `machine ${machine.name} stays without a job: ${stay.reason}`,
+      grade,
+      what: `machine ${machine.name} stays${decision.fate.kind === "works" ? "" : " without a job"}: ${reason}`,
       why: price === null ? "it is still paid for" : `it costs ${price.toFixed(2)} an hour`,
-      cure: stay.cure,
+      cure,
     });
   }
   return findings;
 }
 
-function describeFate(plan: PoolPlan, machine: Machine, fate: Fate): Stay | null {
+/** The words of `pool show`, `pool plan`, `doctor` and the dashboard. */
+export function describeFate(
+  lookup: CatalogueLookup,
+  { plan, machine, fate }: Decision,
+  { namesFiles, nameJob = (job) => `job ${job}` }: Wording,
+): Stay {
   const { pool } = plan;
+  const stuck = describeStuckFiles(lookup, machine, namesFiles);
+  if (stuck !== null && fate.kind !== "goes") return stuck;
   switch (fate.kind) {
-    case "works":
+    case "works": {
+      const [first] = lookup.view.allocationsOf(machine.name);
+      return { reason: `${first ? nameJob(first.job) : "a job"} needs it` };
+    }
     case "joins":
+      return { reason: "it is joining" };
     case "goes":
-      return null;
+      return { reason: fate.cause.reason };
     case "paused":
       return { reason: "its pool is paused since a restore", cure: `gpumesh pool resume ${pool}` };
     case "votes":
       return { reason: "it may vote", cure: `gpumesh mesh demote ${machine.name}` };
     case "awaited":
       return {
-        reason: `job ${fate.job} waits to start on it`,
+        reason: `${nameJob(fate.job)} waits to start on it`,
         cure: `wait, or run: gpumesh job hold ${fate.job}`,
       };
     case "holds":
       return {
-        reason: `job ${fate.job} needs it for its checkpoint, inputs or export`,
+        reason: `${nameJob(fate.job)} needs it for its checkpoint, inputs or export`,
         cure: `let a permanent node take them; or, to lose them with the pool: gpumesh pool delete ${pool} --now`,
       };
     case "evacuates":
@@ -80,6 +107,26 @@ function describeFate(plan: PoolPlan, machine: Machine, fate: Fate): Stay | null
   }
 }
 
+/** The files of a lost or unaudited machine cannot move by themselves. Null if it has none that keep it. */
+function describeStuckFiles(
+  lookup: CatalogueLookup,
+  { name, state }: Machine,
+  namesFiles = false,
+): Stay | null {
+  const { view } = lookup;
+  const isLost = view.nodes.get(name)?.state.kind === "lost";
+  if (state.kind === "unwanted" || !(isLost || mayHaveUnknownFiles(view, name))) return null;
+  const verdict = decideDeletion(lookup, name, { kind: "eviction" });
+  if (verdict.kind !== "keep") return null;
+  const files = namesFiles ? verdict.why : "may have the last copies of files";
+  const rescue = isLost ? "start the machine" : "move those folders off it, and restart its daemon";
+  return {
+    reason: `it ${isLost ? "is lost and " : ""}${files}`,
+    cure: `${rescue}; to give it up with its files: gpumesh node remove ${name} --now`,
+    grade: namesFiles ? "error" : "warning",
+  };
+}
+
 function describeDeletion(plan: PoolPlan, { choice, deleteRefusal }: Machine): Stay {
   const { provider, trouble } = plan;
   // A trouble with `at` is a refused order.
@@ -91,6 +138,6 @@ function describeDeletion(plan: PoolPlan, { choice, deleteRefusal }: Machine): S
     : {
         reason: `${provider} cannot delete it (${fault})`,
         cure: `fix the cause, or ${byHand}`,
-        isFault: true,
+        grade: "warning",
       };
 }

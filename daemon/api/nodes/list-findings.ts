@@ -1,12 +1,7 @@
 import type { ListFindingsReply } from "../../../proto/gen/gpumesh/v1/ListFindingsReply.ts";
 import type { ListFindingsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFindingsRequest.ts";
 import { examineMesh } from "../../../scheduler/explain/examine-mesh.ts";
-import {
-  findFullNodes,
-  fullDiskFinding,
-  keptMachineFindings,
-  tokenFindings,
-} from "../../../scheduler/explain/findings/ageing.ts";
+import { findFullNodes, fullDiskFinding, tokenFindings } from "../../../scheduler/explain/findings/ageing.ts";
 import { exportFindings } from "../../../scheduler/explain/findings/exports.ts";
 import { idleMachineFindings } from "../../../scheduler/explain/findings/idle-machines.ts";
 import { outcomeFindings } from "../../../scheduler/explain/findings/outcomes.ts";
@@ -89,11 +84,11 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
           ...ofPeers,
           ...(await Promise.all(ofDisks)),
           ...idleMachineFindings(mesh),
-          ...[...context.explainStays(view, mesh.now)].flatMap(([name, finding]) =>
+          ...[...context.explainStays(view, mesh.now, visibility.showsAll)].flatMap(([name, finding]) =>
             visibility.showsNode(name) ? finding : [],
           ),
           ...exportFindings(mesh),
-          ...(visibility.showsAll ? [...keptMachineFindings(mesh), ...tokenFindings(mesh)] : []),
+          ...(visibility.showsAll ? tokenFindings(mesh) : []),
           ...storageFindings(reportStorage(view, visibility, mesh.now, artifacts)),
           ...outcomeFindings(mesh, trail.all()),
           ...riskFindings(mesh, voters, artifacts),

@@ -1,10 +1,7 @@
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { jobId, type NodeId } from "../../model/ids.ts";
 import { isTerminal } from "../../model/job/job.ts";
-import { machinePrice } from "../../model/pool/choice.ts";
 import { holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
-import { decideDeletion, mayHaveUnknownFiles } from "../../state/artifacts/gate.ts";
-import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Finding } from "../../model/node/finding.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -14,24 +11,6 @@ import type { Examined } from "./outcomes.ts";
 const DAY_MS = 86_400_000;
 const OWNERS_NAMED_MAX = 5;
 const TOKEN_WARNING_MS = 14 * DAY_MS;
-
-/** The lost or unaudited machines that pools keep and pay for, because of their files. */
-export function keptMachineFindings({ view, now }: Examined): readonly Finding[] {
-  const lookup = new CatalogueLookup(view, now);
-  return [...view.cloud.machines.values()].flatMap(({ name, pool, state, ...machine }): Finding | [] => {
-    const isLost = view.nodes.get(name)?.state.kind === "lost";
-    if (state.kind === "unwanted" || !(isLost || mayHaveUnknownFiles(view, name))) return [];
-    const verdict = decideDeletion(lookup, name, { kind: "eviction" });
-    if (verdict.kind !== "keep") return [];
-    const price = machinePrice(view.cloud.plans.get(pool), machine);
-    return {
-      grade: "error",
-      what: `pool ${pool} keeps the machine ${name}, which ${isLost ? "is lost and " : ""}${verdict.why}`,
-      why: `it costs ${price ? `up to ${(24 * price).toFixed(2)} a day` : "money"}, and counts towards the pool's maximum`,
-      cure: `${isLost ? "start the machine" : "move those folders off it, and restart its daemon"}; to give it up with its files: gpumesh node remove ${name} --now`,
-    };
-  });
-}
 
 /** The nodes whose disks are full, or have refused a copy that is still due. */
 export function findFullNodes(view: StateView, artifacts: Iterable<Artifact>): readonly NodeId[] {
