@@ -1,7 +1,7 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { defined } from "../../scheduler/model/defined.ts";
 import { supports } from "../../scheduler/model/format.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import { nodeId, type PoolId } from "../../scheduler/model/ids.ts";
 import { findPlan, listChoices, type ProviderOptions } from "../../scheduler/model/pool/choice.ts";
 import type { Machine } from "../../scheduler/model/pool/machine.ts";
 import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
@@ -13,6 +13,7 @@ import { hashSecret, tokenOfRequest } from "../security/join-token.ts";
 import type { Store } from "../state-store/store.ts";
 import { Places, type Survey } from "./machine-places.ts";
 import { machineSteps } from "./machine-steps.ts";
+import { straySteps } from "./stray-steps.ts";
 import { secretsOfProvider } from "../orders/open-secrets.ts";
 
 /** What this daemon can do about machines. */
@@ -77,6 +78,8 @@ class Rounds {
   readonly #missed = new Map<string, number>();
   /** The machines that are being created or deleted now. */
   readonly #changing = new Set<string>();
+  /** The deleted pools that waited for a list when a round last began or ended. */
+  #confirming: readonly PoolId[] = [];
   #running = false;
   #isTroubled = false;
   #timer: NodeJS.Timeout | undefined;
@@ -93,12 +96,20 @@ class Rounds {
     clearTimeout(this.#timer);
   }
 
-  /** Begins a round at once if a machine is to be created. */
+  /** Begins a round at once if a machine is to be created, or a deletion to be confirmed. */
   wake(): void {
     if (this.#signal.aborted || this.#running || this.#isTroubled || this.#changing.size >= CHANGES_MAX)
       return;
-    if (this.#own().some(({ name, state }) => state.kind === "asked" && !this.#changing.has(name)))
-      this.#start();
+    const hasOrder = this.#own().some(
+      ({ name, state }) => state.kind === "asked" && !this.#changing.has(name),
+    );
+    if (hasOrder || this.#unconfirmed().some((pool) => !this.#confirming.includes(pool))) this.#start();
+  }
+
+  #unconfirmed(): readonly PoolId[] {
+    return [...this.#options.store.view().cloud.plans.values()]
+      .filter(({ provider, leaving }) => provider === this.#name && leaving?.awaitsList)
+      .map(({ pool }) => pool);
   }
 
   #own(): readonly Machine[] {
@@ -122,6 +133,7 @@ class Rounds {
   #start(): void {
     clearTimeout(this.#timer);
     this.#running = true;
+    this.#confirming = this.#unconfirmed();
     this.#round()
       .catch((error: unknown) => {
         if (!this.#signal.aborted) this.#options.log(`provider ${this.#name}: ${String(error)}`, "warn");
@@ -162,8 +174,14 @@ class Rounds {
         this.#change(step.machine.name, () => this.#create(provider, step.machine));
       else this.#change(step.name, () => this.#delete(provider, step.name, mesh.id, listing));
     }
+    for (const command of straySteps(store.view(), this.#name, listing, this.#confirming, now()))
+      await this.#propose(command);
+    this.#confirming = this.#unconfirmed();
     const isWatchful =
-      this.#own().length > 0 || listing.machines.length > 0 || choices?.some(listing.problemAt);
+      this.#confirming.length > 0 ||
+      this.#own().length > 0 ||
+      listing.machines.length > 0 ||
+      choices?.some(listing.problemAt);
     return isWatchful ? listEveryMs : IDLE_LIST_EVERY_MS;
   }
 

@@ -2020,7 +2020,7 @@ interface PoolMachine__Output {
   'name': (string);
   'spot': (boolean);
   /**
-   * asked, made, joined or unwanted.
+   * asked, made, joined or unwanted; unrecorded if only the provider lists it.
    */
   'state': (string);
   'sinceMs': (number);
@@ -2910,6 +2910,8 @@ interface PoolCalls {
   deletePool(pool: string, options?: {
     readonly onLost?: (title: string) => void;
     readonly now?: boolean;
+    /** The pool stays until its provider lists no unrecorded machine either. */
+    readonly awaitsList?: boolean;
     readonly requestId?: string;
   }): Promise<void>;
   /** The files and exports that depend on the machines of these pools. */

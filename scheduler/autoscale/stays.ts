@@ -1,4 +1,4 @@
-import type { JobId, NodeId } from "../model/ids.ts";
+import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
 import type { Finding } from "../model/node/finding.ts";
 import { machinePrice, planFor } from "../model/pool/choice.ts";
 import type { Machine } from "../model/pool/machine.ts";
@@ -34,7 +34,7 @@ export function explainStays(view: PlanView, now: number, namesFiles = false): R
   const due = new Set(
     machines.values().filter((one) => isOverdue(one) || describeStuckFiles(lookup, one) !== null),
   );
-  const findings = new Map<NodeId, Finding>();
+  const findings = new Map(explainStrays(view));
   if (due.size === 0) return findings;
   for (const decision of decideFates(view, demandOf(view, now), now)) {
     const { plan, machine } = decision;
@@ -50,6 +50,17 @@ export function explainStays(view: PlanView, now: number, namesFiles = false): R
     });
   }
   return findings;
+}
+
+function* explainStrays({ cloud, nodes }: PlanView): Generator<readonly [NodeId, Finding]> {
+  for (const { provider, strays = [] } of cloud.plans.values())
+    for (const name of strays.map(nodeId)) {
+      const what = `machine ${name} stays: ${provider} lists it for this mesh, which has no record of it`;
+      const cure = nodes.get(name)
+        ? `gpumesh node remove ${name}; or, to keep it, remove the mesh's tag from it`
+        : "delete it with the cloud's own tools, or remove the mesh's tag from it";
+      yield [name, { grade: "warning", what, why: "it is still paid for", cure }];
+    }
 }
 
 /** The words of `pool show`, `pool plan`, `doctor` and the dashboard. */

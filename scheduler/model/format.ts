@@ -88,6 +88,7 @@ const FEATURES = {
   principals: 6,
   projectData: 6,
   s3Settings: 6,
+  strays: 6,
   syncedResults: 6,
 } as const;
 

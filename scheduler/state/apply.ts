@@ -203,6 +203,7 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
     case "noteMachine":
     case "giveUpMachine":
     case "forgetMachine":
+    case "noteStrays":
     case "noteTrouble":
       return applyCloud(state, command);
     default:

@@ -33,6 +33,8 @@ export interface PoolCalls {
     options?: {
       readonly onLost?: (title: string) => void;
       readonly now?: boolean;
+      /** The pool stays until its provider lists no unrecorded machine either. */
+      readonly awaitsList?: boolean;
       readonly requestId?: string;
     },
   ): Promise<void>;
@@ -79,8 +81,13 @@ export function poolCalls(connection: Connection): PoolCalls {
       const request = { requestId, pool, change };
       await connection.unary("changePool", request);
     },
-    async deletePool(pool, { now = false, onLost, requestId = randomUUID() } = {}) {
-      const { lost } = await connection.unary("deletePool", { requestId, pool, atOnce: now });
+    async deletePool(pool, { now = false, awaitsList = false, onLost, requestId = randomUUID() } = {}) {
+      const { lost } = await connection.unary("deletePool", {
+        requestId,
+        pool,
+        atOnce: now,
+        ...(awaitsList && { awaitsList }),
+      });
       for (const title of lost) onLost?.(title);
     },
     planPoolDeletion: (pools) => connection.unary("planPoolDeletion", { pools: [...pools] }),

@@ -39,7 +39,7 @@ export function addDeleteCommand(group: Command, bind: Bind): void {
         return ended.unexportedJobIds.length === 0 ? EXIT.ok : EXIT.failed;
       }
       if (wait) await deleteAndWait(cli, mesh, [pool], now);
-      else await beginDeletion(cli, mesh, pool, now);
+      else await beginDeletion(cli, mesh, pool, { now });
       await present(cli, options, { name: pool }, () => "");
       const when = now ? "now" : "as soon as their jobs have ended";
       if (!wait) note(cli, `Its machines will be deleted ${when}. To check: gpumesh pool show ${pool}`);
@@ -73,11 +73,13 @@ async function endRenting(cli: Cli, mesh: Mesh, { now, yes }: DeleteFlags) {
   return { names, unexportedJobIds: left.map(({ jobId }) => jobId) };
 }
 
-/** A deleted pool stays until its provider's list has none of its machines: see `machineSteps`. */
+/** A deleted pool stays until its provider's list has none of its machines: see `straySteps`. */
 async function deleteAndWait(cli: Cli, mesh: Mesh, names: readonly string[], now: boolean): Promise<void> {
   if (!now) await awaitExportsOnMachines(cli, mesh, names);
   // One refusal must not keep the other pools' machines.
-  const outcomes = await Promise.allSettled(names.map((name) => beginDeletion(cli, mesh, name, now)));
+  const outcomes = await Promise.allSettled(
+    names.map((name) => beginDeletion(cli, mesh, name, { now, awaitsList: true })),
+  );
   for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   await awaitNone(cli, async () => {
     const pools = await listAutoscaled(mesh);
@@ -87,9 +89,14 @@ async function deleteAndWait(cli: Cli, mesh: Mesh, names: readonly string[], now
     note(cli, `Pool ${name} is deleted, and its provider no longer lists its machines.`);
 }
 
-function beginDeletion(cli: Cli, mesh: Mesh, pool: string, now: boolean): Promise<void> {
+function beginDeletion(
+  cli: Cli,
+  mesh: Mesh,
+  pool: string,
+  how: { readonly now: boolean; readonly awaitsList?: true },
+): Promise<void> {
   return mesh.deletePool(pool, {
-    now,
+    ...how,
     onLost: (title) => note(cli, `Lost with its machines: ${visible(title)}.`),
   });
 }
@@ -132,7 +139,8 @@ async function listAutoscaled(mesh: Mesh): Promise<readonly Pool__Output[]> {
 }
 
 function describeRest({ name, machines, trouble }: Pool__Output): string {
-  return `${count(machines.length, "machine")} of pool ${name}${trouble && ` (${trouble})`}; to see why: gpumesh pool show ${name}`;
+  const rest = machines.length === 0 ? "the provider's list" : count(machines.length, "machine");
+  return `${rest} of pool ${name}${trouble && ` (${trouble})`}; to see why: gpumesh pool show ${name}`;
 }
 
 function describeExport({ jobId, problem }: OpenExport__Output): string {

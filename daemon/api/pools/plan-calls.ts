@@ -138,7 +138,7 @@ export async function changePool(
 
 export async function deletePool(
   context: ApiContext,
-  { requestId, pool, atOnce }: DeletePoolRequest__Output,
+  { requestId, pool, atOnce, awaitsList }: DeletePoolRequest__Output,
 ): Promise<DeletePoolReply> {
   checkRequestId(requestId);
   const store = await storeWithPlans(context);
@@ -153,7 +153,8 @@ export async function deletePool(
       `cannot delete pool ${id}: its node ${kept} may vote. First run: gpumesh mesh demote ${kept}`,
     );
   const lost = atOnce ? lastCopies(view, catalogue(view, context.now(), going).values(), ...going) : [];
-  await resultOf(store.propose({ kind: "deletePool", at: context.now(), requestId, pool: id, atOnce }));
+  const how = { atOnce, ...(awaitsList && supports(view, "strays") && { awaitsList }) };
+  await resultOf(store.propose({ kind: "deletePool", at: context.now(), requestId, pool: id, ...how }));
   return { lost: nameLosses(lost) };
 }
 
@@ -173,6 +174,22 @@ export function presentPlan(
     options: choice.options,
     trouble: choice.listFailure ?? recentTrouble(choice, now)?.message ?? choice.failures?.cause ?? "",
   }));
+  const recorded = [...machines]
+    .filter(({ pool }) => pool === plan.pool)
+    .map(({ name, spot: isSpot, state, idleSince, choice }) => ({
+      name,
+      ...given({ choice, stays: texts.get(name) }),
+      spot: isSpot,
+      state: state.kind,
+      sinceMs: state.since,
+      reason: state.kind === "unwanted" ? state.reason : "",
+      idleSinceMs: idleSince ?? 0,
+    }));
+  const strays = (plan.strays ?? []).map((name) => ({
+    name,
+    state: "unrecorded",
+    ...given({ stays: texts.get(name) }),
+  }));
   return {
     plan: {
       provider,
@@ -186,17 +203,7 @@ export function presentPlan(
       workspace,
       ...plan.vm,
     },
-    machines: [...machines]
-      .filter(({ pool }) => pool === plan.pool)
-      .map(({ name, spot: isSpot, state, idleSince, choice }) => ({
-        name,
-        ...given({ choice, stays: texts.get(name) }),
-        spot: isSpot,
-        state: state.kind,
-        sinceMs: state.since,
-        reason: state.kind === "unwanted" ? state.reason : "",
-        idleSinceMs: idleSince ?? 0,
-      })),
+    machines: [...recorded, ...strays],
     trouble: describeTrouble(plan, now),
     leaving: leaving !== undefined,
   };

@@ -14,6 +14,7 @@ export type CloudCommand =
   | NoteMachine
   | GiveUpMachine
   | ForgetMachine
+  | NoteStrays
   | NoteTrouble;
 
 export interface CreatePool {
@@ -40,6 +41,8 @@ export interface DeletePool {
   readonly pool: PoolId;
   /** Jobs that run there are queued again; else they may finish. */
   readonly atOnce: boolean;
+  /** The pool stays until `NoteStrays.isFinal`, or a deletion without this field. Format 6. */
+  readonly awaitsList?: true;
 }
 
 export interface SetProvider {
@@ -105,6 +108,16 @@ export interface ForgetMachine {
   readonly kind: "forgetMachine";
   readonly at: number;
   readonly machine: NodeId;
+}
+
+/** Sets `PoolPlan.strays`. Format 6. */
+export interface NoteStrays {
+  readonly kind: "noteStrays";
+  readonly at: number;
+  readonly pool: PoolId;
+  readonly strays: readonly string[];
+  /** All its places were listed after its deletion, and nothing is left. */
+  readonly isFinal: boolean;
 }
 
 /** The provider does not answer for the pool; null once it does. */

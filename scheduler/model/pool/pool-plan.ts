@@ -38,8 +38,10 @@ export interface PoolPlan {
   readonly failures?: Failures;
   /** Why the provider cannot list this place, while it lists others. Nothing is ordered there meanwhile. Format 6. */
   readonly listFailure?: string;
-  /** An operator has deleted the pool. It goes with its last machine. */
-  readonly leaving?: { readonly since: number; readonly atOnce: boolean };
+  /** The machines that the provider lists for this mesh, that have no record, and that may be this pool's. Format 6. */
+  readonly strays?: readonly string[];
+  /** An operator has deleted the pool. It goes with its last machine; but see `DeletePool.awaitsList`. */
+  readonly leaving?: { readonly since: number; readonly atOnce: boolean; readonly awaitsList?: true };
 }
 
 interface Failures {

@@ -2,7 +2,7 @@ import type { CloudCommand } from "../../model/pool/cloud-command.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import type { State } from "../state.ts";
 import { askMachine, forgetMachine, giveUpMachine, noteMachine } from "./machines.ts";
-import { changePool, createPool, deletePool, noteTrouble, setProvider } from "./plans.ts";
+import { changePool, createPool, deletePool, noteStrays, noteTrouble, setProvider } from "./plans.ts";
 
 /** The commands about machines that the mesh makes. */
 export function applyCloud(state: State, command: CloudCommand): ApplyResult {
@@ -23,6 +23,8 @@ export function applyCloud(state: State, command: CloudCommand): ApplyResult {
       return giveUpMachine(state, command);
     case "forgetMachine":
       return forgetMachine(state, command);
+    case "noteStrays":
+      return noteStrays(state, command);
     case "noteTrouble":
       return noteTrouble(state, command);
   }

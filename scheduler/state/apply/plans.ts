@@ -4,6 +4,7 @@ import type {
   ChangePool,
   CreatePool,
   DeletePool,
+  NoteStrays,
   NoteTrouble,
   SetProvider,
 } from "../../model/pool/cloud-command.ts";
@@ -56,12 +57,19 @@ export function changePool(state: State, { requestId, pool, change }: ChangePool
   });
 }
 
-export function deletePool(state: State, { requestId, pool, at, atOnce }: DeletePool): ApplyResult {
+export function deletePool(
+  state: State,
+  { requestId, pool, at, atOnce, awaitsList }: DeletePool,
+): ApplyResult {
   return once(state, requestId, () => {
     const known = state.cloud.plans.get(pool);
     if (known === undefined) return noPlan(pool);
     const { since } = known.leaving ?? { since: at };
-    const leaving = { since, atOnce: atOnce || known.leaving?.atOnce === true };
+    const leaving = {
+      since,
+      atOnce: atOnce || known.leaving?.atOnce === true,
+      ...(awaitsList && { awaitsList }),
+    };
     const { paused: _, ...resumed } = known;
     state.cloud.put({ kind: "plan", plan: { ...resumed, leaving } });
     endPlan(state, pool);
@@ -72,7 +80,8 @@ export function deletePool(state: State, { requestId, pool, at, atOnce }: Delete
 /** Removes a deleted pool whose machines are all gone, and its settings if it has no other node. */
 export function endPlan(state: State, pool: PoolId): void {
   const { plans, machines } = state.cloud;
-  if (plans.get(pool)?.leaving === undefined) return;
+  const deletion = plans.get(pool)?.leaving;
+  if (deletion === undefined || deletion.awaitsList) return;
   if (machines.values().some((machine) => machine.pool === pool)) return;
   state.cloud.removePlan(pool);
   const { mesh } = state;
@@ -82,6 +91,16 @@ export function endPlan(state: State, pool: PoolId): void {
   const { [pool]: _, ...pools } = mesh.pools;
   const { [pool]: __, ...queueOrders } = mesh.queueOrders ?? {};
   state.setMesh({ ...mesh, pools, queueOrders });
+}
+
+export function noteStrays(state: State, { pool, strays, isFinal }: NoteStrays): ApplyResult {
+  const plan = state.cloud.plans.get(pool);
+  if (plan === undefined) return stale(`pool ${pool} has no plan`);
+  const { leaving } = plan;
+  const confirmed = isFinal && leaving && { leaving: { since: leaving.since, atOnce: leaving.atOnce } };
+  state.cloud.put({ kind: "plan", plan: { ...plan, strays, ...confirmed } });
+  endPlan(state, pool);
+  return APPLIED;
 }
 
 export function noteTrouble(state: State, { pool, problem, place, at }: NoteTrouble): ApplyResult {

@@ -11,6 +11,11 @@ export interface DeletePoolRequest {
    * Jobs that run there are queued again; else they may finish.
    */
   'atOnce'?: (boolean);
+  /**
+   * The pool stays until a new list of its provider has no unrecorded machine either. Ignored before format 6.
+   */
+  'awaitsList'?: (boolean);
+  '_awaitsList'?: "awaitsList";
 }
 
 export interface DeletePoolRequest__Output {
@@ -23,4 +28,9 @@ export interface DeletePoolRequest__Output {
    * Jobs that run there are queued again; else they may finish.
    */
   'atOnce': (boolean);
+  /**
+   * The pool stays until a new list of its provider has no unrecorded machine either. Ignored before format 6.
+   */
+  'awaitsList'?: (boolean);
+  '_awaitsList'?: "awaitsList";
 }

@@ -9,7 +9,7 @@ export interface PoolMachine {
   'name'?: (string);
   'spot'?: (boolean);
   /**
-   * asked, made, joined or unwanted.
+   * asked, made, joined or unwanted; unrecorded if only the provider lists it.
    */
   'state'?: (string);
   'sinceMs'?: (number | string | Long);
@@ -40,7 +40,7 @@ export interface PoolMachine__Output {
   'name': (string);
   'spot': (boolean);
   /**
-   * asked, made, joined or unwanted.
+   * asked, made, joined or unwanted; unrecorded if only the provider lists it.
    */
   'state': (string);
   'sinceMs': (number);

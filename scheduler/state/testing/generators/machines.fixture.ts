@@ -12,6 +12,11 @@ export const MACHINE_GENERATORS = {
   createPool: { weight: 4, make: ({ requestId }) => ({ requestId, plan: testPlan() }) },
   changePool: { make: ({ requestId, b }) => ({ requestId, pool, change: { idleSeconds: b } }) },
   deletePool: { make: ({ requestId, b }) => ({ requestId, pool, atOnce: b % 2 === 0 }) },
+  noteStrays: {
+    needs: "strays",
+    weight: 3,
+    make: ({ b }) => ({ pool, strays: b % 2 === 0 ? [] : ["clone"], isFinal: b % 4 === 0 }),
+  },
   noteTrouble: {
     make: ({ b }) => ({ pool, problem: b % 2 === 0 ? { kind: "quota", message: "no more GPUs" } : null }),
   },
