@@ -1,8 +1,16 @@
 import { failed } from "../../../daemon/cloud/providers/provider.ts";
-import type { Done, Listing, MachineOrder, Provider } from "../../../daemon/cloud/providers/provider.ts";
+import type {
+  Done,
+  Failure,
+  Listing,
+  MachineOrder,
+  Provider,
+} from "../../../daemon/cloud/providers/provider.ts";
 import type { MachineMaker } from "../../../daemon/leader/machines.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
 import { JOIN_MS_MAX } from "../../../scheduler/model/pool/machine.ts";
+import { FORMAT } from "../../../scheduler/model/format.ts";
+import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import { NOTICE_FAULTS } from "../../../scheduler/model/node/notice.ts";
 import { formatOf } from "../../../scheduler/state/format.ts";
@@ -11,10 +19,11 @@ import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
 import { nameOf, type EndedBy, type Rank } from "./ground-truth.ts";
 import type { MeshNode } from "./mesh-node.ts";
-import { Shortage, ZONES, type ShortageRates } from "./shortage.ts";
+import { blocksDeletion, type Outage } from "./outages.ts";
+import { Shortage, type ShortageRates } from "./shortage.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
-import { backOffUntil } from "../../../scheduler/model/pool/pool-plan.ts";
+import { backOffUntil, type PoolPlan } from "../../../scheduler/model/pool/pool-plan.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 
 export const DEFECTS = ["fails its set-up task", "lacks GPUs", "never joins"] as const;
@@ -23,6 +32,11 @@ export interface CloudRates {
   /** Every machine has it, until the pool has stopped and an operator has repaired the image. */
   readonly defect?: (typeof DEFECTS)[number];
   readonly shortage?: ShortageRates;
+  readonly outages?: readonly Outage[];
+  /** The zone that is paid for in advance. */
+  readonly reserved?: string;
+  /** Its differences from `cloudPlan`. */
+  readonly plan?: Partial<PoolPlan>;
   /** The probability that a call goes wrong, in one of its ways. */
   readonly failures: number;
   /** The mean time of a call. */
@@ -39,6 +53,8 @@ export const cloudPlan = testPlan({
   idleSeconds: 10,
 });
 
+export const PRICE = 55;
+
 /** Three rounds, each of all machines that the pool may have. */
 const DEFECTIVE_MAX = 3 * cloudPlan.spot.most;
 /** Longer than any back-off, so that a pool which has not really stopped orders again. */
@@ -52,7 +68,16 @@ const HEARD_MS_MAX = 1_000;
 /** Belongs to somebody else, and has the mesh's tag. */
 const STRANGER = "by-hand";
 
-interface Vm {
+/** A failure may keep its caller waiting. */
+type Late<Answer> = Answer & { readonly hangsMs?: number };
+
+const zoneOf = (place: ProviderOptions = {}): string => place["zone"] ?? "";
+
+export interface Vm {
+  readonly zone: string;
+  readonly state: "running" | "stopped";
+  /** Whether the cloud has refused to delete it. */
+  isRefused: boolean;
   readonly listedFrom: number;
   /** Null until it has joined. */
   node: MeshNode | null;
@@ -93,9 +118,31 @@ export class Cloud {
     return cloud === undefined ? 0 : ((cloud.defect ?? cloud.shortage) === undefined ? 2 : 6) * JOIN_MS_MAX;
   }
 
-  /** From now on every call works. */
+  get vms(): ReadonlyMap<string, Vm> {
+    return this.#vms;
+  }
+
+  get plan(): PoolPlan {
+    const { cloud, gpus } = this.#mesh.scenario;
+    return { ...cloudPlan, ...cloud?.plan, machine: { ...cloudPlan.machine, gpus, pricePerHour: PRICE } };
+  }
+
+  /** Whether it may be the cloud's fault that this machine is still there. */
+  excuses({ zone }: Vm): boolean {
+    const { scenario, clock } = this.#mesh;
+    const { failures = 0, outages = [], defect } = scenario.cloud ?? {};
+    const mayBackOff = failures > 0 && clock.now < 2 * scenario.chaosMs;
+    return mayBackOff || defect !== undefined || blocksDeletion(outages, zone, clock.now);
+  }
+
+  /** From now on every call works. After outages, an operator ends the back-offs, which take up to an hour. */
   heal(): void {
     this.#failures = 0;
+    if (this.#mesh.scenario.cloud?.outages === undefined) return;
+    this.#users.ask(
+      (at) => ({ kind: "changePool", at, requestId: "healed", pool: cloudPlan.pool, change: {} }),
+      () => {},
+    );
   }
 
   /** Null if no machine is left, in the cloud or in the state. */
@@ -126,12 +173,12 @@ export class Cloud {
   }
 
   makerFor(process: Process): MachineMaker {
-    const call = <T>(work: () => T): Promise<T> =>
+    const call = <T>(work: () => Late<T>): Promise<T> =>
       new Promise((resolve) => {
         const { callMs = 0 } = this.#mesh.scenario.cloud ?? {};
         process.device(this.#random.around(callMs), () => {
           const answer = work();
-          process.post("io", this.#random.around(callMs), () => resolve(answer));
+          process.post("io", this.#random.around(callMs) + (answer.hangsMs ?? 0), () => resolve(answer));
         });
       });
     const provider: Provider = {
@@ -141,8 +188,8 @@ export class Cloud {
         this.#calls += 1;
         return call(() => this.#create(order, process));
       },
-      delete: (name) => call(() => this.#delete(name)),
-      list: () => call(() => this.#list()),
+      delete: (name, _mesh, _signal, places = [{}]) => call(() => this.#delete(name, places.map(zoneOf))),
+      list: (_mesh, _signal, places = [{}]) => call(() => this.#list(places.map(zoneOf))),
     };
     return {
       provider: () => Promise.resolve(provider),
@@ -152,16 +199,11 @@ export class Cloud {
 
   /** The mesh refuses this until its nodes have registered. */
   #createPool(turn: number): void {
-    const { clock, scenario, consensus } = this.#mesh;
-    // Machines that are ordered before format 3 have no probation, so the bound does not hold for them.
-    if ((this.#defect ?? this.#shortage) && formatOf(consensus.view) < 3)
+    const { clock, consensus } = this.#mesh;
+    // Older formats have no probation and no choices.
+    if ((this.#defect ?? this.plan.choices) && formatOf(consensus.view) < FORMAT)
       return void clock.after(500, () => this.#createPool(turn));
-    const choices = ZONES.map((zone) => ({ name: zone, machine: {}, options: { zone } }));
-    const plan = {
-      ...cloudPlan,
-      ...(this.#shortage && { choices, idleSeconds: 300 }),
-      machine: { ...cloudPlan.machine, gpus: scenario.gpus },
-    };
+    const { plan } = this;
     this.#users.ask(
       (at) => ({ kind: "createPool", at, requestId: `pool-${turn}`, plan }),
       ({ kind }) => kind === "refused" && clock.after(500, () => this.#createPool(turn + 1)),
@@ -190,19 +232,36 @@ export class Cloud {
     this.#defect = undefined;
   }
 
-  #create(order: MachineOrder, caller: Process): Done {
+  /** As with the shipped providers, a call about several zones fails if one of them does. */
+  #fail(call: Outage["call"], zones: readonly string[]): Late<Failure> | undefined {
+    const { scenario, clock, verdict } = this.#mesh;
+    const outage = scenario.cloud?.outages?.find(
+      (one) =>
+        one.call === call && zones.includes(one.zone) && one.fromMs <= clock.now && clock.now < one.toMs,
+    );
+    if (outage === undefined) return undefined;
+    verdict.mark(`${call} failed in a zone`);
+    return { ...failed(outage.kind, `${call} fails in zone ${outage.zone}`), hangsMs: outage.hangsMs };
+  }
+
+  #create(order: MachineOrder, caller: Process): Late<Done> {
     const { clock, verdict } = this.#mesh;
     const { name } = order;
     this.#calls -= 1;
-    if (this.#shortage?.rent(name, order.options?.["zone"] ?? "") === false)
-      return failed("capacity", "sold out");
+    const zone = zoneOf(order.options);
+    const grows = this.#vms.values().some((vm) => vm.zone === zone);
+    const failure = this.#fail("create", [zone]) ?? (grows && this.#fail("grow", [zone]));
+    if (failure) return failure;
+    if (this.#shortage?.rent(name, zone) === false) return failed("capacity", "sold out");
     const fails = this.#random.chance(this.#failures);
     if (fails && this.#random.chance(0.5)) {
       verdict.mark("machine refused");
       return failed(this.#random.pick(["passing", "passing", "capacity"]), "refused");
     }
     if (!this.#vms.has(name)) {
-      const vm: Vm = { listedFrom: clock.now + this.#random.next() * SETTLE_MS * 0.9, node: null };
+      const listedFrom = clock.now + this.#random.next() * SETTLE_MS * 0.9;
+      const state = this.#fail("boot", [zone]) ? "stopped" : "running";
+      const vm: Vm = { zone, state, listedFrom, isRefused: false, node: null };
       this.#vms.set(name, vm);
       clock.after(this.#random.between(1_000, 5_000), () => this.#join(vm, order));
       if (!caller.alive) verdict.mark("machine made after its leader had gone");
@@ -214,7 +273,7 @@ export class Cloud {
   #join(vm: Vm, { name, spot, joinToken }: MachineOrder): void {
     const [tokenId = "", secret = ""] = joinToken.split(" ");
     const request = { requestId: `join ${name} ${vm.listedFrom}`, node: nodeId(name), tokenId };
-    if (this.#vms.get(name) !== vm || this.#defect === "never joins") return;
+    if (this.#vms.get(name) !== vm || vm.state === "stopped" || this.#defect === "never joins") return;
     this.#users.ask(
       (at) => ({ kind: "admitNode", at, ...request, secretHash: hashSecret(secret), numbered: true }),
       ({ kind }) => {
@@ -231,9 +290,16 @@ export class Cloud {
     );
   }
 
-  #delete(name: string): Done {
+  #delete(name: string, zones: readonly string[]): Late<Done> {
     const { verdict } = this.#mesh;
     if (name === STRANGER || !this.isGivenUp(name)) verdict.fail("no wanted machine is deleted", name);
+    const vm = this.#vms.get(name);
+    const failure = this.#fail("delete", zones);
+    if (vm === undefined || !zones.includes(vm.zone)) return failure ?? { kind: "done" };
+    if (failure) {
+      vm.isRefused = true;
+      return failure;
+    }
     if (!this.#random.chance(this.#failures)) this.#end(name);
     else verdict.mark("deletion forgotten");
     return { kind: "done" };
@@ -245,15 +311,22 @@ export class Cloud {
     if (this.#vms.delete(name)) this.#deleted.set(name, this.#mesh.clock.now + this.#random.around(3_000));
   }
 
-  #list(): Listing {
+  #list(zones: readonly string[]): Late<Listing> {
     const { clock, verdict } = this.#mesh;
+    const failure = this.#fail("list", zones);
+    if (failure) return failure;
     if (this.#random.chance(this.#failures / 2)) {
       verdict.mark("list failed");
       return failed("passing", "no JSON");
     }
-    const there = [...this.#vms].flatMap(([name, { listedFrom }]) => (listedFrom <= clock.now ? name : []));
+    const there = [...this.#vms].flatMap(([name, { listedFrom, zone }]) =>
+      listedFrom <= clock.now && zones.includes(zone) ? name : [],
+    );
     const gone = [...this.#deleted].flatMap(([name, until]) => (clock.now < until ? name : []));
-    const machines = [STRANGER, ...there, ...gone].map((name) => ({ name, state: "running" }) as const);
+    const machines = [STRANGER, ...there, ...gone].map((name) => ({
+      name,
+      state: this.#vms.get(name)?.state ?? "running",
+    }));
     return { kind: "machines", machines };
   }
 

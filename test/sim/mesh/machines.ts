@@ -1,25 +1,57 @@
+import type { Choice } from "../../../scheduler/model/pool/choice.ts";
+import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
 import { Random } from "../random.ts";
 import { simulatorOf } from "../simulator.ts";
-import { faultsOf, scenarioOf, type Scenario } from "./scenario.ts";
+import { CALLS, type Outage } from "./outages.ts";
+import { faultsOf, scenarioOf, type PlannedJob, type Scenario } from "./scenario.ts";
 import { ZONES } from "./shortage.ts";
 import { simulate } from "./simulation.ts";
 import { DEFECTS } from "./cloud.ts";
 
+/** What gangs of two nodes meet in a pool with a choice for each zone. */
+interface Plot {
+  readonly outages: readonly Outage[];
+  readonly gangs?: readonly Pick<PlannedJob, "atMs" | "heldMs">[];
+  readonly reserved?: string | undefined;
+  readonly most?: number;
+  readonly idleSeconds?: number;
+  readonly chaosMs?: number;
+}
+
+const PLOT_MS = 120_000;
+const THROUGHOUT = { zone: "a", kind: "passing", fromMs: 0, toMs: PLOT_MS, hangsMs: 0 } as const;
+
+/** Costly situations that chance seldom makes. Each fifty seeds begin with them. */
+const PLOTS: readonly Plot[] = [
+  { outages: [{ ...THROUGHOUT, call: "delete" }] },
+  {
+    outages: [{ ...THROUGHOUT, call: "list", zone: "b", fromMs: 20_000 }],
+    gangs: [{ atMs: 0, heldMs: PLOT_MS }],
+  },
+  { outages: [{ ...THROUGHOUT, call: "list", zone: "b", fromMs: 20_000 }], reserved: "b" },
+  { outages: [{ ...THROUGHOUT, call: "boot" }] },
+  { outages: [{ ...THROUGHOUT, call: "grow" }], idleSeconds: 45 },
+  { outages: [{ ...THROUGHOUT, call: "create", toMs: 20_000 }], gangs: [{ atMs: 0 }, { atMs: 100_000 }] },
+];
+
 /** The mesh simulator, with all jobs in a pool whose provider lies, lags and fails, and takes machines away. */
 export const simulator = simulatorOf({
   script: "sim:machines",
-  scenarioOf: (seed) =>
-    seed % 10 === 0
-      ? evictionOf(seed)
-      : seed % 50 === 1
-        ? defectOf(seed)
-        : seed % 50 === 2
-          ? shortageOf(seed)
-          : troubleOf(seed),
+  scenarioOf(seed) {
+    if (seed % 10 === 0) return evictionOf(seed);
+    // These two take longest, so a hunt for a planted bug meets them late.
+    if (seed % 50 === 43) return shortageOf(seed);
+    if (seed % 50 === 49) return defectOf(seed);
+    const plot = PLOTS[(seed - 1) % 50];
+    if (plot !== undefined) return outagesOf(seed, plot);
+    return seed % 3 === 0 ? outagesOf(seed, plotOf(seed)) : troubleOf(seed);
+  },
   simulate,
   marks: [
+    "checkpoint moved",
     "deletion forgotten",
     "gang saved on notice",
+    "held job released",
     "leader change",
     "list failed",
     "machine evicted",
@@ -27,7 +59,10 @@ export const simulator = simulatorOf({
     "machine made after its leader had gone",
     "machine refused",
     "part of a gang given back",
+    "reservation used",
     "results moved",
+    "stay explained",
+    ...CALLS.map((call) => `${call} failed in a zone`),
     ...DEFECTS.map((defect) => `pool stopped: a machine ${defect}`),
   ],
 });
@@ -95,6 +130,69 @@ function defectOf(seed: number): Scenario {
   };
 }
 
+/** Any call fails, in any zone, with any kind of error, for any time. */
+function plotOf(seed: number): Plot {
+  const random = new Random(`plot ${seed}`);
+  const chaosMs = random.chance(0.05) ? 900_000 : PLOT_MS;
+  const reserved = random.chance(0.25) ? random.pick(ZONES) : undefined;
+  const outages = Array.from({ length: 1 + random.below(3) }, (): readonly Outage[] => {
+    const call = random.pick(CALLS);
+    const kind = random.pick(PROBLEM_KINDS);
+    // Most outages begin in time to meet a machine, in the zone that is tried first.
+    const inTimeMs = call === "list" ? 20_000 : 0;
+    const fromMs = random.chance(0.7) ? inTimeMs : random.between(0, chaosMs / 2);
+    const toMs = random.chance(0.7) ? chaosMs : random.between(fromMs, chaosMs);
+    const likely = random.chance(0.5) ? (reserved ?? ZONES[0]) : random.pick(ZONES);
+    const zones = random.chance(0.1) ? ZONES : [likely];
+    const hangsMs = random.chance(0.2) ? random.between(0, 60_000) : 0;
+    return zones.map((zone) => ({ call, zone, kind, fromMs, toMs, hangsMs }));
+  }).flat();
+  const arrivals = random.pick([[0], [0, random.between(0, chaosMs)]]);
+  const gangs = arrivals.map((atMs) =>
+    random.pick([{ atMs }, { atMs, heldMs: random.between(0, chaosMs - atMs) }]),
+  );
+  return { outages, gangs, reserved, chaosMs, most: random.pick([2, 4]), idleSeconds: random.pick([10, 45]) };
+}
+
+/** The bill is checked between the faults of the voters, so a drawn plot has few, and one of `PLOTS` none. */
+function outagesOf(seed: number, plot: Plot): Scenario {
+  const { outages, reserved, gangs = [{ atMs: 0 }], most = 2, idleSeconds = 10, chaosMs = PLOT_MS } = plot;
+  const random = new Random(`outages ${seed}`);
+  const calm = evictionOf(seed);
+  const pair = { nodes: 2, ranks: 2, runsMs: 5_000, savesForMs: 0 };
+  const jobs = calm.jobs.flatMap((job) => gangs.map((gang) => ({ ...job, ...pair, ...gang })));
+  const plan = {
+    choices: choicesOf(reserved),
+    dedicated: { least: 0, most },
+    spot: { least: 0, most: reserved === undefined ? 0 : 2 },
+    idleSeconds,
+  };
+  const faults = faultsOf(random, 3, chaosMs).filter(({ kind }) => kind !== "wall jump");
+  return {
+    ...calm,
+    chaosMs,
+    jobs,
+    faults: random.shuffled(faults).slice(0, PLOTS.includes(plot) ? 0 : random.below(6)),
+    cloud: {
+      failures: 0,
+      callMs: 100,
+      evictions: [],
+      isCalm: false,
+      outages,
+      plan,
+      ...(reserved && { reserved }),
+    },
+  };
+}
+
+function choicesOf(reserved?: string): readonly Choice[] {
+  return ZONES.map((zone) => ({
+    name: zone,
+    machine: {},
+    options: { zone, ...(zone === reserved && { reservation: "r" }) },
+  }));
+}
+
 /** For 30 to 60 minutes, no zone has enough machines for a gang. */
 function shortageOf(seed: number): Scenario {
   const random = new Random(`shortage ${seed}`);
@@ -105,6 +203,13 @@ function shortageOf(seed: number): Scenario {
   return {
     ...calm,
     jobs: calm.jobs.map((gang) => ({ ...gang, nodes, ranks: nodes, runsMs: 1_000 })),
-    cloud: { failures: 0, callMs: 3_000, evictions: [], isCalm: false, shortage },
+    cloud: {
+      failures: 0,
+      callMs: 3_000,
+      evictions: [],
+      isCalm: false,
+      shortage,
+      plan: { choices: choicesOf(), idleSeconds: 300 },
+    },
   };
 }

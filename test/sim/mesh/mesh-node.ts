@@ -314,10 +314,11 @@ export class MeshNode {
           call.end();
         });
         return undefined;
+      case "KeepContent":
       case "CopyResults":
         // Simulated jobs write no files, so a copy is done at once.
         call.on("data", () => {
-          this.#options.verdict.mark("results moved");
+          this.#options.verdict.mark(path.endsWith("Results") ? "results moved" : "checkpoint moved");
           call.write({});
           call.end();
         });

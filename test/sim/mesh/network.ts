@@ -119,7 +119,7 @@ export class MeshNetwork {
         method.originalName,
         method.requestStream
           ? () => open(method)
-          : (request: object, options: { readonly deadline: number }, done: Done) =>
+          : (request: object, options: { readonly deadline?: number }, done: Done) =>
               ask(open(method), caller, request, options.deadline, done),
       ]),
     );
@@ -127,19 +127,29 @@ export class MeshNetwork {
 }
 
 /** A call with one request and one reply. */
-function ask(call: CallEnd, caller: Process, request: object, deadline: number, done: Done): void {
+function ask(
+  call: CallEnd,
+  caller: Process,
+  request: object,
+  deadline: number | undefined,
+  done: Done,
+): CallEnd {
   let isOver = false;
   const settle: Done = (error, reply) => {
     if (isOver) return;
     isOver = true;
-    cancel();
+    cancel?.();
     done(error, reply);
   };
-  const cancel = caller.environment.after(deadline - caller.machine.wallMs(), () => {
-    settle(new Error("4 DEADLINE_EXCEEDED"));
-    call.cancel();
-  });
+  const cancel =
+    deadline === undefined
+      ? undefined
+      : caller.environment.after(deadline - caller.machine.wallMs(), () => {
+          settle(new Error("4 DEADLINE_EXCEEDED"));
+          call.cancel();
+        });
   call.on("data", (reply) => settle(null, reply));
   call.on("error", (error) => settle(error as Error));
   call.write(request);
+  return call;
 }

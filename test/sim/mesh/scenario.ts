@@ -98,6 +98,8 @@ export interface PlannedJob {
   /** Absent for the default. */
   readonly nodeTimeout?: string;
   readonly cancelAfterMs: number | null;
+  /** Once it runs, it saves a checkpoint, and is requeued and held for this time. */
+  readonly heldMs?: number;
   /** Null for a single job. */
   readonly array: { readonly members: number; readonly atOnce: number | null } | null;
   /** The job begins after the end of the last acknowledged job. */

@@ -10,6 +10,7 @@ import { enterProcess, withSimulatedGlobals } from "../node-globals.ts";
 import { Random } from "../random.ts";
 import type { Outcome } from "../simulator.ts";
 import { Verdict } from "../verdict.ts";
+import { Bill } from "./checks/bill.ts";
 import { Committed } from "./checks/committed.ts";
 import { checkLoss, checkPause } from "./checks/needless-loss.ts";
 import { Priorities } from "./checks/priorities.ts";
@@ -78,10 +79,12 @@ export async function simulate(
     meshBootstrap: meshBootstrap(members),
     onProposed: (view, command) => {
       if (command.kind === "placeGang" || command.kind === "makeRoom") priorities.proposed(view, command);
+      if (command.kind === "askMachine") bill?.ordered(view, command);
     },
     onCommand: (command, apply) => {
       if (command.kind === "expireNode") checkLoss(world, command.node);
       const result = committed.check(consensus.view, command, apply);
+      bill?.committed(command);
       followers.committed(consensus.view);
       log(`   ${summaryOf(command)}: ${result.kind === "refused" ? result.reason : result.kind}`);
       return result;
@@ -128,6 +131,7 @@ export async function simulate(
   );
   const world: World = { ...parts, users, followers, cloud };
   const faults: Faults = new Faults(world);
+  const bill: Bill | undefined = scenario.cloud && new Bill(world, scenario.cloud);
   const recovery = new Recovery(world, faults);
 
   const run = (): Promise<void> =>

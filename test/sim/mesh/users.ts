@@ -2,6 +2,7 @@ import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
 import { indexSet } from "../../../scheduler/model/index-set.ts";
 import type { Dependency, JobSpec, NodeShape } from "../../../scheduler/model/job/job.ts";
+import type { JobChange } from "../../../scheduler/model/job/job-change.ts";
 import { isSuspect } from "../../../scheduler/model/node/node.ts";
 import { endOf } from "../../../scheduler/state/dependencies.ts";
 import { testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
@@ -24,6 +25,7 @@ import type { Mesh } from "./simulation.ts";
 /** How long a user waits for an answer before sending the same request to another daemon. */
 const TIMEOUT_MS = 3_000;
 const BACK_OFF_MS = 300;
+const LOOK_EVERY_MS = 2_000;
 const WAY_MS = 1;
 const CONFIRM_AGAIN_MS = 1_000;
 
@@ -96,13 +98,39 @@ export class Users {
       }
       request.job = result.job;
       request.isAnswered = true;
-      const { cancelAfterMs, killAfterMs } = planned;
+      const { cancelAfterMs, killAfterMs, heldMs } = planned;
+      if (heldMs !== undefined) this.#saveAndHold(result.job, heldMs);
       if (cancelAfterMs === null) return;
       this.#world.clock.after(cancelAfterMs, () => this.#cancel(`cancel-${requestId}`, result.job));
       if (killAfterMs === null) return;
       const kill = (): void => this.#cancel(`kill-${requestId}`, result.job, { now: true });
       this.#world.clock.after(cancelAfterMs + killAfterMs, kill);
     });
+  }
+
+  /** Simulated ranks write no files, so this reports their checkpoint: a shard on each node, with a copy on the next. */
+  #saveAndHold(job: JobId, heldMs: number): void {
+    const { clock, consensus, verdict } = this.#world;
+    const state = consensus.view.jobs.get(job)?.state;
+    if (state?.kind !== "running")
+      return void clock.after(LOOK_EVERY_MS, () => this.#saveAndHold(job, heldMs));
+    const attempt = state.attempt.number;
+    const nodes = state.attempt.parts.map(({ node }) => node);
+    const parts = nodes.map((node, nth) => {
+      const next = nodes[(nth + 1) % nodes.length] ?? node;
+      return { id: `${job}${nth}`.padStart(64, "0"), bytes: 1, nodes: [...new Set([node, next])] };
+    });
+    const release = (): void =>
+      this.#change(job, { kind: "release" }, () => verdict.mark("held job released"));
+    this.ask(
+      (at) => ({ kind: "noteCheckpoint", at, job, step: { name: "1", at, attempt, parts } }),
+      () => this.#change(job, { kind: "requeue", hold: true }, () => clock.after(heldMs, release)),
+    );
+  }
+
+  #change(job: JobId, change: JobChange, then: () => void): void {
+    const requestId = `${change.kind}-${job}`;
+    this.ask((at) => ({ kind: "changeJob", at, requestId, job, change, by: "alice" }), then);
   }
 
   #cancel(requestId: string, job: JobId, how: Pick<CancelJob, "now"> = {}): void {

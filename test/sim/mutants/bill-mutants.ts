@@ -50,6 +50,20 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
     "failedAt < since",
     "false",
   ],
+  [
+    "reservation-passed-over",
+    "a reservation has no precedence over earlier choices",
+    "scheduler/autoscale/demand.ts",
+    "isReserved(chosen) && isOpen(chosen, false, now)",
+    "false",
+  ],
+  [
+    "stay-unexplained",
+    "only a refused deletion is explained",
+    "scheduler/autoscale/stays.ts",
+    "now - unusedSince >",
+    "0 >",
+  ],
 ];
 
 /** The faults that cost money. */
@@ -57,5 +71,4 @@ export const BILL_MUTANTS: readonly Mutant[] = BUGS.map(([bug, what, file, find,
   bug,
   what,
   edits: [{ file, find, put }],
-  unitTests: "test/sim/bill/bill.test.ts",
 }));

@@ -163,11 +163,14 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
 ];
 
 /** By the simulator that looks for them; those of the replicas in the order of the list. */
-export const MUTANTS: Readonly<Record<"replicas" | "mesh" | "fencing" | "year", readonly Mutant[]>> = {
+export const MUTANTS: Readonly<
+  Record<"replicas" | "mesh" | "machines" | "fencing" | "year", readonly Mutant[]>
+> = {
   replicas: [...CORE_MUTANTS, ...LOG_MUTANTS, ...DRIVER_MUTANTS].toSorted((a, b) =>
     a.bug.localeCompare(b.bug, "en", { numeric: true }),
   ),
-  mesh: [...MESH_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS, ...BILL_MUTANTS],
+  mesh: [...MESH_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS],
+  machines: BILL_MUTANTS,
   fencing: FENCING_MUTANTS,
   year: YEAR_MUTANTS,
 };

@@ -10,7 +10,7 @@ import { plant, type Mutant } from "./mutant.ts";
  * Plants each bug of the table in a copy of the project and lets the simulator look for it, from two first seeds.
  * If only one of these hunts finds it, a third decides.
  *
- *   --only A,B   only these bugs, or all of `replicas`, `mesh`, `fencing` or `year`
+ *   --only A,B   only these bugs, or all of `replicas`, `mesh`, `machines`, `fencing` or `year`
  *   --limit N    seeds after which a bug counts as not caught (400)
  *   --json       only the last line: the result as a JSON object
  *
@@ -25,7 +25,7 @@ const { values: options } = parseArgs({
 });
 const limit = Number(options.limit);
 const only = options.only?.split(",");
-const chosen = (["replicas", "mesh", "fencing", "year"] as const).flatMap((simulator) =>
+const chosen = (["replicas", "mesh", "machines", "fencing", "year"] as const).flatMap((simulator) =>
   MUTANTS[simulator]
     .filter(({ bug }) => only?.some((name) => name === bug || name === simulator) ?? true)
     .map((mutant) => ({ simulator, mutant })),
