@@ -2,8 +2,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { AZURE_SECRET } from "../../scheduler/model/pool/provider.ts";
+import { AZURE_SECRET, PROVIDER_TASKS } from "../../scheduler/model/pool/provider.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
+import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { wholeNumber } from "./whole-number.ts";
@@ -32,7 +33,9 @@ export function addProviderCommands(program: Command, bind: Bind): void {
     );
     const secrets = Object.fromEntries((options.secret ?? []).map(variableOf));
     return withMesh(cli, options, async (mesh) => {
-      await mesh.setProvider(name, { create, delete: remove, list, secrets });
+      const programs = { create, delete: remove, list };
+      if (given === undefined) await checkReplacement(mesh, name, programs, folder);
+      await mesh.setProvider(name, { ...programs, secrets });
       await present(cli, options, { name }, () => "");
       return EXIT.ok;
     });
@@ -59,6 +62,25 @@ export function addProviderCommands(program: Command, bind: Bind): void {
       );
       return EXIT.ok;
     }),
+  );
+}
+
+/** An edited copy may keep its machines where the shipped programs do not look, such as in another region. */
+async function checkReplacement(
+  mesh: Mesh,
+  name: string,
+  shipped: Readonly<Record<string, string>>,
+  folder: string,
+): Promise<void> {
+  const stored = (await mesh.providers()).find((one) => one.name === name);
+  if (stored === undefined || PROVIDER_TASKS.every((task) => stored[task] === shipped[task])) return;
+  const pool = (await mesh.pools()).find(
+    ({ plan, machines }) => plan?.provider === name && machines.length > 0,
+  );
+  if (pool === undefined) return;
+  throw new CliError(
+    `provider ${name} differs from the one that comes with gpumesh, which may not find the machines of pool ${pool.name}. Let them go first: gpumesh pool drain ${pool.name}; or, to replace it anyway, name the folder: gpumesh provider set ${name} ${folder}`,
+    EXIT.failed,
   );
 }
 
