@@ -40,3 +40,12 @@ it("gpumesh pool resize and autoscale name the value that they cannot read", asy
     expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) });
   }
 });
+
+it.each([0, 1])("warns of a reservation only without dedicated machines: %i", async (dedicatedMost) => {
+  const choices = { list: [{ options: { reservation: "cr-1" } }] };
+  await bench.serve({
+    ListPools: (_, reply) => reply(null, { pools: [{ name: "r", plan: { dedicatedMost, choices } }] }),
+  });
+  const { stdout } = await bench.run(["pool", "show", "r"]);
+  expect(stdout.includes("cannot use a reservation")).toBe(dedicatedMost === 0);
+});

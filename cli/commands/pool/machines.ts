@@ -164,6 +164,8 @@ function describePool(pool: Pool__Output): string {
   const { gpus = 0, gpuName = "" } = plan;
   const ofGpus = gpus === 0 ? "" : `${gpus} ${gpuName || (gpus === 1 ? "GPU" : "GPUs")}, `;
   const size = plan.size === "" ? "" : `${plan.size}: `;
+  const wastesReservation =
+    plan.dedicatedMost === 0 && plan.choices?.list.some(({ options }) => "reservation" in options);
   const text = facts([
     ["pool", `${pool.name}${pool.leaving ? ", being deleted" : ""}`],
     ["nodes", own],
@@ -175,6 +177,14 @@ function describePool(pool: Pool__Output): string {
     ...(plan.gangWaitSeconds ? [["gang wait", span(plan.gangWaitSeconds * 1_000)] as const] : []),
     ["provider", plan.provider ?? ""],
     ...choices,
+    ...(wastesReservation
+      ? [
+          [
+            "warning",
+            `spot machines cannot use a reservation; to use it: gpumesh pool autoscale ${pool.name} --dedicated 0-N`,
+          ] as const,
+        ]
+      : []),
     ...describeVm(plan),
     ...(plan.workspace ? [["workspace", plan.workspace] as const] : []),
     ...(pool.trouble === "" ? [] : [["trouble", pool.trouble] as const]),
