@@ -2223,6 +2223,13 @@ interface PlanPoolDeletionReply__Output {
    * Of the whole mesh: those of ended jobs, and those of running jobs that need these machines. At most 1000.
    */
   'exports': (OpenExport__Output)[];
+  /**
+   * How many jobs run on these machines, and how many are queued for these pools.
+   */
+  'runningJobs'?: (number);
+  'queuedJobs'?: (number);
+  '_runningJobs'?: "runningJobs";
+  '_queuedJobs'?: "queuedJobs";
 }
 interface PlannedMachine__Output {
   /**

@@ -1,4 +1,5 @@
 import { defined } from "../model/defined.ts";
+import type { DrainNodes } from "../model/node/drain-command.ts";
 import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud-command.ts";
 import {
   EVACUATION_MS_MAX,
@@ -16,7 +17,7 @@ import { demandOf, isOpen, rankChoices, type Demand } from "./demand.ts";
 import { verdicts } from "./verdicts.ts";
 import { GPU_START_MS } from "../state/cloud/probation.ts";
 
-export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine;
+export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine | DrainNodes;
 
 /**
  * Says which machines the pools need and which they do not. A pool gets what its waiting gangs would need to start, each
@@ -49,7 +50,8 @@ export function autoscale(view: PlanView, now: number, known?: Demand): readonly
       commands.push(...fewest(view, plan, spot, [...kind, ...coming], now));
     }
   }
-  for (const decision of decideFates(view, demand, now)) commands.push(...carryOut(decision, now));
+  for (const decision of decideFates(view, demand, now))
+    commands.push(...drainIfDeleted(view, decision, now), ...carryOut(decision, now));
   return commands;
 }
 
@@ -106,6 +108,22 @@ function fewest(
     spot,
     ...defined({ choice: chosen.choice?.name }),
   }));
+}
+
+/** New jobs would keep the machines of a deleted pool for ever. */
+function drainIfDeleted(
+  view: PlanView,
+  { plan, machine, fate }: Decision,
+  now: number,
+): readonly DrainNodes[] {
+  if (plan.leaving === undefined || fate.kind === "goes") return [];
+  const node = view.nodes.get(machine.name);
+  if (node?.drain !== null || node.leaving !== undefined || node.leftBehindAt !== null) return [];
+  const requestId = `drain-${node.id}-${node.placeable}-${now}`;
+  const reason = "its pool is being deleted";
+  // Not "gpumesh": the leader ends such a drain when the node has no eviction notice.
+  const by = "the autoscaler";
+  return [{ kind: "drainNodes", at: now, requestId, nodes: [node.id], by, reason, deadline: null }];
 }
 
 function carryOut({ plan, machine, fate }: Decision, now: number): readonly AutoscaleCommand[] {

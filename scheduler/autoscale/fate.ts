@@ -9,7 +9,7 @@ import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { Demand } from "./demand.ts";
 import { idleLimitSeconds, isPartOfRefusedGang } from "./shortage.ts";
-import { lastHolders } from "./spared.ts";
+import { lastHolders, neededExporters } from "./spared.ts";
 import { findDefect, unservedJob } from "./verdicts.ts";
 
 type Cause = Omit<GiveUpMachine, "kind" | "at" | "machine">;
@@ -29,6 +29,7 @@ export interface Decision {
 
 interface Claims extends Demand {
   readonly holders: ReadonlyMap<NodeId, JobId>;
+  readonly exporters: ReadonlyMap<NodeId, JobId>;
   readonly lookup: CatalogueLookup;
   /** The machines of all pools that this call has retired so far. */
   readonly retired: Set<NodeId>;
@@ -37,7 +38,8 @@ interface Claims extends Demand {
 /** The fate of each machine. Among those of one pool and kind, the one that is idle for longest goes first. */
 export function* decideFates(view: PlanView, demand: Demand, now: number): Generator<Decision> {
   const lookup = new CatalogueLookup(view.committed, now);
-  const claims = { ...demand, holders: lastHolders(view), lookup, retired: new Set<NodeId>() };
+  const exporters = new Map(neededExporters(view.committed));
+  const claims = { ...demand, holders: lastHolders(view), exporters, lookup, retired: new Set<NodeId>() };
   const all = [...view.cloud.machines.values()].toSorted(
     (a, b) => (a.idleSince ?? Infinity) - (b.idleSince ?? Infinity) || 0,
   );
@@ -64,6 +66,10 @@ function decideFate(view: PlanView, plan: PoolPlan, machine: Machine, left: numb
 
   const isBusy = view.allocationsOf(name).length > 0;
   const [reader, waiter] = [claims.holders.get(name), claims.needed.get(name)];
+  const unexported = claims.exporters.get(name);
+  // Even through an outage of the bucket: a deleted pool gets no other machine that could write to it.
+  if (plan.leaving?.atOnce === false && !isBusy && unexported !== undefined)
+    return { kind: "holds", job: unexported };
   if (plan.leaving !== undefined && (!isBusy || plan.leaving.atOnce))
     return retire(claims, machine, { reason: "its pool is deleted", atOnce: true });
   if (plan.drained !== undefined && !isBusy && reader === undefined)

@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from "vitest";
 import { nodeId, poolId, type JobId } from "../model/ids.ts";
+import { EXPORT_KIND } from "../model/job/export.ts";
 import { dueResults } from "../state/artifacts/plan.fixture.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
@@ -128,3 +129,25 @@ it.each([false, true])(
     expect(survivors()).toEqual(atOnce ? [] : [first, second]);
   },
 );
+
+it("drains the rented machines of a deleted pool, and lets their jobs finish", () => {
+  cluster.register("own", { format: 3, pool });
+  cluster.run(cluster.submit({ pool }), first);
+  cluster.must({ kind: "deletePool", at: cluster.now, requestId: "delete", pool, atOnce: false });
+  expect(survivors()).toEqual([first]);
+  const drains = [first, "own"].map((name) => cluster.state.nodes.get(nodeId(name))?.drain);
+  expect(drains).toMatchObject([{ reason: "its pool is being deleted", deadline: null }, null]);
+});
+
+it.each([false, true])("keeps a deleted pool's only exporter, unless told so: %s", (atOnce) => {
+  cluster.register("n1", { format: 6 });
+  cluster.register(second, { format: 6, pool });
+  cluster.register(first, { format: 6, pool, volumes: [{ kind: EXPORT_KIND }] });
+  const bucket = { path: "/export", kind: "s3", source: "models" } as const;
+  const job = cluster.submit({ export: { bucket, everySeconds: 0, merge: false } });
+  cluster.run(job, "n1");
+  cluster.exit(job, "n1");
+  cluster.stop(job, "n1");
+  cluster.must({ kind: "deletePool", at: cluster.now, requestId: "delete", pool, atOnce });
+  expect(survivors()).toEqual(atOnce ? [] : [first]);
+});

@@ -5,6 +5,7 @@ import { located } from "../state/artifacts/holders.ts";
 import { listExporters } from "../state/files/exports.ts";
 import { neededInputs, resultParts } from "../state/files/results.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
+import type { StateView } from "../state/state-view.ts";
 import { findExportTarget, isExportStopped } from "../model/job/export.ts";
 
 /**
@@ -28,12 +29,18 @@ export function lastHolders({ committed: view }: PlanView): ReadonlyMap<NodeId, 
   for (const [source, reader] of neededInputs(view))
     for (const { holders } of resultParts(view, source)) spare(holders, reader);
   // Without a permanent node that can export, one machine stays for it, but not through an outage or until a repair.
+  for (const [node, job] of neededExporters(view))
+    if (view.files.exports.get(job)?.problem === undefined) spared.set(node, job);
+  return spared;
+}
+
+/** For each ended job whose export is open and needs no repair, a node that can write it. */
+export function* neededExporters(view: StateView): Generator<readonly [NodeId, JobId]> {
   const { exports, exporting } = view.files;
   for (const job of exporting.values()) {
     const target = findExportTarget(exports, job);
-    const isStalled = exports.get(job.id)?.problem !== undefined || isExportStopped(exports, job);
-    if (isTerminal(job.state) && target && !isStalled)
-      spare(listExporters(view, target.bucket, job.spec.pool), job.id);
+    if (target === undefined || !isTerminal(job.state) || isExportStopped(exports, job)) continue;
+    const [node] = listExporters(view, target.bucket, job.spec.pool);
+    if (node !== undefined) yield [node, job.id];
   }
-  return spared;
 }

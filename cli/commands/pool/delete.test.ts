@@ -19,7 +19,12 @@ async function serve(open?: OpenExport): Promise<readonly string[]> {
     },
     PlanPoolDeletion: (_, reply) => {
       if (open && !open.stopped && ++looks === 4) happened.push("exported");
-      reply(null, { lastCopies: ["the results of job 7"], exports: open && looks < 4 ? [open] : [] });
+      reply(null, {
+        runningJobs: 1,
+        queuedJobs: 2,
+        lastCopies: ["the results of job 7"],
+        exports: open && looks < 4 ? [open] : [],
+      });
     },
     DeletePool: ({ request }, reply) => {
       happened.push(`delete ${request.pool}`);
@@ -32,8 +37,7 @@ async function serve(open?: OpenExport): Promise<readonly string[]> {
 it.each([
   ["a100", undefined, 0, ["delete a100"]],
   ["a100 --wait", undefined, 0, ["delete a100", "gone"]],
-  ["--all --yes", { needsMachines: true }, 0, ["exported", "delete a100", "gone"]],
-  ["--all --yes", { needsMachines: false }, 0, ["delete a100", "gone", "exported"]],
+  ["--all --yes", { needsMachines: true }, 0, ["delete a100", "gone", "exported"]],
   ["--all --yes", { needsMachines: true, stopped: true }, 1, ["delete a100", "gone"]],
   ["--all --yes --now", { needsMachines: true }, 1, ["delete a100", "gone"]],
   ["a100 --all", undefined, 2, []],
@@ -51,5 +55,6 @@ it("gpumesh pool delete --all names the losses, and deletes nothing without a ye
   const happened = await serve();
   const { exitCode, stderr } = await bench.run(["pool", "delete", "--all", "--now"], "\n");
   expect(stderr).toMatch(/the results of job 7 would be lost.\nDelete\?/);
+  expect(stderr).toContain("1 running job will be queued again.\n2 queued jobs will not start");
   expect([exitCode, happened]).toEqual([1, []]);
 });

@@ -55,14 +55,21 @@ async function endRenting(cli: Cli, mesh: Mesh, { now, yes }: DeleteFlags) {
   else {
     for (const { name, machines } of pools)
       note(cli, `This deletes pool ${name}, with ${count(machines.length, "machine")}.`);
-    const { lastCopies, exports } = await mesh.planPoolDeletion(names);
+    const { lastCopies, exports, runningJobs, queuedJobs } = await mesh.planPoolDeletion(names);
+    if (runningJobs)
+      note(cli, `${count(runningJobs, "running job")} will ${now ? "be queued again" : "finish first"}.`);
+    if (queuedJobs)
+      note(
+        cli,
+        `${count(queuedJobs, "queued job")} will not start on these machines. To see which: gpumesh job list`,
+      );
     const fate = now ? "would be lost" : "moves to another node first";
     for (const title of lastCopies) note(cli, `The last copy of ${visible(title)} ${fate}.`);
     if (exports.length > 0) note(cli, `Not exported yet: ${count(exports.length, "job")}.`);
     if (!yes) await confirm(cli, "Delete?", "nothing was deleted");
     await deleteAndWait(cli, mesh, names, now === true);
   }
-  if (!now) await awaitExports(cli, mesh, [], () => true);
+  if (!now) await awaitExports(cli, mesh);
   const { exports: left } = await mesh.planPoolDeletion([]);
   for (const one of left) {
     const next = one.stopped
@@ -75,7 +82,6 @@ async function endRenting(cli: Cli, mesh: Mesh, { now, yes }: DeleteFlags) {
 
 /** A deleted pool stays until its provider's list has none of its machines: see `straySteps`. */
 async function deleteAndWait(cli: Cli, mesh: Mesh, names: readonly string[], now: boolean): Promise<void> {
-  if (!now) await awaitExportsOnMachines(cli, mesh, names);
   // One refusal must not keep the other pools' machines.
   const outcomes = await Promise.allSettled(
     names.map((name) => beginDeletion(cli, mesh, name, { now, awaitsList: true })),
@@ -101,25 +107,11 @@ function beginDeletion(
   });
 }
 
-/** Jobs that start meanwhile do not count: a long queue would keep the pools. */
-async function awaitExportsOnMachines(cli: Cli, mesh: Mesh, pools: readonly string[]): Promise<void> {
-  const { exports } = await mesh.planPoolDeletion(pools);
-  const jobs = new Set(exports.filter(({ needsMachines }) => needsMachines).map(({ jobId }) => jobId));
-  if (jobs.size === 0) return;
-  note(cli, "Exports need these machines, so nothing is deleted yet. To delete them anyway, add --now.");
-  await awaitExports(cli, mesh, pools, (jobId) => jobs.has(jobId));
-}
-
-/** Returns when the chosen exports are complete, or need a repair. */
-function awaitExports(
-  cli: Cli,
-  mesh: Mesh,
-  pools: readonly string[],
-  isChosen: (jobId: number) => boolean,
-): Promise<void> {
+/** Returns when all exports are complete, or need a repair. */
+function awaitExports(cli: Cli, mesh: Mesh): Promise<void> {
   return awaitNone(cli, async () => {
-    const { exports } = await mesh.planPoolDeletion(pools);
-    return exports.filter(({ jobId, stopped }) => isChosen(jobId) && !stopped).map(describeExport);
+    const { exports } = await mesh.planPoolDeletion([]);
+    return exports.filter(({ stopped }) => !stopped).map(describeExport);
   });
 }
 

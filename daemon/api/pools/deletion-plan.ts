@@ -26,6 +26,8 @@ export async function planPoolDeletion(
   return {
     lastCopies: nameLosses(lastCopies(view, artifacts, ...going)),
     exports: listOpenExports(view, going).take(EXPORTS_MAX).toArray(),
+    runningJobs: new Set(going.flatMap((name) => view.allocationsOf(name).map(({ job }) => job))).size,
+    queuedJobs: [...view.queuedJobs()].filter(({ spec }) => pools.includes(spec.pool)).length,
   };
 }
 

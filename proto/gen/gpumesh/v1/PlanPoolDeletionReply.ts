@@ -11,6 +11,13 @@ export interface PlanPoolDeletionReply {
    * Of the whole mesh: those of ended jobs, and those of running jobs that need these machines. At most 1000.
    */
   'exports'?: (_gpumesh_v1_OpenExport)[];
+  /**
+   * How many jobs run on these machines, and how many are queued for these pools.
+   */
+  'runningJobs'?: (number);
+  'queuedJobs'?: (number);
+  '_runningJobs'?: "runningJobs";
+  '_queuedJobs'?: "queuedJobs";
 }
 
 export interface PlanPoolDeletionReply__Output {
@@ -22,4 +29,11 @@ export interface PlanPoolDeletionReply__Output {
    * Of the whole mesh: those of ended jobs, and those of running jobs that need these machines. At most 1000.
    */
   'exports': (_gpumesh_v1_OpenExport__Output)[];
+  /**
+   * How many jobs run on these machines, and how many are queued for these pools.
+   */
+  'runningJobs'?: (number);
+  'queuedJobs'?: (number);
+  '_runningJobs'?: "runningJobs";
+  '_queuedJobs'?: "queuedJobs";
 }
