@@ -4,6 +4,7 @@ import { examineMesh } from "../../../scheduler/explain/examine-mesh.ts";
 import { findFullNodes, fullDiskFinding, tokenFindings } from "../../../scheduler/explain/findings/ageing.ts";
 import { exportFindings } from "../../../scheduler/explain/findings/exports.ts";
 import { idleMachineFindings } from "../../../scheduler/explain/findings/idle-machines.ts";
+import { listFailureFindings } from "../../../scheduler/explain/findings/list-failures.ts";
 import { outcomeFindings } from "../../../scheduler/explain/findings/outcomes.ts";
 import { riskFindings } from "../../../scheduler/explain/findings/risks.ts";
 import { reportStorage, storageFindings } from "../../../scheduler/explain/storage.ts";
@@ -84,6 +85,7 @@ export function findingCalls(trail: Pick<EventTrail, "all">) {
           ...ofPeers,
           ...(await Promise.all(ofDisks)),
           ...idleMachineFindings(mesh),
+          ...listFailureFindings(mesh),
           ...[...context.explainStays(view, mesh.now, visibility.showsAll)].flatMap(([name, finding]) =>
             visibility.showsNode(name) ? finding : [],
           ),

@@ -4,6 +4,7 @@ import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { nodeId } from "../../../scheduler/model/ids.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
+import type { Machine } from "../../../scheduler/model/pool/machine.ts";
 import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeReply.ts";
 import type { RemoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
 import type { Principal } from "../../../scheduler/model/users/principal.ts";
@@ -34,6 +35,9 @@ export async function removeNode(
   const hasBegun = at.view.answerTo(requestId) !== null;
   // The mesh has forgotten the node since the last call. Another machine may have joined under its name.
   if (hasBegun && known?.leaving === undefined) return { done: true };
+  const machine = at.view.cloud.machines.get(id);
+  if (known === undefined && machine?.state.kind === "unwanted")
+    return forgetMachine(context, machine, atOnce);
   if (known === undefined)
     throw new CallError(status.NOT_FOUND, unknownName("node", name, [...at.view.nodes.keys()].toSorted()));
   const decide = (): Verdict =>
@@ -69,6 +73,21 @@ export async function removeNode(
     lost: nameLosses(lost),
     holdsKey: isMember || known.facts?.holdsKey === true,
   };
+}
+
+/** For a machine whose deletion the provider can no longer confirm. */
+async function forgetMachine(
+  context: ApiContext,
+  { name }: Machine,
+  atOnce: boolean,
+): Promise<RemoveNodeReply> {
+  if (!atOnce)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `the provider has yet to confirm the deletion of ${name}. Check with the cloud's own tools that it is gone, then add --now to forget it`,
+    );
+  await resultOf(storeOf(context).propose({ kind: "forgetMachine", at: context.now(), machine: name }));
+  return { done: true };
 }
 
 /** Null unless the removal waits for artifacts. */
