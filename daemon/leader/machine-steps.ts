@@ -33,6 +33,7 @@ export interface Look {
 
 /** A machine is gone if so many lists in a row do not have it. */
 const MISSES_MAX = 2;
+export const TOKEN_VALID_MS = 3_600_000;
 
 /**
  * Compares the provider's list with the state.
@@ -113,16 +114,21 @@ function withMachine(
 }
 
 function withoutMachine(
-  { listedAt, settleMs, missed, whyUnlisted }: Look,
+  { view, listedAt, settleMs, missed, whyUnlisted }: Look,
   machine: Machine,
 ): readonly MachineStep[] {
   const { name, state } = machine;
+  const forget: MachineStep = {
+    kind: "propose",
+    command: { kind: "forgetMachine", at: listedAt, machine: name },
+  };
   const problem = whyUnlisted?.(machine);
   if (problem !== undefined) {
     // Its absence proves nothing. An order is withdrawn, so that another choice is tried.
     const reason = "the provider does not answer for its place";
     const command = { kind: "giveUpMachine", at: listedAt, machine: name, reason, problem } as const;
-    return state.kind === "asked" ? [{ kind: "propose", command }] : [];
+    if (state.kind !== "asked") return [];
+    return [{ kind: "propose", command }, ...(mayBeSent(view, machine, listedAt) ? [] : [forget])];
   }
   if (state.kind === "asked") return [{ kind: "create", machine }];
   const before = missed.get(name);
@@ -133,5 +139,11 @@ function withoutMachine(
   const misses = (before ?? 0) + 1;
   missed.set(name, misses);
   if (misses < MISSES_MAX) return [];
-  return [{ kind: "propose", command: { kind: "forgetMachine", at: listedAt, machine: name } }];
+  return [forget];
+}
+
+/** An order is sent only after its join token is in the log. That token may have been used since, or have expired. */
+function mayBeSent({ tokens, nodes }: StateView, { name, state }: Machine, now: number): boolean {
+  const hasToken = tokens.values().some(({ node }) => node === name);
+  return hasToken || nodes.has(name) || Math.abs(now - state.since) >= TOKEN_VALID_MS;
 }

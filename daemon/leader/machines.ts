@@ -4,7 +4,7 @@ import { supports } from "../../scheduler/model/format.ts";
 import { nodeId, type PoolId } from "../../scheduler/model/ids.ts";
 import { findPlan, listChoices, type ProviderOptions } from "../../scheduler/model/pool/choice.ts";
 import type { Machine } from "../../scheduler/model/pool/machine.ts";
-import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
+import { isFirstStrayRefusal, type Problem } from "../../scheduler/model/pool/pool-plan.ts";
 import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
 import type { VmOptions } from "../../scheduler/model/pool/vm-options.ts";
 import type { Command } from "../../scheduler/model/command.ts";
@@ -12,7 +12,8 @@ import type { Done, Provider } from "../cloud/providers/provider.ts";
 import { hashSecret, tokenOfRequest } from "../security/join-token.ts";
 import type { Store } from "../state-store/store.ts";
 import { Places, type Survey } from "./machine-places.ts";
-import { machineSteps } from "./machine-steps.ts";
+import { machineSteps, TOKEN_VALID_MS } from "./machine-steps.ts";
+import { Turns } from "./machine-turns.ts";
 import { straySteps } from "./stray-steps.ts";
 import { secretsOfProvider } from "../orders/open-secrets.ts";
 
@@ -46,7 +47,6 @@ export interface MachinesOptions {
 const CHANGES_MAX = 16;
 /** How often a provider without machines is asked for those that came late. */
 const IDLE_LIST_EVERY_MS = 300_000;
-const TOKEN_VALID_MS = 3_600_000;
 
 /** Has providers make and delete what the state says, while this daemon leads. Returns the stop function. */
 export function startMachines(options: MachinesOptions): () => void {
@@ -75,6 +75,7 @@ class Rounds {
   readonly #options: MachinesOptions;
   readonly #signal: AbortSignal;
   readonly #places: Places;
+  readonly #turns = new Turns();
   readonly #missed = new Map<string, number>();
   /** The machines that are being created or deleted now. */
   readonly #changing = new Set<string>();
@@ -168,14 +169,16 @@ class Rounds {
     const view = store.view();
     const whyUnlisted = (machine: Machine): Problem | undefined => listing.problemAt(this.#placeOf(machine));
     const look = { view, whyUnlisted, provider: this.#name, listed: listing.machines, listedAt, settleMs };
+    const changes = new Map<string, () => Promise<void>>();
     for (const step of machineSteps({ ...look, missed: this.#missed, changing: this.#changing })) {
       if (step.kind === "propose") await this.#propose(step.command);
       else if (step.kind === "create")
-        this.#change(step.machine.name, () => this.#create(provider, step.machine));
-      else this.#change(step.name, () => this.#delete(provider, step.name, mesh.id, listing));
+        changes.set(step.machine.name, () => this.#create(provider, step.machine));
+      else changes.set(step.name, () => this.#delete(provider, step.name, mesh.id, listing));
     }
     for (const command of straySteps(store.view(), this.#name, listing, this.#confirming, now()))
       await this.#propose(command);
+    for (const [name, work] of this.#turns.due(changes, now())) this.#change(name, work);
     this.#confirming = this.#unconfirmed();
     const isWatchful =
       this.#confirming.length > 0 ||
@@ -256,12 +259,20 @@ class Rounds {
     const places = place === undefined || survey.problemAt(place) ? survey.answered : [place];
     log(`asking ${this.#name} to delete machine ${name}`);
     const done = await provider.delete(name, mesh, this.#signal, this.#listOptions() && places);
-    if (done.kind === "done") return;
+    if (done.kind === "done") return this.#turns.noteDone(name, now());
+    this.#turns.noteRefusal(name, now(), provider.listEveryMs);
     this.#signal.throwIfAborted();
     const { kind, message: cause } = done.problem;
     log(`cannot delete machine ${name}: ${kind}: ${cause}`, "warn");
-    if (machine !== undefined && machine.deleteRefusal !== cause && supports(store.view(), "choiceFaults"))
-      await this.#propose({ kind: "noteMachine", at: now(), machine: machine.name, is: "undeleted", cause });
+    // Only the first refusal is recorded: its text may have a request id, and differ each time.
+    const isFirst = machine
+      ? machine.deleteRefusal === undefined
+      : store
+          .view()
+          .cloud.plans.values()
+          .some((plan) => isFirstStrayRefusal(plan, name));
+    if (isFirst && supports(store.view(), "choiceFaults"))
+      await this.#propose({ kind: "noteMachine", at: now(), machine: nodeId(name), is: "undeleted", cause });
   }
 
   #placeOf(machine: Machine): ProviderOptions {
@@ -275,7 +286,7 @@ class Rounds {
     for (const { pool, choice, listFailure } of plans.flatMap(listChoices)) {
       const problem = problemAt(choice?.options ?? {}) ?? null;
       const place = defined({ choice: choice?.name });
-      if (problem?.message !== listFailure)
+      if ((problem === null) !== (listFailure === undefined))
         await this.#propose({ kind: "noteTrouble", at: now(), pool, place, problem });
     }
   }
@@ -296,11 +307,16 @@ class Rounds {
   }
 
   async #recover(): Promise<void> {
-    if (!this.#isTroubled) return;
+    const view = this.#options.store.view();
+    const wasTroubled = this.#isTroubled;
     this.#isTroubled = false;
-    for (const { provider, pool, trouble } of this.#options.store.view().cloud.plans.values())
-      if (provider === this.#name && trouble !== undefined)
+    for (const { provider, pool, trouble } of view.cloud.plans.values()) {
+      if (provider !== this.#name || trouble === undefined) continue;
+      // An earlier leader may have noted the outage. A trouble with `at` is a refused order.
+      const isOutage = supports(view, "poolChoices") && trouble.at === undefined;
+      if (wasTroubled || isOutage)
         await this.#propose({ kind: "noteTrouble", at: this.#options.now(), pool, problem: null });
+    }
   }
 
   async #propose(command: Command): Promise<void> {

@@ -40,6 +40,8 @@ export interface PoolPlan {
   readonly listFailure?: string;
   /** The machines that the provider lists for this mesh, that have no record, and that may be this pool's. Format 6. */
   readonly strays?: readonly string[];
+  /** The first of them that the provider has refused to delete. Format 6. */
+  readonly strayRefusal?: { readonly machine: string; readonly cause: string };
   /** An operator has deleted the pool. It goes with its last machine; but see `DeletePool.awaitsList`. */
   readonly leaving?: { readonly since: number; readonly atOnce: boolean; readonly awaitsList?: true };
 }
@@ -71,9 +73,15 @@ export function describeFailures(plan: ChosenPlan, now: number): string {
 }
 
 /** Empty unless the provider cannot list this place. */
-export function describeListFailure({ pool, choice, listFailure }: ChosenPlan): string {
+export function describeListFailure({ pool, choice, listFailure, leaving }: ChosenPlan): string {
   if (listFailure === undefined) return "";
-  return `pool ${pool} cannot list its machines${choice ? ` with ${choice.name}` : ""}, so it orders and deletes none of them (${listFailure})`;
+  const wayOut = leaving ? "; if that place is gone, gpumesh doctor says how to stop waiting" : "";
+  return `pool ${pool} cannot list its machines${choice ? ` with ${choice.name}` : ""}, so it orders and deletes none of them (${listFailure})${wayOut}`;
+}
+
+/** Whether the machine is a stray of this pool, and no refusal to delete one is recorded. */
+export function isFirstStrayRefusal({ strays = [], strayRefusal }: PoolPlan, machine: string): boolean {
+  return strays.includes(machine) && strayRefusal === undefined;
 }
 
 /** The fields of a plan that users may change. */

@@ -17,6 +17,7 @@ import type {
 } from "../../model/pool/cloud-command.ts";
 import { machineName, takesPlace, type Machine } from "../../model/pool/machine.ts";
 import {
+  isFirstStrayRefusal,
   JOINS_REMEMBERED_MAX,
   troubleAfter,
   withGangBackOff,
@@ -76,6 +77,7 @@ export function noteMachine(
   { machine: name, is, cause = "", audit, at }: NoteMachine,
 ): ApplyResult {
   const machine = state.cloud.machines.get(name);
+  if (machine === undefined && is === "undeleted") return noteStrayRefusal(state, name, cause);
   if (machine === undefined || (machine.state.kind === "unwanted" && is !== "undeleted"))
     return stale(`${name} is not wanted`);
   const put = (change: Partial<Machine>): ApplyResult => {
@@ -126,6 +128,13 @@ export function noteMachine(
       return put({ state: { kind: "joined", since: at } });
     }
   }
+}
+
+function noteStrayRefusal({ cloud }: State, machine: NodeId, cause: string): ApplyResult {
+  const plans = [...cloud.plans.values()].filter((plan) => isFirstStrayRefusal(plan, machine));
+  if (plans.length === 0) return stale(`${machine} is not wanted`);
+  for (const plan of plans) cloud.put({ kind: "plan", plan: { ...plan, strayRefusal: { machine, cause } } });
+  return APPLIED;
 }
 
 export function giveUpMachine(state: State, command: GiveUpMachine): ApplyResult {

@@ -1,4 +1,5 @@
 import { given } from "../../model/defined.ts";
+import { supports } from "../../model/format.ts";
 import { updateChoice, withFaults } from "../../model/pool/choice.ts";
 import type {
   ChangePool,
@@ -8,7 +9,7 @@ import type {
   NoteTrouble,
   SetProvider,
 } from "../../model/pool/cloud-command.ts";
-import type { Machine } from "../../model/pool/machine.ts";
+import { machineNumber, type Machine } from "../../model/pool/machine.ts";
 import { troubleAfter, type PoolPlan, type Problem } from "../../model/pool/pool-plan.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import type { PoolId } from "../../model/ids.ts";
@@ -47,7 +48,7 @@ export function changePool(state: State, { requestId, pool, change }: ChangePool
     if (kept !== undefined)
       return refused(
         "impossible",
-        `the choice ${kept.choice} still has the machine ${kept.name}: keep that choice, or first run gpumesh pool drain ${pool}`,
+        `the choice ${kept.choice} still has the machine ${kept.name}: keep that choice, or first run gpumesh pool drain ${pool}${kept.state.kind === "unwanted" ? `; if its place is gone: gpumesh node remove ${kept.name} --now` : ""}`,
       );
     const { seen, ...rest } = withoutAnyTrouble(known);
     const isSame = change.machine === undefined && seen !== undefined;
@@ -65,16 +66,24 @@ export function deletePool(
     const known = state.cloud.plans.get(pool);
     if (known === undefined) return noPlan(pool);
     const { since } = known.leaving ?? { since: at };
+    // Only the plan knows where to look for strays. A repeated deletion ends the wait.
+    const keepsPlaces = known.leaving === undefined && mayHaveOwnStrays(state, known);
     const leaving = {
       since,
       atOnce: atOnce || known.leaving?.atOnce === true,
-      ...(awaitsList && { awaitsList }),
+      ...((awaitsList || keepsPlaces) && { awaitsList: true as const }),
     };
     const { paused: _, ...resumed } = known;
     state.cloud.put({ kind: "plan", plan: { ...resumed, leaving } });
     endPlan(state, pool);
     return APPLIED;
   });
+}
+
+/** A pool that is paused since a restore may have ordered machines after the backup. */
+function mayHaveOwnStrays(state: State, { paused, strays = [] }: PoolPlan): boolean {
+  const isOwn = (name: string): boolean => machineNumber(state.mesh?.id ?? "", name) !== null;
+  return supports(state, "strays") && (paused === true || strays.some(isOwn));
 }
 
 /** Removes a deleted pool whose machines are all gone, and its settings if it has no other node. */
@@ -98,7 +107,9 @@ export function noteStrays(state: State, { pool, strays, isFinal }: NoteStrays):
   if (plan === undefined) return stale(`pool ${pool} has no plan`);
   const { leaving } = plan;
   const confirmed = isFinal && leaving && { leaving: { since: leaving.since, atOnce: leaving.atOnce } };
-  state.cloud.put({ kind: "plan", plan: { ...plan, strays, ...confirmed } });
+  const { strayRefusal, ...rest } = plan;
+  const standing = strayRefusal && strays.includes(strayRefusal.machine) && { strayRefusal };
+  state.cloud.put({ kind: "plan", plan: { ...rest, strays, ...standing, ...confirmed } });
   endPlan(state, pool);
   return APPLIED;
 }

@@ -125,12 +125,7 @@ function eventOfMachine(
   state: Machine["state"] | null,
 ): Happening | null {
   if (deleteRefusal !== undefined && before?.deleteRefusal === undefined)
-    return {
-      kind: "pool.trouble",
-      nodes: [name],
-      pool,
-      text: `cannot delete machine ${name} of pool ${pool}, which is still paid for: ${deleteRefusal}`,
-    };
+    return { ...refusedDeletion(pool, name, deleteRefusal), nodes: [name] };
   const [was, is] = [before?.state.kind, state?.kind ?? "gone"] as const;
   if (was === is) return null;
   const what =
@@ -146,6 +141,11 @@ function eventOfMachine(
   };
 }
 
+function refusedDeletion(pool: PoolPlan["pool"], name: string, cause: string): Happening {
+  const text = `cannot delete machine ${name} of pool ${pool}, which is still paid for: ${cause}`;
+  return { kind: "pool.trouble", pool, text };
+}
+
 function isTakenAway(node: NodeRecord | undefined): boolean {
   return (
     node?.state.kind === "lost" ||
@@ -154,7 +154,9 @@ function isTakenAway(node: NodeRecord | undefined): boolean {
 }
 
 function eventOfPlan(before: PoolPlan | undefined, plan: PoolPlan): Happening | null {
-  const { pool, choices = [] } = plan;
+  const { pool, choices = [], strayRefusal } = plan;
+  if (strayRefusal !== undefined && before?.strayRefusal === undefined)
+    return refusedDeletion(pool, strayRefusal.machine, strayRefusal.cause);
   for (const name of [undefined, ...choices.map((choice) => choice.name)]) {
     const [was, is] = [before && planFor(before, name), planFor(plan, name)];
     if (is.failures !== undefined && is.failures.cause !== was?.failures?.cause)

@@ -33,7 +33,7 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
     "failed-delete-unseen",
     "a refused deletion is only logged",
     "daemon/leader/machines.ts",
-    "machine.deleteRefusal !== cause",
+    "machine.deleteRefusal === undefined",
     "false",
   ],
   [
