@@ -161,8 +161,12 @@ afterAll(async () => {
 });
 
 // The reference has only synopses in its code blocks, and test/install runs the quickstart on clean machines.
-// test/tools follows the page on AWS against an emulator.
-const testedElsewhere = new Set(["docs/quickstart.md", "docs/operating/aws.md"]);
+// test/tools follows the page on AWS against an emulator, and test/journeys the one on GlusterFS.
+const testedElsewhere = new Set([
+  "docs/quickstart.md",
+  "docs/operating/aws.md",
+  "docs/operating/glusterfs.md",
+]);
 const pages = readManual().filter((page) => !isReference(page) && !testedElsewhere.has(page.path));
 
 for (const round of [undefined, ...lastRounds])

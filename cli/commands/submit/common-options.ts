@@ -47,7 +47,7 @@ export const FOLLOW_LINKS_HELP = "upload the targets of links that lead out of t
 export function addResumeOptions(command: Command): Command {
   return command
     .option("--checkpoint <directory>", "replicate this directory, and restore it when the job restarts")
-    .option("--shared", "all nodes work in one folder, as on a cluster with NFS")
+    .option("--shared", "all nodes work in one folder, which the first node serves")
     .option("--no-shared", "each node has its own folder, and sees no file of the others (the default)")
     .option(
       "--checkpoint-exclude <pattern>",

@@ -281,7 +281,7 @@ const nativeOnlyShape = {
   shared: z
     .boolean("true or false")
     .describe(
-      "All nodes work in one folder, as on a cluster with NFS. By default, and with false, each has its own. See docs/jobs/shared-folder.md.",
+      "All nodes work in one folder, which the first node serves. By default, and with false, each has its own. See docs/jobs/shared-folder.md.",
     )
     .optional(),
   sharedWorkingDirectory: z
