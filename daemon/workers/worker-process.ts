@@ -27,7 +27,7 @@ const SHORT_LIVED_HEAP = [
 /** Of workers that move files. Ranks have 0, and the daemon less. A transfer waits for its slowest lane, so none may starve on a busy node. */
 export const NICE = 1;
 
-/** The transfers of a node share a few processes, its SFTP sessions one, and its exports one. The others have one task each, and may block. */
+/** The transfers of a node share a few processes, as do its SFTP sessions. Its exports have one. The others have one task each, and may block. */
 type Kind = "transfer" | "sftp" | "export" | "checkpoint" | "unpack";
 
 interface Waiting extends PromiseWithResolvers<unknown> {

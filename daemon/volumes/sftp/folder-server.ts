@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import type { Socket } from "node:net";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ServerDuplexStream } from "@grpc/grpc-js";
@@ -34,7 +34,10 @@ import {
 } from "./session-sockets.ts";
 import { messagesOn } from "./session.ts";
 import type { calls, SftpServer, Window } from "./sftp-worker.ts";
+import { WorkerPerNode } from "./worker-per-node.ts";
 
+/** One for each core, within limits: each takes memory, and even on a small node a few should not wait for each other. */
+const WORKERS_MAX = Math.min(Math.max(availableParallelism(), 4), 16);
 const LOOK_MS = 50;
 const ORPHAN_CHECK_MS = 5_000;
 const WINDOWS_EVERY_MS = 250;
@@ -45,7 +48,13 @@ const ENDED = "the sftp-server of this mount has ended";
 
 type Call = ServerDuplexStream<FolderBytes__Output, FolderBytes>;
 
-type Session = Pick<SftpServer, "session" | "part">;
+type Worker = WorkerProcess<typeof calls>;
+
+interface Session extends Pick<SftpServer, "session" | "part"> {
+  /** The public key of the node that mounts. */
+  readonly node: string;
+  readonly worker: Worker;
+}
 
 export interface FolderServerOptions {
   readonly dataFolder: string;
@@ -69,7 +78,7 @@ export interface FolderServerOptions {
 export class FolderServer implements ServedFolders {
   readonly #options: FolderServerOptions;
   readonly #sockets: string;
-  readonly #worker: WorkerProcess<typeof calls>;
+  readonly #workers: WorkerPerNode<Worker>;
   readonly #attached = new Map<Call, Session>();
   readonly #grants = new Map<string, (socket: Socket) => void>();
   /** Until when a snapshot holds each attempt, on the boot clock. */
@@ -81,7 +90,8 @@ export class FolderServer implements ServedFolders {
   constructor(options: FolderServerOptions) {
     this.#options = options;
     this.#sockets = join(options.dataFolder, "sftp");
-    this.#worker = new WorkerProcess("sftp", options.dataFolder);
+    const makeWorker = (): Worker => new WorkerProcess("sftp", options.dataFolder);
+    this.#workers = new WorkerPerNode(Array.from({ length: WORKERS_MAX }, makeWorker));
     every(ORPHAN_CHECK_MS, () => this.#endOrphans(), { signal: options.signal, onError: () => undefined });
   }
 
@@ -142,8 +152,11 @@ export class FolderServer implements ServedFolders {
     const name = wanted.session || randomUUID();
     if (!/^[\da-f-]{36}$/.test(name)) throw refusal("the id of a session must be a UUID");
     const [, part = null] = (wanted.raw && /^(\d+\.\d+)\/\.$/.exec(wanted.shared ?? "")) || [];
-    const session = { session: name, part };
-    await (wanted.resume ? this.#attach(call, session, wanted.raw) : this.#open(call, session, wanted));
+    const node = peerKey(call).toString("hex");
+    await this.#workers.use(node, (worker) => {
+      const session = { session: name, part, node, worker };
+      return wanted.resume ? this.#attach(call, session, wanted.raw) : this.#open(call, session, wanted);
+    });
   }
 
   /** Resolves when the call or the session has ended. */
@@ -186,16 +199,21 @@ export class FolderServer implements ServedFolders {
     }
   }
 
-  async #start(call: Call, wanted: Omit<SftpServer, "sockets" | "cwd" | "env">): Promise<void> {
+  async #start(
+    call: Call,
+    { node, worker, ...wanted }: Session & Omit<SftpServer, "sockets" | "cwd" | "env">,
+  ): Promise<void> {
     if (call.cancelled) return;
     const sockets = this.#sockets;
     await mkdir(sockets, { recursive: true, mode: 0o700 });
     await (this.#cleaned ??= removeStaleSockets(sockets).catch(() => undefined));
     const server = { ...wanted, sockets, cwd: this.#options.jobsDir, env: { PATH: systemPath } };
-    await Promise.race([this.#worker.call("serve", server), this.#worker.call("ping", undefined)]);
+    // The session outlasts this call, and its next stream must reach the same process.
+    const served = this.#workers.use(node, () => worker.call("serve", server));
+    await Promise.race([served, worker.call("ping", undefined)]);
   }
 
-  async #grant(call: Call, session: Session): Promise<void> {
+  async #grant(call: Call, { session, part, worker }: Session): Promise<void> {
     const grant = randomUUID() + FOLDER_DOMAIN;
     const over = new AbortController();
     const socket = await new Promise<Socket | null>((resolve) => {
@@ -209,14 +227,15 @@ export class FolderServer implements ServedFolders {
     });
     if (socket === null) return;
     const stream = {
-      ...session,
-      ...(await handOver(socket, this.#worker)),
+      session,
+      part,
+      ...(await handOver(socket, worker)),
       sockets: this.#sockets,
       credentials: secureContextOptions(this.#options.credentials()),
       publicKey: peerKey(call),
     };
     await this.#sendWindows();
-    const wasThere = await this.#worker.call("attach", stream, { signal: over.signal });
+    const wasThere = await worker.call("attach", stream, { signal: over.signal });
     throw wasThere ? new Error("the stream has closed") : refusal(ENDED);
   }
 
@@ -233,7 +252,11 @@ export class FolderServer implements ServedFolders {
       fromMs: this.#holds.get(part) ?? 0,
       untilMs: this.#options.deadlineMs(part) ?? 0,
     });
-    await this.#worker.call("setWindows", new Map(parts.values().map((part) => [part, window(part)])));
+    const windows = new Map(parts.values().map((part) => [part, window(part)]));
+    const workers = new Set(
+      this.#attached.values().flatMap(({ part, worker }) => (part === null ? [] : [worker])),
+    );
+    await Promise.all(workers.values().map((worker) => worker.call("setWindows", windows)));
     // A slow node may mount only now, and must not wait for a window.
     for (const part of parts) if (this.#options.deadlineMs(part) === undefined) await this.#endSessions(part);
   }
