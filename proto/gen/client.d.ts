@@ -1862,6 +1862,11 @@ interface DataFolder__Output {
    * From PutTree.
    */
   'content': (Content__Output | null);
+  /**
+   * The path is a single file. The tree has it under the path's last name.
+   */
+  'isFile'?: (boolean);
+  '_isFile'?: "isFile";
 }
 interface UploadedData__Output {
   'folders': (DataFolder__Output)[];

@@ -12,7 +12,7 @@ export function missingDataSets(
   const known = [...new Set(readable?.map(({ name }) => name))];
   return data.flatMap(({ name, upload }, index) => {
     if (upload || known.includes(name)) return [];
-    const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a data set that you upload first: gpumesh data put ${name} FOLDER; for a folder of your project, give --data ./${name}`;
+    const allowed = `${known.length === 0 ? "" : `one of ${known.join(", ")}, or `}a data set that you upload first: gpumesh data put ${name} FOLDER; for a folder or file of your project, give --data ./${name}`;
     return [{ path: `data[${index}].name`, found: `no data set ${name}`, allowed }];
   });
 }

@@ -47,7 +47,7 @@ export function addJobOptions(command: Command): Command {
     .option("--memory <size>", "memory on each node, such as 64GB; the job ends if it uses more")
     .option(
       "--data <name[:path]>",
-      "read this data set, at the path or in $GPUMESH_DATA_name, or a folder such as ./images; may be repeated",
+      "read this data set, at the path or in $GPUMESH_DATA_name, or a file or folder such as ./images; may be repeated",
       another,
     )
     .option(

@@ -86,7 +86,7 @@ export const dataSets = list(
     upload: z
       .boolean("true or false")
       .describe(
-        "Upload your folder at the relative `path` with the job, instead of reading a stored data set.",
+        "Upload your folder or file at the relative `path` with the job, instead of reading a stored data set.",
       )
       .optional(),
   }),

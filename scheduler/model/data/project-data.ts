@@ -15,12 +15,12 @@ export function trimPath(path: string): string {
 /** Gives each data set with `upload` the content that the submitter has stored for its path. */
 export function withUploadedData(
   spec: JobSpec,
-  uploads: readonly Pick<JobData, "path" | "content">[] = [],
+  uploads: readonly Pick<JobData, "path" | "content" | "isFile">[] = [],
 ): JobSpec {
   if (spec.data === undefined) return spec;
   const data = spec.data.map((one): JobData => {
-    const content = one.upload && uploads.find(({ path }) => path === one.path)?.content;
-    return content === undefined ? one : { ...one, content, isPrivate: true };
+    const { content, isFile } = (one.upload && uploads.find(({ path }) => path === one.path)) ?? {};
+    return content === undefined ? one : { ...one, content, isPrivate: true, ...(isFile && { isFile }) };
   });
   return { ...spec, data };
 }

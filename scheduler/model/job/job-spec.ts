@@ -174,6 +174,7 @@ const jobData: z.ZodType<JobData> = z.object({
   name,
   path: text.exactOptional(),
   upload: z.literal(true).exactOptional(),
+  isFile: z.literal(true).exactOptional(),
   content: code.exactOptional(),
   isPrivate: z.literal(true).exactOptional(),
 });

@@ -195,6 +195,8 @@ export interface JobData {
   readonly path?: string;
   /** It is the submitter's folder at `path`, and has its name only in this job. Only from format 6 on. */
   readonly upload?: true;
+  /** The upload is a single file, which `content` has under the last name of `path`. */
+  readonly isFile?: true;
   /** The version that the mesh had at submit; absent until then. */
   readonly content?: Code;
   /** It belongs to a workspace or job, so nodes close their copy to other jobs. Only from format 3 on. */

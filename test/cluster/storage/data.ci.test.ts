@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -127,8 +127,30 @@ it("a folder of the project is the job's own, at its relative path, and in no re
   expect(await mesh.client.dataSets()).toMatchObject([{ name: "stored" }]);
 });
 
+it("single files are data sets too, also behind a link and in each trial of a sweep", async () => {
+  const top = join(mesh.dir, "single");
+  mkdirSync(join(top, "sets"), { recursive: true });
+  writeFileSync(join(top, "tokens.bin"), "tokens\n");
+  writeFileSync(join(mesh.dir, "elsewhere"), "labels\n");
+  symlinkSync(join(mesh.dir, "elsewhere"), join(top, "sets/labels"));
+  const run = ["run", "--workdir", top, "--data", "./tokens.bin", "--data", "sets/labels"];
+
+  const { stdout, stderr } = await gpumesh(...run, "cat tokens.bin sets/labels; ls $GPUMESH_DATA_tokens_bin");
+  expect(stdout).toBe("tokens\nlabels\ntokens.bin\n");
+  expect(stderr).toContain(`a copy of ${top} (0 files,`);
+  expect(stderr).not.toContain("a search of");
+  const sweep = await gpumesh(...run, "--param", "w=t,k", "grep {w} tokens.bin");
+  expect(sweep.stderr).toContain("tokens.bin as a data set (1 file, 7 bytes): the mesh has it already");
+});
+
+it("a key is refused as a data file", async () => {
+  mkdirSync(join(project, ".ssh"));
+  writeFileSync(join(project, ".ssh/id"), "key");
+  await expect(gpumesh("run", "--data", ".ssh/id", "true")).rejects.toThrow("is among the keys of ssh");
+});
+
 it("a missing folder is noticed before the code is sent", async () => {
   await expect(gpumesh("run", "--upload", "--data", "./absent", "true")).rejects.toMatchObject({
-    stderr: expect.stringMatching(/^.*there is no folder .*absent\n$/) as unknown,
+    stderr: expect.stringMatching(/^.*there is no folder or regular file .*absent\n$/) as unknown,
   });
 });

@@ -74,6 +74,18 @@ export function filesOfFolder(folder: string, options: ListOptions = {}): Listin
   }
 }
 
+/** A listing of the file's folder with nothing else in it. No ignore rule counts, and a link is followed. */
+export function listOneFile(file: string): Listing {
+  const real = realpathSync.native(file);
+  if (isCredential(real) || isCredential(dirname(real)))
+    throw new CliError(
+      `${file} is among the keys of ssh or gpumesh; to give a job a key, use --secret`,
+      EXIT.usage,
+    );
+  const { size, mode } = statSync(file);
+  return { files: [{ type: "file", path: basename(file), size, mode }], bytes: size, warnings: new Set() };
+}
+
 /** Why an upload of the folder lacks this existing file, as words that follow "which"; null if it has it. */
 export function whyLeftOut(folder: string, path: string): string | null {
   return new FolderWalk(folder, {}).whyUnreachable(path);
@@ -207,6 +219,10 @@ class FolderWalk {
     if (this.#files.some(({ path }) => path.startsWith(`${target}/`)))
       this.#warnings.add(
         `${dataFolder} is a link to ${target}, whose files are sent as code too; to leave them out, add the line /${target}/ to ${IGNORE_FILE}`,
+      );
+    else if (this.#files.some(({ type, path }) => type === "file" && path === target))
+      this.#warnings.add(
+        `${dataFolder} is a link to ${target}, which is sent as code too; to leave it out, add the line /${target} to ${IGNORE_FILE}`,
       );
   }
 

@@ -73,18 +73,18 @@ function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
   const lines = [
     `${folder} has more than ${GIB_MAX} GiB of files, the limit of an upload. The largest files found so far:`,
     ...largest,
-    `To send a folder as a data set, which has no such limit, give --data ${shellWord(`./${findLargeFolder(files) ?? "FOLDER"}`)}.`,
+    `To send a folder or file as a data set, which has no such limit, give --data ${shellWord(`./${findLargeEntry(files) ?? "FOLDER"}`)}.`,
     "Or leave files out with .gitignore or .gpumeshignore, or give --no-upload if the nodes have the folder.",
   ];
   return new CliError(lines.join("\n"), EXIT.failed);
 }
 
-/** A top-level folder that takes more than half of the limit. */
-function findLargeFolder(files: readonly FolderFile[]): string | undefined {
+/** A top-level folder or file that takes more than half of the limit. */
+function findLargeEntry(files: readonly FolderFile[]): string | undefined {
   const sizes = new Map<string, number>();
   for (const { path, size } of files) {
-    const [top = "", below] = path.split("/", 2);
-    if (below !== undefined) sizes.set(top, (sizes.get(top) ?? 0) + size);
+    const [top = ""] = path.split("/", 1);
+    sizes.set(top, (sizes.get(top) ?? 0) + size);
   }
   return sizes.entries().find(([, size]) => size > BYTES_MAX / 2)?.[0];
 }

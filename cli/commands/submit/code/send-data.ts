@@ -1,9 +1,10 @@
-import { join } from "node:path";
+import { statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import type { Mesh, SubmitOptions } from "../../../client/client.ts";
 
-/** Stores the project's data folders in the mesh, for one job, and says what it does. */
+/** Stores the project's data folders and files in the mesh, for one job, and says what it does. */
 export async function sendData(
   cli: Cli,
   mesh: Mesh,
@@ -14,16 +15,20 @@ export async function sendData(
   const paths = data.filter(({ upload }) => upload).map(({ path }) => path);
   if (paths.length === 0) return {};
   requireOwnProcess(cli);
-  const { filesOfFolder } = await import("./files-of-folder.ts");
+  const { filesOfFolder, listOneFile } = await import("./files-of-folder.ts");
   const { storeTree } = await import("./store-folder.ts");
   const folders = [];
   for (const path of paths) {
-    const folder = join(project, path);
-    const listing = filesOfFolder(folder, { isDataSet: true, isInProject: true, followLinks });
+    const source = join(project, path);
+    const isFile = statSync(source).isFile();
+    const folder = isFile ? dirname(source) : source;
+    const listing = isFile
+      ? listOneFile(source)
+      : filesOfFolder(folder, { isDataSet: true, isInProject: true, followLinks });
     // It waits for its job as long as code does.
     const { content, amount, sent } = await storeTree(cli, mesh, folder, listing, { isCode: true });
     note(cli, `the job reads ${path} as a data set (${amount}): ${sent ?? "the mesh has it already"}`);
-    folders.push({ path, content });
+    folders.push({ path, content, isFile });
   }
   return { uploadedData: { folders } };
 }

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync } from "node:fs";
+import { existsSync, lstatSync, statSync } from "node:fs";
 import { resolve, dirname } from "node:path";
 import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
 import { given } from "../../../../scheduler/model/defined.ts";
@@ -128,9 +128,11 @@ export async function findWorkingDirectory(
 
 function checkDataPaths(cli: Cli, { data, workdir = filePath(".", cli.cwd) }: PlaceRequest): void {
   for (const { path, upload } of data) {
-    const folder = `${shownPath(workdir)}/${path}`;
-    if (upload && !existsSync(callerPath(cli, `${folder}/.`)))
-      throw new CliError(`--data: there is no folder ${folder}`, EXIT.usage);
+    const shown = `${shownPath(workdir)}/${path}`;
+    const source = callerPath(cli, shown);
+    const isFile = upload === true && existsSync(source) && statSync(source).isFile();
+    if (upload && !isFile && !existsSync(`${source}/.`))
+      throw new CliError(`--data: there is no folder or regular file ${shown}`, EXIT.usage);
     const parent = dirname(path);
     if (parent === ".") continue;
     for (let above = parent; above !== "."; above = dirname(above))
@@ -140,6 +142,7 @@ function checkDataPaths(cli: Cli, { data, workdir = filePath(".", cli.cwd) }: Pl
         })?.isSymbolicLink()
       )
         throw new CliError(`--data: ${path} is below the link ${above}; give --data ./${above}`, EXIT.usage);
+    if (isFile) continue;
     note(
       cli,
       `warning: in the job, ${path} is a link, which a search of ${parent} skips. If your program walks ${parent}, put the data set there`,

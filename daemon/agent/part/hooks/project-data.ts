@@ -1,7 +1,7 @@
 // A data set at a relative path is a link. It is no mount, because root must not mount on a name that the job's user can
 // replace, and because no removal follows a link. In a shared folder all nodes read the same link, so it leads to a second
 // one, which each node has at the same path, and which leads to that node's own copy.
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { placeOfData } from "../../../../scheduler/launch/data-places.ts";
 import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { isInProject } from "../../../../scheduler/model/data/project-data.ts";
@@ -30,9 +30,10 @@ export function linkProjectData(
   return {
     begin: async (entry) => {
       for (const data of entry.spec.data?.filter(isInProject) ?? []) {
-        const { name, path } = data;
+        const { name, path, isFile } = data;
         const { target } = placeOfData(data, { ...paths, attemptDir: dir });
-        let fault = await link(target, join(dir, NODE_LINKS, name));
+        const ownCopy = isFile ? join(target, basename(path)) : target;
+        let fault = await link(ownCopy, join(dir, NODE_LINKS, name));
         if (!isCodeLinked(entry, dir))
           fault ??= await link(join(commonDir, NODE_LINKS, name), join(code, path));
         if (fault !== null) return readyUnless(`cannot put data set ${name} at ${path}: ${fault}`);

@@ -11,6 +11,11 @@ export interface DataFolder {
    * From PutTree.
    */
   'content'?: (_gpumesh_v1_Content | null);
+  /**
+   * The path is a single file. The tree has it under the path's last name.
+   */
+  'isFile'?: (boolean);
+  '_isFile'?: "isFile";
 }
 
 export interface DataFolder__Output {
@@ -22,4 +27,9 @@ export interface DataFolder__Output {
    * From PutTree.
    */
   'content': (_gpumesh_v1_Content__Output | null);
+  /**
+   * The path is a single file. The tree has it under the path's last name.
+   */
+  'isFile'?: (boolean);
+  '_isFile'?: "isFile";
 }
