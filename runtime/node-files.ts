@@ -4,7 +4,17 @@
  * - A disposable file is never synced. A power cut can leave it absent, empty, cut short or full of zeros, so its reader
  *   rebuilds or ignores it. Its absence proves nothing: it must never free a GPU, or delete a user's file.
  */
-import { chmodSync, closeSync, fsync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  fsync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
 import { open, rename, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
@@ -82,6 +92,17 @@ export function writeDisposable(path: string, data: string | Uint8Array, mode = 
   writeFileSync(draft, data, { mode });
   if (mode !== 0o600) chmodSync(draft, mode);
   renameSync(draft, path);
+}
+
+/** Rewrites a disposable file in the blocks that it has, which needs no free space. A reader may meet it half written. */
+export function overwriteDisposable(path: string, text: string): void {
+  const file = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
+  try {
+    writeFileSync(file, text);
+    ftruncateSync(file, Buffer.byteLength(text));
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** Makes a disposable file whose existence is all that it says. */

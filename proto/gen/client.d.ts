@@ -451,7 +451,7 @@ interface CheckpointStatus__Output {
   'nodes': (string)[];
   'lostNodes': (string)[];
   /**
-   * Why the newest snapshot was not taken, and the cure.
+   * Warnings about its checkpoints and its shared folder, each on a line with its cure.
    */
   'problem': (string);
   /**

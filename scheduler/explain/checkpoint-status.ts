@@ -29,10 +29,13 @@ export interface CheckpointStatus {
 export function checkpointStatus(view: StateView, job: JobRecord, now: number): CheckpointStatus | null {
   if (job.removed !== undefined) return null;
   const { spec } = job;
+  const folderWarnings = job.folderWarnings?.map(({ text }) => text) ?? [];
   const common = {
     directory: spec.checkpoint?.path ?? "",
     shared: isShared(spec),
-    problem: [describeProblem(job), describeShortNotice(view, job)].filter(Boolean).join("\n"),
+    problem: [describeProblem(job), describeShortNotice(view, job), ...folderWarnings]
+      .filter(Boolean)
+      .join("\n"),
     resumesJobId: spec.resumes?.job ?? 0,
   };
   const newest = job.steps?.at(-1);

@@ -1,5 +1,6 @@
 import type { NoteClockJump } from "./clock-jump.ts";
 import type { NoteExport, SetExport } from "./job/export.ts";
+import type { FolderWarning } from "./job/folder-warning.ts";
 import type { NoteIdle } from "./job/idle-limit.ts";
 import type { CaRotationCommand } from "./secrets/ca-rotation.ts";
 import type { ApiTokenCommand } from "./tokens/api-token.ts";
@@ -413,6 +414,8 @@ export interface NoteCheckpoint {
   readonly step?: CheckpointRecord;
   /** Instead of a save. */
   readonly change?: CheckpointChange;
+  /** Format 6. Instead of a save. */
+  readonly folderWarning?: FolderWarning;
 }
 
 export interface ReportPart {

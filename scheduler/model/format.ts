@@ -78,6 +78,7 @@ const FEATURES = {
   choiceFaults: 6,
   codeTrees: 6,
   exportRepair: 6,
+  folderWarnings: 6,
   gateAtCommit: 6,
   jobSummaries: 6,
   lostTogether: 6,

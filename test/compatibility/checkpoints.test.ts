@@ -84,6 +84,7 @@ it.for(SAVERS)(
       const log = await loseNode(job, loses);
       expect(log).toMatch(/from step [1-9]/);
       expect(log.match(/result \w{64}/g)).toEqual([expected, expected]);
+      expect(await lab.listFolderWarnings(job)).toEqual([]);
       const [before, after] = (await lab.job(job)).attempts.map(({ parts }) => parts[0]?.node);
       expect(after === before, "a first node that survives stays the first").toBe(loses > 0);
     }

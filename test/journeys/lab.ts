@@ -111,6 +111,13 @@ export class Lab {
     return JSON.parse(await this.machine(LAPTOP).does(`gpumesh job show ${name} --output json`)) as Job;
   }
 
+  /** An ordinary training must get none. */
+  async listFolderWarnings(job: string): Promise<readonly string[]> {
+    const { checkpoint } = await this.job(job);
+    if (checkpoint === null) throw new Error(`job ${job} was removed`);
+    return checkpoint.problem.split("\n").filter((line) => line.includes("the shared folder"));
+  }
+
   /** The job, the events and the logs of the daemons that still run, for the reader of a failed test. */
   async diagnose(job: string): Promise<string> {
     const outputs = await Promise.all([

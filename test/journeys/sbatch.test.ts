@@ -44,6 +44,7 @@ it("Lightning under srun saves at a spot notice, requeues itself, and continues 
   expect(weights("ends at", 30)).toHaveLength(2);
   const { attempts } = await lab.job("train");
   expect(attempts.map(({ outcome }) => outcome)).toEqual(["moved", "succeeded"]);
+  expect(await lab.listFolderWarnings("train")).toEqual([]);
   expect(await shell("sacct -X -n -P -o State,ExitCode -j 1")).toBe("COMPLETED|0:0\n");
   const fetched = await shell("gpumesh job files get 1 >/dev/null && find . -type f -printf '%f\\n'");
   expect(fetched.split("\n")).toEqual(expect.arrayContaining(["hpc_ckpt_1.ckpt", "slurm-1.out"]));

@@ -53,6 +53,7 @@ it("a large save outlasts a restart, a stall and a cut at each end of the shared
   const [one, other] = log.match(/right \d+ bytes in .*/g) ?? [];
   expect([one, other], log).toEqual([expect.any(String), one]);
   const ended = await lab.job("save");
+  expect(await lab.listFolderWarnings("save")).toEqual([]);
   expect(ended.attempts).toHaveLength(1);
   expect(ended.checkpoint?.bytes).toBe(Number(one!.split(" ")[1]) + 64);
 });

@@ -52,6 +52,7 @@ export function itSurvivesMoveAndNodeLoss({ project, locally, inMesh }: Journey)
     await training.ended;
     const { attempts } = await lab.job("train");
     expect(attempts.map(({ outcome }) => outcome)).toEqual(["moved", "retried", "succeeded"]);
+    expect(await lab.listFolderWarnings("train")).toEqual([]);
     await shell("gpumesh run --inputs-from train -- python eval.py >~/scores");
     expect(await shell("cat ~/scores")).toBe(undisturbed);
   });

@@ -1,5 +1,6 @@
 import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import { IO_ERROR_EXIT_CODE } from "../../../scheduler/model/job/part-report.ts";
 import { OutageError } from "../../executor/containers/outage.ts";
 import { ExecutorError, type CommandExit } from "../../executor/executor.ts";
 import { causeIn } from "./cause-in.ts";
@@ -7,9 +8,6 @@ import { openOutput, type CommandLog } from "../../artifacts/logs/output-file.ts
 
 /** The code with which `docker run` says that it could not start a command. */
 const EXIT_NOT_STARTED = 125;
-
-/** The exit code EX_IOERR of sysexits.h. */
-const NOT_SAVED = 74;
 
 const TAIL_BYTES_MAX = 16_384;
 const REASON_LENGTH_MAX = 300;
@@ -51,7 +49,7 @@ export function notStarted(command: string, error: unknown): ReportedExit {
 export function notSaved(reason: string): ReportedExit {
   return {
     command: "saving",
-    code: NOT_SAVED,
+    code: IO_ERROR_EXIT_CODE,
     endedBy: "itself",
     reason: reason.slice(0, REASON_LENGTH_MAX),
   };

@@ -72,6 +72,7 @@ export interface JobStorage {
   readonly keepResults: (made: MadeResults) => Promise<string | null>;
   readonly checkpoints: JobCheckpoints;
   readonly folders: ServedFolders;
+  readonly folderReports: FolderReports;
 }
 
 /** The working directories that this node serves to the other nodes of their gangs. A part is named as in `12.1`. */
@@ -82,6 +83,13 @@ export interface ServedFolders {
   hold(part: string, forMs: number): Promise<void>;
   /** Waits until they have unmounted the folder or are gone, and then ends those processes. */
   finish(part: string, waitMsMax: number): Promise<void>;
+}
+
+/** The warnings about those directories. */
+export interface FolderReports {
+  /** Sends the leader those that it lacks. Returns the read error that fails the attempt, or null. */
+  report(part: string): Promise<string | null>;
+  forget(part: string): Promise<void>;
 }
 
 /** An attempt's checkpoint directory, by the daemon's paths. */

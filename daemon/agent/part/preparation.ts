@@ -17,7 +17,7 @@ import { filesOf } from "./hooks/files.ts";
 import { inputsOf } from "./hooks/inputs.ts";
 import { JobCommands } from "./hooks/job-commands.ts";
 import { freePorts } from "./hooks/ports.ts";
-import { linkCode, offerCode } from "./hooks/shared-code.ts";
+import { linkCode, offerCode, reportOnCode } from "./hooks/shared-code.ts";
 import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
 import { resultsOf } from "./hooks/results.ts";
@@ -56,6 +56,8 @@ export class Preparation {
     const network: PreparationHook = { begin: context.findNetwork };
     const rest = [freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network];
     this.#groups = [
+      // It saves last, so that its fault keeps nothing else from being saved.
+      [reportOnCode(context, plan)],
       // Folders of the job may be on a volume.
       [this.#volumes, offerFolder(context, plan)],
       // A container is made with them.

@@ -1,5 +1,7 @@
 import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
+import { supports } from "../../../scheduler/model/format.ts";
+import { FOLDER_WARNING_KINDS } from "../../../scheduler/model/job/folder-warning.ts";
 import { choosePartners } from "../../../scheduler/state/artifacts/partners.ts";
 import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";
@@ -29,6 +31,12 @@ export async function takeCheckpointReport(
       problem: request.problem.slice(0, PROBLEM_LENGTH_MAX),
     } as const;
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
+  }
+  for (const kind of FOLDER_WARNING_KINDS) {
+    const text = request.folderWarnings[kind]?.slice(0, PROBLEM_LENGTH_MAX);
+    if (text === undefined || !supports(store.view(), "folderWarnings")) continue;
+    const folderWarning = { kind, attempt: attempt.number, text };
+    await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, folderWarning }));
   }
   const view = store.view();
   const stepsJson = JSON.stringify(view.job(job.id)?.steps ?? []);

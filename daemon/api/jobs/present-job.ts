@@ -173,7 +173,7 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
       return "reason" in state.outcome ? state.outcome.reason : "";
     case "failed": {
       const isOutOfTime = state.exitCode === OVERDUE_EXIT_CODE && record.spec.deadline === undefined;
-      return state.reason + (isOutOfTime ? cure : "");
+      return state.reason + describeFullDisk(record, record.attempts) + (isOutOfTime ? cure : "");
     }
     case "cancelled":
       return state.reason + (record.idle?.attempt === record.attempts ? cure : "");
@@ -195,6 +195,12 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
     case "starting":
       return "";
   }
+}
+
+/** Follows the reason of an attempt's end. Its ranks cannot say it: sshfs gives them EIO or EPERM for ENOSPC. */
+function describeFullDisk({ folderWarnings }: JobRecord, attempt: number): string {
+  const warning = folderWarnings?.find(({ kind }) => kind === "diskFull");
+  return warning?.attempt === attempt ? `; ${warning.text}` : "";
 }
 
 function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
@@ -238,7 +244,8 @@ function pastAttempt(record: JobRecord, attempt: PastAttempt): Attempt {
     startedAtMs: attempt.startedAt ?? 0,
     endedAtMs: attempt.endedAt,
     outcome: outcomeWord(attempt.outcome),
-    reason: "reason" in attempt.outcome ? attempt.outcome.reason : "",
+    reason:
+      "reason" in attempt.outcome ? attempt.outcome.reason + describeFullDisk(record, attempt.number) : "",
     resumedFromMs: attempt.resumedFromAt ?? 0,
     networks: networksOf(attempt.survey, attempt.nodes),
     parts: attempt.nodes.map((node, index) => ({

@@ -21,6 +21,8 @@ import { Transfers, type TransfersOptions } from "../../artifacts/streams/transf
 import { fetchItems, ItemBatches } from "../../agent/staging/item-batches.ts";
 import { bringTar } from "../../agent/staging/legacy/bring-tar.ts";
 import { fetchItemChunks } from "../../agent/staging/legacy/fetch-item-chunks.ts";
+import { FolderReporter } from "../../volumes/observers/folder-reporter.ts";
+import { sessionsFolder } from "../../volumes/sftp/session-sockets.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
 
 const CALL_MS_MAX = 15_000;
@@ -120,6 +122,11 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
       folders: served,
+      folderReports: new FolderReporter({
+        ...options,
+        sockets: sessionsFolder(folders.path),
+        signal: ending,
+      }),
     },
   };
 }

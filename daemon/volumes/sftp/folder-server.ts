@@ -11,7 +11,9 @@ import type { SharedFolder__Output } from "../../../proto/gen/gpumesh/v1/SharedF
 import { errorMessage } from "../../../runtime/errors.ts";
 import { every } from "../../../runtime/periodic.ts";
 import { pump } from "../../../runtime/streams.ts";
+import { CODE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { FOLDER_DOMAIN } from "../../../transfer/stream.ts";
+import { unpackedMark } from "../../agent/output/job-files.ts";
 import type { ServedFolders } from "../../agent/part/job-storage.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { CallError } from "../../mesh/call-error.ts";
@@ -30,6 +32,7 @@ import {
   endSession,
   listSessions,
   removeStaleSockets,
+  sessionsFolder,
   type NotedSession,
 } from "./session-sockets.ts";
 import { messagesOn } from "./session.ts";
@@ -89,7 +92,7 @@ export class FolderServer implements ServedFolders {
 
   constructor(options: FolderServerOptions) {
     this.#options = options;
-    this.#sockets = join(options.dataFolder, "sftp");
+    this.#sockets = sessionsFolder(options.dataFolder);
     const makeWorker = (): Worker => new WorkerProcess("sftp", options.dataFolder);
     this.#workers = new WorkerPerNode(Array.from({ length: WORKERS_MAX }, makeWorker));
     every(ORPHAN_CHECK_MS, () => this.#endOrphans(), { signal: options.signal, onError: () => undefined });
@@ -201,13 +204,14 @@ export class FolderServer implements ServedFolders {
 
   async #start(
     call: Call,
-    { node, worker, ...wanted }: Session & Omit<SftpServer, "sockets" | "cwd" | "env">,
+    { node, worker, ...wanted }: Session & Omit<SftpServer, "sockets" | "cwd" | "env" | "observed">,
   ): Promise<void> {
     if (call.cancelled) return;
     const sockets = this.#sockets;
     await mkdir(sockets, { recursive: true, mode: 0o700 });
     await (this.#cleaned ??= removeStaleSockets(sockets).catch(() => undefined));
-    const server = { ...wanted, sockets, cwd: this.#options.jobsDir, env: { PATH: systemPath } };
+    const observed = wanted.part === null ? null : locateWorkingDirectory(wanted.part, node);
+    const server = { ...wanted, observed, sockets, cwd: this.#options.jobsDir, env: { PATH: systemPath } };
     // The session outlasts this call, and its next stream must reach the same process.
     const served = this.#workers.use(node, () => worker.call("serve", server));
     await Promise.race([served, worker.call("ping", undefined)]);
@@ -280,6 +284,11 @@ export class FolderServer implements ServedFolders {
     const ended = await this.#options.findEnded(waiting.map(({ job }) => job));
     for (const session of waiting) if (ended.includes(session.job)) await endSession(this.#sockets, session);
   }
+}
+
+function locateWorkingDirectory(part: string, node: string): SftpServer["observed"] {
+  const folder = join(part, CODE_FOLDER_NAME);
+  return { part, node, folder, uploadMark: unpackedMark(folder) };
 }
 
 function refusal(why: string): CallError {

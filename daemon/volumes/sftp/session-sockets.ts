@@ -22,6 +22,10 @@ export interface NotedSession {
   readonly pid: number;
 }
 
+export function sessionsFolder(dataFolder: string): string {
+  return join(dataFolder, "sftp");
+}
+
 export function listSessions(folder: string): readonly NotedSession[] {
   try {
     return readdirSync(folder).flatMap((note) => {

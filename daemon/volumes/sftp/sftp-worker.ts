@@ -7,6 +7,7 @@ import type { SecureContextOptions } from "node:tls";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sockets.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
+import { observeSession, type ObservedFolder } from "../observers/observe-session.ts";
 import { RepeatEncoder } from "./read-cache.ts";
 import { connectToSession } from "./session-sockets.ts";
 import { messagesOn, RESUME_MS_MAX, SftpSession } from "./session.ts";
@@ -21,6 +22,7 @@ export interface SftpServer {
   readonly job: number;
   /** The attempt whose working directory it serves; null for any other folder. */
   readonly part: string | null;
+  readonly observed: ObservedFolder | null;
   /** As in `SharedFolder`. */
   readonly cacheBytes: number;
   readonly argv: readonly string[];
@@ -50,13 +52,27 @@ export const calls = {
   ping: () => undefined,
 
   /** Listens before it first waits, and resolves when the session is over. */
-  serve: async ({ sockets, session: name, job, part, cacheBytes, argv, cwd, env }: SftpServer) => {
+  serve: async ({ sockets, session: name, job, part, observed, cacheBytes, argv, cwd, env }: SftpServer) => {
     // A socket's path has at most 107 bytes (unix(7)).
     process.chdir(sockets);
     const [command = "", ...words] = argv;
     const server = spawn(command, words, { cwd, env, stdio: ["pipe", "pipe", "ignore"] });
+    const abort = (): void => {
+      attached?.destroy();
+      listener.close();
+    };
+    const isOver = (): boolean => !sessions.has(name);
+    const tap = observed && observeSession(observed, { sockets, session: name, cwd, isOver, abort });
+    // The first listener, so that it sees each reply before that is sent.
+    if (tap !== null) server.stdout.on("data", tap.replies);
     const stdout = cacheBytes === 0 ? server.stdout : server.stdout.pipe(new RepeatEncoder(cacheBytes));
-    const session = new SftpSession({ stdin: server.stdin, stdout: stdout.on("error", () => server.kill()) });
+    const session = new SftpSession(
+      { stdin: server.stdin, stdout: stdout.on("error", () => server.kill()) },
+      (requests) => {
+        tap?.requests(requests);
+        return requests;
+      },
+    );
     const expireIn = (ms: number): NodeJS.Timeout => setTimeout(() => server.kill(), ms);
     let expiry = expireIn(FIRST_CONNECTION_MS_MAX);
     let attached: Socket | undefined;

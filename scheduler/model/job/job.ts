@@ -1,6 +1,7 @@
 import type * as schemas from "../schemas.ts";
 import type { z } from "zod";
 import type { GpuPart } from "./gpu-part.ts";
+import type { FolderWarning } from "./folder-warning.ts";
 import type { IdleWarning } from "./idle-limit.ts";
 import type { jobSpec } from "./job-spec.ts";
 import type { Used } from "./day-sums.ts";
@@ -370,6 +371,8 @@ export interface JobRecord extends Submission {
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
   readonly checkpointProblem?: string;
+  /** At most one of each kind. Format 6. */
+  readonly folderWarnings?: readonly FolderWarning[];
   /** Only for a task of a map that has succeeded or failed. */
   readonly failedItems?: number;
   /** Absent if it never hung. */

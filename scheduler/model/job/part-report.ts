@@ -13,5 +13,8 @@ export function hasFailedSince(before: readonly ReportedExit[], now: readonly Re
   return before.every(isGood) && !now.every(isGood);
 }
 
+/** EX_IOERR of sysexits.h. */
+export const IO_ERROR_EXIT_CODE = 74;
+
 /** Begins the reason of a command that has failed while another job had filled the disk. That uses no retry. */
 export const DISK_FILLED_BY = "the disk was filled by";

@@ -43,7 +43,7 @@ export function remainsOf(spec: SpecSummary): JobSpec {
 
 /** The removed job: its number, name and outcome stay. */
 export function withoutDetails(job: JobSummary, removed: Removal): JobRecord {
-  const { isShort: _, earlier: _earlier, older: _older, ...rest } = inShort(job);
+  const { isShort: _, earlier: _earlier, older: _older, folderWarnings: _warnings, ...rest } = inShort(job);
   return { ...rest, spec: remainsOf(job.spec), removed };
 }
 

@@ -23,6 +23,7 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import { isProgress, withChange, withCheckpoint } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
+import { takeFolderWarning } from "./folder-warning.ts";
 import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
@@ -102,9 +103,13 @@ function takePrepared(
 }
 
 /** A user or a program says that the job has saved its work. */
-export function noteCheckpoint(state: State, { job: id, at, step, change }: NoteCheckpoint): ApplyResult {
+export function noteCheckpoint(
+  state: State,
+  { job: id, at, step, change, folderWarning }: NoteCheckpoint,
+): ApplyResult {
   const job = state.job(id);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
+  if (folderWarning !== undefined) return takeFolderWarning(state, job, folderWarning, at);
   if (change !== undefined) {
     const changed = isLive(job) ? withChange(job, change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);

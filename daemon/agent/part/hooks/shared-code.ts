@@ -38,6 +38,21 @@ export function offerCode(
   };
 }
 
+/** Reports the last warnings about that copy. The job cannot end before this node has, so no success overtakes a read error. */
+export function reportOnCode(
+  { storage }: Pick<PartContext, "storage">,
+  { handle }: PartPlan,
+): PreparationHook {
+  return {
+    begin: async () => READY,
+    save: async ({ spec, attempt }) =>
+      sharesCode(spec, attempt) ? storage.folderReports.report(handle.id) : null,
+    end: async ({ spec, attempt }) => {
+      if (sharesCode(spec, attempt)) await storage.folderReports.forget(handle.id);
+    },
+  };
+}
+
 /**
  * Waits for that copy, and links to it. With `shared`, a setup first runs in a copy of this node's own, so that the setups of
  * all nodes do not write the same files. Without it, a node that cannot mount the folder goes on with a copy of its own.

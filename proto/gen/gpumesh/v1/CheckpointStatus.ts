@@ -26,7 +26,7 @@ export interface CheckpointStatus {
   'nodes'?: (string)[];
   'lostNodes'?: (string)[];
   /**
-   * Why the newest snapshot was not taken, and the cure.
+   * Warnings about its checkpoints and its shared folder, each on a line with its cure.
    */
   'problem'?: (string);
   /**
@@ -70,7 +70,7 @@ export interface CheckpointStatus__Output {
   'nodes': (string)[];
   'lostNodes': (string)[];
   /**
-   * Why the newest snapshot was not taken, and the cure.
+   * Warnings about its checkpoints and its shared folder, each on a line with its cure.
    */
   'problem': (string);
   /**

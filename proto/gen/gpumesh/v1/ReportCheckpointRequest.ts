@@ -25,6 +25,10 @@ export interface ReportCheckpointRequest {
    * Asks for partners: how much each saving node has saved since the last snapshot.
    */
   'savedBytes'?: (number | string | Long)[];
+  /**
+   * From the node that serves the shared folder: a line for each kind of warning.
+   */
+  'folderWarnings'?: ({[key: string]: string});
 }
 
 export interface ReportCheckpointRequest__Output {
@@ -50,4 +54,8 @@ export interface ReportCheckpointRequest__Output {
    * Asks for partners: how much each saving node has saved since the last snapshot.
    */
   'savedBytes': (number)[];
+  /**
+   * From the node that serves the shared folder: a line for each kind of warning.
+   */
+  'folderWarnings': ({[key: string]: string});
 }

@@ -129,6 +129,11 @@ function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
   const step = { name: String(at), at, attempt, parts: [someContent(b)] };
   if (d % 5 === 0) return { job };
   if (!supports(state, "snapshots")) return { job, step };
+  if (d % 10 === 6 && supports(state, "folderWarnings"))
+    return {
+      job,
+      folderWarning: { kind: pickFrom(["unreadable", "locked"] as const, b), attempt, text: "a file" },
+    };
   if (d % 5 === 1)
     return {
       job,

@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { parseFileEvents, type FileEvent } from "./file-events.ts";
+
+function field(value: number | string | Buffer): Buffer {
+  if (typeof value === "number") return Buffer.from(value.toString(16).padStart(8, "0"), "hex");
+  return Buffer.concat([field(Buffer.byteLength(value)), Buffer.from(value)]);
+}
+const packet = (type: number, ...fields: (number | string | Buffer)[]) =>
+  field(Buffer.concat([Buffer.of(type), ...fields.map(field)]));
+
+it("finds the same events however the streams are cut", () => {
+  const [handle, contents] = [field(7), "x".repeat(100)];
+  const exchanges = [
+    [packet(1, 3), packet(2, 3)],
+    [packet(3, 1, "é", 0x0b, 0), packet(102, 1, handle)],
+    [packet(6, 2, handle, 0, 0, contents), packet(101, 2, 4)],
+    [packet(5, 8, handle, 1, 0, 200), packet(103, 8, contents)],
+    [packet(5, 4, handle, 2, 0, 200), packet(101, 4, 1)],
+    [packet(5, 5, handle, 0, 0, 200), packet(101, 5, 4)],
+    [packet(200, 6, "posix-rename@openssh.com", "é", "b"), packet(101, 6, 0)],
+    [packet(4, 7, handle), packet(101, 7, 0)],
+  ];
+  for (let size = 1; size < 400; size++) {
+    const events: FileEvent[] = [];
+    const { requests, replies } = parseFileEvents((event) => events.push(event));
+    for (const [side, take] of [requests, replies].entries()) {
+      const bytes = Buffer.concat(exchanges.map((exchange) => exchange[side]!));
+      for (let at = 0; at < bytes.length; at += size) take(bytes.subarray(at, at + size));
+    }
+    expect(events).toEqual([
+      { kind: "opened", handle: 7, path: "é", access: "write" },
+      { kind: "writeFailed", handle: 7 },
+      { kind: "read", handle: 7, endsAt: 2 ** 32 + 100 },
+      { kind: "readFailed", handle: 7 },
+      { kind: "renamed", from: "é", to: "b" },
+      { kind: "closed", handle: 7 },
+    ]);
+  }
+});

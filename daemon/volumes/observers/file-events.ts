@@ -1,0 +1,154 @@
+/** The packets and flags of draft-ietf-secsh-filexfer-02. */
+const TYPE = {
+  open: 3,
+  close: 4,
+  read: 5,
+  write: 6,
+  mkdir: 14,
+  status: 101,
+  handle: 102,
+  data: 103,
+  extended: 200,
+};
+const FLAG = { write: 0x02, exclusive: 0x20 };
+/** `failure` stands for EIO, ENOSPC, EEXIST and most others (errno_to_portable in OpenSSH's sftp-server.c). */
+const STATUS = { ok: 0, failure: 4 };
+const [TYPE_AT, ID_AT, BODY_AT] = [4, 5, 9];
+/** OpenSSH's handles are strings of four bytes (handle_to_string). */
+const [HANDLE_AT, OFFSET_AT, LENGTH_AT] = [13, 17, 25];
+const RENAME = "posix-rename@openssh.com";
+/** SFTP_MAX_MSG_LENGTH of OpenSSH. */
+const HEAD_BYTES_MAX = 262_144;
+const NOTHING = Buffer.alloc(0);
+
+type Request =
+  | { readonly kind: "open"; readonly path: string; readonly flags: number }
+  | { readonly kind: "mkdir"; readonly path: string }
+  | { readonly kind: "read"; readonly handle: number; readonly offset: number; readonly bytes: number }
+  | { readonly kind: "write" | "close"; readonly handle: number }
+  | { readonly kind: "rename"; readonly from: string; readonly to: string };
+
+export type Access = "read" | "write" | "exclusive";
+
+/** A request that sftp-server has answered. */
+export type FileEvent =
+  | { readonly kind: "opened"; readonly handle: number; readonly path: string; readonly access: Access }
+  /** `endsAt` is the offset after the data, if there was less of it than was asked for. */
+  | { readonly kind: "read"; readonly handle: number; readonly endsAt: number | null }
+  | { readonly kind: "written" | "closed" | "readFailed" | "writeFailed"; readonly handle: number }
+  | { readonly kind: "createFailed"; readonly path: string }
+  | { readonly kind: "renamed"; readonly from: string; readonly to: string };
+
+/** Takes both directions of a session in any pieces. It keeps no piece, and throws for a malformed packet. */
+export interface SessionTap {
+  readonly requests: (bytes: Buffer) => void;
+  readonly replies: (bytes: Buffer) => void;
+}
+
+export function parseFileEvents(onEvent: (event: FileEvent) => void): SessionTap {
+  const unanswered = new Map<number, Request>();
+  return {
+    requests: skimPackets((head) => {
+      const request = parseRequest(head);
+      if (request !== null) unanswered.set(head.readUInt32BE(ID_AT), request);
+    }),
+    replies: skimPackets((head) => {
+      const id = head.readUInt32BE(ID_AT);
+      const request = unanswered.get(id);
+      unanswered.delete(id);
+      const event = request && parseReply(request, head);
+      if (event) onEvent(event);
+    }),
+  };
+}
+
+/** Passes on the beginning of each packet, and skips the contents of files without a copy. */
+function skimPackets(onHead: (head: Buffer) => void): (bytes: Buffer) => void {
+  let begun = NOTHING;
+  let bytesToSkip = 0;
+  return (piece) => {
+    const bytes = begun.length === 0 ? piece : Buffer.concat([begun, piece]);
+    let at = bytesToSkip;
+    while (at + TYPE_AT < bytes.length) {
+      const packetBytes = TYPE_AT + bytes.readUInt32BE(at);
+      const type = bytes[at + TYPE_AT];
+      const hasContents = type === TYPE.write || type === TYPE.data;
+      const headEnd = at + Math.min(packetBytes, hasContents ? OFFSET_AT : HEAD_BYTES_MAX);
+      if (headEnd > bytes.length) break;
+      onHead(bytes.subarray(at, headEnd));
+      at += packetBytes;
+    }
+    bytesToSkip = Math.max(0, at - bytes.length);
+    begun = at < bytes.length ? Buffer.from(bytes.subarray(at)) : NOTHING;
+  };
+}
+
+function parseRequest(head: Buffer): Request | null {
+  switch (head.readUInt8(TYPE_AT)) {
+    case TYPE.open: {
+      const path = readString(head, BODY_AT);
+      return { kind: "open", path: path.text, flags: head.readUInt32BE(path.end) };
+    }
+    case TYPE.mkdir:
+      return { kind: "mkdir", path: readString(head, BODY_AT).text };
+    case TYPE.read: {
+      const offset = Number(head.readBigUInt64BE(OFFSET_AT));
+      return {
+        kind: "read",
+        handle: head.readUInt32BE(HANDLE_AT),
+        offset,
+        bytes: head.readUInt32BE(LENGTH_AT),
+      };
+    }
+    case TYPE.write:
+      return { kind: "write", handle: head.readUInt32BE(HANDLE_AT) };
+    case TYPE.close:
+      return { kind: "close", handle: head.readUInt32BE(HANDLE_AT) };
+    case TYPE.extended: {
+      const name = readString(head, BODY_AT);
+      if (name.text !== RENAME) return null;
+      const from = readString(head, name.end);
+      return { kind: "rename", from: from.text, to: readString(head, from.end).text };
+    }
+    default:
+      return null;
+  }
+}
+
+function parseReply(request: Request, head: Buffer): FileEvent | null {
+  const type = head[TYPE_AT];
+  const status = type === TYPE.status ? head.readUInt32BE(BODY_AT) : STATUS.ok;
+  const hasFailed = status === STATUS.failure;
+  if (request.kind === "open" && type === TYPE.handle) {
+    const { path, flags } = request;
+    return { kind: "opened", handle: head.readUInt32BE(HANDLE_AT), path, access: parseAccess(flags) };
+  }
+  switch (request.kind) {
+    case "open":
+    case "mkdir":
+      return hasFailed ? { kind: "createFailed", path: request.path } : null;
+    case "read": {
+      const { handle, offset } = request;
+      if (type !== TYPE.data) return hasFailed ? { kind: "readFailed", handle } : null;
+      const bytes = head.readUInt32BE(BODY_AT);
+      return { kind: "read", handle, endsAt: bytes < request.bytes ? offset + bytes : null };
+    }
+    case "write":
+      return { kind: hasFailed ? "writeFailed" : "written", handle: request.handle };
+    case "close":
+      return { kind: "closed", handle: request.handle };
+    case "rename":
+      return status === STATUS.ok ? { ...request, kind: "renamed" } : null;
+  }
+}
+
+function parseAccess(flags: number): Access {
+  if (flags & FLAG.exclusive) return "exclusive";
+  return flags & FLAG.write ? "write" : "read";
+}
+
+function readString(head: Buffer, at: number): { readonly text: string; readonly end: number } {
+  const start = at + 4;
+  const end = start + head.readUInt32BE(at);
+  return { text: head.toString("utf8", start, end), end };
+}

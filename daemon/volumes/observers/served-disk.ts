@@ -1,0 +1,80 @@
+import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, statfsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { hasErrorCode } from "../../../runtime/errors.ts";
+import type { ServedDisk } from "./session-observer.ts";
+
+/** Of open(2). It opens no device or pipe that a job has put in a file's place. */
+const O_PATH = 0o10_000_000;
+/** File systems refuse writes a little before their last block. */
+const FREE_BYTES_MIN = 4 * 2 ** 20;
+
+/**
+ * Each call is about a path that sftp-server has just used, so the kernel has it cached. The job may have removed it since,
+ * which proves nothing.
+ */
+export function openServedDisk(folder: string, uploadMark: string): ServedDisk {
+  let uploadedAtNs: bigint | undefined;
+  return {
+    look: (path) => {
+      const stats = lookAt(join(folder, path));
+      if (!stats?.isFile()) return null;
+      // The mark is touched again after the job's inputs have come.
+      const mark = uploadedAtNs === undefined ? lookAt(uploadMark) : null;
+      uploadedAtNs ??= mark?.birthtimeNs || mark?.mtimeNs;
+      const isUploaded = stats.ctimeNs <= (uploadedAtNs ?? 0n);
+      return {
+        inode: `${stats.dev}:${stats.ino}`,
+        bytes: Number(stats.size),
+        writtenAtNs: stats.mtimeNs,
+        isUploaded,
+      };
+    },
+    isUnreadableAt: (path, offset) => {
+      try {
+        readByte(join(folder, path), offset);
+        return false;
+      } catch (error) {
+        return hasErrorCode(error, "EIO");
+      }
+    },
+    isFullAt: (path) => {
+      try {
+        const { bavail, bsize, files, ffree } = statfsSync(dirname(join(folder, path)));
+        return bavail * bsize < FREE_BYTES_MIN || (files > 0 && ffree === 0);
+      } catch {
+        return false;
+      }
+    },
+  };
+}
+
+/** The files that processes of this node have locked, as in `FileFacts.inode`. See proc_locks(5) and makedev(3). */
+export async function listLockedInodes(): Promise<ReadonlySet<string>> {
+  const table = await readFile("/proc/locks", "utf8");
+  const locks = table.matchAll(/ADVISORY .* ([\da-f]+):([\da-f]+):(\d+) /g);
+  return new Set(
+    locks.map(([, majorHex, minorHex, inode]) => {
+      const [major, minor] = [BigInt(`0x${majorHex}`), BigInt(`0x${minorHex}`)];
+      const device = ((minor >> 8n) << 20n) | (major << 8n) | (minor & 0xffn);
+      return `${device}:${inode}`;
+    }),
+  );
+}
+
+function lookAt(path: string) {
+  try {
+    return lstatSync(path, { bigint: true });
+  } catch {
+    return null;
+  }
+}
+
+function readByte(path: string, offset: number): void {
+  using opened = new DisposableStack();
+  const place = opened.adopt(openSync(path, O_PATH | constants.O_NOFOLLOW), closeSync);
+  const stats = fstatSync(place);
+  if (!stats.isFile() || stats.size <= offset) return;
+  const file = opened.adopt(openSync(`/proc/self/fd/${place}`, constants.O_NONBLOCK), closeSync);
+  readSync(file, Buffer.alloc(1), 0, 1, offset);
+}

@@ -1,0 +1,11 @@
+export const FOLDER_WARNING_KINDS = ["unreadable", "diskFull", "replaced", "locked", "slowReads"] as const;
+
+export type FolderWarningKind = (typeof FOLDER_WARNING_KINDS)[number];
+
+/** Something that went wrong in a job's shared folder. `unreadable` also fails the attempt. */
+export interface FolderWarning {
+  readonly kind: FolderWarningKind;
+  readonly attempt: number;
+  /** One line, with the file and the cure. */
+  readonly text: string;
+}
