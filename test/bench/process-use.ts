@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 
 /**
  * The frequency of the clock in which the kernel counts CPU time. It is the same on all Linux machines
@@ -12,9 +12,15 @@ export function ticksOf(daemon: number): number {
   return ticks.reduce((sum, each) => sum + each, 0);
 }
 
-export function ownTicks(pid: number): number {
+export function ownTicks(pid: number | string): number {
   const [user, system] = statOf(pid)?.slice(11, 13).map(Number) ?? [];
   return (user ?? 0) + (system ?? 0);
+}
+
+/** The ticks of each thread of the process and its descendants, by its folder in /proc. */
+export function ticksByThread(root: number): ReadonlyMap<string, number> {
+  const threads = withChildren(root).flatMap((pid) => globSync(`${pid}/task/*`, { cwd: "/proc" }));
+  return new Map(threads.map((thread) => [thread, ownTicks(thread)]));
 }
 
 /** The process and all its descendants. */
@@ -31,7 +37,7 @@ export function withChildren(root: number): readonly number[] {
 }
 
 /** The fields of /proc/PID/stat from the third (the state) on; undefined if the process has ended. */
-function statOf(pid: number): readonly string[] | undefined {
+function statOf(pid: number | string): readonly string[] | undefined {
   return read(`/proc/${pid}/stat`)
     ?.replace(/^.*\) /s, "")
     .split(" ");

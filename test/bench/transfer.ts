@@ -19,7 +19,7 @@ import type { BenchArguments, BenchResult } from "./bench.ts";
 import { ticksOf, TICKS_PER_SECOND } from "./process-use.ts";
 import { measureOtherTools, measureTool } from "./transfer/other-tools.ts";
 import { ownCpuMs, plainStream } from "./transfer/plain-stream.ts";
-import { measureSharedFolder } from "./transfer/shared-folder.ts";
+import { measureBusiestThread, measureSharedFolder, WRITERS } from "./transfer/shared-folder.ts";
 
 const RELEASE = "0.2.0-format-3";
 const VOTERS = 3;
@@ -114,7 +114,10 @@ async function compareSharedFolder(gb: number) {
     "MB/s",
     "to sshfs over OpenSSH",
   ];
-  return { table: table(heads, [...rows, ["goal", "(3.5)", "(3.5)", "", "1"]], 120), result: { shared } };
+const busiestThread = await measureBusiestThread(bytes);
+const lines = [table(heads, [...rows, ["goal", "(3.5)", "(3.5)", "", "1"]], 120),
+`busiest thread while ${WRITERS} nodes write: ${(100 * busiestThread).toFixed(0)} % of the serving (goal 30)`];
+return { table: lines.join("\n"), result: { shared, busiestThread } };
 }
 
 /** The two take turns, and the smallest cost of each counts. */

@@ -5,10 +5,11 @@ import { promisify } from "node:util";
 import { findSftpServer } from "../../../daemon/volumes/kinds.ts";
 import { mountsBelow } from "../../../daemon/volumes/mount-point.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { TICKS_PER_SECOND, ticksOf } from "../process-use.ts";
+import { TICKS_PER_SECOND, ticksByThread, ticksOf } from "../process-use.ts";
 
 const SSHD = "/usr/sbin/sshd";
 const ROUNDS = 3;
+export const WRITERS = 4;
 
 export interface FolderCost {
   readonly way: string;
@@ -23,14 +24,8 @@ export interface FolderCost {
 /** The second node of a gang writes a file into the shared folder, and reads it. The quickest of three rounds counts. */
 export async function measureSharedFolder(bytes: number): Promise<readonly FolderCost[]> {
   await using stack = new AsyncDisposableStack();
-  const mesh = stack.adopt(await TestMesh.start({ daemons: 2 }), (started) => started.stop());
-  const id = await mesh.submit({ nodes: 2, shared: true, command: "sleep 3600" });
-  stack.defer(async () => {
-    await mesh.client.cancel(id);
-    await mesh.until(() => mountsBelow(mesh.dir).length === 0, "the folder to be unmounted");
-  });
-  await mesh.inState(id, "running");
-  const shared = join(mesh.daemon("n2").folder, `jobs/${id}.1/code`);
+  const { mesh, mounts } = await startGang(stack, 2);
+const [shared] = mounts;
   const overSsh = await mountOverSsh(mkdtempSync(join(mesh.dir, "ssh-")));
   stack.defer(async () => void (await sh(`umount ${overSsh}`)));
 
@@ -53,6 +48,31 @@ export async function measureSharedFolder(bytes: number): Promise<readonly Folde
     ...rounds.reduce((best, one) => (one.ms < best.ms ? one : best)),
     sshMs: Math.min(...rounds.map(({ sshMs }) => sshMs)),
   }));
+}
+
+/** Several nodes write these bytes together. Returns the busiest thread's share of the first node's CPU time. */
+export async function measureBusiestThread(bytes: number): Promise<number> {
+  await using stack = new AsyncDisposableStack();
+  const { mesh, mounts } = await startGang(stack, 1 + WRITERS);
+  const { pid } = mesh.daemon("n1");
+  const write = `dd bs=4M if=/dev/zero iflag=count_bytes count=${Math.round(bytes / WRITERS)}`;
+  const before = ticksByThread(pid);
+  await Promise.all(mounts.map((mount, nth) => sh(`${write} of=shard-${nth}`, mount)));
+  const used = Array.from(ticksByThread(pid), ([thread, ticks]) => ticks - (before.get(thread) ?? 0));
+  return Math.max(...used) / used.reduce((sum, ticks) => sum + ticks);
+}
+
+/** n1 serves the folder, and the other nodes have it at `mounts`. */
+async function startGang(stack: AsyncDisposableStack, nodes: number) {
+  const mesh = stack.adopt(await TestMesh.start({ daemons: nodes }), (started) => started.stop());
+  const id = await mesh.submit({ nodes, shared: true, command: "sleep 3600" });
+  stack.defer(async () => {
+    await mesh.client.cancel(id);
+    await mesh.until(() => mountsBelow(mesh.dir).length === 0, "the folder to be unmounted");
+  });
+  await mesh.inState(id, "running");
+const mounts = mesh.daemons.slice(1).map(({ folder }) => join(folder, `jobs/${id}.1/code`));
+return { mesh, mounts };
 }
 
 /** Returns the mount point. sshd serves the one connection on its standard input. */
