@@ -16,6 +16,13 @@ const END_MS_MAX = 500;
 const OPTIONS = "passive,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
 /** The largest requests that sshfs makes (main in sshfs.c). */
 const SIZES = "max_read=65536,max_write=65536";
+/** The kernel checks modes, for which it asks for the attributes of each folder on a path once more. */
+const FOR_ALL_ACCOUNTS = "allow_other,default_permissions";
+/**
+ * libfuse refuses all but root and the real user of sshfs (`deny_others` in fuse_lowlevel.c), however they have reached the
+ * mount. The other node checks modes.
+ */
+const FOR_ONE_ACCOUNT = "allow_root";
 /** Of the memory, for what was read last from a working directory. */
 const CACHE_SHARE = 1 / 32;
 const isRoot = process.getuid?.() === 0;
@@ -69,16 +76,20 @@ async function mountFolder({
 }: MountedFolder): Promise<number> {
   const colon = source.indexOf(":");
   const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
-  const more = [...(isRoot ? ["allow_other", "default_permissions"] : []), ...(readOnly ? ["ro"] : [])];
+  const more = readOnly ? ["ro"] : [];
+  if (isRoot) more.push(pageCache ? FOR_ONE_ACCOUNT : FOR_ALL_ACCOUNTS);
   // Since 3.7.6, and in Debian 12, sshfs refuses links that are absolute or contain "..", such as a venv's Python.
   const { stdout: help } = spawnSync("sshfs", ["-h"], { encoding: "utf8" });
   if (help.includes("no_contain_symlinks")) more.push("no_contain_symlinks");
   if (!pageCache) more.push("direct_io");
   // An account may have another number on the first node, which checks each access by that one.
   const as = runAs(user || undefined);
-  if (pageCache && as.kind === "user") more.push(`uid=${as.user.uid}`, `gid=${as.user.gid}`);
+  const owner = pageCache && as.kind === "user" ? as.user : null;
+  if (owner !== null) more.push(`uid=${owner.uid}`, `gid=${owner.gid}`);
   const words = ["-f", "-o", [OPTIONS, SIZES, ...more].join(","), `mesh:${path}`, target];
-  const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
+  const [program, ...first] =
+    owner === null ? (["sshfs"] as const) : (["setpriv", `--ruid=${owner.uid}`, "sshfs"] as const);
+  const sshfs = spawn(program, [...first, ...words], { stdio: ["pipe", "pipe", "inherit"] });
   process.on("SIGTERM", () => sshfs.kill());
   optimize();
   collectRarely();

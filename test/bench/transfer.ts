@@ -114,10 +114,12 @@ async function compareSharedFolder(gb: number) {
     "MB/s",
     "to sshfs over OpenSSH",
   ];
-const busiestThread = await measureBusiestThread(bytes);
-const lines = [table(heads, [...rows, ["goal", "(3.5)", "(3.5)", "", "1"]], 120),
-`busiest thread while ${WRITERS} nodes write: ${(100 * busiestThread).toFixed(0)} % of the serving (goal 30)`];
-return { table: lines.join("\n"), result: { shared, busiestThread } };
+  const busiestThread = await measureBusiestThread(bytes);
+  const lines = [
+    table(heads, [...rows, ["goal", "(3.5)", "(3.5)", "", "1"]], 120),
+    `busiest thread while ${WRITERS} nodes write: ${(100 * busiestThread).toFixed(0)} % of the serving (goal 30)`,
+  ];
+  return { table: lines.join("\n"), result: { shared, busiestThread } };
 }
 
 /** The two take turns, and the smallest cost of each counts. */

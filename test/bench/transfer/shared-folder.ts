@@ -25,7 +25,7 @@ export interface FolderCost {
 export async function measureSharedFolder(bytes: number): Promise<readonly FolderCost[]> {
   await using stack = new AsyncDisposableStack();
   const { mesh, mounts } = await startGang(stack, 2);
-const [shared] = mounts;
+  const [shared] = mounts;
   const overSsh = await mountOverSsh(mkdtempSync(join(mesh.dir, "ssh-")));
   stack.defer(async () => void (await sh(`umount ${overSsh}`)));
 
@@ -71,8 +71,8 @@ async function startGang(stack: AsyncDisposableStack, nodes: number) {
     await mesh.until(() => mountsBelow(mesh.dir).length === 0, "the folder to be unmounted");
   });
   await mesh.inState(id, "running");
-const mounts = mesh.daemons.slice(1).map(({ folder }) => join(folder, `jobs/${id}.1/code`));
-return { mesh, mounts };
+  const mounts = mesh.daemons.slice(1).map(({ folder }) => join(folder, `jobs/${id}.1/code`));
+  return { mesh, mounts };
 }
 
 /** Returns the mount point. sshd serves the one connection on its standard input. */

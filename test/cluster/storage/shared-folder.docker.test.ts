@@ -22,6 +22,7 @@ afterAll(async () => {
   await engine.close();
 });
 
+const NOBODY = 65_534;
 const AWAIT = 'i=$GPUMESH_NODE_INDEX; await() { until [ -s "$1" ]; do sleep 0.1; done; }';
 const submit = (script: string, more: object = {}) =>
   mesh.submit({
@@ -56,6 +57,24 @@ describe("a shared folder", () => {
     const { stdout } = await gpumesh("run", "--workdir", project, ...options.split(" "), script);
     for (const { folder } of mesh.daemons) expect(stdout).toContain(`meow ${folder}/`);
   });
+
+  it.each([{}, { image: "small" }])(
+    "keeps out other accounts of the group, for a job with %o",
+    async (more) => {
+      const id = await submit("echo secret >f$i; echo up; await done", { runAs: "nobody", ...more });
+      await untilPrinted(id, /up\nup/);
+      // They start inside, as in a container's bind mount, so no parent folder stops them.
+      const cwd = join(mesh.daemon("n2").folder, `jobs/${id}.1/code`);
+      const as = (uid: number, script: string) =>
+        promisify(execFile)("sh", ["-c", script], { cwd, uid, gid: NOBODY });
+      expect((await as(NOBODY, "cat f0")).stdout).toBe("secret\n");
+      for (const script of ["cat f0", "ls", "stat f0", "echo >new", "rm f0", "chmod 777 ."])
+        await expect(as(NOBODY - 1, script), script).rejects.toThrow("Permission denied");
+      await expect(as(NOBODY, "chmod 0 f0; cat f0")).rejects.toThrow("Permission denied");
+      await as(NOBODY, "echo >done");
+      await mesh.succeeded(id);
+    },
+  );
 
   it("is the working directory of MPI's ranks", async () => {
     const commandLine = `sh -c '${AWAIT}; pwd -P >$OMPI_COMM_WORLD_RANK; await 0; await 1; cmp 0 1'`;
