@@ -6,6 +6,9 @@ import { errorMessage } from "../../runtime/errors.ts";
 import { runAs } from "../executor/run-as.ts";
 import { collectRarely, optimize } from "../main/optimizer.ts";
 import { DataFolder } from "../setup/data-folder.ts";
+import { setReadAhead } from "../volumes/mount-point.ts";
+import { parseFileEvents } from "../volumes/observers/file-events.ts";
+import { fitReadAhead } from "../volumes/sftp/read-ahead.ts";
 import { RepeatDecoder } from "../volumes/sftp/read-cache.ts";
 import { SftpSession } from "../volumes/sftp/session.ts";
 import { connectSession } from "./connect-sftp-session.ts";
@@ -94,7 +97,14 @@ async function mountFolder({
   optimize();
   collectRarely();
   const cacheBytes = raw && pageCache ? Math.floor(process.availableMemory() * CACHE_SHARE) + 2 ** 20 : 0;
-  const session = new SftpSession(sshfs, cacheBytes === 0 ? undefined : new RepeatDecoder(cacheBytes).decode);
+  const decoder = cacheBytes === 0 ? null : new RepeatDecoder(cacheBytes);
+  const tap = pageCache ? parseFileEvents(fitReadAhead((kiB) => setReadAhead(target, kiB))) : null;
+  const session = new SftpSession(sshfs, (received) => {
+    const replies = decoder?.decode(received) ?? received;
+    tap?.replies(replies);
+    return replies;
+  });
+  if (tap !== null) sshfs.stdout.on("data", tap.requests);
   const wanted = { user, job, raw, cacheBytes, shared: path.startsWith("/") ? "" : path };
   const over = connectSession(session, new DataFolder(data), node, wanted)
     .catch(errorMessage)

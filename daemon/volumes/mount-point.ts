@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { readMounts } from "../guarded-fs/mount-location.ts";
 import { attempt } from "./attempt.ts";
@@ -70,10 +70,14 @@ export async function abortConnection(target: string): Promise<void> {
   await writeFile(`${FUSE_CONTROL}/${minor}/abort`, "1").catch(() => undefined);
 }
 
-/** Only root may, and it only changes the speed (the kernel's sysfs-class-bdi). */
-export async function setReadAhead(target: string, kiB: number): Promise<void> {
+/** For files that are opened from now on (the kernel's sysfs-class-bdi). */
+export function setReadAhead(target: string, kiB: number): void {
   const device = readMounts().get(target)?.device;
-  await writeFile(`/sys/class/bdi/${device}/read_ahead_kb`, String(kiB)).catch(() => undefined);
+  try {
+    writeFileSync(`/sys/class/bdi/${device}/read_ahead_kb`, String(kiB));
+  } catch {
+    // Only root may, and it only changes the speed.
+  }
 }
 
 /** Removes the empty folders in which volumes were mounted. Whatever is still mounted there stays untouched. */

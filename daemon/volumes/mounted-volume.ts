@@ -216,7 +216,7 @@ export class MountedVolume {
       const found = await attempt(existence, EXISTENCE_MS_MAX, secrets);
       if (found !== null && found.code !== 0) return `there is no ${this.volume.source}: ${found.said}`;
     }
-    if (readAheadKiB !== undefined) await setReadAhead(place.target, readAheadKiB);
+    if (readAheadKiB !== undefined) setReadAhead(place.target, readAheadKiB);
     void this.#watch(name);
     return null;
   }

@@ -1,4 +1,5 @@
 import { FIRST_PART_FOLDER } from "../../scheduler/model/job/volume.ts";
+import { SEQUENTIAL_KIB } from "./sftp/read-ahead.ts";
 import type { Tool } from "./tool.ts";
 
 /** `NODE:/PATH`, or `NODE:12.1/shared`: a folder of another node, over the mesh's own connections. */
@@ -11,7 +12,7 @@ export const folderOfOtherNode: Tool = {
     if (path === FIRST_PART_FOLDER) words.push("--page-cache");
     return {
       argv: [...otherNodes, ...words, ...(readOnly === true ? ["--read-only"] : [])],
-      readAheadKiB: 1_024,
+      readAheadKiB: SEQUENTIAL_KIB,
       keepsRunning: true,
     };
   },

@@ -30,7 +30,7 @@ it("finds the same events however the streams are cut", () => {
     expect(events).toEqual([
       { kind: "opened", handle: 7, path: "é", access: "write" },
       { kind: "writeFailed", handle: 7 },
-      { kind: "read", handle: 7, endsAt: 2 ** 32 + 100 },
+      { kind: "read", handle: 7, offset: 2 ** 32, bytes: 100, endsAt: 2 ** 32 + 100 },
       { kind: "readFailed", handle: 7 },
       { kind: "renamed", from: "é", to: "b" },
       { kind: "closed", handle: 7 },

@@ -34,7 +34,13 @@ export type Access = "read" | "write" | "exclusive";
 export type FileEvent =
   | { readonly kind: "opened"; readonly handle: number; readonly path: string; readonly access: Access }
   /** `endsAt` is the offset after the data, if there was less of it than was asked for. */
-  | { readonly kind: "read"; readonly handle: number; readonly endsAt: number | null }
+  | {
+      readonly kind: "read";
+      readonly handle: number;
+      readonly offset: number;
+      readonly bytes: number;
+      readonly endsAt: number | null;
+    }
   | { readonly kind: "written" | "closed" | "readFailed" | "writeFailed"; readonly handle: number }
   | { readonly kind: "createFailed"; readonly path: string }
   | { readonly kind: "renamed"; readonly from: string; readonly to: string };
@@ -131,7 +137,7 @@ function parseReply(request: Request, head: Buffer): FileEvent | null {
       const { handle, offset } = request;
       if (type !== TYPE.data) return hasFailed ? { kind: "readFailed", handle } : null;
       const bytes = head.readUInt32BE(BODY_AT);
-      return { kind: "read", handle, endsAt: bytes < request.bytes ? offset + bytes : null };
+      return { kind: "read", handle, offset, bytes, endsAt: bytes < request.bytes ? offset + bytes : null };
     }
     case "write":
       return { kind: hasFailed ? "writeFailed" : "written", handle: request.handle };

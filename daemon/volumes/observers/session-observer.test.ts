@@ -17,7 +17,8 @@ function session(node = "n2") {
     const handle = handles++;
     observer.take({ kind: "opened", handle, path: `1.1/./code/${path}`, access });
     return {
-      read: (endsAt: number | null = null) => observer.take({ kind: "read", handle, endsAt }),
+      read: (endsAt: number | null = null) =>
+        observer.take({ kind: "read", handle, offset: 0, bytes: 1, endsAt }),
       close: () => observer.take({ kind: "closed", handle }),
     };
   };
