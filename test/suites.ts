@@ -10,6 +10,7 @@ const CI_FILES = "test/cluster/**/*.ci.test.ts";
 const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
 const DAMAGE_FILES = "test/cluster/damage/*.long.test.ts";
 const POWER_CUT_FILES = "test/journeys/power-cuts.test.ts";
+const GLUSTERFS_FILES = "test/journeys/glusterfs.test.ts";
 const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
 /** The MPI jobs that a new user runs first. */
 const EXAMPLE_FILES = "test/cluster/jobs/{demo,examples}.mpi.test.ts";
@@ -297,7 +298,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "long journeys",
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
-    exclude: [CI_JOURNEY_FILES, POWER_CUT_FILES],
+    exclude: [CI_JOURNEY_FILES, POWER_CUT_FILES, GLUSTERFS_FILES],
     needs: [
       "root",
       "network namespaces",
@@ -329,6 +330,15 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     testTimeoutMs: 900_000,
     limitMinutes: 20,
+  },
+  {
+    name: "glusterfs",
+    stage: "long",
+    include: [GLUSTERFS_FILES],
+    needs: ["root", "network namespaces", "loop devices", "debootstrap", "frameworks"],
+    workers: 1,
+    testTimeoutMs: 600_000,
+    limitMinutes: 15,
   },
   {
     name: "compatibility",

@@ -28,6 +28,8 @@ interface LabOptions {
   /** More folders that all machines can read, and packages of Debian that they have. */
   readonly lent?: readonly string[];
   readonly packages?: readonly string[];
+  /** The folders at which each machine has a further disk. */
+  readonly extraDisks?: readonly string[];
 }
 
 /**
@@ -47,11 +49,12 @@ export class Lab {
     openMpi = false,
     lent = [],
     packages = sshfs ? ["sshfs"] : [],
+    extraDisks = [],
   }: LabOptions = {}): Promise<Lab> {
     const count = [...VOTERS, ...WORKERS, LAPTOP].length;
     const disks = packages.length > 0 ? { layers: [await debianWith(packages)] } : {};
     const prefixes = [FRAMEWORKS_PREFIX, ...lent, ...(openMpi ? [OPEN_MPI_5_PREFIX] : [])];
-    const lab = new Lab(await CleanMachines.boot(count, "systemd", prefixes, disks));
+    const lab = new Lab(await CleanMachines.boot(count, "systemd", prefixes, { ...disks, extraDisks }));
     try {
       if (emptyNodes)
         for (const name of [...VOTERS, ...WORKERS])
