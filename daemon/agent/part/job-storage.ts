@@ -87,7 +87,7 @@ export interface ServedFolders {
 
 /** The warnings about those directories. */
 export interface FolderReports {
-  /** Sends the leader those that it lacks. Returns the read error that fails the attempt, or null. */
+  /** Sends the leader those that it lacks, until it answers. Returns the read error that fails the attempt, or null. */
   report(part: string): Promise<string | null>;
   forget(part: string): Promise<void>;
 }

@@ -1,13 +1,16 @@
-import { errorMessage } from "../../../runtime/errors.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { status } from "@grpc/grpc-js";
+import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { every } from "../../../runtime/periodic.ts";
 import type { FolderReports } from "../../agent/part/job-storage.ts";
-import { LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
+import { LeaderClient, NoLeader, type MeshAccess } from "../../mesh/leader-client.ts";
 import { readFindings, removeFindings } from "./findings-files.ts";
-import { describeFindings } from "./findings.ts";
+import { describeFindings, type Warnings } from "./findings.ts";
 
 const REPORT_EVERY_MS = 2_000;
 const CALL_MS_MAX = 10_000;
+const NO_ANSWER = [status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED];
 
 interface ReporterOptions extends MeshAccess {
   /** The folder of the sessions. */
@@ -28,7 +31,7 @@ export class FolderReporter implements FolderReports {
     this.#options = options;
     const { running, log, signal } = options;
     const reportAll = async (): Promise<void> => {
-      for (const part of running()) await this.report(part);
+      for (const part of running()) await this.#send(part, await this.#read(part));
     };
     const onError = (error: unknown): void =>
       log(`cannot read the warnings of shared folders: ${errorMessage(error)}`, "warn");
@@ -36,23 +39,37 @@ export class FolderReporter implements FolderReports {
   }
 
   async report(part: string): Promise<string | null> {
-    const { sockets, self, peers, leaderName, log } = this.#options;
-    const folderWarnings = describeFindings(await readFindings(sockets, part), self);
-    const text = Object.values(folderWarnings).join("; ");
-    const [jobId = 0, attempt = 0] = part.split(".").map(Number);
-    if (text !== "" && text !== this.#reported.get(part))
-      try {
-        const leader = new LeaderClient(peers, leaderName);
-        await leader.callIdempotent(CALL_MS_MAX, "peer.reportCheckpoint", { jobId, attempt, folderWarnings });
-        this.#reported.set(part, text);
-      } catch (error) {
-        log(`cannot report a warning of attempt ${part} (${errorMessage(error)}): ${text}`, "warn");
-      }
-    return folderWarnings.unreadable ?? null;
+    const { signal } = this.#options;
+    const warnings = await this.#read(part);
+    while ((await this.#send(part, warnings)) === "unanswered")
+      await sleep(REPORT_EVERY_MS, undefined, { signal });
+    return warnings.unreadable ?? null;
   }
 
   async forget(part: string): Promise<void> {
     await removeFindings(this.#options.sockets, part);
     this.#reported.delete(part);
+  }
+
+  async #read(part: string): Promise<Warnings> {
+    const { sockets, self } = this.#options;
+    return describeFindings(await readFindings(sockets, part), self);
+  }
+
+  async #send(part: string, folderWarnings: Warnings): Promise<"taken" | "refused" | "unanswered"> {
+    const { peers, leaderName, log } = this.#options;
+    const text = Object.values(folderWarnings).join("; ");
+    if (text === "" || text === this.#reported.get(part)) return "taken";
+    const [jobId = 0, attempt = 0] = part.split(".").map(Number);
+    try {
+      const leader = new LeaderClient(peers, leaderName);
+      await leader.callIdempotent(CALL_MS_MAX, "peer.reportCheckpoint", { jobId, attempt, folderWarnings });
+      this.#reported.set(part, text);
+      return "taken";
+    } catch (error) {
+      log(`cannot report a warning of attempt ${part} (${errorMessage(error)}): ${text}`, "warn");
+      const isUnanswered = error instanceof NoLeader || NO_ANSWER.some((code) => hasErrorCode(error, code));
+      return isUnanswered ? "unanswered" : "refused";
+    }
   }
 }
