@@ -19,13 +19,11 @@ const END_MS_MAX = 500;
 const OPTIONS = "passive,dir_cache=no,attr_timeout=0,entry_timeout=0,negative_timeout=0";
 /** The largest requests that sshfs makes (main in sshfs.c). */
 const SIZES = "max_read=65536,max_write=65536";
-/** The kernel checks modes, for which it asks for the attributes of each folder on a path once more. */
-const FOR_ALL_ACCOUNTS = "allow_other,default_permissions";
 /**
- * libfuse refuses all but root and the real user of sshfs (`deny_others` in fuse_lowlevel.c), however they have reached the
- * mount. The other node checks modes.
+ * The kernel checks modes, at one more request for each name in a path. The other node cannot: it serves every request as
+ * the job's account, also that of a process which has given up root.
  */
-const FOR_ONE_ACCOUNT = "allow_root";
+const FOR_ALL_ACCOUNTS = "allow_other,default_permissions";
 /** Of the memory, for what was read last from a working directory. */
 const CACHE_SHARE = 1 / 32;
 const isRoot = process.getuid?.() === 0;
@@ -80,7 +78,7 @@ async function mountFolder({
   const colon = source.indexOf(":");
   const [node, path] = [source.slice(0, colon), source.slice(colon + 1)];
   const more = readOnly ? ["ro"] : [];
-  if (isRoot) more.push(pageCache ? FOR_ONE_ACCOUNT : FOR_ALL_ACCOUNTS);
+  if (isRoot) more.push(FOR_ALL_ACCOUNTS);
   // Since 3.7.6, and in Debian 12, sshfs refuses links that are absolute or contain "..", such as a venv's Python.
   const { stdout: help } = spawnSync("sshfs", ["-h"], { encoding: "utf8" });
   if (help.includes("no_contain_symlinks")) more.push("no_contain_symlinks");
@@ -90,9 +88,7 @@ async function mountFolder({
   const owner = pageCache && as.kind === "user" ? as.user : null;
   if (owner !== null) more.push(`uid=${owner.uid}`, `gid=${owner.gid}`);
   const words = ["-f", "-o", [OPTIONS, SIZES, ...more].join(","), `mesh:${path}`, target];
-  const [program, ...first] =
-    owner === null ? (["sshfs"] as const) : (["setpriv", `--ruid=${owner.uid}`, "sshfs"] as const);
-  const sshfs = spawn(program, [...first, ...words], { stdio: ["pipe", "pipe", "inherit"] });
+  const sshfs = spawn("sshfs", words, { stdio: ["pipe", "pipe", "inherit"] });
   process.on("SIGTERM", () => sshfs.kill());
   optimize();
   collectRarely();

@@ -1,5 +1,6 @@
 import { execFile, execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
+import { realpath } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -63,18 +64,27 @@ describe("a shared folder", () => {
     async (more) => {
       const id = await submit("echo secret >f$i; echo up; await done", { runAs: "nobody", ...more });
       await untilPrinted(id, /up\nup/);
-      // They start inside, as in a container's bind mount, so no parent folder stops them.
-      const cwd = join(mesh.daemon("n2").folder, `jobs/${id}.1/code`);
+      const { folder } = mesh.daemon("n2");
+      const code = join(folder, `jobs/${id}.1/code`);
       const as = (uid: number, script: string) =>
-        promisify(execFile)("sh", ["-c", script], { cwd, uid, gid: NOBODY });
-      expect((await as(NOBODY, "cat f0")).stdout).toBe("secret\n");
-      for (const script of ["cat f0", "ls", "stat f0", "echo >new", "rm f0", "chmod 777 ."])
-        await expect(as(NOBODY - 1, script), script).rejects.toThrow("Permission denied");
-      await expect(as(NOBODY, "chmod 0 f0; cat f0")).rejects.toThrow("Permission denied");
-      await as(NOBODY, "echo >done");
+        promisify(execFile)("sh", ["-c", script], { uid, gid: NOBODY });
+      for (const path of [code, await realpath(code)]) {
+        expect((await as(NOBODY, `cat ${path}/f0`)).stdout).toBe("secret\n");
+        for (const command of ["cat", "stat", "echo >", "rm", "chmod 777"])
+          await expect(as(NOBODY - 1, `${command} ${path}/f0`), command).rejects.toThrow("Permission denied");
+      }
+      const sshfs = `$(pgrep -f '^sshfs .* ${folder}/volumes/${id}.1/')`;
+      await expect(as(NOBODY, `kill -0 ${sshfs}`)).rejects.toThrow("not permitted");
+      await as(NOBODY, `echo >${code}/done`);
       await mesh.succeeded(id);
     },
   );
+
+  it("goes by modes when a root job changes to another account", async () => {
+    const cat = `setpriv --reuid=${NOBODY} --regid=${NOBODY} --clear-groups cat`;
+    const script = `chmod 755 .; echo a >f$i; chmod 644 f$i; ${cat} f$i && chmod 600 f$i && ! ${cat} f$i`;
+    await mesh.succeeded(await submit(script, { runAs: "root" }));
+  });
 
   it("is the working directory of MPI's ranks", async () => {
     const commandLine = `sh -c '${AWAIT}; pwd -P >$OMPI_COMM_WORLD_RANK; await 0; await 1; cmp 0 1'`;
