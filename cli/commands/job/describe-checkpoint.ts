@@ -59,3 +59,9 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   const isKnown = endedAtMs === 0 || savedAtMs === 0;
   return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before the attempt started` : "";
 }
+
+/** A line for each problem with the job's checkpoints or its shared folder. */
+export function describeWarnings({ id, checkpoint }: Job): readonly string[] {
+  if (!checkpoint?.problem) return [];
+  return checkpoint.problem.split("\n").map((text) => `warning: job ${id}: ${text}`);
+}

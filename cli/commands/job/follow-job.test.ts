@@ -153,6 +153,16 @@ describe("gpumesh job wait, run and cancel", () => {
     expect((await gpumesh("job", "wait", "7")).exitCode).toBe(expected);
   });
 
+  it.each(["job wait 7", "run train"])("%s prints each warning once", async (line) => {
+    const checkpoint = { problem: "mixed\nlocked" } as NonNullable<Job["checkpoint"]>;
+    await bench.serve({
+      ...endedJob(job({ state: "succeeded", checkpoint }), {}),
+      SubmitJob: (_, reply) => reply(null, { jobId: 7, faults: [] }),
+    });
+    const { stderr } = await gpumesh(...line.split(" "));
+    expect(stderr.match(/.*(mixed|locked)/g)).toEqual(["warning: job 7: mixed", "warning: job 7: locked"]);
+  });
+
   it("run submits the command, shows its output, and exits with its code", async () => {
     const jobFiles: unknown[] = [];
     const here = `cd '${process.cwd()}' 2>/dev/null; `;

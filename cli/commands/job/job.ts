@@ -7,6 +7,7 @@ import { span } from "../../output/times.ts";
 import { noteLeftOut } from "../submit/code/left-out.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { describeWarnings } from "./describe-checkpoint.ts";
 import { describeEnd, describeJob } from "./describe-job.ts";
 import { describeNetwork } from "./describe-network.ts";
 import { addExecCommand } from "./exec.ts";
@@ -107,6 +108,7 @@ function addWaitCommand(group: Command, bind: Bind): void {
     answerForJobs(cli, options, words, {
       ask: async (mesh, id) => {
         const job = await awaitExport(cli, await mesh.wait(id), () => mesh.job(id));
+        for (const warning of describeWarnings(job)) note(cli, warning);
         await noteLeftOut(cli, job);
         return {
           document: job,

@@ -1,6 +1,6 @@
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
-import { describeRestart } from "./describe-checkpoint.ts";
+import { describeRestart, describeWarnings } from "./describe-checkpoint.ts";
 import { describeRequest } from "./describe-request.ts";
 import { describeExportProblem } from "./export-status.ts";
 
@@ -42,14 +42,15 @@ export async function reportStateChanges(
       clearTimeout(timer);
       if (job.state !== "queued") tellRequest(job);
       if (isEnough(job)) break;
-      for (const text of [
+      const remarks = [
         describeRestart(job),
-        job.idleWarning ?? "",
+        job.idleWarning,
         describeExportProblem(job),
-        ...(job.checkpoint?.problem.split("\n") ?? []),
-        job.attempts.at(-1)?.networkWarning ?? "",
-      ]) {
-        if (text !== "" && !noted.has(text)) note(cli, `job ${jobId}: ${text}`);
+        job.attempts.at(-1)?.networkWarning,
+      ];
+      const lines = remarks.filter(Boolean).map((text) => `job ${jobId}: ${text}`);
+      for (const text of [...lines, ...describeWarnings(job)]) {
+        if (!noted.has(text)) note(cli, text);
         noted.add(text);
       }
       if (job.state !== "queued" || job.reason === told) continue;

@@ -52,7 +52,6 @@ export async function attend(
         : { lost: 0 },
       reportStateChanges(cli, mesh, jobId, signal),
     ]);
-    if (job.checkpoint?.problem) note(cli, `warning: ${job.checkpoint.problem}`);
     note(cli, describeEnd(job));
     await noteLeftOut(cli, job, workdir);
     if (lost > 0) note(cli, "Some of the job's output is lost; see the messages above.");
