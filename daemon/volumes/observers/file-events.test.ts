@@ -19,6 +19,13 @@ it("finds the same events however the streams are cut", () => {
     [packet(5, 5, handle, 0, 0, 200), packet(101, 5, 4)],
     [packet(200, 6, "posix-rename@openssh.com", "é", "b"), packet(101, 6, 0)],
     [packet(4, 7, handle), packet(101, 7, 0)],
+    [packet(3, 9, "l", 0x09, 0), packet(102, 9, handle)],
+    [packet(11, 10, "d"), packet(102, 10, handle)],
+    [packet(12, 11, handle), packet(104, 11, 1, "f", "f", 0)],
+    [packet(12, 12, handle), packet(101, 12, 1)],
+    [packet(7, 13, "bad"), packet(101, 13, 4)],
+    [packet(7, 14, "absent"), packet(101, 14, 2)],
+    [packet(7, 15, "f"), packet(105, 15, 0)],
   ];
   for (let size = 1; size < 400; size++) {
     const events: FileEvent[] = [];
@@ -34,6 +41,12 @@ it("finds the same events however the streams are cut", () => {
       { kind: "readFailed", handle: 7 },
       { kind: "renamed", from: "é", to: "b" },
       { kind: "closed", handle: 7 },
+      { kind: "opened", handle: 7, path: "l", access: "write" },
+      { kind: "folderOpened", handle: 7, path: "d" },
+      { kind: "listed", handle: 7, entries: 1 },
+      { kind: "listed", handle: 7, entries: 0 },
+      { kind: "lookupFailed", path: "bad" },
+      { kind: "lookedUp", path: "f", isAlone: true },
     ]);
   }
 });

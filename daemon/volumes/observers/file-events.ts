@@ -4,13 +4,19 @@ const TYPE = {
   close: 4,
   read: 5,
   write: 6,
+  lstat: 7,
+  setstat: 9,
+  opendir: 11,
+  readdir: 12,
   mkdir: 14,
+  stat: 17,
   status: 101,
   handle: 102,
   data: 103,
+  name: 104,
   extended: 200,
 };
-const FLAG = { write: 0x02, exclusive: 0x20 };
+const FLAG = { write: 0x02, create: 0x08, exclusive: 0x20 };
 /** `failure` stands for EIO, ENOSPC, EEXIST and most others (errno_to_portable in OpenSSH's sftp-server.c). */
 const STATUS = { ok: 0, failure: 4 };
 const [TYPE_AT, ID_AT, BODY_AT] = [4, 5, 9];
@@ -23,11 +29,12 @@ const NOTHING = Buffer.alloc(0);
 
 type Request =
   | { readonly kind: "open"; readonly path: string; readonly flags: number }
-  | { readonly kind: "mkdir"; readonly path: string }
+  | { readonly kind: "mkdir" | "stat" | "setstat" | "opendir"; readonly path: string }
   | { readonly kind: "read"; readonly handle: number; readonly offset: number; readonly bytes: number }
-  | { readonly kind: "write" | "close"; readonly handle: number }
+  | { readonly kind: "write" | "close" | "readdir"; readonly handle: number }
   | { readonly kind: "rename"; readonly from: string; readonly to: string };
 
+/** `write` includes creating a file only to read it, as flock(1) does. */
 export type Access = "read" | "write" | "exclusive";
 
 /** A request that sftp-server has answered. */
@@ -42,7 +49,12 @@ export type FileEvent =
       readonly endsAt: number | null;
     }
   | { readonly kind: "written" | "closed" | "readFailed" | "writeFailed"; readonly handle: number }
-  | { readonly kind: "createFailed"; readonly path: string }
+  | { readonly kind: "createFailed" | "lookupFailed" | "touched"; readonly path: string }
+  /** `isAlone`: no other request is under way that could have changed the file since. */
+  | { readonly kind: "lookedUp"; readonly path: string; readonly isAlone: boolean }
+  | { readonly kind: "folderOpened"; readonly handle: number; readonly path: string }
+  /** A listing ends with no entries. */
+  | { readonly kind: "listed"; readonly handle: number; readonly entries: number }
   | { readonly kind: "renamed"; readonly from: string; readonly to: string };
 
 /** Takes both directions of a session in any pieces. It keeps no piece, and throws for a malformed packet. */
@@ -62,7 +74,7 @@ export function parseFileEvents(onEvent: (event: FileEvent) => void): SessionTap
       const id = head.readUInt32BE(ID_AT);
       const request = unanswered.get(id);
       unanswered.delete(id);
-      const event = request && parseReply(request, head);
+      const event = request && parseReply(request, head, unanswered.size === 0);
       if (event) onEvent(event);
     }),
   };
@@ -97,6 +109,15 @@ function parseRequest(head: Buffer): Request | null {
     }
     case TYPE.mkdir:
       return { kind: "mkdir", path: readString(head, BODY_AT).text };
+    case TYPE.lstat:
+    case TYPE.stat:
+      return { kind: "stat", path: readString(head, BODY_AT).text };
+    case TYPE.setstat:
+      return { kind: "setstat", path: readString(head, BODY_AT).text };
+    case TYPE.opendir:
+      return { kind: "opendir", path: readString(head, BODY_AT).text };
+    case TYPE.readdir:
+      return { kind: "readdir", handle: head.readUInt32BE(HANDLE_AT) };
     case TYPE.read: {
       const offset = Number(head.readBigUInt64BE(OFFSET_AT));
       return {
@@ -121,7 +142,7 @@ function parseRequest(head: Buffer): Request | null {
   }
 }
 
-function parseReply(request: Request, head: Buffer): FileEvent | null {
+function parseReply(request: Request, head: Buffer, isAlone: boolean): FileEvent | null {
   const type = head[TYPE_AT];
   const status = type === TYPE.status ? head.readUInt32BE(BODY_AT) : STATUS.ok;
   const hasFailed = status === STATUS.failure;
@@ -133,6 +154,17 @@ function parseReply(request: Request, head: Buffer): FileEvent | null {
     case "open":
     case "mkdir":
       return hasFailed ? { kind: "createFailed", path: request.path } : null;
+    case "stat":
+    case "opendir":
+      return parseLookup(request.path, head, isAlone);
+    case "setstat":
+      return { kind: "touched", path: request.path };
+    case "readdir":
+      return {
+        kind: "listed",
+        handle: request.handle,
+        entries: type === TYPE.name ? head.readUInt32BE(BODY_AT) : 0,
+      };
     case "read": {
       const { handle, offset } = request;
       if (type !== TYPE.data) return hasFailed ? { kind: "readFailed", handle } : null;
@@ -148,9 +180,16 @@ function parseReply(request: Request, head: Buffer): FileEvent | null {
   }
 }
 
+function parseLookup(path: string, head: Buffer, isAlone: boolean): FileEvent | null {
+  const type = head[TYPE_AT];
+  if (type === TYPE.handle) return { kind: "folderOpened", handle: head.readUInt32BE(HANDLE_AT), path };
+  if (type !== TYPE.status) return { kind: "lookedUp", path, isAlone };
+  return head.readUInt32BE(BODY_AT) === STATUS.failure ? { kind: "lookupFailed", path } : null;
+}
+
 function parseAccess(flags: number): Access {
   if (flags & FLAG.exclusive) return "exclusive";
-  return flags & FLAG.write ? "write" : "read";
+  return flags & (FLAG.write | FLAG.create) ? "write" : "read";
 }
 
 function readString(head: Buffer, at: number): { readonly text: string; readonly end: number } {

@@ -38,13 +38,13 @@ export function describeFindings(sessions: readonly NodeFindings[], firstNode: s
       diskFull: `cannot write ${unwritten} in the shared folder: the disk of ${firstNode} is full. Keep fewer saves, or see what takes the space: gpumesh mesh storage`,
     }),
     ...(replaced && {
-      replaced: `a node opened ${replaced} in the shared folder while it still had an older version open or mapped, so it may have read a mix of both. Give each version a new name, or close the old one first`,
+      replaced: `a node examined or opened ${replaced} in the shared folder while it still had an older version open or mapped, so it may have read a mix of both. Give each version a new name, or close the old one first`,
     }),
     ...(locked && {
       locked: `several nodes lock ${locked} in the shared folder, where a lock holds only within its node, so they may overwrite each other's work. Let only one node write there, or give each its own copy in $TMPDIR`,
     }),
     ...(options && {
-      slowReads: `nodes spend much of their time reading uploaded files through the shared folder. To put those on each node's disk, submit the job with ${options}`,
+      slowReads: `nodes spend much of their time reading uploaded files through the shared folder. To put those on each node's disk, submit the job with ${options}. They are then read-only. For local speed, resolve each path once, as Path(...).resolve() does`,
     }),
   };
 }

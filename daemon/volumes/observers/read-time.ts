@@ -1,8 +1,10 @@
 import { dirname } from "node:path";
 import { isWithin } from "../../../scheduler/launch/layout.ts";
 
-/** A node that waits for a file sends its next request within this time. */
-const ROUND_TRIP_MS_MAX = 5;
+/** A node that waits for a file sends its next request within this time, beyond the link's round trip. */
+const PAUSE_MS_MAX = 5;
+/** The shortest of this many counts, so that a stall does not pass for a slow link. */
+const ROUND_TRIPS = 8;
 const WINDOW_MS = 60_000;
 /** Of a window. The largest upload, 1 GiB, is read once in less at 1 Gbit/s. */
 const READING_MS_MAX = 15_000;
@@ -16,14 +18,28 @@ export class ReadTime {
   /** By the entry of the working directory: the deepest path that has all the files that were read in it. */
   readonly #entries = new Map<string, { path: string; ms: number }>();
   #nowMs = -Infinity;
+  #lookup = { path: "", atMs: 0 };
+  #roundTripsMs = Array.from({ length: ROUND_TRIPS }, () => 0);
+  #gapMsMax = PAUSE_MS_MAX;
   #unchargedMs = 0;
   #window = { fromMs: -Infinity, readingMs: 0 };
 
   /** To be called for each reply: most of a small file's time goes into the lookups before it is opened. */
   advance(nowMs: number): void {
     const gapMs = nowMs - this.#nowMs;
-    this.#unchargedMs = gapMs > ROUND_TRIP_MS_MAX ? 0 : this.#unchargedMs + gapMs;
+    this.#unchargedMs = gapMs > this.#gapMsMax ? 0 : this.#unchargedMs + gapMs;
     this.#nowMs = nowMs;
+  }
+
+  lookedUp(path: string): void {
+    this.#lookup = { path, atMs: this.#nowMs };
+  }
+
+  /** One system call looks a file up and opens it, so none of the time in between is the program's. */
+  opened(path: string): void {
+    if (path !== this.#lookup.path) return;
+    this.#roundTripsMs = [...this.#roundTripsMs.slice(1), this.#nowMs - this.#lookup.atMs];
+    this.#gapMsMax = PAUSE_MS_MAX + Math.min(...this.#roundTripsMs);
   }
 
   /** The last replies were about a file that is no uploaded data. */

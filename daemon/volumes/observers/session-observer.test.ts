@@ -8,6 +8,7 @@ function session(node = "n2") {
   const disk = {
     look: () => ({ ...facts }),
     isUnreadableAt: (path: string) => path === "bad",
+    isUnlistable: (_: string, entries: number) => entries < 200,
     isFullAt: () => false,
   };
   const found: NodeFindings = { node };
@@ -22,7 +23,9 @@ function session(node = "n2") {
       close: () => observer.take({ kind: "closed", handle }),
     };
   };
-  return { facts, found, observer, open };
+  const lookUp = (path: string, isAlone = true) =>
+    observer.take({ kind: "lookedUp", path: `1.1/code/${path}`, isAlone });
+  return { facts, found, observer, open, lookUp };
 }
 
 it.each([
@@ -86,5 +89,88 @@ it.each([
     observer.advance(ms);
     open(paths[ms % paths.length]!).close();
   }
-  expect(describeFindings([found], "n1").slowReads?.split("with ")[1]).toBe(expected);
+  expect(describeFindings([found], "n1").slowReads?.match(/with (.*)\. They are then read-only/)?.[1]).toBe(
+    expected,
+  );
+});
+
+it.each([
+  [[100, 0, 0], ["."]],
+  [[100, 100, 0], undefined],
+])("a listing of %j of 200 entries gives %j", (replies, expected) => {
+  const { found, observer } = session();
+  observer.take({ kind: "folderOpened", handle: 0, path: "1.1/code" });
+  for (const entries of replies) observer.take({ kind: "listed", handle: 0, entries });
+  expect(found.unreadable).toEqual(expected);
+});
+
+it.each(["lookupFailed", "createFailed"] as const)(
+  "%s is a read error only if the disk confirms it",
+  (kind) => {
+    const { found, observer } = session();
+    for (const name of ["taken", "bad"]) observer.take({ kind, path: `1.1/code/${name}` });
+    expect(found.unreadable).toEqual(["bad"]);
+  },
+);
+
+it.each([
+  [5, undefined],
+  [2_000, ["f"]],
+])("a newer version's size, %i ms after the open, gives %j", (ms, expected) => {
+  const { facts, found, observer, open, lookUp } = session();
+  const old = open("f");
+  Object.assign(facts, { inode: "2", bytes: 1 });
+  observer.advance(ms);
+  lookUp("f");
+  old.read();
+  expect(found.replaced).toEqual(expected);
+});
+
+it.each([
+  ["db", "write", false, "read", undefined],
+  ["db", "write", true, "read", ["db"]],
+  ["db", "write", false, "write", ["db"]],
+  ["n.lock", "read", false, "write", ["n.lock"]],
+] as const)(
+  "%s, open to %s, written: %s, under a %s lock gives %j",
+  async (path, access, isWritten, mode, expected) => {
+    const { found, observer, open } = session();
+    const locks = () => Promise.resolve({ read: new Set(""), write: new Set(""), [mode]: new Set(["1"]) });
+    open(path, access);
+    await observer.checkLocks(locks);
+    if (isWritten) observer.take({ kind: "written", handle: 0 });
+    await observer.checkLocks(locks);
+    expect(found.locked).toEqual(expected);
+  },
+);
+
+it.each([
+  ["another node", 9, ["n.lock"]],
+  ["another node", 2, undefined],
+  ["this node", 9, undefined],
+  ["an unanswered request", 9, undefined],
+])("a lock file that %s changes %i times gives %j", (who, turns, expected) => {
+  const { facts, found, observer, open, lookUp } = session();
+  for (let turn = 0; turn < turns; turn++) {
+    open("n.lock", "write").close();
+    facts.writtenAtNs++;
+    if (who === "this node") observer.take({ kind: "touched", path: "1.1/code/n.lock" });
+    lookUp("n.lock", who !== "an unanswered request");
+  }
+  expect(found.locked).toEqual(expected);
+});
+
+it.each([
+  [20, 0, ["a"]],
+  [20, 200, undefined],
+  [1, 20, undefined],
+])("round trips of %i ms and steps of %i ms give %j", (tripMs, stepMs, expected) => {
+  const { found, observer, open, lookUp } = session();
+  for (let ms = 0; ms < 60_000; ms += 2 * tripMs + stepMs) {
+    observer.advance(ms);
+    lookUp("a");
+    observer.advance(ms + tripMs);
+    open("a").close();
+  }
+  expect(found.slowReads).toEqual(expected);
 });

@@ -63,6 +63,16 @@ it("a read error reaches the program, and fails even a job that ignores it", asy
   expect(await mesh.log(job.id)).toBe("ignored\n");
 });
 
+it("a read error in a directory is not the end of its listing", async () => {
+  const job = await runOnDisk(
+    `mkdir -p fill/d; for i in $(seq 2000); do printf %4000s x >fill/d/image-$i.jpg; done
+     mkfs.ext4 -q -O ^has_journal -d fill image 16M; e2fsck -fyD image || [ $? = 1 ]
+     mount -o loop,ro image disk; stat disk/d; truncate -s 6M image; losetup -c $(findmnt -no SOURCE disk)`,
+    "ls disk/d >/dev/null",
+  );
+  expect(job.reason).toContain("cannot read disk/d ");
+});
+
 it("a full disk is named in the job's failure", async () => {
   const job = await runOnDisk("mount -t tmpfs -o size=1M none disk", "head -c 2M /dev/zero >disk/f");
   expect(job.reason).toMatch(/cannot write disk\/f .* is full/);
