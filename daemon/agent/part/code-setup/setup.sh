@@ -23,6 +23,8 @@ for list in key stamp files covered; do : >"$work/$list"; done
 
 NEWLINE='
 '
+# Raise it when the results of earlier versions of this script must not be used.
+CACHE_VERSION=2
 BUILD_VARIABLES='(PIP|UV|POETRY|CONDA|MAMBA|CMAKE|HOROVOD|DS_BUILD)_.*|CC|CXX|(C|CXX|CPP|LD)FLAGS|CUDA_HOME|FORCE_CUDA|TORCH_CUDA_ARCH_LIST'
 
 resolve() (cd -- "$1" 2>/dev/null && pwd -P)
@@ -152,20 +154,41 @@ note_inputs() {
   for name in $variables; do note_variable stamp "$name"; done
 }
 
-# Makes a venv with all packages that Python finds without it. Here and below, -I keeps the project's files from
-# shadowing Python's modules.
+# Makes a venv with all packages and programs that Python has without it. Here and below, -I keeps the project's files
+# from shadowing Python's modules.
 make_venv() {
   env -u PYTHONUSERBASE python3 -I - "$env" <<'PYTHON' || return
-import os, site, sys, sysconfig, venv
+import os, re, shlex, shutil, site, sys, sysconfig, venv
 folder = sys.argv[1]
 venv.EnvBuilder(system_site_packages=True, symlinks=True).create(folder)
 has_user_site = sys.base_prefix in site.PREFIXES and not os.environ.get("PYTHONNOUSERSITE")
 others = [site.getusersitepackages()] if has_user_site else []
-if sys.prefix != sys.base_prefix:
+is_venv = sys.prefix != sys.base_prefix
+if is_venv:
     others = [sysconfig.get_path("purelib"), sysconfig.get_path("platlib"), *others]
 packages = os.path.join(folder, "lib", "python%d.%d" % sys.version_info[:2], "site-packages")
-with open(os.path.join(packages, "node.pth"), "w") as file:
-    file.writelines(path + "\n" for path in others if os.path.isdir(path))
+# Python reads these files by name, and the setup's editable packages must come first. addsitedir finds the others' too.
+with open(os.path.join(packages, "~node.pth"), "w") as file:
+    file.writelines("import site; site.addsitedir(%a)\n" % path for path in dict.fromkeys(others) if os.path.isdir(path))
+
+# A program such as torchrun names its Python. If that does not look in PYTHONUSERBASE first, the new one must run it.
+def wrap(program, wrapper):
+    with open(program, "rb") as file:
+        if not re.match(b"#!.*python|#!/bin/sh\n'''exec'", file.read(512)):
+            return
+    with open(wrapper, "w") as file:
+        # Both sh and Python can run this, as with pip's scripts for a long path.
+        file.write("#!/bin/sh\n'''exec' %s \"$0\" \"$@\"\n' '''\n" % shlex.quote(folder + "/bin/python3"))
+        file.write("import runpy, sys\nsys.path[0] = %a\n" % os.path.dirname(os.path.realpath(program)))
+        file.write("runpy.run_path(%a, run_name='__main__')\n" % program)
+    os.chmod(wrapper, 0o755)
+
+scripts = sysconfig.get_path("scripts")
+if (is_venv or not has_user_site) and os.path.isdir(scripts):
+    for name in set(os.listdir(scripts)) - set(os.listdir(folder + "/bin")):
+        program = shutil.which(name, os.R_OK | os.X_OK)
+        if program and os.path.samefile(os.path.dirname(program) or ".", scripts):
+            wrap(os.path.join(scripts, name), os.path.join(folder, "bin", name))
 PYTHON
   # ensurepip takes seconds, and Debian has it in a package of its own.
   if "$env/bin/python3" -I -c 'import pip' 2>/dev/null; then
@@ -295,7 +318,7 @@ wait_for_lock() (
 
 note_inputs
 python=$(python3 -I -c 'import sys; print(sys.version, sys.prefix)' 2>/dev/null)
-key=$({ printf '%s\n' "$results" "$image" "$text" "$python" "${here#"$attempt"}" && sorted "$work/key"; } | digest)
+key=$({ printf '%s\n' $CACHE_VERSION "$results" "$image" "$text" "$python" "${here#"$attempt"}" && sorted "$work/key"; } | digest)
 stamp=$(sorted "$work/stamp" | digest)
 printf '%s\n' "gpumesh: the setup's cache key covers: the command${image:+, the image}, Python$(sorted "$work/covered" | sed 's/^/, /' | tr -d '\n')"
 

@@ -260,3 +260,24 @@ it.each([
   }
   expect(readdirSync(results())).toHaveLength(count);
 });
+
+it("gives a program of the node's venv both the new packages and its own editable ones", () => {
+  const venv = join(home, "venv");
+  const install = (file: string, text: string): string =>
+    `echo '${text}' >"$(echo "$VIRTUAL_ENV"/lib/*/site-packages)/${file}"`;
+  const variables = { CONDA_PREFIX: "", VIRTUAL_ENV: venv, PATH: `${venv}/bin:/usr/bin:/bin` };
+  const steps = [
+    `python3 -m venv --without-pip ${venv}`,
+    install("library.py", "print(1)"),
+    install("project.pth", project),
+  ];
+  spawnSync("sh", ["-c", steps.join("\n")], { env: variables });
+  writeFileSync(join(venv, "bin/tool"), `#!${venv}/bin/python\nimport train, library`, { mode: 0o755 });
+  const ran = upload(
+    `${install("library.py", "print(2)")}; tool >got; python "$(command -v tool)" >>got`,
+    1,
+    {},
+    variables,
+  );
+  expect(ran.read("got")).toBe("2\n2\n");
+});
