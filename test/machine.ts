@@ -3,6 +3,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Need } from "./runner/suite.ts";
 
+export const REGISTRY = "/var/cache/gpumesh-tests/registry/usr/bin/docker-registry";
+
 export const repositoryRoot = join(import.meta.dirname, "..");
 
 /** The real inputs that some suites read; not part of the repository. */
@@ -165,6 +167,8 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
       : "MinIO is missing or outdated (test/set-up.sh all installs it with micromamba)",
   "old rclone": () =>
     existsSync(OLD_RCLONE) ? undefined : "no rclone 1.53 (test/set-up.sh long gets it on Debian)",
+  registry: () =>
+    existsSync(REGISTRY) ? undefined : "no docker-registry (test/set-up.sh long gets it on Debian)",
   gcc: () => (works("gcc", ["--version"]) ? undefined : "no gcc command (install gcc)"),
   docker: () => {
     if (!works("dockerd", ["--version"])) return "no dockerd (install docker.io)";

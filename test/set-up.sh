@@ -153,6 +153,11 @@ old_rclone=/var/cache/gpumesh-tests/old-rclone
 if [ "$level" = long ] && ! [ -d "$old_rclone" ]; then
   sh test/unpack-debian.sh bullseye "$old_rclone" rclone || say "could not get rclone 1.53"
 fi
+registry=/var/cache/gpumesh-tests/registry
+if [ "$level" = long ] && ! [ -d "$registry" ]; then
+  # Installing the package would start its service.
+  sh test/unpack-debian.sh bookworm "$registry" docker-registry || say "could not get docker-registry"
+fi
 stack=/var/cache/gpumesh-tests/nvidia-torch torch=/var/cache/gpumesh-tests/cuda-torch
 if [ "$level" = long ] && command -v micromamba >/dev/null && sh test/nvidia/install.sh sid "$stack"; then
   export CONDA_OVERRIDE_CUDA=12.9 # Otherwise micromamba wants a driver.

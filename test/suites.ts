@@ -419,7 +419,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "tools",
     stage: "long",
     include: ["test/tools/**/*.test.ts"],
-    needs: ["root", "network namespaces", "docker", "tools"],
+    needs: ["root", "network namespaces", "docker", "registry", "tools"],
     workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 15,

@@ -1,6 +1,7 @@
 import type { FolderMount } from "./containers/folder-mount.ts";
 import type { JobView } from "./job-view.ts";
 import type { BindMount } from "../../scheduler/model/pool/job-settings.ts";
+import type { ResolvedImage } from "../../scheduler/model/job/resolved-image.ts";
 
 /**
  * The port behind which a node runs the commands of a job attempt.
@@ -125,6 +126,7 @@ export interface PartSetup {
 
 /** The ENV, ENTRYPOINT and WORKDIR of an image. */
 export interface ImageConfig {
+  readonly resolved?: ResolvedImage;
   readonly environment: Readonly<Record<string, string>>;
   readonly entrypoint: readonly string[];
   readonly workingDirectory: string;
@@ -138,6 +140,10 @@ export interface RegistryLogin {
 export interface ContainerSetup {
   /** As `docker pull` takes it. */
   readonly image: string;
+  /** Asks the registry even if the node has an image of this name, unless one is pinned. */
+  readonly pull?: "always";
+  /** The image that this name stands for in the job. */
+  readonly pinned?: ResolvedImage | undefined;
   /** Size of /dev/shm; by default half of the machine's memory. */
   readonly shmBytes?: number | undefined;
   /** Files and folders of this node that the container has under the same path. Those that do not exist are left out. */

@@ -426,6 +426,16 @@ interface Invocation__Output {
    * The jobs whose files it starts with. When a sweep ends, its best trial takes its place.
    */
   'inputsFrom': (number)[];
+  /**
+   * The digest that all nodes and attempts of a job use, or the id of a local image; absent until the job was prepared.
+   */
+  'imageDigest'?: (string);
+  /**
+   * Says that a node has used another image.
+   */
+  'imageWarning'?: (string);
+  '_imageDigest'?: "imageDigest";
+  '_imageWarning'?: "imageWarning";
 }
 /**
  * The newest checkpoint of a job.

@@ -19,6 +19,7 @@ export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): read
     ["autoscaling", "spot", spec.spot, "a choice between spot and dedicated machines"],
     ["trees", "checkpoint", spec.checkpoint?.automatic, "automatic checkpoints"],
     ["environments", "containerSettings.entrypoint", spec.container?.entrypoint, "an image's entry point"],
+    ["imageDigests", "containerSettings.pull", spec.container?.pull, "a pull policy"],
     ["buckets", "export", spec.export, "an export"],
     [
       "buckets",

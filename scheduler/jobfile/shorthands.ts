@@ -24,6 +24,7 @@ export function expandShorthands(document: unknown): LongForm {
   file.replace("gpus", (gpusPerNode) => ({ gpusPerNode }));
   file.replace("time", (time) => ({ "constraints.maxWallClockTime": time }));
   file.replace("image", (image) => ({ "containerSettings.imageSourceRegistry.image": image }));
+  file.replace("pull", (pull) => ({ "containerSettings.pull": pull }));
   file.replace("entrypoint", (entrypoint) => ({ "containerSettings.entrypoint": entrypoint }));
   const launcher = shorthandShape.launcher.safeParse(document["launcher"]).data;
   file.replace("launcher", () => ({}));

@@ -170,11 +170,13 @@ function containerOf({
   imageSourceRegistry: { image, credentials },
   shmSize,
   entrypoint,
+  pull,
 }: NonNullable<NormalisedJob["containerSettings"]>): ContainerImage {
   const { username = "", secret = "REGISTRY_PASSWORD" } = credentials ?? {};
   return defined({
     image,
     shmBytes: given(shmSize, (size) => valueOf(sizeBytes, size)),
+    pull: pull === "always" ? pull : undefined,
     entrypoint: entrypoint || undefined,
     login: credentials && { username, password: { kept: secret } },
   });

@@ -80,6 +80,7 @@ const FEATURES = {
   exportRepair: 6,
   folderWarnings: 6,
   gateAtCommit: 6,
+  imageDigests: 6,
   jobSummaries: 6,
   lostTogether: 6,
   machinePlatform: 6,

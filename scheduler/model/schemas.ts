@@ -13,6 +13,7 @@ import { jobResults } from "./job/results.ts";
 import { RDMA_KINDS } from "./node/rdma.ts";
 import { jobSettings, poolCommand } from "./pool/job-settings.ts";
 import { metricReading, type MetricReading } from "./metrics/metric.ts";
+import { resolvedImage } from "./job/resolved-image.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -257,6 +258,7 @@ export const partReport = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("prepared"),
     survey,
+    image: resolvedImage.exactOptional(),
     restoreMs: count.exactOptional(),
     interfaces: interfaces.exactOptional(),
   }),
@@ -322,6 +324,8 @@ export const attempt = z.object({
   format: count.exactOptional(),
   /** Its pool's settings for jobs when it was placed, and their version; absent for none. */
   pool: jobSettings.extend({ version: count }).exactOptional(),
+  /** Format 6. The image that its nodes must use; absent if each resolves the name itself. */
+  image: resolvedImage.exactOptional(),
   /** The checkpoint with which it begins; absent for none. */
   from: checkpointRecord.exactOptional(),
   /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */

@@ -21,6 +21,7 @@ export type Need =
   | "tmux"
   | "storage servers"
   | "minio"
+  | "registry"
   | "old rclone"
   | "gcc"
   | "docker"

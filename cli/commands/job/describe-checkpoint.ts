@@ -60,8 +60,8 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before the attempt started` : "";
 }
 
-/** A line for each problem with the job's checkpoints or its shared folder. */
-export function describeWarnings({ id, checkpoint }: Job): readonly string[] {
-  if (!checkpoint?.problem) return [];
-  return checkpoint.problem.split("\n").map((text) => `warning: job ${id}: ${text}`);
+/** A line for each problem with the job's checkpoints, its shared folder or its image. */
+export function describeWarnings({ id, checkpoint, invocation }: Job): readonly string[] {
+  const problems = [...(checkpoint?.problem.split("\n") ?? []), invocation?.imageWarning];
+  return problems.filter(Boolean).map((text) => `warning: job ${id}: ${text}`);
 }

@@ -15,6 +15,8 @@ export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<
     directory: describeDirectory(invocation, JSON.parse(specJson) as JobSpec),
     "inputs from": inputsFrom.join(", "),
     environment: describeEnvironment(invocation),
+    digest: invocation.imageDigest ?? "",
+    "image warning": invocation.imageWarning ?? "",
     "git commit": git === null ? "" : `${git.commit}${git.dirty ? ", with uncommitted changes" : ""}`,
   };
 }

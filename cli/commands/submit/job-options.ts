@@ -25,6 +25,7 @@ export interface JobFlags extends CommonFlags {
   readonly volume?: readonly string[];
   readonly pool?: string;
   readonly image?: string;
+  readonly pull?: string;
   /** As typed; `jobProperties` needs a path from `filePath`. */
   readonly workdir?: string;
   readonly upload?: boolean;
@@ -57,6 +58,7 @@ export function addJobOptions(command: Command): Command {
     )
     .option("--pool <name>", "run on nodes of this pool")
     .option("--image <name>", "run in a container of this image")
+    .option("--pull <when>", "always: ask the registry for a newer image first (default: missing)")
     .option("--workdir <folder>", "start in this folder")
     .option("--upload", "give its nodes a copy of the folder, in which the command starts")
     .option(
@@ -79,6 +81,8 @@ export function addJobOptions(command: Command): Command {
 
 /** The options as properties of a native job file. Throws a usage error for values that cannot be written there. */
 export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>> {
+  if (flags.pull !== undefined && flags.image === undefined)
+    throw new CliError("--pull needs an image: add --image NAME", EXIT.usage);
   const properties = {
     ...commonProperties(flags),
     gpu: flags.gpu,
@@ -90,7 +94,9 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     volumes: parseVolumes(flags.volume),
     pool: flags.pool,
     containerSettings:
-      flags.image === undefined ? undefined : { imageSourceRegistry: { image: flags.image } },
+      flags.image === undefined
+        ? undefined
+        : { imageSourceRegistry: { image: flags.image }, pull: flags.pull },
     workingDirectory: flags.workdir,
     setup: flags.setup,
     // So a container has the folder too, if the node has it.

@@ -3,7 +3,7 @@ import type { Command, Option } from "commander";
 const GROUPS = {
   "Common options:": "name gpus gpu nodes shared checkpoint time detach env set",
   "Code and environment:":
-    "workdir upload no-upload no-shared upload-env follow-links setup setup-refresh image data inputs-from secret gpu-ids",
+    "workdir upload no-upload no-shared upload-env follow-links setup setup-refresh image pull data inputs-from secret gpu-ids",
   "Launching:": "launcher mpi processes every-node pty",
   "Resources and queueing:": "slots memory pool priority workspace after begin",
   "Restarts:":

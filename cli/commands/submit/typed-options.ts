@@ -12,6 +12,7 @@ const OLDER_MESH = {
  * `secrets[0].name` comes from --secret.
  */
 const OPTIONS: readonly (readonly [property: string, option: string])[] = [
+  ["pull", "--pull"],
   ["containerSettings", "--image"],
   ["inputDirectories", "--workdir"],
   ["volumes", "--volume"],

@@ -131,6 +131,7 @@ export function planPart(
       ...(view && { view }),
       readable,
       ...spec.container,
+      pinned: attempt.image,
       mounts: attempt.pool?.mounts,
       devices: attempt.pool?.devices,
       folders: [

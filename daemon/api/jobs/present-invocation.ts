@@ -1,9 +1,15 @@
 import type { Invocation } from "../../../proto/gen/gpumesh/v1/Invocation.ts";
 import { describeCommand } from "../../../scheduler/model/job/describe-command.ts";
-import type { Submission } from "../../../scheduler/model/job/job.ts";
+import type { JobRecord, Submission } from "../../../scheduler/model/job/job.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 
 /** Null for a removed job or array, whose details are gone. */
-export function presentInvocation({ spec, removed }: Submission): Invocation | null {
+export function presentInvocation({
+  spec,
+  removed,
+  image,
+  imageWarning,
+}: Submission & Pick<JobRecord, "image" | "imageWarning">): Invocation | null {
   if (removed !== undefined) return null;
   return {
     command: describeCommand(spec.toolkit).trim(),
@@ -13,6 +19,7 @@ export function presentInvocation({ spec, removed }: Submission): Invocation | n
     environmentUploaded: spec.uploadedEnvironment !== undefined,
     git: spec.git ?? null,
     image: spec.container?.image ?? "",
+    ...defined({ imageDigest: image?.digest ?? image?.id, imageWarning }),
     setup: spec.setup ?? "",
     resumeArgs: spec.resumeArgs ?? "",
     inputsFrom: [...(spec.inputsFrom ?? [])],

@@ -12,12 +12,16 @@ import {
   type RegistryLogin,
 } from "../executor.ts";
 import { type FolderMount, mountFor } from "./folder-mount.ts";
-import { OutageError, passes } from "./outage.ts";
+import { invalidName, OutageError, pullError } from "./outage.ts";
 import { failureOf, parsePullStep, PullProgress } from "./pull-progress.ts";
 import { tokenEntry } from "../part-folder.ts";
 import { registryCredentials } from "./registry-credentials.ts";
 import type { User } from "../run-as.ts";
 import { hasContainerToolkit, TOOLKIT_CURE } from "./toolkit.ts";
+import { findDigest, repositoryOf } from "./image-name.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
+import { blamesImage } from "../../../scheduler/model/job/resolved-image.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 
 /** Docker's search path for an image that sets none. */
 const PATH_DEFAULT = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -26,6 +30,7 @@ const SILENCE_MS_MAX = 300_000;
 
 /** The engine's answer while its own containerd is down. */
 const UNAVAILABLE = 503;
+const BAD_REQUEST = 400;
 
 /** The labels of a container: its daemon, and the id of its part. */
 const DAEMON_LABEL = "gpumesh.daemon";
@@ -62,8 +67,15 @@ export function makeContainer(
       const made = await unless(404, engine.getContainer(name).inspect());
       if (made !== null) {
         await pulled?.touch(made.Image);
-        const image = (await unless(404, engine.getImage(made.Image).inspect()))?.Config;
+        const found = await findImage(engine, made.Image);
+        const image = found?.Config;
         return {
+          resolved: defined({
+            name: setup.image,
+            id: made.Image,
+            digest: findDigest(made.Config.Image, found?.RepoDigests ?? []),
+            createdAt: Date.parse(found?.Created ?? "") || 0,
+          }),
           environment: environmentOf(made.Config.Env),
           entrypoint: [image?.Entrypoint ?? []].flat(),
           workingDirectory: image?.WorkingDir || "/",
@@ -71,21 +83,54 @@ export function makeContainer(
       }
       const info: unknown = setup.gpus.length === 0 ? null : await engine.info();
       const devices = info === null ? null : deviceRequest(info, setup.gpus);
-      if ((await unless(404, engine.getImage(setup.image).inspect())) === null) {
+      const Image = await chooseImage(engine, setup, async (reference) => {
         if (devices?.Driver === "nvidia" && !hasContainerToolkit(info))
           throw new ExecutorError(
             "no-container",
             `this node cannot give GPUs to containers: ${TOOLKIT_CURE}`,
           );
-        await pull(engine, plan, onPull, signal);
-        await pulled?.add((await engine.getImage(setup.image).inspect()).Id);
-      }
+        const before = await findImage(engine, reference);
+        await pull(engine, reference, plan.login, onPull, signal);
+        const { Id } = await engine.getImage(reference).inspect();
+        if (Id !== before?.Id) await pulled?.add(Id);
+      });
       // A file system that hangs would block the engine, and this process too when it checks the paths.
       for (const path of [...setup.folders, ...(setup.files ?? [])]) await files.mustAnswer(path);
       // Conflict: another run of this daemon is just making a container with this name.
-      await unless(409, engine.createContainer({ name, ...containerOptions(plan, devices) }));
+      await unless(409, engine.createContainer({ name, ...containerOptions(plan, devices), Image }));
     }
   }, signal);
+}
+
+/** Returns the name or id of the image to use, which the engine then has. */
+async function chooseImage(
+  engine: Docker,
+  { image, pinned, pull: policy }: ContainerSetup,
+  download: (reference: string) => Promise<void>,
+): Promise<string> {
+  const has = async (reference: string): Promise<boolean> => (await findImage(engine, reference)) !== null;
+  if (pinned !== undefined && (await has(pinned.id))) return pinned.id;
+  if (pinned?.digest === undefined) {
+    if (!(await has(image)) || policy === "always") await download(image);
+    return image;
+  }
+  const exact = `${repositoryOf(image)}@${pinned.digest}`;
+  try {
+    if (!(await has(exact))) await download(exact);
+    return exact;
+  } catch (error) {
+    // A digest does not prove that a registry has the image. The leader warns of the difference.
+    if (blamesImage(errorMessage(error)) && (await has(image))) return image;
+    throw error;
+  }
+}
+
+function findImage(engine: Docker, reference: string): Promise<Docker.ImageInspectInfo | null> {
+  return unless(404, engine.getImage(reference).inspect()).catch((error: unknown) => {
+    throw isAnswer(error) && error.statusCode === BAD_REQUEST
+      ? invalidName(reference, answerOf(error))
+      : error;
+  });
 }
 
 function nameOf({ daemon, part }: ContainerPlan): string {
@@ -109,13 +154,14 @@ export function startContainer(plan: ContainerPlan): Promise<number> {
     const container = engine.getContainer(nameOf(plan));
     await unless(304, container.start()).catch(async (error: unknown) => {
       // A CDI specification goes stale at a driver update (containers/podman#23935).
-      const [request] = (await container.inspect()).HostConfig.DeviceRequests ?? [];
+      const { HostConfig, Image } = await container.inspect();
+      const [request] = HostConfig.DeviceRequests ?? [];
       if (!isAnswer(error) || request?.Driver !== "cdi") throw error;
       // Where the first of these exists, the second tries CDI again (moby, daemon/devices_nvidia_linux.go).
       for (const Driver of ["nvidia.runtime-hook", "nvidia"]) {
         await container.remove({ force: true });
         const gpus = { ...deviceRequest({}, plan.setup.gpus), Driver };
-        await engine.createContainer({ name: nameOf(plan), ...containerOptions(plan, gpus) });
+        await engine.createContainer({ name: nameOf(plan), ...containerOptions(plan, gpus), Image });
         const [start] = await Promise.allSettled([container.start()]);
         if (start.status === "fulfilled") return;
       }
@@ -257,19 +303,16 @@ export function deviceRequest(info: unknown, gpus: readonly string[]): Docker.De
 
 async function pull(
   engine: Docker,
-  { setup: { image }, login }: ContainerPlan,
+  image: string,
+  login: RegistryLogin | undefined,
   onPull: (progress: string) => void,
   abortSignal?: AbortSignal,
 ): Promise<void> {
   const authconfig = login ?? (await registryCredentials(image));
   const whose =
     authconfig === undefined ? "without" : login === undefined ? "with this node's" : "with the job's";
-  const failed = (answer: string, status: number | null): ExecutorError => {
-    const message = `image ${image} cannot be pulled ${whose} credentials: ${answer}`;
-    return passes(answer, status)
-      ? new OutageError("registry", message)
-      : new ExecutorError("no-container", message);
-  };
+  const failed = (answer: string, status: number | null): ExecutorError =>
+    pullError(image, whose, answer, status);
   const stream = await engine.pull(image, { abortSignal, authconfig }).catch((error: unknown) => {
     throw isAnswer(error) ? failed(answerOf(error), error.statusCode) : error;
   });

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { passes } from "./outage.ts";
+import { passes, pullError } from "./outage.ts";
+import { blamesImage } from "../../../scheduler/model/job/resolved-image.ts";
 
 /** Answers of registries as Docker 20.10 to 29 pass them on, each with Docker's status. */
 const passing: readonly (readonly [status: number | null, answer: string])[] = [
@@ -37,4 +38,16 @@ it.each(passing)("a pull that fails with %s %s is tried again until it works", (
 
 it.each(final)("a pull that fails with %s %s is refused", (status, answer) => {
   expect(passes(answer, status)).toBe(false);
+});
+
+it.each([
+  ["manifest for r.test/a:2 not found: manifest unknown", "was not found in its registry", true],
+  ["no matching manifest for linux/arm64", "was not found for this node's platform", true],
+  ["unauthorized: authentication required", "cannot be pulled with this node's credentials", false],
+  ["failed to register layer: no space left on device", "cannot be stored on this node", false],
+  ["connect: connection refused", "cannot be pulled: connect", false],
+])("%s has its own cause and subject", (answer, cause, isOfJob) => {
+  const { message } = pullError("a", "with this node's", answer, null);
+  expect(message).toContain(`image a ${cause}`);
+  expect(blamesImage(message)).toBe(isOfJob);
 });

@@ -12,6 +12,42 @@ export class OutageError extends ExecutorError {
 }
 
 /**
+ * Says why a pull has failed. `blamesImage` knows the job's own mistakes by these words.
+ *
+ * @param whose credentials were sent, e.g. `with the job's`
+ */
+export function pullError(
+  image: string,
+  whose: string,
+  answer: string,
+  status: number | null,
+): ExecutorError {
+  if (passes(answer, status))
+    return new OutageError("registry", `image ${image} cannot be pulled: ${answer}`);
+  const refuse = (why: string): ExecutorError => new ExecutorError("no-container", `image ${image} ${why}`);
+  // The image's own name may have any of the words below.
+  const said = answer.replaceAll(/\S*\/\S*/g, "");
+  if (/invalid reference format/.test(said)) return invalidName(image, answer);
+  if (/no matching manifest|on this platform/.test(said))
+    return refuse(`was not found for this node's platform: ${answer}`);
+  if (/repository does not exist/.test(said))
+    return refuse(`was not found ${whose} credentials; check its name, and whether it is private: ${answer}`);
+  if (/no such host/.test(said)) return refuse(`was not found; check the name of its registry: ${answer}`);
+  if (/failed to \w+ layer/.test(said)) return refuse(`cannot be stored on this node: ${answer}`);
+  if (/not found|manifest unknown|name unknown/.test(said)) {
+    const cure = image.includes("@") ? "submit the job with an image that it has" : "check its name and tag";
+    return refuse(`was not found in its registry; ${cure}: ${answer}`);
+  }
+  return refuse(`cannot be pulled${DENIED.test(said) ? ` ${whose} credentials` : ""}: ${answer}`);
+}
+
+export function invalidName(image: string, answer: string): ExecutorError {
+  return new ExecutorError("no-container", `image ${image} has an invalid name: ${answer}`);
+}
+
+const DENIED = /denied|unauthorized|forbidden|authentication required|no basic auth credentials/i;
+
+/**
  * Whether a pull failed for a reason that passes: a limit of requests, or a registry that is down or out of reach. In
  * doubt the answer is yes. Otherwise one bad hour of a registry would fail every job that waits.
  *
@@ -36,7 +72,7 @@ const LIMITED = /toomanyrequests|too many requests|rate limit|quota exceeded/i;
  */
 const final = new RegExp(
   [
-    "denied|unauthorized|forbidden|authentication required|no basic auth credentials",
+    DENIED.source,
     "not found|manifest unknown|name unknown|no matching manifest|unsupported|no longer supported|cannot be used on this platform",
     "no such host|x509:|HTTP response to HTTPS client",
     "no space left on device|failed to register layer|failed to extract layer",

@@ -91,3 +91,17 @@ it("names work without a checkpoint, absent backups and the cost of losses", () 
     /losing a would stop the mesh.*losing all spot nodes would cost up to 3 h of work in 1 job/,
   );
 });
+
+it.each([
+  ["image a:lastest was not found in its registry", false],
+  ["the image's entry point did not run its arguments", false],
+  ["python9: not found, PATH is /bin", false],
+  ["mpirun: not found, PATH is /bin", true],
+  ["image a cannot be stored on this node", true],
+])("counts %s against the node: %s", (reason, counts) => {
+  const { cluster, findings } = makeMesh({ a: {} });
+  const job = cluster.submit();
+  cluster.place(job, "a");
+  cluster.refuse(job, "a", reason);
+  expect(findings().includes("failed start")).toBe(counts);
+});

@@ -7,6 +7,7 @@ import type { StateView } from "../../state/state-view.ts";
 import type { Visibility } from "../../state/visibility.ts";
 import { count } from "../demand.ts";
 import { networkWarning } from "../network-warning.ts";
+import { blamesImage } from "../../model/job/resolved-image.ts";
 
 const RECENT_MS = 86_400_000;
 /** Begins each finding about the past. */
@@ -53,16 +54,27 @@ interface Incident {
   readonly cause: string;
 }
 
+/** A job's image and commands are the user's, so their failure says nothing about the node. */
+function blamesJob(reason: string): boolean {
+  // MPI is the operator's to install.
+  const lacksProgram = /: (?!mpi)\S+: not found, PATH is/.test(reason);
+  return (
+    blamesImage(reason) ||
+    lacksProgram ||
+    /(?:job's code|job's preparation) ended with exit code/.test(reason)
+  );
+}
+
 function findRestarts({ id: job, history }: JobSummary): readonly Incident[] {
   return history.flatMap(({ outcome, nodes, startedAt, endedAt: at }) => {
-    // These commands are the user's, so their failure says nothing about the node.
-    if ("reason" in outcome && /(?:job's code|job's preparation) ended with exit code/.test(outcome.reason))
-      return [];
+    if ("reason" in outcome && blamesJob(outcome.reason)) return [];
     if (outcome.kind === "fail" && startedAt === null)
       return { kind: "failed start", at, job, node: findNamed(nodes, outcome.reason), cause: outcome.reason };
     if (outcome.kind !== "retry" || !["interruption", "outage", "hang"].includes(outcome.cause.kind))
       return [];
-    const node = outcome.node ?? findNamed(nodes, outcome.reason);
+    // The node has only reported that a server, which the job names, does not answer.
+    const isRemote = outcome.cause.kind === "outage" && ["registry", "storage"].includes(outcome.cause.of);
+    const node = isRemote ? undefined : (outcome.node ?? findNamed(nodes, outcome.reason));
     return { kind: startedAt === null ? "failed start" : "restart", at, job, node, cause: outcome.reason };
   });
 }

@@ -31,6 +31,7 @@ import {
   inputDirectories,
   mountVolumes,
   nativeContainerSettings,
+  pullPolicy,
   nativeEnvironmentList,
   nativeSecrets,
   outputDirectories,
@@ -420,6 +421,7 @@ export const shorthandShape = {
   image: filledText("a container image")
     .describe("Short for containerSettings.imageSourceRegistry.image.")
     .optional(),
+  pull: pullPolicy.describe("Short for containerSettings.pull.").optional(),
   entrypoint: z
     .boolean("true or false; a command line belongs in command")
     .describe("Short for containerSettings.entrypoint.")

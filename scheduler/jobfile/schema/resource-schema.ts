@@ -167,6 +167,8 @@ function shmBytesOf(text: string): number | null {
   return bytes < 1 || bytes > SHM_BYTES_MAX ? null : bytes;
 }
 
+export const pullPolicy = z.enum(["missing", "always"], "missing or always");
+
 function containerSettingsWith<Credentials extends z.ZodType>(credentials: Credentials) {
   return record({
     imageSourceRegistry: record({
@@ -178,6 +180,9 @@ function containerSettingsWith<Credentials extends z.ZodType>(credentials: Crede
     }),
     shmSize: readable(shmBytesOf, () => SHM_SIZE)
       .describe("The size of /dev/shm, such as 16GB. Default: half of the node's memory.")
+      .optional(),
+    pull: pullPolicy
+      .describe("When nodes pull the image: if it is missing, or always. Default: missing.")
       .optional(),
     entrypoint: z
       .boolean("true or false")

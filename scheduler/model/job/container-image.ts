@@ -4,6 +4,8 @@ import type { SecretValue } from "../secrets/secret.ts";
 export interface ContainerImage {
   /** As `docker pull` takes it. */
   readonly image: string;
+  /** Nodes ask the registry even if they have an image of this name. Format 6. */
+  readonly pull?: "always";
   /** Size of /dev/shm; absent for each node's default. */
   readonly shmBytes?: number;
   /** Commands get the environment that the image's entry point sets up. Format 3. */

@@ -3,6 +3,7 @@ import { contains, countIndexes, indexesOf, lastOf, without, type IndexSet } fro
 import { UNTRIED, type ArrayShape, type Dependency, type JobRecord, type Submission } from "./job.ts";
 import type { JobHold } from "./job-change.ts";
 import type { ItemTally } from "./items.ts";
+import type { ResolvedImage } from "./resolved-image.ts";
 
 /** The highest index of a member. */
 export const ARRAY_INDEX_MAX = 99_999;
@@ -22,6 +23,8 @@ export interface JobArray extends Submission, ArrayShape {
   readonly waitsFor?: readonly Dependency[];
   /** Set once the members in `together` will never run. `skipped` is as in a cancelled job. */
   readonly cancelled: { readonly at: number; readonly reason: string; readonly skipped?: true } | null;
+  /** The images that its jobs use, one for each name. Format 6. */
+  readonly images?: readonly ResolvedImage[];
 }
 
 export interface HeldTasks {

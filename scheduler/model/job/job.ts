@@ -15,6 +15,7 @@ import type { Hang } from "./hang.ts";
 import type { JobHold } from "./job-change.ts";
 import type { MetricReading } from "../metrics/metric.ts";
 import type { GpuTime } from "./gpu-time.ts";
+import type { ResolvedImage } from "./resolved-image.ts";
 
 /** Batch AI's scheduling priorities, from first to last. */
 export const PRIORITIES = ["high", "normal", "low"] as const;
@@ -131,6 +132,8 @@ export type PartProgress = SentAttempt["parts"][number]["progress"];
 export interface Part extends Readonly<SentAttempt["parts"][number]> {
   /** Set while the part is paused on a lost node: how long the leader waits for that node. From format 4 on. */
   readonly waitMs?: number;
+  /** The image of its container, once it is prepared. */
+  readonly image?: ResolvedImage;
 }
 
 /** Values for the launch that the leader chooses, because nothing else determines them. */
@@ -224,7 +227,7 @@ export type RetryCause =
    * found it so.
    */
   | { readonly kind: "outage"; readonly of: Outage; readonly inARow: number }
-  /** An operator wants a node to be free, or the job moves up to a better place. This counts against no limit. */
+  /** An operator wants a node to be free, the job moves up, or its nodes' images differ. This counts against no limit. */
   | { readonly kind: "move" }
   /** It reached its time limit, and has `onTimeLimit: requeue`. */
   | { readonly kind: "timeLimit" }
@@ -371,6 +374,10 @@ export interface JobRecord extends Submission {
   readonly steps?: readonly CheckpointRecord[];
   /** Why the newest snapshot of its checkpoint directory was not taken, and the cure; absent if it was. */
   readonly checkpointProblem?: string;
+  /** The image of all its attempts, once one was prepared. */
+  readonly image?: ResolvedImage;
+  /** Says that a node has used another one. */
+  readonly imageWarning?: string;
   /** At most one of each kind. Format 6. */
   readonly folderWarnings?: readonly FolderWarning[];
   /** Only for a task of a map that has succeeded or failed. */

@@ -5,6 +5,7 @@ import type { JobSpec, Submission } from "./job.ts";
 import type { Confinement } from "../users/confinement.ts";
 import type { EarlyStopping, Metric } from "../metrics/metric.ts";
 import type { JobHold, JobUpdate } from "./job-change.ts";
+import type { ResolvedImage } from "./resolved-image.ts";
 
 /** A trial's value for each parameter, by name. */
 export type TrialParameters = Readonly<Record<string, string | number>>;
@@ -58,6 +59,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly update?: JobUpdate;
   /** The priority in `update` is not an operator's, so the limit of each trial's pool holds. Only from format 6 on. */
   readonly hasOwnPriority?: boolean;
+  /** The images that its jobs use, one for each name. Format 6. */
+  readonly images?: readonly ResolvedImage[];
 }
 
 /** Whether some trials have not been submitted yet. */

@@ -91,6 +91,7 @@ function toJobFile(spec: JobSpec): Properties {
     containerSettings: container && {
       imageSourceRegistry: { image: container.image },
       shmSize: given(container.shmBytes, (bytes) => `${bytes}b`),
+      pull: container.pull,
       entrypoint: container.entrypoint,
     },
     environmentVariables: spec.environment,

@@ -30,6 +30,7 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { gpusWithCapacity, type FreeCapacity } from "../planning/free-capacity.ts";
 import { locateInputs } from "../files/results.ts";
+import { findPinnedImage } from "./pin-image.ts";
 
 /**
  * Checks a plan against the present state. Commits the whole plan, or refuses all of it with the first fact that is
@@ -79,6 +80,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
     return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
 
   const { volumes, jobSettings, version = 0 } = state.mesh?.pools?.[job.spec.pool] ?? {};
+  const image = findPinnedImage(state, job);
   const from = nextCheckpoint(state, job);
   moveJob(state, {
     ...job,
@@ -93,6 +95,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         parts,
         launch: command.launch,
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
+        ...(image && { image }),
         ...(volumes && { volumes }),
         ...(jobSettings && { pool: { ...jobSettings, version } }),
         ...locateInputs(state, job.spec),

@@ -28,6 +28,7 @@ import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 import { afterLostUpload } from "../artifacts/lost.ts";
+import { pinImage } from "./pin-image.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -90,15 +91,16 @@ function take(context: Context, report: PartReport): ApplyResult {
 
 function takePrepared(
   { state, job, current, part, at }: Context,
-  { kind, restoreMs = 0, ...network }: Report<"prepared">,
+  { kind, restoreMs = 0, image, ...network }: Report<"prepared">,
 ): ApplyResult {
   if (part.progress.kind !== "assigned") return APPLIED;
   const attempt = {
-    ...withProgress(current.attempt, part, { kind }),
+    ...withProgress(current.attempt, { ...part, ...(image && { image }) }, { kind }),
     ...network,
     ...(restoreMs > (current.attempt.restoreMs ?? 0) && { restoreMs }),
   };
-  settle(state, job, withAttempt(current, attempt), at);
+  const { state: next, ...pinned } = pinImage(state, job, withAttempt(current, attempt));
+  settle(state, { ...job, ...pinned }, next, at);
   return APPLIED;
 }
 

@@ -201,10 +201,7 @@ describe("a job in containers", () => {
   it("says what it waits for, and runs once that is back", async () => {
     const nowhere = { imageSourceRegistry: { image: "127.0.0.1:9/no/such:1" } };
     const lost = await submit("true", nowhere);
-    await saysOf(
-      lost,
-      /image 127\.0\.0\.1:9\/no\/such:1 can ?not be pulled without credentials: .*127\.0\.0\.1:9/,
-    );
+    await saysOf(lost, /image 127\.0\.0\.1:9\/no\/such:1 cannot be pulled: .*127\.0\.0\.1:9/);
     await mesh.client.cancel(lost);
     await engine.stop();
     const job = await submit("true");

@@ -37,6 +37,7 @@ const own = {
   after: "array",
   "after[]": "string",
   "containerSettings.entrypoint": "boolean",
+  "containerSettings.pull": "string",
 };
 
 describe.each(peers)("our job schema and Batch AI's %s", (_, peer) => {
@@ -57,7 +58,10 @@ describe.each(peers)("our job schema and Batch AI's %s", (_, peer) => {
 
   it("have the same enumerated values", () => {
     expect(enums(theirs, definitions)).toEqual({ schedulingPriority: ["high", "low", "normal"] });
-    expect(enums(ours, {})).toEqual(enums(theirs, definitions));
+    expect(enums(ours, {})).toEqual({
+      ...enums(theirs, definitions),
+      "containerSettings.pull": ["always", "missing"],
+    });
   });
 });
 

@@ -13,25 +13,18 @@ const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
  */
 export function setupWords(
   {
-    container,
+    imageId = "",
     setup = "",
     environment,
     data = [],
-  }: Pick<JobSpec, "container" | "setup" | "environment" | "data">,
+  }: Pick<JobSpec, "setup" | "environment" | "data"> & { readonly imageId?: string | undefined },
   results: string,
   own: readonly string[],
 ): readonly string[] {
   const variables = environment.map(({ name }) => name).join(" ");
   const { opaque, words } = parseSetup(setup);
   const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
-  const inputs = [
-    container?.image ?? "",
-    setup,
-    words.join("\n"),
-    opaque ?? "",
-    variables,
-    versions.join("\n"),
-  ];
+  const inputs = [imageId, setup, words.join("\n"), opaque ?? "", variables, versions.join("\n")];
   return ["/bin/sh", "-c", SCRIPT, "setup", results, ...inputs, ...own];
 }
 

@@ -18,6 +18,7 @@ import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
 import { cleanUp } from "./clean-up.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { whyUnusable } from "../../../executor/mesh-account.ts";
+import { supports } from "../../../../scheduler/model/format.ts";
 
 /** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
 export function filesOf(
@@ -30,7 +31,7 @@ export function filesOf(
     if (jobFolder !== undefined) moveFromJobFolder(handle.dir, jobFolder);
   };
   return {
-    begin: async ({ spec, job }, signal) => {
+    begin: async ({ spec, job, attempt }, signal) => {
       try {
         const as = runAs(setup.user);
         const unusable = as.kind === "user" && as.user.isOfMesh ? await whyUnusable(as.user) : null;
@@ -47,8 +48,9 @@ export function filesOf(
           await makeCommonFolders(as.user, launch, `/${spec.workspace}/${spec.experiment}`, job);
         if (as.kind === "user") await makeFor(as.user, launch);
         else await make(launch);
-        if (setup.container !== undefined) await executor.openContainer(handle, signal, login());
-        return READY;
+        const container = setup.container && (await executor.openContainer(handle, signal, login()));
+        const image = container?.resolved;
+        return image && supports(attempt, "imageDigests") ? { kind: "prepared", image } : READY;
       } catch (error) {
         const reason = errorMessage(error);
         return { kind: "refused", reason, ...(error instanceof OutageError && { outage: error.outage }) };

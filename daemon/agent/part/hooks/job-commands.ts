@@ -119,7 +119,9 @@ export class JobCommands implements PreparationHook {
     const { setup } = this.#setupLaunch;
     if (setup === null) return null;
     this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
-    const argv = setupWords(entry.spec, this.#plan.setups, setup.argv);
+    const image =
+      entry.spec.container && (await this.#context.executor.openContainer(this.#plan.handle, signal));
+    const argv = setupWords({ ...entry.spec, imageId: image?.resolved?.id }, this.#plan.setups, setup.argv);
     const exit = await this.#endOf({ ...setup, argv }, signal, this.#setupLaunch);
     return exit.code === 0 ? null : setupFailure(entry.job, exit);
   }

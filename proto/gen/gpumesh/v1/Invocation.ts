@@ -39,6 +39,16 @@ export interface Invocation {
    * The jobs whose files it starts with. When a sweep ends, its best trial takes its place.
    */
   'inputsFrom'?: (number | string | Long)[];
+  /**
+   * The digest that all nodes and attempts of a job use, or the id of a local image; absent until the job was prepared.
+   */
+  'imageDigest'?: (string);
+  /**
+   * Says that a node has used another image.
+   */
+  'imageWarning'?: (string);
+  '_imageDigest'?: "imageDigest";
+  '_imageWarning'?: "imageWarning";
 }
 
 /**
@@ -76,4 +86,14 @@ export interface Invocation__Output {
    * The jobs whose files it starts with. When a sweep ends, its best trial takes its place.
    */
   'inputsFrom': (number)[];
+  /**
+   * The digest that all nodes and attempts of a job use, or the id of a local image; absent until the job was prepared.
+   */
+  'imageDigest'?: (string);
+  /**
+   * Says that a node has used another image.
+   */
+  'imageWarning'?: (string);
+  '_imageDigest'?: "imageDigest";
+  '_imageWarning'?: "imageWarning";
 }
