@@ -17,6 +17,9 @@ import { scpMeansHome } from "./scp-path.ts";
 /** As ssh exits when the connection fails. */
 const EXIT_BROKEN = 255;
 const HANG_UP_MS_MAX = 3_000;
+/** A command is one packet, and ssh2 has a fixed limit: MAX_PACKET_SIZE in lib/protocol/crypto.js. */
+const TOO_LONG =
+  "an ssh command or variable can have at most 34 kB. Send it as a script: ssh JOB.gpumesh sh <script.sh";
 
 /** Images rarely have OpenSSH, and mostly have Python. */
 const SFTP = `for server in /usr/lib/openssh /usr/libexec/openssh /usr/lib/ssh; do [ ! -x $server/sftp-server ] || exec $server/sftp-server; done
@@ -66,7 +69,14 @@ export async function serveSsh(
     forwarding.serve();
     client.on("authentication", (context) => context.accept());
     client.on("session", (accept) => serveSession(accept(), exec, sftpLine, forwarding));
-    client.on("error", () => closed.resolve()).on("close", () => closed.resolve());
+    client.on("error", ({ message }) => {
+      note(
+        cli,
+        `gpumesh: ${message === "Bad packet length" ? TOO_LONG : `the ssh connection failed: ${message}`}`,
+      );
+      closed.resolve();
+    });
+    client.on("close", () => closed.resolve());
   });
   const [stdio, socket] = duplexPair();
   cli.stdin.on("end", closed.resolve).pipe(stdio).pipe(cli.stdout, { end: false });

@@ -116,6 +116,7 @@ it.each([
 
 it.each([
   ["the first folder", "ssh $H 'test . -ef ~'; echo $?", /^0$/, /^1$/],
+  ["a long command", 'ssh $H "echo $(seq -s " " 9000) | wc -w"', /^9000$/, /at most 34 kB.*as a script/],
   ["a signal", "ssh $H 'kill $$'; echo $?", /^255$/, /143$/],
   ["-A", `ssh-agent ssh -F ${dir}/config -A $H ssh-add -l`, /no identities/, /-A does not work.*-R/],
 ])("as the manual says, unlike with sshd: %s", async (_, line, ofMachine, ofJob) => {
