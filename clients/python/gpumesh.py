@@ -22,6 +22,7 @@ import datetime
 import hashlib
 import http.client
 import json
+import numbers
 import os
 import re
 import shutil
@@ -475,6 +476,8 @@ def _to_json(value):
             return other.astimezone().isoformat(timespec="seconds")
         if isinstance(other, (Mapping, set, frozenset, range)):
             return dict(other) if isinstance(other, Mapping) else list(other)
+        if isinstance(other, numbers.Real):
+            return int(other) if isinstance(other, numbers.Integral) else float(other)
         if hasattr(other, "tolist"):  # the numbers and arrays of NumPy and PyTorch
             return other.tolist()
         raise TypeError(f"gpumesh cannot send a {type(other).__name__}: convert it to text, a number, a list or a dict")

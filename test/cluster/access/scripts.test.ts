@@ -59,10 +59,10 @@ it("a Python program submits a job, follows its output and fetches its result", 
 
 it("the Python client takes ordinary types, and crosses processes", async () => {
   const said = await python(
-    "import datetime, multiprocessing, os, pathlib",
+    "import datetime, fractions, multiprocessing, os, pathlib",
     "os.system('git init -q repo; cd repo; mkdir -p scratch/a; (echo scratch; echo .env) >.gitignore; cd scratch/a; touch f .env')",
     "pool = multiprocessing.get_context('fork').Pool(1)",
-    "options = dict(time=datetime.timedelta(hours=1), env={'P': pathlib.Path('/p')}, gpus=None)",
+    "options = dict(time=datetime.timedelta(hours=1), env={'P': pathlib.Path('/p'), 'F': fractions.Fraction(1, 2)}, gpus=None)",
     "print(list(mesh.logs(pool.apply(mesh.run, [('ls', '-A', pathlib.Path('.')), 'repo/scratch/a'], options))))",
     "for call, word in ((mesh.job, 999), (mesh.submit, {})):",
     "    try: pool.apply(call, [word])",
