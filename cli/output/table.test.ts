@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { facts, fitted, table } from "./table.ts";
+import { cutLines, facts, fitted, table } from "./table.ts";
 
 describe("a table", () => {
   it("has columns as wide as their widest cell, and nothing at the ends of lines", () => {
@@ -74,4 +74,19 @@ describe("a table", () => {
       ]),
     ).toBe("mesh    m1\nleader  a (term 3)\n");
   });
+});
+
+it.each([
+  ["数据数据", "数据…"],
+  ["データ。", "デー…"],
+  ["a🙂🙂🙂", "a🙂🙂…"],
+  ["ｱｲｳｴｵｶ", "ｱｲｳｴｵｶ"],
+  ["abcde\u0301fg", "abcde\u0301…"],
+])("%s is cut to six columns as %s", (text, cut) => {
+  expect(cutLines(text, 6)).toBe(cut);
+});
+
+it("folds wide characters by their columns", () => {
+  const word = "数据".repeat(4);
+  expect(facts([["a", `${word} ${word}`]], 30)).toBe(`a  ${word}\n   ${word}\n`);
 });

@@ -28,8 +28,22 @@ const WIDE_TERMINAL = 120;
 
 /** The text with each line cut to `width`. */
 export function cutLines(text: string, width: number): string {
-  const cut = (line: string): string => (line.length > width ? `${line.slice(0, width - 1)}…` : line);
-  return text.split("\n").map(cut).join("\n");
+  return text
+    .split("\n")
+    .map((line) => cutLine(line, width))
+    .join("\n");
+}
+
+function cutLine(line: string, width: number): string {
+  if (columnsOf(line) <= width) return line;
+  let kept = "";
+  let columns = 0;
+  for (const character of charactersOf(line)) {
+    columns += columnsOfCharacter(character);
+    if (columns >= width) break;
+    kept += character;
+  }
+  return `${kept}…`;
 }
 
 /** Facts, one on each line: `name  value`. */
@@ -62,29 +76,39 @@ function padded(cell: string, columns: number): string {
 
 /** The characters that a terminal shows two columns wide. */
 const WIDE =
-  /[\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\p{Emoji_Presentation}\uff01-\uff60]/u;
+  /[\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\p{Emoji_Presentation}\u3000-\u303e\u30a0-\u30ff\uff01-\uff60\uffe0-\uffe6]/u;
+const HALF_WIDTH = /[\uff61-\uffdc]/;
+const PLAIN = /^[ -~…]*$/;
 /** Made when it is needed, because that takes 30 ms. */
 let segmenter: Intl.Segmenter | undefined;
 
 /** The width of the text on a terminal, in columns. */
 function columnsOf(text: string): number {
-  if (/^[ -~]*$/.test(text)) return text.length;
+  if (PLAIN.test(text)) return text.length;
+  return charactersOf(text).reduce((sum, character) => sum + columnsOfCharacter(character), 0);
+}
+
+function columnsOfCharacter(character: string): number {
+  return WIDE.test(character) && !HALF_WIDTH.test(character) ? 2 : 1;
+}
+
+/** A letter with its accents is one character. */
+function charactersOf(text: string): readonly string[] {
+  if (PLAIN.test(text)) return text.split("");
   segmenter ??= new Intl.Segmenter("en");
-  let columns = 0;
-  for (const { segment } of segmenter.segment(text)) columns += WIDE.test(segment) ? 2 : 1;
-  return columns;
+  return Array.from(segmenter.segment(text), ({ segment }) => segment);
 }
 
 /**
  * Replaces spaces by line feeds to keep lines within `width`. Changes nothing if there is only space for a few words.
  */
 function folded(text: string, width: number): string {
-  if (text.length <= width || width < 24) return text;
+  if (columnsOf(text) <= width || width < 24) return text;
   const lines = [""];
   for (const word of text.split(" ")) {
     const longer = `${lines.at(-1)} ${word}`;
     if (lines.at(-1) === "") lines[lines.length - 1] = word;
-    else if (longer.length <= width) lines[lines.length - 1] = longer;
+    else if (columnsOf(longer) <= width) lines[lines.length - 1] = longer;
     else lines.push(word);
   }
   return lines.join("\n");

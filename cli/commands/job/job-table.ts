@@ -2,6 +2,7 @@ import type { JobSummary__Output } from "../../../proto/gen/gpumesh/v1/JobSummar
 import type { Job } from "../../client/client.ts";
 import { cutLines, fitted, table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
+import { visible } from "../../output/visible.ts";
 import { jobName } from "./describe-job.ts";
 
 const TITLES = ["ID", "NAME", "STATE", "PRIORITY", "NODES", "TOOLKIT", "AGE", "REASON"];
@@ -38,7 +39,7 @@ export function summaryTable(jobs: readonly JobSummary__Output[], width: number)
     job.state,
     String(job.gpus ?? (job.kind === "job" && job.state === "queued" ? "all" : "")),
     job.elapsedMs === 0 ? "" : span(job.elapsedMs),
-    cutLines(job.command ?? "", commandWidth),
+    cutLines(visible(job.command ?? ""), commandWidth),
     [describeGroup(job), shortenReason(job.reason)].filter(Boolean).join("; "),
   ]);
   return cutLines(table(SUMMARY_TITLES, rows), width);
@@ -54,7 +55,8 @@ function describeGroup({ kind, sweep, array }: JobSummary__Output): string {
 function shortenReason(whole: string): string {
   // `job show` names the command and its node.
   const reason = whole.replace(/^\S+ on node \S+ exited with (code \d+)/, "$1");
-  return reason.length > REASON_LENGTH_MAX ? `${reason.slice(0, REASON_LENGTH_MAX)}...` : reason;
+  const kept = Array.from(reason).slice(0, REASON_LENGTH_MAX).join("");
+  return kept === reason ? reason : `${kept}...`;
 }
 
 /** A longer reason would not fit on most terminals; `job show` prints all of it. */
