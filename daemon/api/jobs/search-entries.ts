@@ -8,6 +8,7 @@ import {
   type SpecSummary,
 } from "../../../scheduler/model/job/job.ts";
 import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
+import { endOf } from "../../../scheduler/state/dependencies.ts";
 import type { Store } from "../../state-store/store.ts";
 import { stateOfArray, stateOfGroup } from "./present-array.ts";
 
@@ -91,6 +92,7 @@ function cover(a: Run, b = a): Run {
 }
 
 function stateOfSweep(view: StateView, sweep: Sweep): JobState["kind"] {
+  if (endOf(view, sweep.id) === "succeeded") return "succeeded";
   const states = new Set<JobState["kind"]>();
   for (const { state, stoppedEarly } of view.trialsOf(sweep.id).values())
     if (!(stoppedEarly && isTerminal(state))) states.add(state.kind);
