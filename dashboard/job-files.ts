@@ -1,4 +1,5 @@
 import { h, type ComponentChild } from "preact";
+import { foldText } from "../scheduler/model/text/search.ts";
 import type { JobFile__Output as JobFile } from "../proto/gen/gpumesh/v1/JobFile.ts";
 import type { JobFiles__Output as Listing } from "../proto/gen/gpumesh/v1/JobFiles.ts";
 import { ago } from "./amounts.ts";
@@ -40,9 +41,9 @@ export class JobFiles {
   }
 
   view(): ComponentChild {
-    const filter = param("path").toLowerCase();
+    const filter = foldText(param("path"));
     const files = this.#files()
-      .filter(({ path }) => path.toLowerCase().includes(filter))
+      .filter(({ path }) => foldText(path).includes(filter))
       .toSorted(
         (a, b) =>
           Number(WRITTEN_BY_MESH.test(a.path)) - Number(WRITTEN_BY_MESH.test(b.path)) ||

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
@@ -161,11 +162,15 @@ function jobMatcher(
 export function filterMatcher(
   filter: ListJobsRequest__Output["filter"],
 ): (user: string, name: string, spec: SpecSummary | undefined) => boolean {
-  const [isUser, isName, text] = [anyOf(filter?.users), anyOf(filter?.names), filter?.command?.toLowerCase()];
+  const [isUser, isName, text] = [
+    anyOf(filter?.users),
+    anyOf(filter?.names),
+    foldText(filter?.command ?? ""),
+  ];
   return (user, name, spec) =>
     isUser(user) &&
     isName(name) &&
-    (!text || (spec !== undefined && summarizeCommand(spec.toolkit).toLowerCase().includes(text)));
+    (!text || (spec !== undefined && foldCommand(summarizeCommand(spec.toolkit)).includes(text)));
 }
 
 /** An empty list allows every value. */

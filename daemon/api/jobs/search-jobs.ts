@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
 import type { JobSummary } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
 import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
@@ -107,15 +108,12 @@ function hasFailedItems(entry: Entry): boolean {
 /** All filters but that of the state. */
 function matcher(view: StateView, search: Search, user: Principal): (entry: Entry) => boolean {
   const isSeen = seenBy(user);
-  const words: readonly string[] = search.text.toLowerCase().match(/\S+/g) ?? [];
+  const words: readonly string[] = foldText(search.text).match(/\S+/g) ?? [];
   const passes = filterMatcher(search.filter);
   return (entry) => {
     const { kind, name, spec } = entry;
     const { id, submittedBy } = entry.record;
-    const text =
-      words.length === 0
-        ? ""
-        : `${name} ${submittedBy} ${spec ? `${spec.pool} ${summarizeCommand(spec.toolkit)}` : ""}`.toLowerCase();
+    const text = words.length === 0 ? "" : searchedText(entry);
     const isGrouped = search.arrayId === 0 && kind === "job" && spec && groupOf(spec) !== undefined;
     return (
       (!isGrouped || words.includes(String(id))) &&
@@ -127,6 +125,11 @@ function matcher(view: StateView, search: Search, user: Principal): (entry: Entr
       isSeen(spec?.workspace ?? workspaceOfJob(view, id))
     );
   };
+}
+
+function searchedText({ name, record, spec }: Entry): string {
+  const names = foldText(`${name} ${record.submittedBy} ${spec?.pool ?? ""}`);
+  return spec === undefined ? names : `${names} ${foldCommand(summarizeCommand(spec.toolkit))}`;
 }
 
 function isRecent(view: StateView, { kind, record, state, run }: Entry, since: number): boolean {
