@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { warnOfRepeatedOptions } from "../runtime/repeated-options.ts";
 import { errorMessage, hasErrorCode } from "../runtime/errors.ts";
 import { shellWord } from "../scheduler/model/text/shell-word.ts";
 import { NeedsOwnProcess, note, withMesh, type Action, type Cli, type GlobalOptions } from "./cli.ts";
@@ -27,6 +28,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
   };
   const program = emptyProgram(cli);
   await addVerbs(program, bind, argv[0] ?? "");
+  warnOfRepeatedOptions(program, (message) => note(cli, message));
   try {
     await program.parseAsync(argv, { from: "user" });
     return exitCode;

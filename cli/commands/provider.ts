@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { collect } from "../../runtime/repeated-options.ts";
 import { AZURE_SECRET, PROVIDER_TASKS } from "../../scheduler/model/pool/provider.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";
@@ -24,7 +25,7 @@ export function addProviderCommands(program: Command, bind: Bind): void {
     .option(
       "--secret <VARIABLE=SECRET>",
       "give the programs a secret of the mesh as a variable; may be given again",
-      (text, all: readonly string[] | undefined) => [...(all ?? []), text],
+      collect,
     );
   bind<{ readonly secret?: readonly string[] }>(set, async (cli, options, [name = "", given]) => {
     const folder = given ?? findShipped(name);

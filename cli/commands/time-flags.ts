@@ -18,7 +18,7 @@ export function instantOf(flag: string, text: string): number {
  * ms).
  */
 export function beginOf(flag: string, text: string, now: number): number {
-  const agoMs = parseSpan(text);
+  const agoMs = parseSpan(text.replace(/ ago$/, ""));
   if (agoMs !== null) return now - agoMs;
   const next = `${instantAllowed(text)}, a day such as 2026-12-24, or how long ago, such as 10m`;
   return parseInstant(text) ?? parseInstant(`${text.trim()}T00:00:00Z`) ?? fault(flag, text, next);

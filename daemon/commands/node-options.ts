@@ -2,6 +2,7 @@ import { isIPv6 } from "node:net";
 import { homedir, hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { collect } from "../../runtime/repeated-options.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { defined } from "../../scheduler/model/defined.ts";
 import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
@@ -212,8 +213,6 @@ function gpuTolerance({
     ...(foreignGpuMemory === undefined ? {} : { foreignGpuMemoryMiB: foreignGpuMemory }),
   };
 }
-
-const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
 const absolute = (path: string): string => resolve(path);
 

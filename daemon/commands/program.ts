@@ -2,6 +2,7 @@ import { flushCompileCache } from "node:module";
 import { pipeline } from "node:stream/promises";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
+import { warnOfRepeatedOptions } from "../../runtime/repeated-options.ts";
 import { DamagedFileError } from "../../runtime/node-files.ts";
 import { createLogger, summariseRepeats } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
@@ -253,6 +254,7 @@ if (process.argv[2] === "mount-folder")
 if (process.argv[2] === "service")
   program.addCommand((await import("./service-command.ts")).serviceCommand());
 
+warnOfRepeatedOptions(program, (message) => void process.stderr.write(`${message}\n`));
 program.parseAsync().catch((error: unknown) => {
   // The message of a system error, such as EACCES, already names the operation and the file.
   const fromSystem = error instanceof Error && "syscall" in error;

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { collect } from "../../../runtime/repeated-options.ts";
 import type { Forward, Mesh } from "../../client/client.ts";
 import { note, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
@@ -21,7 +22,7 @@ export function addForwardCommand(group: Command, bind: Bind): void {
     .option(
       "-L, --listen <local:job>",
       "a port here that leads to another port of the job, as with ssh: 9000:8888; may be repeated",
-      (text, pairs: readonly string[] | undefined) => [...(pairs ?? []), text],
+      collect,
     )
     .option("--rank <number>", "on the node of this rank (default: 0)");
   bind<{ readonly rank?: string; readonly listen?: readonly string[] }>(

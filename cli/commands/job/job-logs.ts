@@ -1,4 +1,5 @@
 import { Option, type Command } from "commander";
+import { collect } from "../../../runtime/repeated-options.ts";
 import type { Job, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { noteLeftOut } from "../submit/code/left-out.ts";
@@ -36,11 +37,7 @@ export function addJobLogsCommand(group: Command, bind: Bind): void {
       ).conflicts("tail"),
     )
     .option("--attempt <number>", "only this attempt (default: the newest, with -f also those after it)")
-    .option(
-      "--command <name>",
-      "only this command, e.g. task-0; may be repeated",
-      (name, names: readonly string[] | undefined) => [...(names ?? []), name],
-    )
+    .option("--command <name>", "only this command, e.g. task-0; may be repeated", collect)
     .addOption(new Option("--rank <number>", "only this rank").conflicts("command"))
     .addOption(new Option("--stdout-only", "leave stderr out").conflicts("stderrOnly"))
     .addOption(new Option("--stderr-only", "leave stdout out").conflicts("stdoutOnly"));

@@ -1,4 +1,6 @@
 import { Option, type Command } from "commander";
+import { collect } from "../../../runtime/repeated-options.ts";
+import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
 import { jobNumber, print, terminalWidth, withMesh, type Bind, type Cli } from "../../cli.ts";
@@ -11,8 +13,9 @@ import { STATES, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { jobTable, summaryTable } from "./job-table.ts";
 import { jobsShown, LIMIT_OPTION, noteMore } from "./jobs-shown.ts";
 
-interface ListFlags extends ChoiceFlags {
-  readonly name?: string;
+interface ListFlags extends Pick<ChoiceFlags, "state"> {
+  readonly user?: readonly string[];
+  readonly name?: readonly string[];
   readonly since?: string;
   readonly search?: string;
   readonly array?: string;
@@ -29,8 +32,8 @@ export function addListCommand(group: Command, bind: Bind, name = "list"): void 
     .command(name)
     .description("jobs, the newest first")
     .addOption(new Option("--state <states...>", "only jobs in these states").choices(STATES))
-    .option("--user <name>", "only the jobs of this user, or me")
-    .option("--name <name>", "only the jobs of this name")
+    .option("--user <name>", "only the jobs of this user, or me; may be given again", collect)
+    .option("--name <name>", "only the jobs of this name; may be given again", collect)
     .option("--since <time>", "leave out jobs that ended before: 7d ago, or 2026-12-24")
     .option("--search <text>", "only jobs with this text in their command, in any case")
     .option("--array <id>", "the tasks of this array")
@@ -42,8 +45,8 @@ export function addListCommand(group: Command, bind: Bind, name = "list"): void 
     const sinceMs = given(options.since, (text) => beginOf("--since", text, Date.now()));
     return withMesh(cli, options, async (mesh) => {
       const filter = defined({
-        users: given(options.user, (user) => [user === "me" ? mesh.user : user]),
-        names: given(options.name, (one) => [one]),
+        users: options.user?.map((user) => (user === "me" ? mesh.user : user)),
+        names: options.name?.slice(),
         command: options.search,
         sinceMs,
       });
@@ -105,7 +108,7 @@ async function listJobs(mesh: Mesh, asked: JobsOptions): Promise<JobList> {
     (users?.includes(job.submittedBy) ?? true) &&
     (names?.includes(job.name) ?? true) &&
     (job.endedAtMs || Infinity) >= sinceMs &&
-    (job.invocation?.command ?? "").replaceAll(/\s+/g, " ").toLowerCase().includes(command.toLowerCase());
+    foldCommand(job.invocation?.command ?? "").includes(foldText(command));
   const list = await mesh.jobs(asked);
   if (list.jobs.every(passes)) return list;
   const jobs = (await mesh.jobs({ ...asked, limit: Infinity })).jobs.filter(passes);

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { collect } from "../../../runtime/repeated-options.ts";
 import type { Bind } from "../../cli.ts";
 import type { UpgradeOptions } from "./upgrade-mesh.ts";
 
@@ -12,7 +13,7 @@ export function addUpgradeCommand(group: Command, bind: Bind): void {
     .option(
       "--except <node>",
       "leave this node on its version, so that you can still roll back; may be repeated",
-      (node, others: readonly string[] | undefined) => [...(others ?? []), node],
+      collect,
     );
   bind<UpgradeOptions>(command, async (...typed) => {
     const { upgradeMesh } = await import("./upgrade-mesh.ts");
