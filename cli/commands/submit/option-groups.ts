@@ -3,7 +3,8 @@ import type { Command, Option } from "commander";
 const GROUPS = {
   "Common options:": "name gpus gpu nodes shared checkpoint time detach env set",
   "Code and environment:":
-    "workdir upload no-upload no-shared upload-env follow-links setup setup-refresh image pull data inputs-from secret gpu-ids",
+    "workdir upload no-upload no-shared upload-env follow-links setup setup-refresh image pull secret gpu-ids",
+  "Data and results:": "data inputs-from volume export no-export",
   "Launching:": "launcher mpi processes every-node pty",
   "Resources and queueing:": "slots memory pool priority workspace after begin",
   "Restarts:":
