@@ -23,7 +23,6 @@ interface Props {
 }
 
 const HUES = [255, 65, 165, 320, 210, 115, 5, 290];
-const HEIGHT = 200;
 const FONT = "12px system-ui, sans-serif";
 const CHARACTER_WIDTH = 7.5;
 const WHOLE_STEPS = Array.from({ length: 13 }, (_, power) =>
@@ -43,7 +42,10 @@ class Plot extends Component<Props, { cursorX: number | null }> {
   readonly #theme = matchMedia("(prefers-color-scheme: dark)");
   readonly #resizes = new ResizeObserver(() => this.#fit());
   readonly #fit = (): void =>
-    this.#plot?.setSize({ width: this.#host.current?.clientWidth ?? 0, height: HEIGHT });
+    this.#plot?.setSize({
+      width: this.#host.current?.clientWidth ?? 0,
+      height: this.#host.current?.clientHeight ?? 0,
+    });
   #plot: uPlot | null = null;
   #isZoomed = false;
 
@@ -82,7 +84,7 @@ class Plot extends Component<Props, { cursorX: number | null }> {
       "figure",
       { class: "chart" },
       h("figcaption", null, title, " ", h("small", null, xText(x))),
-      h("div", { ref: this.#host, role: "img", "aria-label": title, style: { height: `${HEIGHT}px` } }),
+      h("div", { ref: this.#host, role: "img", "aria-label": title }),
       h("ul", { class: "legend" }, legend),
     );
   }
@@ -93,7 +95,7 @@ class Plot extends Component<Props, { cursorX: number | null }> {
     const series = lines.map((line, index) => seriesOf(shape, paint(host, colourOf(line, index))));
     return {
       width: host.clientWidth,
-      height: HEIGHT,
+      height: host.clientHeight,
       ms: 1,
       legend: { show: false },
       cursor: { y: false, drag: { x: !isBars }, points: { size: shape ? 0 : 7 } },

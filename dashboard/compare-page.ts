@@ -53,11 +53,15 @@ export class ComparePage {
       h("h2", null, "Metrics"),
       charts.length === 0
         ? empty("No metrics", "Numbers that the jobs print, such as loss=0.31, are plotted here.")
-        : h("div", { class: "charts" }, charts),
+        : h("div", { class: "charts large" }, charts),
       runs.some(({ job, metrics }) => metrics.isPartial || job.attempts.length > 1) &&
         h("p", { class: "quiet" }, "The charts cover only the end of each job's newest log."),
     ];
   }
+}
+
+function labelOf({ id, name }: Job): string {
+  return `${name} (${id})`;
 }
 
 function chosenIds(): readonly number[] {
@@ -72,7 +76,7 @@ function chartsView(runs: readonly Run[]): readonly ComponentChild[] {
   return [...new Set(all.flatMap((curves) => [...curves.keys()]))].map((title) =>
     metricChart(
       title,
-      runs.map(({ job }, nth) => ({ name: `job ${job.id}`, points: all[nth]?.get(title) ?? [] })),
+      runs.map(({ job }, nth) => ({ name: labelOf(job), points: all[nth]?.get(title) ?? [] })),
     ),
   );
 }
@@ -83,9 +87,9 @@ function differencesView(jobs: readonly Job[]): ComponentChild {
   const names = [...new Set(all.flatMap((properties) => [...properties.keys()]))].filter(
     (name) => name === "Command" || new Set(valuesFor(name)).size > 1,
   );
-  const columns = jobs.map(({ id }, nth) => ({
-    title: `job ${id}`,
-    head: linkTo("job", id, `job ${id}`),
+  const columns = jobs.map((job, nth) => ({
+    title: labelOf(job),
+    head: linkTo("job", job.id, labelOf(job)),
     of: (name: string) => (name === "Command" ? markWords(valuesFor(name), nth) : valuesFor(name)[nth]),
   }));
   return table([{ title: "Property", of: (name: string) => name, look: "name" }, ...columns], names);
@@ -95,7 +99,6 @@ function listProperties(job: Job): ReadonlyMap<string, string> {
   const { environment, git, code, data = [] } = JSON.parse(job.specJson) as JobSpec;
   const { command = "", image, setup, pythonEnvironment } = job.invocation ?? {};
   const properties = {
-    Name: job.name,
     User: job.submittedBy,
     State: job.state,
     Command: command.replace(OPTIONAL_DIRECTORY, ""),

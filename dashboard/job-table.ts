@@ -43,7 +43,7 @@ export function stateMark({ state }: Pick<JobSummary, "state">): ComponentChild 
   return h("span", { class: `state ${state}` }, state);
 }
 
-/** One line, which unfolds. Folded, a failure begins with the program's own error. */
+/** A few lines, which unfold. Folded, a failure begins with the program's own error. */
 export function reasonLine(reason: string): ComponentChild {
   if (reason.length <= LINE_CHARACTERS) return reason !== "" && withLinks(reason);
   const [origin = ""] = /^\S+ on node \S+ exited with code \d+: /.exec(reason) ?? [];

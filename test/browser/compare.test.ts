@@ -10,7 +10,7 @@ it("finds two runs by their commands among 10,000 jobs, and compares them", asyn
   onTestFinished(() => mesh.stop());
   const program = 'for step in $(seq 20); do echo "step=$step loss=$((9000 / (step * $2 + 9)))"; done';
   for (const rate of ["3", "17"]) {
-    const environmentVariables = { SEED: rate, SAME: "1" };
+    const environmentVariables = { SEED: `a  ${rate}`, SAME: "1" };
     const job = {
       name: "train",
       slotsPerNode: 1,
@@ -54,4 +54,9 @@ it("finds two runs by their commands among 10,000 jobs, and compares them", asyn
   const differences = await page.locator('td[data-title="Property"]').allTextContents();
   expect(differences.filter((name) => name !== "Run time")).toEqual(["Command", "$SEED", "Commit"]);
   expect(await page.locator("mark").allTextContents()).toEqual(["17", "3"]);
+  const heads = page.locator(".comparison th");
+  expect(await heads.allTextContents()).toEqual(["Property", "train (2)", "train (1)"]);
+  const [left, right] = await Promise.all([1, 2].map((nth) => heads.nth(nth).boundingBox()));
+  expect(left?.width).toBeCloseTo(right?.width ?? 0, -1);
+  expect(await page.locator(".comparison").innerText()).toContain("a  17");
 });
