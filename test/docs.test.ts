@@ -43,11 +43,10 @@ describe("the documentation", () => {
       expect.soft(countWords(page), page.path).toBeLessThanOrEqual(page.path === "README.md" ? 900 : 3_000);
   });
 
-  it("shows only valid job, sweep and pool files", () => {
-    const faults = collect(pages, ({ blocks }) =>
-      blocks.filter(({ language }) => language === "yaml").flatMap(({ code }) => exampleFaults(code)),
-    );
-    expect(faults).toEqual([]);
+  it("shows only valid job, sweep and pool files", async () => {
+    for (const { path, blocks } of pages)
+      for (const { code } of blocks.filter(({ language }) => language === "yaml"))
+        expect.soft(await exampleFaults(code), path).toEqual([]);
   });
 
   it("names only commands and options that exist", async () => {
@@ -83,8 +82,8 @@ describe("the checks notice", () => {
     "order: size",
     "name: s\nparameters: {A: {values: [1]}}\njob: {}",
     "a: [",
-  ])("the fault of %j", (text) => {
-    expect(exampleFaults(text)).not.toEqual([]);
+  ])("the fault of %j", async (text) => {
+    expect(await exampleFaults(text)).not.toEqual([]);
   });
 
   it("a wrong command or option", async () => {

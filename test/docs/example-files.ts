@@ -1,30 +1,18 @@
-import { parseJobDocument, parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
-import { parsePoolFile, poolFile } from "../../scheduler/jobfile/pool-file.ts";
+import { validate } from "../../cli/commands/submit/validate.ts";
 import { nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
-import { parseSweepFile } from "../../scheduler/jobfile/sweep/sweep-file.ts";
 import { kindOfFile } from "../../scheduler/jobfile/text/file-kind.ts";
 import { readDocument } from "../../scheduler/jobfile/text/read-document.ts";
+import { describeFault } from "../../scheduler/model/fault.ts";
 
-/** The faults of a job, sweep or pool file, or of an excerpt. Text with none of their properties only has to be YAML. */
-export function exampleFaults(text: string): readonly string[] {
-  const parsed = parseExample(text);
-  if (parsed.kind !== "faults") return [];
-  return parsed.faults.map(({ path, found, allowed }) => `${path}: found ${found}; allowed: ${allowed}`);
-}
-
-function parseExample(text: string) {
+/** What `job validate` finds in a file. An excerpt of a job gets a command first; Prometheus's file only has to be YAML. */
+export async function exampleFaults(text: string): Promise<readonly string[]> {
   const read = readDocument(text);
-  if (read.kind === "faults") return read;
-  const kind = kindOfFile(read.value);
-  if (kind !== null) return { job: parseJobFile, pool: parsePoolFile, sweep: parseFirstTrial }[kind](text);
-  const excerpt = read.value as object;
-  const names = Object.keys(excerpt);
-  if (names.some((name) => name in nativeJobFile.shape))
-    return parseJobDocument({ ...excerpt, command: "python train.py" });
-  return names.some((name) => name in poolFile.shape) ? parsePoolFile(text) : read;
-}
-
-function parseFirstTrial(text: string) {
-  const sweep = parseSweepFile(text);
-  return sweep.kind === "faults" ? sweep : sweep.trial(0);
+  if (read.kind === "faults") return read.faults.map(describeFault);
+  const example = read.value as object;
+  if ("scrape_configs" in example) return [];
+  const isExcerpt =
+    kindOfFile(example) === null && Object.keys(example).some((name) => name in nativeJobFile.shape);
+  const file = isExcerpt ? JSON.stringify({ ...example, command: "python train.py" }) : text;
+  const checked = await validate(file, import.meta.dirname);
+  return checked.kind === "faults" ? checked.faults.map(describeFault) : [];
 }

@@ -14,13 +14,21 @@ const KINDS = {
   },
 } as const;
 
+/** The other properties of a pool file. Jobs have some of them too, or get them by mistake, so one alone proves nothing. */
+const POOL_HINTS: ReadonlySet<string> = new Set(
+  "order defaults limits volumes mountVolumes env mounts devices gpuIds cloudIdentity".split(" "),
+);
+
 type FileKind = keyof typeof KINDS;
 
-/** The kind of the file; null if it has no property of any kind. */
+/** The kind of the file; null if its properties do not tell. */
 export function kindOfFile(document: unknown): FileKind | null {
-  const has = (name: string): boolean =>
-    typeof document === "object" && document !== null && Object.hasOwn(document, name);
-  return (["sweep", "pool", "job"] as const).find((kind) => KINDS[kind].names.some(has)) ?? null;
+  if (typeof document !== "object" || document === null) return null;
+  const names = Object.keys(document);
+  const has = (name: string): boolean => names.includes(name);
+  const certain = (["sweep", "pool", "job"] as const).find((kind) => KINDS[kind].names.some(has));
+  const hints = names.filter((name) => POOL_HINTS.has(name));
+  return certain ?? (hints.length > names.length / 2 ? "pool" : null);
 }
 
 /** A fault if the document is a file of another kind; else null. */
