@@ -91,7 +91,9 @@ const FEATURES = {
   projectData: 6,
   s3Settings: 6,
   strays: 6,
+  sweepDependencies: 6,
   syncedResults: 6,
+  volumeVariables: 6,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

@@ -60,3 +60,28 @@ it.each<readonly [string, Partial<JobSpec>, { readonly format?: number }, string
   expect(plan.jobLaunch).toMatchObject({ workingDirectory });
   expect(plan.launch).toMatchObject({ logDirectory: "/data/jobs/7.1/logs" });
 });
+
+it.each([
+  ["folder", "d", "/sets/$SET", 6, "/sets/b"],
+  ["s3", "d", "bucket/$SET/$GPUMESH_JOB_ID", 6, "bucket/b/7"],
+  ["azureBlob", "d", "$web/$SET", 6, "$web/b"],
+  ["smb", "d", "server/c$/$SET", 6, "server/c$/b"],
+  ["s3", "d", "bucket/$TYPO", 6, "volumes.d uses $TYPO, which is not set"],
+  ["command", "d", "mount $SET", 6, "mount $SET"],
+  ["s3", ".pool/d", "bucket/$SET", 6, "bucket/$SET"],
+  ["s3", "d", "bucket/$SET", 5, "bucket/$SET"],
+] as const)("the %s volume %s at %s gives in format %i: %s", async (kind, path, source, format, result) => {
+  const paths = { rshProgram: "/rsh", path: "/bin", home: "/root" };
+  const spec = {
+    ...jobSpec(1),
+    environment: [{ name: "SET", value: "b" }],
+    volumes: [{ kind, path, source }],
+  };
+  const entry = await assignedEntry({ spec });
+  const attempt = { ...entry.attempt, format };
+  const { launch, volumes } = planPart(
+    { jobsDir: "/data/jobs", paths, runAs: undefined },
+    { ...entry, attempt },
+  );
+  expect(launch.kind === "refused" ? launch.reason : volumes[0]?.source).toContain(result);
+});

@@ -36,7 +36,8 @@ import type { PartContext } from "./part-context.ts";
 import { planStablePaths, withWarning, type StablePaths } from "./stable-paths.ts";
 import { constrainGpus, type MigFiles } from "./constrain-gpus.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
-import type { NodePaths } from "../../../scheduler/launch/launch-input.ts";
+import type { LaunchInput, NodePaths } from "../../../scheduler/launch/launch-input.ts";
+import { expandVolumes } from "../../../scheduler/launch/volumes.ts";
 
 /** What a part is on this node, and what it starts. */
 export interface PartPlan extends Omit<StablePaths, "view"> {
@@ -89,7 +90,7 @@ export function planPart(
   const home = user === "nobody" ? dir : (meshHome ?? found?.home ?? context.paths.home);
   const { previous } = attempt;
   const previousDir = previous === null ? null : join(context.jobsDir, attemptKey(job, previous));
-  const volumes = volumesOf(entry);
+  const written = volumesOf(entry);
   const mountRoot = join(dirname(context.jobsDir), "volumes", entryKey(entry));
   const { short, viewRoot, ...common } = context.paths;
   // The job's user could move the target of the short path, so the container engine must not follow that path.
@@ -106,12 +107,11 @@ export function planPart(
     shortAttemptDir,
     previousDir,
     ...(!(spec.volumes ?? []).every(isOfPool) && { mountRoot }),
-    ...(volumes.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
+    ...(written.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };
   const forbidden = whyForbidden(spec, context.runAs, user);
   const input = { job, spec, attempt, partIndex, paths, gpus, nodeGpus, addresses: readAddresses(entry) };
-  const launch: LaunchResult =
-    forbidden === null ? launchPart(input) : { kind: "refused", reason: forbidden };
+  const { launch, volumes } = planLaunch(input, written, forbidden);
   const firstDir = partIndex === 0 ? dir : join(mountRoot, FIRST_PART_FOLDER);
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot, firstDir);
   const { readable, grafts, links } = planReadOnlyMounts(spec, paths);
@@ -166,6 +166,19 @@ export function planPart(
     hasRawStreams: supports(attempt, "sharedFolder"),
     hasPoolSettings: attempt.pool !== undefined,
   };
+}
+
+/** The addresses of the volumes depend on the launch's variables. */
+function planLaunch(
+  input: LaunchInput,
+  volumes: readonly Volume[],
+  forbidden: string | null,
+): Pick<PartPlan, "launch" | "volumes"> {
+  if (forbidden !== null) return { launch: { kind: "refused", reason: forbidden }, volumes };
+  const launch = launchPart(input);
+  if (launch.kind === "refused" || !supports(input.attempt, "volumeVariables")) return { launch, volumes };
+  const expanded = expandVolumes(volumes, launch.environment);
+  return expanded.kind === "refused" ? { launch: expanded, volumes } : { launch, volumes: expanded.volumes };
 }
 
 function readAddresses({ attempt, partIndex }: AssignedEntry): readonly NetworkInterface[] {
