@@ -2914,10 +2914,11 @@ interface HistoryCalls {
 interface PoolCalls {
   /**
    * Sets how the nodes of a pool are made ready for jobs. Returns all faults of the file. If there are any, nothing
-   * changes.
+   * changes. `onWarning` hears of defaults that the pool's nodes cannot meet.
    */
   setPool(pool: string, poolFile: string, options?: {
     readonly requestId?: string;
+    readonly onWarning?: (warning: string) => void;
   }): Promise<readonly Fault[]>;
   pools(): Promise<readonly Pool__Output[]>;
   /** Has the mesh make machines for the pool when jobs need them. */

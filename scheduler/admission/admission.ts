@@ -18,6 +18,7 @@ import { withUploadedData } from "../model/data/project-data.ts";
 import { hasOwnFiles, type ExportTarget } from "../model/job/export.ts";
 import { remainsOf } from "../model/job/removal.ts";
 import { exporterFaults, identityFaults } from "../state/files/exports.ts";
+import { blameDefault } from "../explain/pool-defaults.ts";
 
 export type Verdict<Value = JobSpec> =
   | { readonly kind: "admitted"; readonly value: Admitted<Value> }
@@ -71,8 +72,8 @@ export class Admission {
     return this.submit(withLongestTime(this.#view.mesh, spec), inputs);
   }
 
-  /** The caller is the sweep's submitter. Faults have their paths in the sweep's file. */
-  trial(sweep: TrialSource, file: ParsedSweep, index: number): Verdict {
+  /** The caller is the sweep's submitter. Faults have their paths in the sweep's file. All trials have the same `inputs`, so these are checked at its submit. */
+  trial(sweep: TrialSource, file: ParsedSweep, index: number, inputs: readonly Input[] = []): Verdict {
     const made = file.trial(index, lookUpDefaults(this.#view.mesh));
     if (made.kind === "faults") return made;
     const { parameters } = made;
@@ -86,7 +87,7 @@ export class Admission {
       trial,
     };
     const isPriorityGranted = update?.priority !== undefined && sweep.hasOwnPriority !== true;
-    const verdict = this.#admit(spec, { isPriorityGranted, isAccepted: this.#view.sweeps.has(id) });
+    const verdict = this.#admit(spec, { inputs, isPriorityGranted, isAccepted: this.#view.sweeps.has(id) });
     return verdict.kind === "faults"
       ? { ...verdict, faults: faultsOfTrial(parameters, verdict.faults) }
       : verdict;
@@ -138,7 +139,7 @@ export class Admission {
     const submitter = this.#caller;
     const spec = this.#confine(asked, submitter);
     return decide(spec, this.#listDenials(spec, submitter), () =>
-      this.#listFaults(spec, submitter.name, details),
+      this.#listFaults(spec, submitter.name, details).map((fault) => blameDefault(spec, fault)),
     );
   }
 

@@ -1,5 +1,5 @@
 import { describeCommand } from "../model/job/describe-command.ts";
-import type { DefaultsLookup } from "../model/pool/pool-rules.ts";
+import type { DefaultsLookup, JobDefaults } from "../model/pool/pool-rules.ts";
 import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import { faultsOfRules } from "./job-rules.ts";
 import { normalise } from "./normalise.ts";
@@ -8,6 +8,8 @@ import type { NativeProperties } from "./schema/job-file-schema.ts";
 import { expandShorthands } from "./shorthands.ts";
 import { toolkitOf } from "./to-toolkit.ts";
 import { withDefaultAccess } from "./volumes/default-access.ts";
+import { describeProperties } from "../model/text/properties.ts";
+import { isObject } from "./merge-patch.ts";
 
 const SIZE = ["wholeNodes", "gpusPerNode", "slotsPerNode", "totalGpus"];
 
@@ -39,6 +41,34 @@ export function applyDefaults(written: NativeProperties, lookUp: DefaultsLookup)
     [file, job] = [filled, { ...next, fromPool: { ...job.fromPool, [name]: value } }];
   }
   return job;
+}
+
+/** Warns of the defaults that yield to another property than their own, which the user may not expect. */
+export function describeDroppedDefaults(
+  written: NativeProperties,
+  job: NormalisedJob,
+  defaults: JobDefaults,
+): string | undefined {
+  const dropped: string[] = [];
+  const drop = (name: string, value: unknown, cause: string): void => {
+    if (!value || job.fromPool?.[name] !== undefined) return;
+    dropped.push(
+      `the default ${describeProperties({ [name]: value })} of pool ${job.pool} does not apply, because the job sets ${cause}`,
+    );
+  };
+  if (!job.wholeNodes && job.gpusPerNode === 0 && written.gpusPerNode === undefined)
+    drop("gpus", defaults["gpus"], "its CPU slots. It gets no GPU; for both, add --gpus N");
+  if (!job.wholeNodes && written.gpusPerNode !== undefined && written.slotsPerNode === undefined)
+    drop("slotsPerNode", defaults["slotsPerNode"], "its GPUs; for both, add --slots N");
+  if (written.constraints !== undefined && written.constraints.maxWallClockTime === undefined)
+    drop("time", defaults["time"], "constraints; for a time limit, add --time");
+  for (const name of ["resources", "outputs"] as const) {
+    const [own, ofPool] = [written[name], defaults[name]];
+    if (!isObject(own) || !isObject(ofPool)) continue;
+    for (const [key, value] of Object.entries(ofPool))
+      if (!(key in own)) drop(`${name}.${key}`, value, `other ${name}; to keep it, set it too`);
+  }
+  return dropped.join("; ") || undefined;
 }
 
 function suits(name: string, job: NormalisedJob): boolean {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { DefaultsLookup } from "../model/pool/pool-rules.ts";
 import { faultOfEnvironment } from "../model/text/environment-limits.ts";
 import type { Fault } from "../model/fault.ts";
-import { applyDefaults } from "./apply-defaults.ts";
+import { applyDefaults, describeDroppedDefaults } from "./apply-defaults.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { documentsOfAlternatives, spelledOut } from "./alternatives.ts";
 import { batchAiDocument } from "./batch-ai/batch-ai-document.ts";
@@ -34,6 +34,8 @@ export type ParsedJob =
       readonly secretValues: ReadonlyMap<string, string>;
       /** Known properties that this version cannot honour: the file is valid, but cannot be submitted. */
       readonly notSupportedYet: readonly NotSupported[];
+      /** For the submitter. */
+      readonly warning?: string;
     }
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
@@ -145,5 +147,12 @@ function check<Schema extends z.ZodType>(
   const ofVolumes = faultsOfVolumes(file).map((fault) => ({ ...fault, path: `${prefix}${fault.path}` }));
   if (ofVolumes.length > 0) return refused(ofVolumes);
   const secretValues = secretValuesOf(file);
-  return { kind: "job", job, secretValues, notSupportedYet: notSupportedYet(job) };
+  const warning = describeDroppedDefaults(file, job, defaults(job.pool));
+  return {
+    kind: "job",
+    job,
+    secretValues,
+    notSupportedYet: notSupportedYet(job),
+    ...(warning && { warning }),
+  };
 }

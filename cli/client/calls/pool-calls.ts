@@ -15,12 +15,12 @@ import type { DrainOptions } from "./node-calls.ts";
 export interface PoolCalls {
   /**
    * Sets how the nodes of a pool are made ready for jobs. Returns all faults of the file. If there are any, nothing
-   * changes.
+   * changes. `onWarning` hears of defaults that the pool's nodes cannot meet.
    */
   setPool(
     pool: string,
     poolFile: string,
-    options?: { readonly requestId?: string },
+    options?: { readonly requestId?: string; readonly onWarning?: (warning: string) => void },
   ): Promise<readonly Fault[]>;
   pools(): Promise<readonly Pool__Output[]>;
   /** Has the mesh make machines for the pool when jobs need them. */
@@ -65,8 +65,9 @@ export interface PoolCalls {
 
 export function poolCalls(connection: Connection): PoolCalls {
   return {
-    async setPool(pool, poolFile, { requestId = randomUUID() } = {}) {
+    async setPool(pool, poolFile, { onWarning, requestId = randomUUID() } = {}) {
       const reply = await connection.unary("setPool", { requestId, pool, poolFile });
+      if (reply.warning) onWarning?.(reply.warning);
       return reply.faults;
     },
     async pools() {

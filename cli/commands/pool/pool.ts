@@ -21,7 +21,9 @@ export function addPoolCommands(program: Command, bind: Bind): void {
   bind<{ readonly file: string }>(set, async (cli, options, [pool = ""]) => {
     const poolFile = await readJobFile(cli, options.file);
     return withMesh(cli, options, async (mesh) => {
-      const faults = await mesh.setPool(pool, poolFile);
+      const faults = await mesh.setPool(pool, poolFile, {
+        onWarning: (warning) => note(cli, `warning: ${warning}`),
+      });
       if (faults.length > 0) return printFaults(cli, options, { faults });
       noteOddLetter(cli, options.file, poolFile);
       const pools = await mesh.pools();

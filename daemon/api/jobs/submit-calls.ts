@@ -42,6 +42,7 @@ import { attachData } from "./uploaded-data.ts";
 import { describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
 import { ExportCheck } from "./export-check.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { joinWarnings } from "./warnings.ts";
 
 const BATCH_JOBS_MAX = 1_000;
 /**
@@ -165,7 +166,7 @@ async function submitAll(
   if (faults.size === 0) {
     const exportCheck = new ExportCheck(context);
     for (const [job, { requestId, spec, warning }] of admitted)
-      warnings.set(job, spec.export ? await exportCheck.check(requestId, spec) : warning);
+      warnings.set(job, joinWarnings(warning, spec.export && (await exportCheck.check(requestId, spec))));
     const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
     await Promise.all(
       sourcesFirst.map(async (job) => {
@@ -233,6 +234,8 @@ async function parse(
   const resumes = await resolveResumeFrom(context, spec, array !== null);
   const pinned = await pinExportedCheckpoint(context, { requestId, spec }, user);
   if ("faults" in pinned) return pinned;
+  const skippedExport =
+    job.export === undefined ? describeSkippedExport(storeOf(context).view(), spec) : undefined;
   return {
     kind: "job",
     requestId,
@@ -246,8 +249,7 @@ async function parse(
     },
     array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
     references: findReferences(parsed.job),
-    ...(job.export === undefined &&
-      defined({ warning: describeSkippedExport(storeOf(context).view(), spec) })),
+    ...defined({ warning: joinWarnings(parsed.warning, skippedExport) }),
   };
 }
 

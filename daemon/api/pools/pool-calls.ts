@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
 import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
-import { describeLimits } from "../../../scheduler/model/pool/pool-rules.ts";
+import { describeLimits, lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { orderOf } from "../../../scheduler/model/queueing/need.ts";
 import { isReady, type NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
@@ -17,6 +17,13 @@ import type { ApiContext } from "../api-context.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { checkName, checkRequestId, freshStore, needSupport, resultOf, storeOf } from "../api-context.ts";
 import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
+import { feasibility } from "../../../scheduler/explain/feasibility.ts";
+import { findDefaultAt } from "../../../scheduler/explain/pool-defaults.ts";
+import { faultsOfCopies } from "../../../scheduler/explain/results.ts";
+import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { describeFault } from "../../../scheduler/model/fault.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
 
 export async function setPool(
   context: ApiContext,
@@ -56,7 +63,20 @@ export async function setPool(
       ...settings,
     }),
   );
-  return { faults: [] };
+  const warning = describeImpossibleDefaults(storeOf(context).view(), pool);
+  return { faults: [], ...(warning && { warning }) };
+}
+
+/** They are no faults, because larger nodes may join later. */
+function describeImpossibleDefaults(view: StateView, pool: string): string | undefined {
+  const plain = parseJobDocument({ command: "true", pool }, lookUpDefaults(view.mesh));
+  if (plain.kind === "faults") return undefined;
+  const spec = toJobSpec(plain.job);
+  const faults = [...feasibility(view, spec), ...faultsOfCopies(view, spec)].flatMap((fault) => {
+    const name = findDefaultAt(spec, fault);
+    return name === undefined ? [] : describeFault({ ...fault, path: `defaults.${name}` });
+  });
+  return faults.length === 0 ? undefined : `jobs that take these defaults are refused: ${faults.join("; ")}`;
 }
 
 /** Lists the pools that have nodes, settings or a plan. */

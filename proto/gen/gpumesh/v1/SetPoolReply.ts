@@ -7,6 +7,11 @@ export interface SetPoolReply {
    * The faults of the file. If there are any, nothing has changed.
    */
   'faults'?: (_gpumesh_v1_Fault)[];
+  /**
+   * Names the defaults that the pool's nodes cannot meet today. The file is set all the same.
+   */
+  'warning'?: (string);
+  '_warning'?: "warning";
 }
 
 export interface SetPoolReply__Output {
@@ -14,4 +19,9 @@ export interface SetPoolReply__Output {
    * The faults of the file. If there are any, nothing has changed.
    */
   'faults': (_gpumesh_v1_Fault__Output)[];
+  /**
+   * Names the defaults that the pool's nodes cannot meet today. The file is set all the same.
+   */
+  'warning'?: (string);
+  '_warning'?: "warning";
 }

@@ -1,0 +1,49 @@
+import { expect, it } from "vitest";
+import { FORMAT } from "../../../scheduler/model/format.ts";
+import { caller, contextOf, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
+import { submitJob } from "../jobs/submit-calls.ts";
+import { setPool } from "./pool-calls.ts";
+
+async function submitWith(defaults: string, job = "") {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  const request = { requestId: "request-pool", pool: "default", poolFile: `defaults: {${defaults}}` };
+  const set = await setPool(contextOf(store), request, caller("ann"));
+  const submitted = await submitJob(
+    contextOf(store),
+    jobRequest("request-job", `{command: x, ${job}}`),
+    caller("ann"),
+  );
+  return { set, submitted };
+}
+
+it.each([
+  ["gpus", "64"],
+  ["slotsPerNode", "64"],
+  ["gpu", "Z9"],
+  ["resources", "{memory: 9000 GiB}"],
+  ["outputs", "{keep: 3}"],
+])("an impossible default %s is named at pool set and at submit", async (name, value) => {
+  const { set, submitted } = await submitWith(`${name}: ${value}`);
+  expect(set.warning).toContain(`defaults.${name}: found`);
+  expect(submitted.faults).toMatchObject([{ path: `defaults.${name} of the pool` }]);
+});
+
+it("a job's own value is not blamed on the pool", async () => {
+  const { set, submitted } = await submitWith("slotsPerNode: 1", "slotsPerNode: 64");
+  expect(set).toEqual({ faults: [] });
+  expect(submitted.faults).toMatchObject([{ path: "slotsPerNode" }]);
+});
+
+it.each([
+  ["gpus: 1", "slotsPerNode: 2", /gets no GPU/],
+  ["gpus: 1", "slotsPerNode: 2, gpus: 0", /^$/],
+  ["slotsPerNode: 2", "gpus: 0", /add --slots/],
+  ["time: 1h", "constraints: {}", /add --time/],
+  ["time: 1h", "time: 2h", /^$/],
+  ["resources: {memory: 1 GiB}", "resources: {cpus: 1}", /resources.memory/],
+])("with the default %s, a job with %s is told %s", async (defaults, job, warning) => {
+  const { submitted } = await submitWith(defaults, job);
+  expect(submitted.faults).toEqual([]);
+  expect(submitted.warning ?? "").toMatch(warning);
+});
