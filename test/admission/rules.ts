@@ -34,7 +34,7 @@ export const ROWS: Record<
       ...FOREIGN,
       job: { after: ["afterok:1"] },
       sbatch: "--dependency=afterok:1",
-      notBy: /sweep|trial|rerun/,
+      notBy: /of a sweep|rerun/,
     },
   ],
   runAs: [{ job: { runAs: "nobody" }, says: /runAs nobody/, binds: CONFINED }],
@@ -47,7 +47,7 @@ export const ROWS: Record<
     },
   ],
   format: [{ job: { nodes: 2, shared: true }, says: /older gpumesh/, format: 4, notBy: /map/ }],
-  inputs: [{ job: { inputsFrom: ["2"] }, says: /runs in place/, notBy: /sweep|trial|requeue/ }],
+  inputs: [{ job: { inputsFrom: ["2"] }, says: /runs in place/, notBy: / sweep|trial|requeue/ }],
   deadline: [
     {
       job: { deadline: "2023-11-14T23:00:00Z", time: "48h" },

@@ -5,6 +5,7 @@ import type { Mesh } from "../../client/client.ts";
 import { findJobOrSweep } from "../job/choice/job-words.ts";
 import { withOptions } from "./over-file.ts";
 import { mayHaveDependencies, type PipelineFile } from "./pipeline-files.ts";
+import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 
 /**
  * The job file with numbers in place of the names in `after` and `inputsFrom`: see `findJobOrSweep`.
@@ -30,6 +31,21 @@ export async function withJobNumbers(
     jobFile,
     defined({ after: after?.map(numbered), inputsFrom: inputsFrom?.map(numbered) }),
   );
+}
+
+/** The same for the job of a sweep. */
+export function withJobNumbersInSweep(mesh: Mesh, job: Entries): Promise<Entries> {
+  return changeSweepSources(job, (jobFile) => withJobNumbers(mesh, jobFile));
+}
+
+/** Changes `after` and `inputsFrom` in the job of a sweep, which is no valid job file until it has its parameters. */
+export async function changeSweepSources(
+  job: Entries,
+  change: (jobFile: string) => Promise<string>,
+): Promise<Entries> {
+  const standIn = JSON.stringify({ command: "true", after: job["after"], inputsFrom: job["inputsFrom"] });
+  const { after, inputsFrom } = JSON.parse(await change(standIn)) as Entries;
+  return { ...job, ...defined({ after, inputsFrom }) };
 }
 
 /** The job file with only the numbers in `after` and `inputsFrom`. */

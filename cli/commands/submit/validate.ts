@@ -6,6 +6,8 @@ import { fileToKeep, parseSweepFile, readSweepFile } from "../../../scheduler/jo
 import type { Fault } from "../../../scheduler/model/fault.ts";
 import { expandFileParameters } from "./file-parameters.ts";
 import { readPipeline, type PipelineFile } from "./pipeline-files.ts";
+import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
+import { withoutJobNames, changeSweepSources } from "./after-names.ts";
 
 export type Validated =
   | { readonly kind: "faults"; readonly faults: readonly Fault[] }
@@ -21,7 +23,8 @@ export async function validate(text: string, folder: string): Promise<Validated>
   const read = readSweepFile(text);
   if (read.kind === "faults") return read;
   const kind = kindOfFile(read.value);
-  if (kind === "sweep") return validateSweep(await expandFileParameters(text, folder));
+  if (kind === "sweep")
+    return validateSweep(await withoutSourceNames(await expandFileParameters(text, folder)));
   if (kind !== "pool") return validateJob(text);
   const parsed = parsePoolFile(text);
   if (parsed.kind === "faults") return parsed;
@@ -46,6 +49,13 @@ function validateJob(text: string, { links = [], faults = [] }: Partial<Pipeline
     ({ path, reason, instead }) => `before the job can run, ${path} needs ${instead} (found ${reason})`,
   );
   return { kind: "valid", document: { job, notSupportedYet }, text: stringify(job), notes };
+}
+
+/** Only the mesh knows the jobs that a sweep names. */
+async function withoutSourceNames(text: string): Promise<string> {
+  const read = readSweepFile(text);
+  if (read.kind === "faults" || !isObject(read.value) || !isObject(read.value["job"])) return text;
+  return JSON.stringify({ ...read.value, job: await changeSweepSources(read.value["job"], withoutJobNames) });
 }
 
 /** Also checks the jobs of the same trials that the mesh checks before it accepts a sweep. */

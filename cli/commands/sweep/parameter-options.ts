@@ -25,7 +25,7 @@ export function addSweepOptions(command: Command): Command {
         "run a sweep: lr=1e-4,1e-3 makes a trial for each value, which replaces {lr}; may be repeated",
       )
         .argParser(another)
-        .conflicts(["array", "after", "inputsFrom"]),
+        .conflicts("array"),
     )
     .option("--metric <name or pattern>", "with --param: rank the trials by this metric of their output")
     .addOption(new Option("--minimize", "the lowest value of the metric is the best").conflicts("maximize"))

@@ -11,6 +11,7 @@ import { nameInFile, optionFor, type TypedSweep } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { waitForSweep } from "./wait.ts";
+import { withJobNumbersInSweep } from "../submit/after-names.ts";
 
 /** A typed sweep with its job, which has the sweep's name. */
 interface PreparedSweep extends TypedSweep {
@@ -25,10 +26,11 @@ export async function runSweep(
   mesh: Mesh,
   { settings, parameters, job: { name, ...job }, attached }: PreparedSweep,
 ): Promise<number> {
+  const numbered = await withJobNumbersInSweep(mesh, job);
   const file = JSON.stringify({
     name,
     ...settings,
-    job: JSON.parse(await withActivation(cli, JSON.stringify(job), attached)) as unknown,
+    job: JSON.parse(await withActivation(cli, JSON.stringify(numbered), attached)) as unknown,
   });
   const secrets = await ownSecrets(cli, JSON.stringify(job));
   const submitted = await submitWithRegionFallback(cli, file, (sweep) =>

@@ -15,6 +15,7 @@ import { withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
 import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
+import { withJobNumbersInSweep } from "../submit/after-names.ts";
 
 export function isSweepFile(text: string): boolean {
   const read = readSweepFile(text);
@@ -60,7 +61,8 @@ async function prepare(
   if (read.kind === "faults" || !isObject(read.value) || !isObject(read.value["job"])) return { file: text };
   const written = read.value;
   const { name = written["name"], ...others } = withCallerValues(cli, flags);
-  const job = JSON.parse(await withOptions(JSON.stringify(written["job"]), others)) as Entries;
+  const typed = JSON.parse(await withOptions(JSON.stringify(written["job"]), others)) as Entries;
+  const job = await withJobNumbersInSweep(mesh, typed);
   const asked = JSON.stringify({ ...written, name, job });
   const orAsWritten = (file: string): string => (file === JSON.stringify(written) ? text : file);
   const sweep = parseSweepFile(asked);

@@ -38,8 +38,6 @@ function addCreateCommand(group: Command, bind: Bind): void {
     .description("submit a sweep; the same file with the same uploads makes no new sweep")
     .option("--again", "make a new sweep, even if the file was submitted before");
   addSubmitOptions(addFile(command, "the sweep file: YAML or JSON; - for stdin"));
-  for (const option of command.options)
-    if (["after", "inputs-from"].includes(option.name())) option.hideHelp();
   bind<FileOption>(command, async (cli, options, words) => {
     const path = fileOf(options, words);
     const { submitSweepFile } = await import("./submit-file.ts");

@@ -29,10 +29,12 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../scheduler/model/users/confinement.ts";
 import { isConfined, seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
-import { Admitter, needRoleSupport } from "./admit.ts";
+import { Admitter, loadInputs, needRoleSupport } from "./admit.ts";
 import { describeGroupExport, describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
 import { ExportCheck } from "./export-check.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
+import { joinWarnings } from "./warnings.ts";
 
 const SWEEPS_LISTED_MAX = 200;
 
@@ -59,9 +61,11 @@ export async function createSweep(
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
-  const { faults = [], first } = isKnown
-    ? {}
-    : await checkSample(context, submittedBy, { id: jobId(0), ...attached }, parsed);
+  const {
+    faults = [],
+    first,
+    warning: ofDefaults,
+  } = isKnown ? {} : await checkSample(context, submittedBy, { id: jobId(0), ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
   if (Object.keys(rules).length > 0)
@@ -70,9 +74,11 @@ export async function createSweep(
   if (isPattern(rules.metric?.name ?? ""))
     needSupport(context, "metricPatterns", "read a metric by a regular expression");
   const unchecked = first && (await new ExportCheck(context).check(requestId, first));
-  const warning = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
+  const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
+  const warning = joinWarnings(ofDefaults, ofExport);
+  const inputs = defined({ inputsFrom: first?.inputsFrom });
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
-  const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...rights };
+  const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...inputs, ...rights };
   const asked = { requestId, submittedBy: submittedBy.name, sweep };
   const result = await resultOf(
     storeOf(context).propose({ kind: "submitSweep", at: context.now(), ...asked }),
@@ -103,21 +109,27 @@ async function checkSample(
   user: Principal,
   sweep: TrialSource,
   file: ParsedSweep,
-): Promise<{ readonly faults?: readonly Fault[]; readonly first?: JobSpec }> {
+): Promise<{ readonly faults?: readonly Fault[]; readonly first?: JobSpec; readonly warning?: string }> {
   // Each later leader reads the sweep's file again.
   if (file.hasShorthands)
     needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
   const admitter = new Admitter(context, user);
+  const store = storeOf(context);
+  const sample = file.trial(0, lookUpDefaults(store.view().mesh));
+  if (sample.kind === "faults") return sample;
+  if (sample.spec.after !== undefined)
+    needSupport(context, "sweepDependencies", "use after or inputsFrom in a sweep");
+  const inputs = await loadInputs(store, sample.spec);
   let first: JobSpec | undefined;
   for (const index of file.trialsToCheck()) {
-    const outcome = await admitter.ask((admission) => admission.trial(sweep, file, index));
+    const outcome = await admitter.ask((admission) => admission.trial(sweep, file, index, inputs));
     if (outcome.kind === "faults") return outcome;
     first ??= outcome.value;
     if ((outcome.value.maxRunSeconds ?? 0) > WALL_CLOCK_SECONDS_MAX)
       needSupport(context, "sweepRules", "give trials a time limit above 7 days");
     await nextTurn();
   }
-  return defined({ first });
+  return defined({ first, warning: sample.warning });
 }
 
 export async function getSweep(

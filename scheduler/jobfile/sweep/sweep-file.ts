@@ -154,7 +154,7 @@ export const sweepFile = record({
   job: z
     .record(z.string(), z.unknown(), "a job file's properties")
     .describe(
-      "A job file without name, array, after and inputsFrom. In any property, `parameters['LR']` stands for the trial's value, which the job also gets as $PARAM_LR.",
+      "A job file without name and array. In any property, `parameters['LR']` stands for the trial's value, which the job also gets as $PARAM_LR.",
     ),
 });
 type SweepFile = z.infer<typeof sweepFile>;
@@ -176,7 +176,14 @@ export interface ParsedSweep {
   trial(
     index: number,
     defaults?: DefaultsLookup,
-  ): { readonly kind: "trial"; readonly parameters: TrialParameters; readonly spec: JobSpec } | Faults;
+  ):
+    | {
+        readonly kind: "trial";
+        readonly parameters: TrialParameters;
+        readonly spec: JobSpec;
+        readonly warning?: string;
+      }
+    | Faults;
 }
 
 interface Faults {
@@ -330,7 +337,12 @@ function trialOf(
   const environment = [...spec.environment, ...added];
   const tooMuch = faultOfEnvironment(environment);
   if (tooMuch !== null) return { kind: "faults", faults: faultsOfTrial(parameters, [tooMuch]) };
-  return { kind: "trial", parameters, spec: { ...spec, environment } };
+  return {
+    kind: "trial",
+    parameters,
+    spec: { ...spec, environment },
+    ...defined({ warning: parsed.warning }),
+  };
 }
 
 /** The faults of a trial's job as faults of the sweep's file. */
@@ -391,12 +403,8 @@ function faultsOfSweep({
   if ("name" in job)
     report("job.name", "a name", "omit this field; trials are named after the sweep and their parameters");
   for (const name of ["after", "inputsFrom"])
-    if (name in job)
-      report(
-        `job.${name}`,
-        "jobs to wait for",
-        "omit this field; create the sweep after those jobs have ended",
-      );
+    if (JSON.stringify(job[name] ?? []).search(PLACEHOLDER) >= 0)
+      report(`job.${name}`, "a parameter", "the same jobs for all trials");
   if ("resumeFrom" in job)
     report(
       "job.resumeFrom",

@@ -11,7 +11,7 @@ export interface SubmitSweep {
   readonly at: number;
   readonly requestId: string;
   readonly submittedBy: string;
-  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached" | "data"> &
+  readonly sweep: Pick<Sweep, "name" | "file" | "trials" | "atOnce" | "attached" | "data" | "inputsFrom"> &
     SweepRules &
     Confinement;
 }

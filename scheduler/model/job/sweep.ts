@@ -53,6 +53,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly attached?: Pick<JobSpec, "code" | "git" | "pythonEnvironment" | "uploadedEnvironment">;
   /** The version of each data set that the first trial with it got, and all later ones get. Only from format 4 on. */
   readonly data?: NonNullable<JobSpec["data"]>;
+  /** The jobs whose files are kept for further trials. Its best trial stands for a sweep that is over. Only from format 6 on. */
+  readonly inputsFrom?: readonly JobId[];
   /** The submitter's own values for secrets of the trials. Only from format 4 on. */
   readonly secrets?: readonly SealedSecret[];
   /** Applies to each further trial. Only from format 3 on. */

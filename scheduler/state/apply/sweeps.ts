@@ -8,7 +8,7 @@ import { defined } from "../../model/defined.ts";
 import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { cancel } from "./jobs.ts";
-import { letFollow } from "../dependencies.ts";
+import { brokenDependency, letFollow, openDependencies } from "../dependencies.ts";
 import { newJob, withVersions } from "../new-job.ts";
 import { nextJob } from "../numbering.ts";
 import { once } from "../once.ts";
@@ -17,6 +17,8 @@ import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
 import { updatedSpec } from "../../model/job/job-change.ts";
 import { confinementByName } from "../../model/users/legacy-confinement.ts";
+import { missingSource } from "../source-jobs.ts";
+import { pinBestTrials } from "../sweep-outcome.ts";
 
 /** The same request id always names the same sweep. */
 export function submitSweep(state: State, command: SubmitSweep): ApplyResult {
@@ -46,25 +48,40 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   if (state.openTrialsOf(sweep.id) >= sweep.atOnce)
     return stale(`sweep ${sweep.id} has as many trials as may run`);
 
+  const linked = withSources(state, spec, sweep, at);
+  if (typeof linked === "string") {
+    state.putSweep({ ...sweep, stopped: `trial ${trial.index}: ${linked}` });
+    letFollow(state, sweep, at);
+    return APPLIED;
+  }
+
   const earlier = state.trialsOf(sweep.id).get(trial.index);
   const requestId = `${sweep.requestId}/${trial.index}/${earlier?.id ?? 0}`;
   const { submittedBy, queuedFrom } = sweep;
-  const updated = updatedSpec(withSealed(spec, sweep.secrets), sweep.update);
+  const updated = updatedSpec(withSealed(linked, sweep.secrets), sweep.update);
   const versioned = withVersions(state, withPinnedData(updated, sweep));
   const whole = spec.credential === undefined ? confine(versioned, sweep) : versioned;
   const asked = { requestId, submittedAt: at, queuedFrom, submittedBy };
   const submission = { id: nextJob(state), ...asked, spec: whole };
   // A trial enters each rung once, however often it is submitted.
   enterJob(state, {
-    ...newJob(submission),
+    ...newJob(submission, defined({ waitsFor: openDependencies(state, whole.after) })),
     ...(earlier?.reading && { reading: { rungs: earlier.reading.rungs } }),
   });
   const next = sweep.again.length > 0 ? sweep.next : sweep.next + 1;
   const { data: pinned = [] } = sweep;
   const added = whole.data?.filter(({ name }) => !pinned.some((one) => one.name === name));
   const data = supports(state, "sweepData") && added !== undefined && { data: [...pinned, ...added] };
-  state.putSweep({ ...sweep, ...data, next, again: without(sweep.again, first) });
+  const inputs = defined({ inputsFrom: whole.inputsFrom });
+  state.putSweep({ ...sweep, ...data, ...inputs, next, again: without(sweep.again, first) });
   return { kind: "job", job: submission.id };
+}
+
+/** The trial with the same inputs as the earlier ones, or why no further trial can run. */
+function withSources(state: State, asked: JobSpec, { inputsFrom }: Sweep, at: number): JobSpec | string {
+  const spec = pinBestTrials(state, { ...asked, ...defined({ inputsFrom }) });
+  if (typeof spec === "string") return spec;
+  return brokenDependency(state, spec.after) ?? missingSource(state, spec, at) ?? spec;
 }
 
 /** Trials that read different versions of a data set could not be compared. */

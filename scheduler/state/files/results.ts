@@ -10,8 +10,10 @@ import { isPermanent, survivesScaleDown } from "../artifacts/placement.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
+import { hasTrialsLeft } from "../../model/job/sweep.ts";
+import type { StateView } from "../state-view.ts";
 
-type View = Pick<PlanView, "jobs" | "array" | "arrays" | "bestTrialOf" | "files">;
+type View = Pick<PlanView, "jobs" | "array" | "files">;
 
 /** Where the results of a job are. Empty unless it has succeeded and is not removed. */
 export function resultParts(view: View, id: JobId): readonly ResultPart[] {
@@ -35,10 +37,10 @@ export function locateInputs(view: View, { inputsFrom }: JobSpec): Pick<Attempt,
 }
 
 /**
- * The jobs, arrays and array tasks whose results are inputs of jobs that have not ended, each with the oldest such job.
+ * The jobs, arrays and array tasks whose results are inputs of jobs or sweeps that have not ended, each with the oldest one.
  * Of a running sweep, the best trial so far is needed.
  */
-export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
+export function neededInputs(view: StateView): ReadonlyMap<JobId, JobId> {
   const arrays = Iterator.from(view.arrays()).filter(
     ({ cancelled, together }) => cancelled === null && together.length > 0,
   );
@@ -48,6 +50,8 @@ export function neededInputs(view: View): ReadonlyMap<JobId, JobId> {
   };
   for (const { id, spec } of [...view.files.readers.values(), ...arrays])
     for (const source of spec.inputsFrom ?? []) note(source, id);
+  for (const { id, inputsFrom = [] } of view.sweeps.values().filter(hasTrialsLeft))
+    for (const source of inputsFrom) note(source, id);
   for (const [source, reader] of needed) {
     const best = view.bestTrialOf(source);
     for (const job of best ? [best] : jobOrTasks(view, source)) note(job, reader);
