@@ -36,6 +36,11 @@ beforeEach(async () => {
       sent.push(...jobs.map(afterOf));
       reply(null, { jobs: jobs.map((_, nth) => ({ jobId: 12 + nth })) });
     },
+    CreateSweep: ({ request }, reply) => {
+      sent.push(JSON.parse(request.sweepFile));
+      reply(null, { jobId: 12 });
+    },
+    GetSweep: (_, reply) => reply(null, { id: 12 }),
     WatchJob: (call) => void call.write(job({ id: 12 })),
   });
 });
@@ -101,4 +106,14 @@ describe("a pipeline", () => {
     const ran = await bench.run(["job", "submit", ...files("after: [a]", "name: a, nodeCount: 0")]);
     expect(ran.stderr).toContain("1.yaml: nodeCount");
   });
+});
+
+it("a sweep names the jobs that it waits for, in run and in a file, which is valid", async () => {
+  const trial = `{inputsFrom: [prepare], nodes: "parameters['X']", ${toolkit}}`;
+  const file = `{name: s, parameters: {X: {values: [1]}}, job: ${trial}}`;
+  expect(await bench.run(["job", "validate", "-"], file)).toMatchObject({ exitCode: 0 });
+  await bench.run(["sweep", "create", "--no-upload", "-"], file);
+  const ran = await bench.run("run -d --no-upload --param x=1 --after prepare -- ls".split(" "));
+  expect(ran).toMatchObject({ exitCode: 0 });
+  expect(sent).toMatchObject([{ job: { inputsFrom: ["8"] } }, { job: { after: ["afterok:8"] } }]);
 });
