@@ -15,6 +15,7 @@ import { debianWith } from "../install/clean-debian.ts";
 import { repositoryRoot } from "../machine.ts";
 import { plant, type Mutant } from "../sim/mutants/mutant.ts";
 
+export const HOST_PACKAGES = ["busybox-static", "docker.io", "openmpi-bin", "rclone", "sshfs"];
 export const DOCKER_HOSTS = ["host-3", "host-5"];
 /** The version of the archive in /srv/next, to which the mesh is upgraded. */
 export const NEXT_VERSION = "99.0.0";
@@ -51,7 +52,7 @@ const UNUSED_UNITS = [
 ];
 
 export function baseImage(): Promise<string> {
-  return debianWith(["busybox-static", "docker.io", "openmpi-bin", "rclone", "sshfs"]);
+  return debianWith(HOST_PACKAGES);
 }
 
 /** Makes the files that all hosts have on top of `baseImage`, and returns their folder. The archive is in /srv/gpumesh. */
