@@ -19,7 +19,7 @@ results=$1 image=$2 text=$3 words=$4 opaque=$5 variables=$6 data=$7
 shift 7
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
-for list in key stamp files covered; do : >"$work/$list"; done
+for list in started key stamp files covered; do : >"$work/$list"; done
 
 NEWLINE='
 '
@@ -275,6 +275,14 @@ save_built() {
   [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
 }
 
+# Succeeds if the command has written to the image's files, as apt does. The next job's container will lack that.
+has_changed_image() {
+  # conda keeps its downloads beside itself.
+  [ -n "$image" ] && [ ! -d "$env/conda-meta" ] || return
+  find / -xdev \( -path /tmp -o -name .cache -o -name __pycache__ \) -prune -o ! -type d -newer "$work/started" -print 2>/dev/null |
+    grep -q .
+}
+
 outside_checkpoint() {
   while IFS= read -r name; do
     case $copy${name#.} in "${checkpoint:-//}"/*) ;; *) printf '%s\n' "$name" ;; esac
@@ -284,7 +292,7 @@ outside_checkpoint() {
 # Prints why the cached result cannot stand in for a run; nothing if it can.
 explain_rerun() {
   if [ -n "$opaque" ]; then printf 'the inputs of `%s` cannot be known\n' "$opaque"
-  elif [ ! -e "$folder/stamp" ]; then echo "its changes to the working directory could not be cached"
+  elif [ ! -e "$folder/stamp" ]; then echo "its changes to the working directory${image:+ or the container} could not be cached"
   elif [ "$(cat "$folder/stamp")" != "$stamp" ]; then echo "a file or variable has changed"
   else list_conflicts | outside_checkpoint | sed 's/^\.\//the job has its own /; q'
   fi
@@ -351,7 +359,7 @@ restored=$(ls -A "$checkpoint" 2>/dev/null)
 list_copy >"$work/names"
 list_versions >"$work/versions"
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
-! save_built || echo "$stamp" >"$folder/stamp"
+! save_built || has_changed_image || echo "$stamp" >"$folder/stamp"
 touch "$env" && ln -sfn "$env" "$folder/current" || exit
 
 # After a crash of the machine, `done` must not be there without the files.
