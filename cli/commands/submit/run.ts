@@ -146,9 +146,13 @@ async function runJob(
   if (triesFolder)
     note(
       cli,
-      `the job runs in place, in ${cli.cwd} if its node has that folder, and otherwise in an empty folder`,
+      folder.inContainer
+        ? `the job starts in an empty folder, unless its container has ${cli.cwd}; to send that folder, add --upload`
+        : `the job runs in place, in ${cli.cwd} if its node has that folder, and otherwise in an empty folder`,
     );
   notePlace(cli, place);
+  if (folder.inContainer && (folder.workdir === undefined || folder.isGuess))
+    note(cli, "the image's WORKDIR is not used; to start in a folder of the image, add --workdir FOLDER");
   await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
   noteIdleNodes(cli, job);
   noteSeparateDirectories(cli, job, place);

@@ -5,6 +5,7 @@ import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { isCatchAll } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
+import { warnOfOutsideLinks } from "./code/outside-links.ts";
 import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
 import { warnOfManifestAbove, withActivation } from "./environment/project.ts";
 import {
@@ -57,6 +58,7 @@ export function submissionPreparer(
     const isPrivate = flags.upload !== true && folder.workdir === undefined && isCatchAll(cli.cwd);
     const place = await findPlace({ ...folder, isPrivate, environment: toUpload?.prefix });
     const project = resolve(cli.cwd, shownPath(folder.workdir ?? "."));
+    if (folder.inContainer && place.kind === "there") warnOfOutsideLinks(cli, project);
     const data = await uploadData(project, folder.data, folder.followLinks);
     const environment = toUpload
       ? await upload(toUpload, findJobCode(cli, folder, place))
