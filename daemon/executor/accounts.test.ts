@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { addAccount, findGroups } from "./accounts.ts";
+import { addAccount, findGroups, giveFolders } from "./accounts.ts";
 import { canMount, withFolders } from "./processes/own-mounts.ts";
 import { dropPrivileges } from "./run-as.ts";
 
@@ -44,4 +44,12 @@ it.skipIf(!canMount())("names an unknown uid outside containers too (as root tha
   expect(execFileSync("sh", ["-c", line], { encoding: "utf8" })).toMatch(
     /^uid=470011\(gm-unknown\).*50\(lab\)/,
   );
+});
+
+it.skipIf(process.getuid?.() !== 0)("gives only the named folders, through no link (as root)", async () => {
+  mkdirSync(join(root, "home/app/below"), { recursive: true });
+  symlinkSync(root, join(root, "link"));
+  await giveFolders(root, user, ["/home/app/", "/", "/link", "/link/etc", "/absent"]);
+  const paths = [".", "etc", "home", "home/app", "home/app/below"];
+  expect(paths.filter((path) => statSync(join(root, path)).uid === user.uid)).toEqual(["home/app"]);
 });

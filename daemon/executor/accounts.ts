@@ -1,6 +1,7 @@
 /** Gives a user passwd(5) and group(5) entries in a file tree that lacks them. Many programs fail for a uid without a name. */
 import { constants } from "node:fs";
-import { open, readFile, stat, writeFile, type FileHandle } from "node:fs/promises";
+import { chown, open, readFile, stat, writeFile, type FileHandle } from "node:fs/promises";
+import { resolve } from "node:path";
 import { hasErrorCode } from "../../runtime/errors.ts";
 import { runCommand } from "../../runtime/run-command.ts";
 import { systemPath } from "./processes/system-programs.ts";
@@ -47,24 +48,45 @@ export async function addAccount(root: string, user: User, groups: readonly Grou
   );
 }
 
-async function addEntries(root: string, database: string, entries: readonly string[]): Promise<void> {
+/** Makes the user the owner of these folders of a container, but not of their content. Links and mounts are left alone. */
+export async function giveFolders(root: string, { uid, gid }: User, paths: readonly string[]): Promise<void> {
+  for (const path of paths)
+    if (resolve("/", path) !== "/") await changeFolder(root, path, (folder) => chown(folder, uid, gid));
+}
+
+function addEntries(root: string, database: string, entries: readonly string[]): Promise<void> {
+  return changeFolder(root, "/etc", async (etc, pin) => {
+    await createIfMissing(`${etc}/${database}`);
+    const file = await pin(`${etc}/${database}`, constants.O_NOFOLLOW);
+    const found = await stat(file);
+    if (!found.isFile() || found.size > DATABASE_BYTES_MAX || !(await areOnOneMount(etc, file))) return;
+    await writeFile(file, withEntries(await readFile(file, "utf8"), entries));
+  });
+}
+
+/** Returns a path that leads to the same file whatever is renamed meanwhile. */
+type Pin = (path: string, flags: number) => Promise<string>;
+
+/** Calls `change` only if the tree below `root` has the folder, with no link or mount on the way. */
+async function changeFolder(
+  root: string,
+  path: string,
+  change: (folder: string, pin: Pin) => Promise<void>,
+): Promise<void> {
   const handles: FileHandle[] = [];
-  /** Returns a path that leads to the same file whatever is renamed meanwhile. */
-  const pin = async (path: string, flags: number): Promise<string> => {
-    const handle = await open(path, O_PATH | flags);
+  const pin: Pin = async (file, flags) => {
+    const handle = await open(file, O_PATH | flags);
     handles.push(handle);
     return `/proc/self/fd/${handle.fd}`;
   };
   try {
     const top = await pin(root, 0);
-    const etc = await pin(`${top}/etc`, constants.O_NOFOLLOW | constants.O_DIRECTORY);
     // The pid of a container that has just ended may belong to a process of the node by now.
-    if ((await isNodeRoot(top)) || !(await areOnOneMount(top, etc))) return;
-    await createIfMissing(`${etc}/${database}`);
-    const file = await pin(`${etc}/${database}`, constants.O_NOFOLLOW);
-    const found = await stat(file);
-    if (!found.isFile() || found.size > DATABASE_BYTES_MAX || !(await areOnOneMount(top, file))) return;
-    await writeFile(file, withEntries(await readFile(file, "utf8"), entries));
+    if (await isNodeRoot(top)) return;
+    let folder = top;
+    for (const name of resolve("/", path).split("/").slice(1))
+      folder = await pin(`${folder}/${name}`, constants.O_NOFOLLOW | constants.O_DIRECTORY);
+    if (await areOnOneMount(top, folder)) await change(folder, pin);
   } catch (error) {
     if (!hasErrorCode(error, "ENOENT", "ENOTDIR", "EROFS")) throw error;
   } finally {

@@ -5,7 +5,7 @@ import { findTaggedProcesses } from "../processes/tagged-processes.ts";
 import { isAlive, liveProcess } from "../processes/processes.ts";
 import { runAs, type User } from "../run-as.ts";
 import { needProgram } from "../processes/system-programs.ts";
-import { addAccount, findGroups, type Group } from "../accounts.ts";
+import { addAccount, findGroups, giveFolders, type Group } from "../accounts.ts";
 import { grantDevices } from "../device-groups.ts";
 import { PulledImages } from "./pulled-images.ts";
 
@@ -126,7 +126,12 @@ export class Containers {
     let pid = there.find(isInContainer);
     if (pid === undefined) {
       pid = await startContainer(plan);
-      if (user !== null) await addAccount(`/proc/${pid}/root`, { ...user, home: environment.HOME }, groups);
+      if (user !== null) {
+        const root = `/proc/${pid}/root`;
+        await addAccount(root, { ...user, home: environment.HOME }, groups);
+        // The job's user takes the place of the image's. uv, for one, keeps its Pythons in the home folder.
+        await giveFolders(root, user, [image.environment["HOME"] ?? "/root", image.workingDirectory]);
+      }
     }
     return { ...image, environment, groups, pid, startTime: liveProcess(pid)?.startTime ?? 0 };
   }
