@@ -19,7 +19,7 @@ results=$1 image=$2 text=$3 words=$4 opaque=$5 variables=$6 data=$7
 shift 7
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
-for list in started key stamp files covered; do : >"$work/$list"; done
+for list in key stamp files covered; do : >"$work/$list"; done
 
 NEWLINE='
 '
@@ -275,13 +275,16 @@ save_built() {
   [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
 }
 
-# Succeeds if the command has written to the image's files, as apt does. The next job's container will lack that.
-has_changed_image() {
-  # conda keeps its downloads beside itself.
-  [ -n "$image" ] && [ ! -d "$env/conda-meta" ] || return
-  find / -xdev \( -path /tmp -o -name .cache -o -name __pycache__ \) -prune -o ! -type d -newer "$work/started" -print 2>/dev/null |
-    grep -q .
+# Prints a line that changes when the command writes to the image's files.
+digest_image() {
+  # BusyBox's find compares whole seconds.
+  [ -e "$work/before" ] || touch -d "@$(($(date +%s) - 2))" "$work/before"
+  find / -xdev \( -path /tmp -o -path "$work" -o -name .cache -o -name __pycache__ \) -prune \
+    -o ! -type d -newer "$work/before" -exec stat -c '%y %s %n' {} + 2>/dev/null | sorted | digest
 }
+
+# The next job's container will lack what apt, for one, has installed. conda only keeps its downloads there.
+has_changed_image() { [ -n "$image" ] && [ ! -d "$env/conda-meta" ] && [ "$(digest_image)" != "$image_before" ]; }
 
 outside_checkpoint() {
   while IFS= read -r name; do
@@ -358,6 +361,7 @@ rm -f "$folder/done" "$folder/stamp"
 restored=$(ls -A "$checkpoint" 2>/dev/null)
 list_copy >"$work/names"
 list_versions >"$work/versions"
+image_before=${image:+$(digest_image)}
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
 ! save_built || has_changed_image || echo "$stamp" >"$folder/stamp"
 touch "$env" && ln -sfn "$env" "$folder/current" || exit
