@@ -17,7 +17,9 @@ export function warnOfOutsideLinks(cli: Cli, folder: string): void {
     .map((link) => ({ name: relative(root, link), target: realpathSync(link) }))
     .filter(({ target }) => !join(target, "/").startsWith(join(root, "/")));
   for (const [index, { name, target }] of outside.slice(0, WARNINGS_MAX).entries()) {
-    const setting = quoteWord(`inputDirectories.LINK${index + 1}.path=${target}`);
+    const setting = quoteWord(
+      `inputDirectories=${JSON.stringify([{ id: `LINK${index + 1}`, path: target }])}`,
+    );
     note(
       cli,
       `warning: ${name} is a link to ${target}, which the container gets only if it is mounted, as with --set ${setting}`,
