@@ -3,7 +3,7 @@ export function foldText(text: string): string {
   return text.toUpperCase().normalize().replaceAll(/\s+/g, " ");
 }
 
-/** What a search looks at: the command as it is shown, and without the quotes of `shellWord`. Its end may be cut off. */
+/** The searched text: the command as it is shown, and without the quotes of `shellWord`. Its end may be cut off. */
 export function foldCommand(command: string): string {
   const shown = foldText(command);
   const unquoted = shown.replaceAll(/'([^']*)'?|\\(')/g, "$1$2");

@@ -8,7 +8,7 @@ import { ZONES } from "./shortage.ts";
 import { simulate } from "./simulation.ts";
 import { DEFECTS } from "./cloud.ts";
 
-/** What gangs of two nodes meet in a pool with a choice for each zone. */
+/** Faults for gangs of two nodes, in a pool with a choice for each zone. */
 interface Plot {
   readonly outages: readonly Outage[];
   readonly gangs?: readonly Pick<PlannedJob, "atMs" | "heldMs">[];
