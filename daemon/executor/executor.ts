@@ -142,6 +142,8 @@ export interface ContainerSetup {
   readonly image: string;
   /** Asks the registry even if the node has an image of this name, unless one is pinned. */
   readonly pull?: "always";
+  /** Like `pull`, but the node keeps its image if no registry has one. */
+  readonly refresh?: true | undefined;
   /** The image that this name stands for in the job. */
   readonly pinned?: ResolvedImage | undefined;
   /** Size of /dev/shm; by default half of the machine's memory. */

@@ -921,7 +921,7 @@ interface Sweep__Output {
    */
   'bestJobId'?: (number);
   /**
-   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   * Set if a trial has succeeded and none has reported the metric, or if nodes have different images.
    */
   'warning'?: (string);
   /**

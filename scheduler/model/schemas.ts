@@ -326,6 +326,8 @@ export const attempt = z.object({
   pool: jobSettings.extend({ version: count }).exactOptional(),
   /** Format 6. The image that its nodes must use; absent if each resolves the name itself. */
   image: resolvedImage.exactOptional(),
+  /** Format 6. Its nodes ask the registry for the tag, because they had different digests. */
+  refreshImage: z.literal(true).exactOptional(),
   /** The checkpoint with which it begins; absent for none. */
   from: checkpointRecord.exactOptional(),
   /** Format 5. Warns that a node cannot mount the shared working directory, and falls back to its own copy. */

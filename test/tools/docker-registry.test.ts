@@ -60,17 +60,20 @@ async function run(image: string, more: object = {}) {
 
 it("a gang runs one image after its tag has moved, and pull: always updates a node", async () => {
   const name = `${host}/train:latest`;
-  await push(1, name, "old");
+  // The registry ends up with the earlier build, as after a rollback.
   const digest = await push(2, name, "new");
+  await push(1, name, "old");
+  await docker(2, "push", name);
   const gang = await run(name, { nodeCount: 2 });
   expect(await mesh.log(gang.id)).toBe("new\n");
   expect(describeJob(gang)).toContain(digest);
   expect(gang.invocation?.imageDigest).toBe(digest);
   expect(gang.invocation?.imageWarning).toBeUndefined();
 
+  await push(2, name, "next");
   const nodeNames = { only: ["n1"] };
-  expect(await mesh.log((await run(name, { nodeNames })).id)).toBe("old\n");
-  expect(await mesh.log((await run(name, { nodeNames, pull: "always" })).id)).toBe("new\n");
+  expect(await mesh.log((await run(name, { nodeNames })).id)).toBe("new\n");
+  expect(await mesh.log((await run(name, { nodeNames, pull: "always" })).id)).toBe("next\n");
 });
 
 it("local images that differ get a warning", async () => {

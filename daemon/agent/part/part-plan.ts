@@ -132,6 +132,7 @@ export function planPart(
       readable,
       ...spec.container,
       pinned: attempt.image,
+      refresh: attempt.refreshImage,
       mounts: attempt.pool?.mounts,
       devices: attempt.pool?.devices,
       folders: [

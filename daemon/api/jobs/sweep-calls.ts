@@ -232,6 +232,7 @@ export function presentSweep(
     .trialsOf(sweep.id)
     .values()
     .map((job) => withLiveReading(job, activityOf));
+  const results = metric && presentResults([...trials], ranked);
   return {
     id: sweep.id,
     name: sweep.name,
@@ -247,7 +248,8 @@ export function presentSweep(
     ...defined({ earlyStopping, maxFailures, export: describeGroupExport(view, sweep.id) }),
     ...(metric && {
       metric: { name: metric.name, goal: metric.goal },
-      ...presentResults([...trials], ranked),
+      ...results,
     }),
+    ...defined({ warning: joinWarnings(results?.warning, sweep.imageWarning) }),
   };
 }

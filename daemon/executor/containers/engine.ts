@@ -12,7 +12,7 @@ import {
   type RegistryLogin,
 } from "../executor.ts";
 import { type FolderMount, mountFor } from "./folder-mount.ts";
-import { invalidName, OutageError, pullError } from "./outage.ts";
+import { invalidName, isInNoRegistry, OutageError, pullError } from "./outage.ts";
 import { failureOf, parsePullStep, PullProgress } from "./pull-progress.ts";
 import { tokenEntry } from "../part-folder.ts";
 import { registryCredentials } from "./registry-credentials.ts";
@@ -20,7 +20,7 @@ import type { User } from "../run-as.ts";
 import { hasContainerToolkit, TOOLKIT_CURE } from "./toolkit.ts";
 import { findDigest, repositoryOf } from "./image-name.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { blamesImage } from "../../../scheduler/model/job/resolved-image.ts";
+import type { ResolvedImage } from "../../../scheduler/model/job/resolved-image.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 
 /** Docker's search path for an image that sets none. */
@@ -69,13 +69,11 @@ export function makeContainer(
         await pulled?.touch(made.Image);
         const found = await findImage(engine, made.Image);
         const image = found?.Config;
+        const resolved = resolveImage(made.Config.Image, found ?? { Id: made.Image });
+        const tagged = setup.pinned && (await findImage(engine, setup.image));
+        const overridesTag = tagged && tagged.Id !== made.Image;
         return {
-          resolved: defined({
-            name: setup.image,
-            id: made.Image,
-            digest: findDigest(made.Config.Image, found?.RepoDigests ?? []),
-            createdAt: Date.parse(found?.Created ?? "") || 0,
-          }),
+          resolved: { ...resolved, name: setup.image, ...(overridesTag && { overridesTag }) },
           environment: environmentOf(made.Config.Env),
           entrypoint: [image?.Entrypoint ?? []].flat(),
           workingDirectory: image?.WorkingDir || "/",
@@ -105,24 +103,34 @@ export function makeContainer(
 /** Returns the name or id of the image to use, which the engine then has. */
 async function chooseImage(
   engine: Docker,
-  { image, pinned, pull: policy }: ContainerSetup,
+  { image, pinned, refresh, pull: policy }: ContainerSetup,
   download: (reference: string) => Promise<void>,
 ): Promise<string> {
   const has = async (reference: string): Promise<boolean> => (await findImage(engine, reference)) !== null;
   if (pinned !== undefined && (await has(pinned.id))) return pinned.id;
-  if (pinned?.digest === undefined) {
-    if (!(await has(image)) || policy === "always") await download(image);
+  const own = await findImage(engine, image);
+  const exact = pinned?.digest && `${repositoryOf(image)}@${pinned.digest}`;
+  if (!exact && !refresh) {
+    if (own === null || policy === "always") await download(image);
     return image;
   }
-  const exact = `${repositoryOf(image)}@${pinned.digest}`;
+  const wanted = exact ?? image;
   try {
-    if (!(await has(exact))) await download(exact);
-    return exact;
+    if (refresh || !(await has(wanted))) await download(wanted);
+    return wanted;
   } catch (error) {
-    // A digest does not prove that a registry has the image. The leader warns of the difference.
-    if (blamesImage(errorMessage(error)) && (await has(image))) return image;
+    // The leader warns of the difference.
+    if (own !== null && isInNoRegistry(pinned ?? resolveImage(image, own), errorMessage(error))) return image;
     throw error;
   }
+}
+
+function resolveImage(
+  name: string,
+  found: Partial<Docker.ImageInspectInfo> & { readonly Id: string },
+): ResolvedImage {
+  const digest = findDigest(name, found.RepoDigests ?? []);
+  return defined({ name, id: found.Id, digest, createdAt: Date.parse(found.Created ?? "") || 0 });
 }
 
 function findImage(engine: Docker, reference: string): Promise<Docker.ImageInspectInfo | null> {

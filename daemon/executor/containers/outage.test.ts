@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { passes, pullError } from "./outage.ts";
+import { isInNoRegistry, passes, pullError } from "./outage.ts";
 import { blamesImage } from "../../../scheduler/model/job/resolved-image.ts";
 
 /** Answers of registries as Docker 20.10 to 29 pass them on, each with Docker's status. */
@@ -50,4 +50,15 @@ it.each([
   const { message } = pullError("a", "with this node's", answer, null);
   expect(message).toContain(`image a ${cause}`);
   expect(blamesImage(message)).toBe(isOfJob);
+});
+
+it.each([
+  ["r.test/a", "id", "manifest unknown", true],
+  ["r.test/a", "sha256:1", "no basic auth credentials", false],
+  ["r.test/a", "id", "lookup r.test: no such host", false],
+  ["team/a", "id", "denied, repository does not exist", false],
+  ["team/a", "sha256:1", "denied, repository does not exist", true],
+])("a node may use its own %s (%s) after %s: %s", (name, id, answer, may) => {
+  const { message } = pullError(name, "without", answer, null);
+  expect(isInNoRegistry({ name, id, digest: "sha256:1", createdAt: 0 }, message)).toBe(may);
 });

@@ -1,3 +1,8 @@
+import {
+  blamesImage,
+  isFromRegistry,
+  type ResolvedImage,
+} from "../../../scheduler/model/job/resolved-image.ts";
 import type { Outage } from "../../../scheduler/model/job/job.ts";
 import { ExecutorError } from "../executor.ts";
 
@@ -39,6 +44,11 @@ export function pullError(
     return refuse(`was not found in its registry; ${cure}: ${answer}`);
   }
   return refuse(`cannot be pulled${DENIED.test(said) ? ` ${whose} credentials` : ""}: ${answer}`);
+}
+
+/** Whether a failed pull means that no node can pull the image, rather than that this node lacks access. */
+export function isInNoRegistry(image: ResolvedImage, reason: string): boolean {
+  return isFromRegistry(image) ? reason.includes("was not found in its registry") : blamesImage(reason);
 }
 
 export function invalidName(image: string, answer: string): ExecutorError {

@@ -96,6 +96,7 @@ it.each([
   ["image a:lastest was not found in its registry", false],
   ["the image's entry point did not run its arguments", false],
   ["python9: not found, PATH is /bin", false],
+  ["volumes.d uses $b, which is not set", false],
   ["mpirun: not found, PATH is /bin", true],
   ["image a cannot be stored on this node", true],
 ])("counts %s against the node: %s", (reason, counts) => {

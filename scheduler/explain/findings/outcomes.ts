@@ -7,7 +7,7 @@ import type { StateView } from "../../state/state-view.ts";
 import type { Visibility } from "../../state/visibility.ts";
 import { count } from "../demand.ts";
 import { networkWarning } from "../network-warning.ts";
-import { blamesImage } from "../../model/job/resolved-image.ts";
+import { blamesImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 
 const RECENT_MS = 86_400_000;
 /** Begins each finding about the past. */
@@ -54,20 +54,21 @@ interface Incident {
   readonly cause: string;
 }
 
-/** A job's image and commands are the user's, so their failure says nothing about the node. */
-function blamesJob(reason: string): boolean {
+/** A job's image, variables and commands are the user's, so their failure says nothing about the node. */
+function blamesJob(reason: string, image: ResolvedImage | undefined): boolean {
   // MPI is the operator's to install.
   const lacksProgram = /: (?!mpi)\S+: not found, PATH is/.test(reason);
   return (
-    blamesImage(reason) ||
+    blamesImage(reason, image) ||
+    /uses \$\w+, which is not set|only \$NAME and/.test(reason) ||
     lacksProgram ||
     /(?:job's code|job's preparation) ended with exit code/.test(reason)
   );
 }
 
-function findRestarts({ id: job, history }: JobSummary): readonly Incident[] {
+function findRestarts({ id: job, history, image }: JobSummary): readonly Incident[] {
   return history.flatMap(({ outcome, nodes, startedAt, endedAt: at }) => {
-    if ("reason" in outcome && blamesJob(outcome.reason)) return [];
+    if ("reason" in outcome && blamesJob(outcome.reason, image)) return [];
     if (outcome.kind === "fail" && startedAt === null)
       return { kind: "failed start", at, job, node: findNamed(nodes, outcome.reason), cause: outcome.reason };
     if (outcome.kind !== "retry" || !["interruption", "outage", "hang"].includes(outcome.cause.kind))

@@ -25,6 +25,8 @@ export interface JobArray extends Submission, ArrayShape {
   readonly cancelled: { readonly at: number; readonly reason: string; readonly skipped?: true } | null;
   /** The images that its jobs use, one for each name. Format 6. */
   readonly images?: readonly ResolvedImage[];
+  /** The image warning of one of its jobs. Format 6. */
+  readonly imageWarning?: string;
 }
 
 export interface HeldTasks {

@@ -376,8 +376,10 @@ export interface JobRecord extends Submission {
   readonly checkpointProblem?: string;
   /** The image of all its attempts, once one was prepared. */
   readonly image?: ResolvedImage;
-  /** Says that a node has used another one. */
+  /** Says that a node has another one. */
   readonly imageWarning?: string;
+  /** Its nodes had different digests, so the registry decides. */
+  readonly refreshImage?: true;
   /** At most one of each kind. Format 6. */
   readonly folderWarnings?: readonly FolderWarning[];
   /** Only for a task of a map that has succeeded or failed. */

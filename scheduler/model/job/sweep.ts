@@ -63,6 +63,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly hasOwnPriority?: boolean;
   /** The images that its jobs use, one for each name. Format 6. */
   readonly images?: readonly ResolvedImage[];
+  /** The image warning of one of its jobs. Format 6. */
+  readonly imageWarning?: string;
 }
 
 /** Whether some trials have not been submitted yet. */

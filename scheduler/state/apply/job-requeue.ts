@@ -16,6 +16,7 @@ import { missingSource, whyRunIsTaken } from "../source-jobs.ts";
 import type { State } from "../state.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 import { reopenJob } from "../transition.ts";
+import { unpinImage } from "./pin-image.ts";
 
 /** Queues a running or ended job again under its number. Of an array or a sweep, it requeues the jobs that have nodes. */
 export function requeue(
@@ -78,7 +79,7 @@ function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
   if (why !== null) return refuse(why);
   const waitsFor = openDependencies(state, spec.after);
   reopenJob(state, {
-    ...untallyItems(state, job),
+    ...unpinImage(state, untallyItems(state, job)),
     spec: confineByName(state.mesh, specBy(spec), submittedBy),
     state: {
       kind: "queued",

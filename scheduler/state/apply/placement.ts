@@ -95,7 +95,7 @@ export function placeGang(state: State, command: PlaceGang, index: number): Appl
         parts,
         launch: command.launch,
         onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
-        ...(image && { image }),
+        ...(image ? { image } : job.refreshImage && { refreshImage: true }),
         ...(volumes && { volumes }),
         ...(jobSettings && { pool: { ...jobSettings, version } }),
         ...locateInputs(state, job.spec),

@@ -130,7 +130,7 @@ export function resubmitSweep(state: State, command: ResubmitSweep): ApplyResult
     if (failed.length === 0 && sweep.again.length === 0 && sweep.stopped === null)
       return refused("impossible", `no trial of sweep ${sweep.id} has failed`);
     const again = new Set([...indexesOf(sweep.again), ...failed.map(([index]) => index)]);
-    const { failures: _, ...forgiven } = sweep;
+    const { failures: _, images: _images, ...forgiven } = sweep;
     state.putSweep({ ...forgiven, again: indexSet([...again].toSorted((a, b) => a - b)), stopped: null });
     return APPLIED;
   });

@@ -23,7 +23,7 @@ export function learnFrom(state: State, job: JobRecord, nodes: readonly NodeId[]
   }
   for (const { outcome } of job.history) {
     if (outcome.kind !== "retry" || outcome.node === undefined || nodes.includes(outcome.node)) continue;
-    if (supports(state, "imageDigests") && blamesImage(outcome.reason)) continue;
+    if (supports(state, "imageDigests") && blamesImage(outcome.reason, job.image)) continue;
     const node = state.nodes.get(outcome.node);
     if (node !== undefined) suspect(state, node, { job: job.id, at, reason: outcome.reason });
   }

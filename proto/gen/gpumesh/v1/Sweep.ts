@@ -54,7 +54,7 @@ export interface Sweep {
    */
   'bestJobId'?: (number | string | Long);
   /**
-   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   * Set if a trial has succeeded and none has reported the metric, or if nodes have different images.
    */
   'warning'?: (string);
   /**
@@ -129,7 +129,7 @@ export interface Sweep__Output {
    */
   'bestJobId'?: (number);
   /**
-   * Set if a trial has succeeded and none has reported the metric: what it reported instead, and the cure.
+   * Set if a trial has succeeded and none has reported the metric, or if nodes have different images.
    */
   'warning'?: (string);
   /**
