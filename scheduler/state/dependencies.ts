@@ -6,7 +6,7 @@ import { isTerminal, isYetToStart, type Dependency, type JobRecord } from "../mo
 import type { Sweep } from "../model/job/sweep.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
-import { isOver, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
+import { isOver, isSkipped, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
 
 /**
  * How a job ended. `skipped`: it was cancelled because of the jobs that it waited for. `failed`: any other end
@@ -19,6 +19,7 @@ export function endOf(view: StateView, id: JobId): "open" | End | undefined {
   const sweep = view.sweeps.get(id);
   if (sweep !== undefined) {
     if (!isOver(view, sweep)) return "open";
+    if (supports(view, "sweepDependencies") && isSkipped(view, sweep)) return "skipped";
     return whySweepFailed(view, sweep) === null ? "succeeded" : "failed";
   }
   const array = view.array(id);
@@ -165,7 +166,7 @@ const WHAT_ENDED: Readonly<Record<End, string>> = {
 /** The reason is stored, so voters of all versions must word it alike. */
 function neverHolds(view: StateView, { rule, job }: Dependency, end: End): string {
   const sweep = view.sweeps.get(job);
-  const cause = sweep && whySweepFailed(view, sweep);
+  const cause = sweep && end === "failed" && whySweepFailed(view, sweep);
   const ended = `${sweep ? "sweep" : "job"} ${job} ${WHAT_ENDED[end]}`;
   const never = supports(view, "poolRules") ? "can never be satisfied" : "can not hold";
   return `${rule}:${job} ${never}: ${ended}${cause ? ` (${cause})` : ""}`;

@@ -8,6 +8,15 @@ export function isOver(view: StateView, sweep: Sweep): boolean {
   return view.openTrialsOf(sweep.id) === 0 && !hasTrialsLeft(sweep);
 }
 
+/** Whether a sweep that is over never began, because of the jobs that it waited for. */
+export function isSkipped(view: StateView, { id, next, skipped }: Sweep): boolean {
+  if (next === 0) return skipped === true;
+  const trials = [...view.trialsOf(id).values()];
+  return (
+    trials.length > 0 && trials.every(({ state }) => state.kind === "cancelled" && state.skipped === true)
+  );
+}
+
 /** Why a sweep that is over has not succeeded; null if it has. A search expects some of its trials to fail. */
 export function whySweepFailed(view: StateView, { id, stopped }: Sweep): string | null {
   const hasResult = view

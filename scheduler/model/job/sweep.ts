@@ -43,6 +43,8 @@ export interface Sweep extends Omit<Submission, "spec">, Confinement, SweepRules
   readonly again: IndexSet;
   /** Why no more are submitted; null while they are. */
   readonly stopped: string | null;
+  /** The jobs that it waited for stopped it before its first trial. Only from format 6 on. */
+  readonly skipped?: true;
   /** While it is set, no trial is submitted. Only from format 3 on. */
   readonly held?: JobHold;
   /** With `maxFailures`: the trials that failed since the sweep was submitted or resubmitted. */

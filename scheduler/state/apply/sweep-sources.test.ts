@@ -53,3 +53,15 @@ it("a sweep stops when the job that it waits for fails, and its followers are ca
   expect(cluster.state.sweeps.get(sweep)?.stopped).toContain("job 1 has not succeeded");
   expect([first, follower].map((job) => cluster.job(job).state.kind)).toEqual(["cancelled", "cancelled"]);
 });
+
+it.each([0, 1])("a sweep that is skipped with %i trials queued never began for its followers", (queued) => {
+  const { cluster, prepare, sweep, submitTrial, finish } = prepareThenSweep();
+  if (queued > 0) submitTrial(0);
+  const followers = (["afternotok", "after"] as const).map((rule) =>
+    cluster.submit({ after: [{ rule, job: sweep }] }),
+  );
+  finish(prepare, 1);
+  submitTrial(queued);
+  for (const job of followers)
+    expect(cluster.job(job).state).toMatchObject({ kind: "cancelled", skipped: true });
+});

@@ -50,7 +50,12 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
 
   const linked = withSources(state, spec, sweep, at);
   if (typeof linked === "string") {
-    state.putSweep({ ...sweep, stopped: `trial ${trial.index}: ${linked}` });
+    const isSkipped = sweep.next === 0 && supports(state, "sweepDependencies");
+    state.putSweep({
+      ...sweep,
+      ...(isSkipped && { skipped: true }),
+      stopped: `trial ${trial.index}: ${linked}`,
+    });
     letFollow(state, sweep, at);
     return APPLIED;
   }
