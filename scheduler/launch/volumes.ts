@@ -5,7 +5,7 @@ import type { LaunchRefused } from "./launch-input.ts";
 /** Azure's own containers, whose names look like variables. */
 const SYSTEM_CONTAINER = /^\$(?:root|web|logs|blobchangefeed)(?=\/|$)/;
 
-/** The volumes with the job's variables replaced in their addresses. */
+/** The volumes with the job's variables replaced in their addresses. Any other `$` is part of a folder's name. */
 export function expandVolumes(
   written: readonly Volume[],
   environment: Readonly<Record<string, string>>,
@@ -14,7 +14,7 @@ export function expandVolumes(
   const volumes: Volume[] = [];
   for (const volume of written) {
     const start = findLiteralStart(volume);
-    const rest = expand.path(volume.source.slice(start.length), `volumes.${volume.path}`);
+    const rest = expand.text(volume.source.slice(start.length), `volumes.${volume.path}`);
     if (rest.kind === "refused") return rest;
     volumes.push({ ...volume, source: start + rest.text });
   }

@@ -66,7 +66,7 @@ it.each([
   ["s3", "d", "bucket/$SET/$GPUMESH_JOB_ID", 6, "bucket/b/7"],
   ["azureBlob", "d", "$web/$SET", 6, "$web/b"],
   ["smb", "d", "server/c$/$SET", 6, "server/c$/b"],
-  ["s3", "d", "bucket/$TYPO", 6, "volumes.d uses $TYPO, which is not set"],
+  ["folder", "d", "/$SET/a$unset", 6, "/b/a$unset"],
   ["command", "d", "mount $SET", 6, "mount $SET"],
   ["s3", ".pool/d", "bucket/$SET", 6, "bucket/$SET"],
   ["s3", "d", "bucket/$SET", 5, "bucket/$SET"],

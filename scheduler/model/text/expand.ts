@@ -26,6 +26,8 @@ export interface Expander {
   value(name: string): Expanded | null;
   /** @param what names the text in a refusal, e.g. `workingDirectory` */
   path(template: string, what: string): Expanded;
+  /** Like `path`, but an unknown name stays as written. */
+  text(template: string, what: string): Expanded;
 }
 
 /**
@@ -68,7 +70,11 @@ export function expander(
     return result;
   };
 
-  return { value, path: (template, what) => expand({ template, as: "path" }, what, value) };
+  return {
+    value,
+    path: (template, what) => expand({ template, as: "path" }, what, value),
+    text: (template, what) => expand({ template, as: "value" }, what, value),
+  };
 }
 
 /** Each link takes space on the stack. */
