@@ -16,15 +16,13 @@ export function warnOfOutsideLinks(cli: Cli, folder: string): void {
     .filter((link) => existsSync(link))
     .map((link) => ({ name: relative(root, link), target: realpathSync(link) }))
     .filter(({ target }) => !join(target, "/").startsWith(join(root, "/")));
-  for (const [index, { name, target }] of outside.slice(0, WARNINGS_MAX).entries()) {
-    const setting = quoteWord(
-      `inputDirectories=${JSON.stringify([{ id: `LINK${index + 1}`, path: target }])}`,
-    );
-    note(
-      cli,
-      `warning: ${name} is a link to ${target}, which the container gets only if it is mounted, as with --set ${setting}`,
-    );
-  }
+  if (outside.length === 0) return;
+  const shown = outside.slice(0, WARNINGS_MAX);
+  for (const { name, target } of shown)
+    note(cli, `warning: ${name} is a link to ${target}, which the container gets only if it is mounted`);
+  const directories = shown.map(({ target }, index) => ({ id: `LINK${index + 1}`, path: target }));
+  const setting = quoteWord(`inputDirectories=${JSON.stringify(directories)}`);
+  note(cli, `to mount ${shown.length === 1 ? "it" : "them"}, add --set ${setting}`);
 }
 
 /** The links nearest to the top, outside of hidden folders and venvs. */
