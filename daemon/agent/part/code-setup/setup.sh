@@ -24,7 +24,7 @@ for list in key stamp files covered; do : >"$work/$list"; done
 NEWLINE='
 '
 # Raise it when the results of earlier versions of this script must not be used.
-CACHE_VERSION=2
+CACHE_VERSION=3
 BUILD_VARIABLES='(PIP|UV|POETRY|CONDA|MAMBA|CMAKE|HOROVOD|DS_BUILD)_.*|CC|CXX|(C|CXX|CPP|LD)FLAGS|CUDA_HOME|FORCE_CUDA|TORCH_CUDA_ARCH_LIST'
 
 resolve() (cd -- "$1" 2>/dev/null && pwd -P)
@@ -169,6 +169,9 @@ if is_venv:
 packages = os.path.join(folder, "lib", "python%d.%d" % sys.version_info[:2], "site-packages")
 # Python reads these files by name, and the setup's editable packages must come first. addsitedir finds the others' too.
 with open(os.path.join(packages, "~node.pth"), "w") as file:
+    # setuptools (editable_wheel.py) puts an editable's finder after PathFinder, which would find the others' version.
+    is_own = "__import__('os').path.isfile(%a + finder.__module__ + '.py')" % (packages + "/")
+    file.write("import sys; sys.meta_path.sort(key=lambda finder: not %s)\n" % is_own)
     file.writelines("import site; site.addsitedir(%a)\n" % path for path in dict.fromkeys(others) if os.path.isdir(path))
 
 # A program such as torchrun names its Python. If that does not look in PYTHONUSERBASE first, the new one must run it.
@@ -179,7 +182,8 @@ def wrap(program, wrapper):
     with open(wrapper, "w") as file:
         # Both sh and Python can run this, as with pip's scripts for a long path.
         file.write("#!/bin/sh\n'''exec' %s \"$0\" \"$@\"\n' '''\n" % shlex.quote(folder + "/bin/python3"))
-        file.write("import runpy, sys\nsys.path[0] = %a\n" % os.path.dirname(os.path.realpath(program)))
+        file.write("import runpy, sys\nif not getattr(sys.flags, 'safe_path', sys.flags.isolated):\n")
+        file.write("    sys.path[0] = %a\n" % os.path.dirname(os.path.realpath(program)))
         file.write("runpy.run_path(%a, run_name='__main__')\n" % program)
     os.chmod(wrapper, 0o755)
 
@@ -275,12 +279,14 @@ save_built() {
   [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
 }
 
-# Prints a line that changes when the command writes to the image's files.
+# Prints a line that changes with the container's files, except for package managers' caches. `tar -x` keeps a file's
+# mtime, but not its ctime. A folder's times do not count, because each temporary file changes them.
 digest_image() {
-  # BusyBox's find compares whole seconds.
-  [ -e "$work/before" ] || touch -d "@$(($(date +%s) - 2))" "$work/before"
-  find / -xdev \( -path /tmp -o -path "$work" -o -name .cache -o -name __pycache__ \) -prune \
-    -o ! -type d -newer "$work/before" -exec stat -c '%y %s %n' {} + 2>/dev/null | sorted | digest
+  find / -xdev \( -path "$work" -o -name __pycache__ -o -path '/tmp/uv-*.lock' \
+    -o -path '*/.cache/pip' -o -path '*/.cache/uv' -o -path '*/.cache/pypoetry' -o -path '*/.cache/pdm' \
+    -o -path "${PIP_CACHE_DIR-}" -o -path "${UV_CACHE_DIR-}" \) -prune \
+    -o ! -type d -exec stat -c '%z %s %n' {} + -o -type d ! -name .cache -exec stat -c '%a %n' {} + >"$work/image" 2>/dev/null
+  sorted "$work/image" | digest
 }
 
 # The next job's container will lack what apt, for one, has installed. conda only keeps its downloads there.

@@ -273,11 +273,16 @@ it("gives a program of the node's venv both the new packages and its own editabl
   ];
   spawnSync("sh", ["-c", steps.join("\n")], { env: variables });
   writeFileSync(join(venv, "bin/tool"), `#!${venv}/bin/python\nimport train, library`, { mode: 0o755 });
-  const ran = upload(
+  const finder = `import sys, importlib.util
+class Finder:
+    def find_spec(name, *_):
+        if name == "library": return importlib.util.spec_from_file_location(name, "new.py")
+sys.meta_path.append(Finder)`;
+  const setup = [
     `${install("library.py", "print(2)")}; tool >got; python "$(command -v tool)" >>got`,
-    1,
-    {},
-    variables,
-  );
-  expect(ran.read("got")).toBe("2\n2\n");
+    "PYTHONSAFEPATH=1 PYTHONPATH=. tool >>got",
+    `${install("finder.py", finder)}; ${install("finder.pth", "import finder")}; tool >>got`,
+  ];
+  const files = { "library.py": "print(3)", "new.py": "print(4)" };
+  expect(upload(setup.join("; "), 1, files, variables).read("got")).toBe("2\n2\n3\n4\n");
 });
