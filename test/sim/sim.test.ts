@@ -5,16 +5,12 @@ import { shrink } from "./shrink.ts";
 import { simulate } from "./simulation.ts";
 
 /** A quick check. The suite `simulator` runs many more seeds. */
-const SEEDS = 20;
+const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
 describe("a group of whole replicas under faults", () => {
-  it(`keeps every invariant in ${SEEDS} runs, each the same when repeated`, async () => {
-    const failures: string[] = [];
-    for (let seed = 1; seed <= SEEDS; seed++) {
-      const { failure } = await simulator.tryTwice(seed);
-      if (failure !== null) failures.push(await simulator.explain(seed, failure));
-    }
-    expect(failures).toEqual([]);
+  it.each(SEEDS)("keeps every invariant with seed %i, and runs the same when repeated", async (seed) => {
+    const { failure } = await simulator.tryTwice(seed);
+    expect(failure && (await simulator.explain(seed, failure))).toBeNull();
   });
 });
 
