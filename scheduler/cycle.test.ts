@@ -179,8 +179,8 @@ describe("cycle", () => {
         });
         // Long enough for all jobs that rest.
         cluster.skip(3_600_000);
-        // Reservations begin and end first. Then jobs that cannot meet their deadline leave the queue.
-        for (const kind of ["turnReservation", "beginDue", "cancelLate"])
+        // Reservations begin and end first. Then jobs that cannot meet their deadline leave spot machines, or the queue.
+        for (const kind of ["turnReservation", "beginDue", "leaveSpot", "cancelLate"])
           for (const command of plan(cluster)) if (command.kind === kind) cluster.must(command);
         const view = cluster.state;
         const { now } = cluster;
