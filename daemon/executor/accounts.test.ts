@@ -47,9 +47,9 @@ it.skipIf(!canMount())("names an unknown uid outside containers too (as root tha
 });
 
 it.skipIf(process.getuid?.() !== 0)("gives only the named folders, through no link (as root)", async () => {
-  mkdirSync(join(root, "home/app/below"), { recursive: true });
+  mkdirSync(join(root, "srv/app/below"), { recursive: true });
   symlinkSync(root, join(root, "link"));
-  await giveFolders(root, user, ["/home/app/", "/", "/link", "/link/etc", "/absent"]);
-  const paths = [".", "etc", "home", "home/app", "home/app/below"];
-  expect(paths.filter((path) => statSync(join(root, path)).uid === user.uid)).toEqual(["home/app"]);
+  await giveFolders(root, user, ["/srv/app/", "/", "/link", "/link/etc", "/absent"]);
+  const paths = [".", "etc", "srv", "srv/app", "srv/app/below"];
+  expect(paths.filter((path) => statSync(join(root, path)).uid === user.uid)).toEqual(["srv/app"]);
 });

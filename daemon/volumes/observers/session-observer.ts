@@ -215,7 +215,7 @@ export class SessionObserver {
         [file.rival, other.rival] = [other, file];
     this.#byHandle.set(handle, file);
     this.#index(file);
-    // FUSE drops the O_CREAT of flock(1) if the file exists.
+    // FUSE does not pass on that flock(1) would create the file, if it exists.
     if (access === "read" && LOCK_FILE.test(path)) this.#mayBeLocked.add(file);
     // A lock that consists in creating its file, as git's do, holds across nodes.
     if (access !== "write") return;

@@ -20,7 +20,7 @@ chmod 1777 tmp; chmod 700 root; chown 1000:100 home/jovyan; chmod 2770 home/jovy
 printf 'root:x:0:0::/root:/bin/sh\njovyan:x:1000:100::/home/jovyan:/bin/sh\n' >etc/passwd
 program() { file=$1; shift; printf '%s\n' "$@" >$file; chmod +x $file; }
 for name in opt/conda/bin/python3 root/.local/bin/python3; do ln -s $python $name; done
-chroot . /root/.local/bin/python3 -m venv --without-pip /app/.venv
+chroot . ~root/.local/bin/python3 -m venv --without-pip /app/.venv
 packages=$(echo app/.venv/lib/*/site-packages)
 echo 'print("old")' >$packages/library.py; echo /app/src >$packages/project.pth; echo 'print("project")' >app/src/project.py
 program app/.venv/bin/torchrun '#!/app/.venv/bin/python' 'import library, project'
