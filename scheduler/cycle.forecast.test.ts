@@ -16,6 +16,7 @@ import {
   type NodeShape,
 } from "./model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
+import { movingJobs } from "./preempt/move-up.ts";
 import { apply } from "./state/apply.ts";
 import { memoryRequestedBy } from "./state/capacity.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
@@ -145,6 +146,8 @@ function smaller(
     case "memoryGiB":
       return below(memoryRequestedBy(shape) / 1_024);
     case "maxRunSeconds":
+      // A shorter limit is advised for backfill only. It may also pass a moving job in the queue, and so take its nodes.
+      if ([...movingJobs(cluster.state)].length > 0) return [];
       return [1, 60, 600, 3_600]
         .map((seconds) => (found?.kind === kind ? found.to : 0) + seconds)
         .filter((to) => to < maxRunSeconds)
