@@ -9,10 +9,10 @@ import { packPrograms } from "./runner/pack-programs.ts";
 import { runQueue } from "./runner/queue.ts";
 import { VERBOSE_VARIABLE } from "./runner/reports.ts";
 import { runSuite } from "./runner/run-suite.ts";
-import { SLICE_MINUTES, splitByFile, takeShard, testFiles } from "./runner/selection.ts";
+import { narrowTo, SLICE_MINUTES, splitByFile, takeShard, testFiles } from "./runner/selection.ts";
 import type { Suite } from "./runner/suite.ts";
 import { formatCounts, summarize, Tally } from "./runner/summary.ts";
-import { suites } from "./suites.ts";
+import { suites, testSuites } from "./suites.ts";
 
 const PROGRESS_EVERY_MS = 15_000;
 const SLICE_TALLY = join(repositoryRoot, "node_modules/.cache/long-run.json");
@@ -24,6 +24,7 @@ const EXIT_UNFINISHED = 3;
  *
  *   --stage S       test (the default), ci or long: see test/suites.ts
  *   --only A,B      these suites, of any stage
+ *   FILE...         only these test files, of any stage
  *   --changed       the checks and tests of all that differs from HEAD, or from --since COMMIT
  *   --shard K/N     only the share of one of N machines
  *   --slice         continue after the last slice, for less than half an hour; the exit code is 3 while suites are left
@@ -32,7 +33,8 @@ const EXIT_UNFINISHED = 3;
  *   --no-summary    leave the summary to the next run with that file
  *   --verbose       print all output as it comes
  */
-const { values: options } = parseArgs({
+const { values: options, positionals: namedFiles } = parseArgs({
+  allowPositionals: true,
   options: {
     stage: { type: "string", default: "test" },
     only: { type: "string" },
@@ -85,7 +87,7 @@ else if (left.length > 0)
   );
 else if (options.slice) rmSync(SLICE_TALLY, { force: true });
 if (!options["no-summary"]) {
-  if (options.only === undefined && options.stage === "test") {
+  if (options.only === undefined && namedFiles.length === 0 && options.stage === "test") {
     console.log("Left out: the stages ci (.ci/run) and long (npm run test:long)");
   }
   console.log(`\n${summarize(tally)}`);
@@ -128,10 +130,20 @@ function failure(faults: readonly string[]): Outcome {
 
 function chosenSuites(): readonly Suite[] {
   if (options.changed) return suitesForChange(options.since);
+  if (namedFiles.length > 0) return suitesOfFiles(namedFiles);
   const only = named(options.only);
   const found = suites.filter(({ name, stage }) => only?.includes(name) ?? stage === options.stage);
   if (found.length > 0) return found;
   console.error(`There is no stage ${options.stage}; there are test, ci and long.`);
+  process.exit(2);
+}
+
+function suitesOfFiles(files: readonly string[]): readonly Suite[] {
+  const found = testSuites.flatMap((suite) => narrowTo(new Set(files), suite));
+  const known = found.flatMap(testFiles);
+  const unknown = files.filter((file) => !known.includes(file));
+  if (unknown.length === 0) return found;
+  console.error(`No suite has ${unknown.join(", ")}; give test files by their paths in the repository.`);
   process.exit(2);
 }
 
