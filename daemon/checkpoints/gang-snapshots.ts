@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { supports } from "../../scheduler/model/format.ts";
 import {
   LARGE_SAVE_BYTES,
   NOT_REPLICATED,
@@ -22,6 +21,7 @@ import { RESTORED } from "./merge.ts";
 import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { isLeaderless, reportCheckpoint } from "./report-checkpoint.ts";
+import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
 import { classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
 import { findStraySave } from "./stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
@@ -34,6 +34,31 @@ const INEXACT =
 type Mesh = MeshAccess & { readonly transfers: Transfers; readonly log: Logger };
 type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
+/** All that is known of a snapshot before any node stores it. */
+interface SnapshotPlan {
+  readonly seen: readonly NodeObservation[];
+  readonly decision: Snapshot;
+  /** Its beginning in Unix ms, and by `performance.now`. */
+  readonly at: number;
+  readonly beganMs: number;
+  readonly generation: number;
+  /** The job's checkpoints so far. */
+  readonly before: readonly CheckpointRecord[];
+  readonly isFirstAfterRestore: boolean;
+  /** Some ranks have not ended, so this is not the last snapshot. */
+  readonly isRunning: boolean;
+  /** For each node: the bytes that it has saved since the last snapshot, and the candidates for their second copy. */
+  readonly savedBytes: readonly number[];
+  readonly partners: readonly (readonly string[])[];
+}
+
+interface Captured {
+  readonly captures: readonly Capture[];
+  readonly problem: string;
+}
+
+type Description = Omit<CheckpointRecord, "parts" | "copy">;
+
 /**
  * The first node's work for its gang. Each node stores its own directory. This one merges the manifests, has each part
  * replicated, and only then tells the leader.
@@ -42,6 +67,9 @@ export class GangSnapshots {
   readonly #mesh: Mesh;
   readonly #own: WatchedDirectory;
   readonly #signal: AbortSignal;
+  readonly #format: SnapshotFormat;
+  /** The name of the tree on this node that has the manifests of all parts during a snapshot. */
+  readonly #manifests: string;
   /** The nodes that save, this one first. */
   readonly #nodes: readonly string[];
   /** Copies that the leader does not know of. Those of a failed try stay until the next has used their blocks. */
@@ -62,6 +90,8 @@ export class GangSnapshots {
     this.#own = own;
     this.#signal = signal;
     const { spec, attempt } = own.entry;
+    this.#format = snapshotFormat(attempt);
+    this.#manifests = `${entryKey(own.entry)}.merge`;
     const count = spec.checkpoint === undefined ? 0 : savingNodes(spec.checkpoint, attempt.parts.length);
     this.#nodes = attempt.parts.slice(0, count).map(({ node }) => node);
   }
@@ -76,11 +106,12 @@ export class GangSnapshots {
 
   async run(): Promise<void> {
     const { entry } = this.#own;
-    if (this.#canForce && entry.attempt.from === undefined) this.#watchForStraySaves().catch(() => undefined);
+    if (this.#format.canForce && entry.attempt.from === undefined)
+      this.#watchForStraySaves().catch(() => undefined);
     await coordinateSnapshots(
       {
         automatic: entry.spec.checkpoint?.automatic === true,
-        canForce: this.#canForce,
+        canForce: this.#format.canForce,
         observe: () => this.#observeAll(),
         snapshot: (nodes, decision) =>
           this.#snapshot(nodes, decision).finally(() => (this.#isCopying = false)),
@@ -92,10 +123,6 @@ export class GangSnapshots {
       },
       this.#signal,
     );
-  }
-
-  get #canForce(): boolean {
-    return supports(this.#own.entry.attempt, "snapshots");
   }
 
   /** The last save waits for a leader without limit. Without one, the job could not start again either. */
@@ -112,7 +139,7 @@ export class GangSnapshots {
     const nodes = await Promise.all(this.#nodes.map((node) => this.#observe(node)));
     const uses = new Set(nodes.map(({ restored }) => restored));
     // This comes before the snapshots that would push that checkpoint out.
-    if (this.#canForce && uses.has("replaced") && !uses.has("") && !this.#isUnreadReported) {
+    if (this.#format.canForce && uses.has("replaced") && !uses.has("") && !this.#isUnreadReported) {
       await reportCheckpoint(this.#mesh, this.#own.entry, { isUnread: true });
       this.#isUnreadReported = true;
     }
@@ -129,18 +156,99 @@ export class GangSnapshots {
     if (!this.#hasSaved) await reportCheckpoint(this.#mesh, this.#own.entry, { problem: this.#straySave });
   }
 
+  /** False if the moment has passed. */
+  async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
+    this.#isCopying = true;
+    const plan = await this.#plan(seen, decision);
+    using replication = this.#openReplication(plan);
+    const captured = await this.#captureAll(plan, replication);
+    if (captured === null) return false;
+    if (!captured.captures.some(({ isNew }) => isNew)) return true;
+
+    const ofFailedTry = this.#uncommitted;
+    // This list grows with each copy that is begun.
+    this.#uncommitted = replication.copies;
+    try {
+      return await this.#publish(plan, captured, replication);
+    } finally {
+      this.#release(ofFailedTry.filter(({ id }) => !this.needs(id)));
+      await this.#mesh.transfers.discard([this.#manifests]);
+    }
+  }
+
+  /** Makes one checkpoint of the nodes' captures. False if they are of different saves. */
+  async #publish(
+    plan: SnapshotPlan,
+    { captures, problem }: Captured,
+    replication: PartReplication,
+  ): Promise<boolean> {
+    const tree = await this.#merge(plan, captures);
+    if (tree === null) return false;
+    const description = this.#describe(plan, captures, tree);
+    this.#hasSaved ||= isSave(description);
+
+    const parts = await this.#replicate(replication, tree, description);
+    const fault = plan.isRunning ? describeFaults(replication) : "";
+    if (fault !== "" && !this.#format.acceptsOneCopy) throw new Error(fault);
+
+    const copy = this.#measureCopy(plan, captures);
+    const step = { ...description, parts, ...(copy && { copy }) };
+    const warning = this.#hasSaved ? problem : this.#straySave;
+    await this.#commit(plan, step, fault || warning);
+
+    if (this.#mayPrune(plan, step, tree)) await this.#prune(plan.generation, tree.leftovers);
+    return true;
+  }
+
+  /** Asks the leader for the job's checkpoints, and for partners. */
+  async #plan(seen: readonly NodeObservation[], decision: Snapshot): Promise<SnapshotPlan> {
+    const { attempt } = this.#own.entry;
+    const at = Date.now();
+    const beganMs = performance.now();
+    const savedBytes = seen.map((node, index) =>
+      Math.max(0, node.savedBytes - (this.#savedBytes[index] ?? 0)),
+    );
+    const { steps, partners } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
+    this.#hasSaved ||= steps.some(isSave);
+    const last = steps.findLast((step) => step.attempt === attempt.number);
+    return {
+      seen,
+      decision,
+      at,
+      beganMs,
+      generation: Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1,
+      before: steps,
+      isFirstAfterRestore: last === undefined && attempt.from !== undefined,
+      isRunning: seen.some(({ ranks }) => ranks === "running"),
+      savedBytes,
+      partners,
+    };
+  }
+
+  #openReplication({ generation, partners, savedBytes }: SnapshotPlan): PartReplication {
+    return new PartReplication({
+      ...this.#mesh,
+      attempt: entryKey(this.#own.entry),
+      generation,
+      nodes: this.#nodes,
+      partners,
+      savedBytes,
+      isUrgent: this.#own.isStopping,
+      signal: this.#signal,
+    });
+  }
+
   /** Has each node store its directory. Null if the moment has passed. */
   async #captureAll(
-    seen: readonly NodeObservation[],
-    { at, isForced }: Snapshot,
-    generation: number,
-    begin: (index: number) => { readonly journal: string; readonly bytes: number },
-  ): Promise<{ readonly captures: readonly Capture[]; readonly problem: string } | null> {
+    { seen, decision, generation, savedBytes }: SnapshotPlan,
+    replication: PartReplication,
+  ): Promise<Captured | null> {
+    const { at, isForced } = decision;
     const requests = this.#nodes.map((node, index) => {
       const { version = 0, revision = 0 } = seen[index] ?? {};
       return { node, generation, at: at[index] ?? "quiet", version, revision };
     });
-    const needsPin = this.#canForce && !at.includes("mark") && !at.includes("exit");
+    const needsPin = this.#format.canForce && !at.includes("mark") && !at.includes("exit");
     const outcome = needsPin ? await this.#pin.pin(requests.map((request) => this.#pinnable(request))) : null;
     // A finished save does not wait for an instant at which the logs stand still.
     if (
@@ -150,7 +258,12 @@ export class GangSnapshots {
       return null;
     const captures = await Promise.all(
       requests.map((request, index) =>
-        this.#capture(request.node, { ...request, ...begin(index), isPinned: outcome === "pinned" }),
+        this.#capture(request.node, {
+          ...request,
+          journal: this.#format.hasParts ? replication.follow(index) : "",
+          bytes: savedBytes[index] ?? 0,
+          isPinned: outcome === "pinned",
+        }),
       ),
     );
     return captures.every((capture) => capture !== null)
@@ -158,116 +271,14 @@ export class GangSnapshots {
       : null;
   }
 
-  get #hasParts(): boolean {
-    return supports(this.#own.entry.attempt, "checkpointParts");
-  }
-
-  async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
-    const { entry } = this.#own;
-    const attempt = entryKey(entry);
-    this.#isCopying = true;
-    const [at, beganMs] = [Date.now(), performance.now()];
-    const savedBytes = seen.map((node, index) =>
-      Math.max(0, node.savedBytes - (this.#savedBytes[index] ?? 0)),
-    );
-    const { steps, partners } = await this.#report(this.#hasParts ? { savedBytes } : {});
-    const last = steps.findLast((step) => step.attempt === entry.attempt.number);
-    const generation = Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1;
-    this.#hasSaved ||= steps.some(({ snapshot }) => snapshot?.kind !== "minor");
-    const plan = {
-      attempt,
-      generation,
-      nodes: this.#nodes,
-      partners,
-      savedBytes,
-      isUrgent: this.#own.isStopping,
-    };
-    using replication = new PartReplication({ ...this.#mesh, ...plan, signal: this.#signal });
-    const captured = await this.#captureAll(seen, decision, generation, (index) => ({
-      journal: this.#hasParts ? replication.follow(index) : "",
-      bytes: savedBytes[index] ?? 0,
-    }));
-    if (captured === null) return false;
-    const { captures } = captured;
-    if (!captures.some(({ isNew }) => isNew)) return true;
-
-    const [earlier, manifests] = [this.#uncommitted, `${attempt}.merge`];
-    this.#uncommitted = replication.copies;
-    try {
-      const tree = await this.#merge(captures, generation, manifests, decision.at.includes("mark"));
-      if (tree === null) return false;
-      const record = { at, ...this.#describe(tree, captures, decision, generation, last === undefined) };
-      const parts = await replication.replicate(tree.parts, manifests, (held) =>
-        JSON.stringify({ job: entry.job, step: { ...record, parts: held } }),
-      );
-      const isRunning = seen.some(({ ranks }) => ranks === "running");
-      const fault =
-        isRunning && replication.faults.length > 0
-          ? `${NOT_REPLICATED}: ${[...new Set(replication.faults)].join("; ")}`
-          : "";
-      // Repair adds the second copy. Before format 5, this one could push the replicated checkpoints out.
-      if (fault !== "" && !supports(entry.attempt, "deletionGate")) throw new Error(fault);
-      const bytes = Math.max(...captures.map(({ newBytes }) => newBytes));
-      const copy =
-        this.#hasParts && bytes >= LARGE_SAVE_BYTES
-          ? { bytes, ms: Math.ceil(performance.now() - beganMs) }
-          : steps.at(-1)?.copy;
-      await this.#commit(
-        { ...record, parts, ...(copy && { copy }) },
-        steps,
-        fault || (this.#hasSaved ? captured.problem : this.#straySave),
-      );
-      [this.#generation, this.#savedBytes] = [generation, seen.map((node) => node.savedBytes)];
-      const isWhole = ["quiet", "marked"].includes(record.snapshot.kind) && !tree.gang.split;
-      if (entry.spec.shared === false && isWhole && isRunning && parts.every(({ nodes }) => nodes.length > 1))
-        await this.#prune(generation, tree.leftovers);
-      return true;
-    } finally {
-      this.#release(earlier.filter(({ id }) => !this.needs(id)));
-      await this.#mesh.transfers.discard([manifests]);
-    }
-  }
-
-  #describe(
-    tree: MergedTree,
-    captures: readonly Capture[],
-    { at, isForced = false }: Snapshot,
-    generation: number,
-    isFirst: boolean,
-  ) {
-    const { entry } = this.#own;
-    const isFirstAfterRestore = isFirst && entry.attempt.from !== undefined;
-    const kind = at.includes("mark")
-      ? ("marked" as const)
-      : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
-    this.#hasSaved ||= kind !== "minor";
-    return {
-      name: `${entryKey(entry)}.${generation}`,
-      attempt: entry.attempt.number,
-      snapshot: { generation, kind },
-      ...(supports(entry.attempt, "savedBytes") && { savedBytes: tree.savedBytes }),
-      ...(supports(entry.attempt, "sharedFolder") && tree.gang.writers > 1 && { gang: tree.gang }),
-    };
-  }
-
-  /** Tells the leader, and releases the copies that no longer count. */
-  async #commit(step: CheckpointRecord, before: readonly CheckpointRecord[], problem: string): Promise<void> {
-    const { steps } = await this.#report({ step, problem });
-    const kept = new Set(steps.flatMap(copiesOfStep).map(({ id, node }) => `${id} ${node}`));
-    const copies = [...this.#uncommitted, ...before.flatMap(copiesOfStep)];
-    this.#uncommitted = [];
-    this.#release(copies.filter(({ id, node }) => !kept.has(`${id} ${node}`)));
-  }
-
-  /** Writes the manifests of the parts into the tree of this name. Null if the nodes are at different saves. */
+  /** Writes the manifests of the parts. Null if the nodes are at different saves. */
   async #merge(
+    { decision, generation }: SnapshotPlan,
     captures: readonly Capture[],
-    generation: number,
-    name: string,
-    isMarked: boolean,
   ): Promise<MergedTree | null> {
     const { transfers, self } = this.#mesh;
     const context = { signal: this.#signal };
+    const name = this.#manifests;
     const nameThere = `${entryKey(this.#own.entry)}.${generation}`;
     const ids = captures.map(({ id }) => id);
     try {
@@ -279,21 +290,85 @@ export class GangSnapshots {
           ),
         ),
       );
-      const marks = isMarked ? { isSaving: captures.some(({ isSaving }) => isSaving) } : null;
+      const marks = decision.at.includes("mark")
+        ? { isSaving: captures.some(({ isSaving }) => isSaving) }
+        : null;
       const tree = await this.#own.merge({
         store: transfers.store,
         name,
         ids,
         marks,
-        hasParts: this.#hasParts,
+        hasParts: this.#format.hasParts,
       });
-      // Before format 5, this node holds all files.
-      for (const { id } of this.#hasParts ? [] : (tree?.parts ?? []))
+      if (tree === null || this.#format.hasParts) return tree;
+      for (const { id } of tree.parts)
         await transfers.fetch({ id, from: this.#nodes, name, nameThere }, context);
       return tree;
     } catch (error) {
       throw new Error(`node ${self} cannot collect the checkpoint: ${errorMessage(error)}`, { cause: error });
     }
+  }
+
+  #describe(plan: SnapshotPlan, captures: readonly Capture[], tree: MergedTree): Description {
+    const { entry } = this.#own;
+    const { decision, generation, isFirstAfterRestore } = plan;
+    const { isForced = false } = decision;
+    const kind = decision.at.includes("mark")
+      ? "marked"
+      : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
+    return {
+      at: plan.at,
+      name: `${entryKey(entry)}.${generation}`,
+      attempt: entry.attempt.number,
+      snapshot: { generation, kind },
+      ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
+      ...(this.#format.recordsGangWrites && tree.gang.writers > 1 && { gang: tree.gang }),
+    };
+  }
+
+  /** Returns the parts with their holders. */
+  #replicate(
+    replication: PartReplication,
+    tree: MergedTree,
+    description: Description,
+  ): Promise<CheckpointRecord["parts"]> {
+    const { job } = this.#own.entry;
+    return replication.replicate(tree.parts, this.#manifests, (parts) =>
+      JSON.stringify({ job, step: { ...description, parts } }),
+    );
+  }
+
+  /** A small save passes on the measurement of the last large one. */
+  #measureCopy({ before, beganMs }: SnapshotPlan, captures: readonly Capture[]): CheckpointRecord["copy"] {
+    const bytes = Math.max(...captures.map(({ newBytes }) => newBytes));
+    const isMeasured = this.#format.hasParts && bytes >= LARGE_SAVE_BYTES;
+    return isMeasured ? { bytes, ms: Math.ceil(performance.now() - beganMs) } : before.at(-1)?.copy;
+  }
+
+  /** Tells the leader, and releases the copies that no longer count. The next snapshot follows this one. */
+  async #commit(
+    { before, generation, seen }: SnapshotPlan,
+    step: CheckpointRecord,
+    problem: string,
+  ): Promise<void> {
+    const { steps } = await this.#report({ step, problem });
+    const kept = new Set(steps.flatMap(copiesOfStep).map(({ id, node }) => `${id} ${node}`));
+    const copies = [...this.#uncommitted, ...before.flatMap(copiesOfStep)];
+    this.#uncommitted = [];
+    this.#generation = generation;
+    this.#savedBytes = seen.map(({ savedBytes }) => savedBytes);
+    this.#release(copies.filter(({ id, node }) => !kept.has(`${id} ${node}`)));
+  }
+
+  /** Older saves leave the nodes' separate directories only after a whole one has two copies. */
+  #mayPrune(
+    { isRunning }: SnapshotPlan,
+    { snapshot, parts }: CheckpointRecord,
+    { gang }: MergedTree,
+  ): boolean {
+    const isWhole = (snapshot?.kind === "quiet" || snapshot?.kind === "marked") && !gang.split;
+    const isReplicated = parts.every(({ nodes }) => nodes.length > 1);
+    return this.#own.entry.spec.shared === false && isRunning && isWhole && isReplicated;
   }
 
   /** A node that fails at this is asked again after the next save. */
@@ -355,6 +430,15 @@ export class GangSnapshots {
 /** The first node makes at most 25 calls a second. Where a save would then wait for over 2 s, it makes up to 100. */
 export function lookEveryMs(nodes: number): number {
   return Math.max(300, Math.min(2_000, nodes * 40), nodes * 10);
+}
+
+function isSave({ snapshot }: Description): boolean {
+  return snapshot?.kind !== "minor";
+}
+
+/** Empty for none. */
+function describeFaults({ faults }: PartReplication): string {
+  return faults.length === 0 ? "" : `${NOT_REPLICATED}: ${[...new Set(faults)].join("; ")}`;
 }
 
 function copiesOfStep({ parts }: CheckpointRecord): readonly TreeCopy[] {
