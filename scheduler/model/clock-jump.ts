@@ -1,3 +1,5 @@
+import { supports } from "./format.ts";
+
 /** The mesh's clock was set forward by `byMs` to `at` (Unix ms). */
 export interface ClockJump {
   readonly at: number;
@@ -13,6 +15,8 @@ export interface NoteClockJump extends ClockJump {
 
 const JUMPS_MAX = 32;
 const IN_FLIGHT_MS_MAX = 10_000;
+/** The leader goes by the old time until its jump is committed. This is far longer than any commit takes. */
+const OLD_TIME_MS_MAX = 3_600_000;
 
 /** A jump back cancels the jumps that led past it. Beyond the limit the oldest are merged, which only lowers ages. */
 export function withJump(jumps: readonly ClockJump[], { at, byMs }: ClockJump): readonly ClockJump[] {
@@ -24,15 +28,25 @@ export function withJump(jumps: readonly ClockJump[], { at, byMs }: ClockJump): 
     : all;
 }
 
-/** The instant at which `ms` have really passed after `since`, by the clock of today. Instants are Unix ms. */
+/**
+ * The instant at which `ms` have really passed after `since`, by the clock of today. Instants are Unix ms.
+ *
+ * It errs only towards later. Jumps back are not subtracted, because the next leader may never have made them. Once such a jump is
+ * corrected, `ms` count from the correction at the latest.
+ */
 export function instantAfter(
-  { mesh }: { readonly mesh: { readonly clockJumps?: readonly ClockJump[] } | null },
+  view: { readonly mesh: { readonly format?: number; readonly clockJumps?: readonly ClockJump[] } | null },
   since: number,
   ms: number,
 ): number {
-  let instant = since + ms;
-  for (const { at, byMs } of mesh?.clockJumps ?? []) if (since < at) instant += byMs;
-  return instant;
+  let instant = since;
+  for (const { at, byMs } of view.mesh?.clockJumps ?? []) {
+    if (since >= at) continue;
+    instant += byMs;
+    // An event from before the jump cannot lie after it.
+    if (supports(view, "clockCorrections")) instant = Math.min(instant, at + OLD_TIME_MS_MAX);
+  }
+  return instant + ms;
 }
 
 /** The leader sets its clock once the jump is committed. Commands that it has proposed meanwhile still have the old time. */

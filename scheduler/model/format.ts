@@ -76,6 +76,7 @@ const FEATURES = {
   savedBytes: 5,
   sharedFolder: 5,
   choiceFaults: 6,
+  clockCorrections: 6,
   codeTrees: 6,
   exportRepair: 6,
   folderWarnings: 6,
