@@ -3,7 +3,7 @@ import { isGenerated, type Complaint, type SourceFile } from "./source-file.ts";
 
 /** These quote retired words on purpose or as names of the wire, or others wrote them. */
 const EXEMPT_FILES =
-  /^(CHANGELOG\.md|LICENSE|docs\/reference\/api\.md|package-lock\.json|test\/tidy\/(retired-words|words\.test)\.ts)$/;
+  /^(CHANGELOG\.md|LICENSE|package\/licences\/.*|docs\/reference\/api\.md|package-lock\.json|test\/tidy\/(retired-words|words\.test)\.ts)$/;
 
 const frozen = new RegExp(FROZEN.map(({ source }) => source).join("|"), "g");
 const anyRetired = new RegExp(`\\b(${RETIRED_WORDS.map(({ words }) => words).join("|")})\\b`, "g");
