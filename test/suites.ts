@@ -36,6 +36,7 @@ const MANY_JOB_FILES = "test/retention/**/*.long.test.ts";
 
 /** Further kinds of losses, networks, installations and calls. CI has one of each, and the simulators. */
 const VARIANT_FILES = "test/{cluster,faults,hosts,install,recipes,release}/**/*.long.test.ts";
+const RELEASED_EXPORT_FILES = "test/release/export.long.test.ts";
 
 /** Debian's Slurm, whose recorded results the suite "slurm" expects of gpumesh. */
 const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
@@ -496,8 +497,8 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "long buckets",
     stage: "long",
-    include: ["test/buckets/gang.long.test.ts"],
-    needs: ["root", "storage servers", "minio", "old rclone"],
+    include: ["test/buckets/gang.long.test.ts", RELEASED_EXPORT_FILES],
+    needs: ["root", "storage servers", "minio", "old rclone", "release"],
     workers: 1,
     testTimeoutMs: 240_000,
     limitMinutes: 15,
@@ -547,7 +548,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "variants",
     stage: "long",
     include: [VARIANT_FILES],
-    exclude: [DAMAGE_FILES],
+    exclude: [DAMAGE_FILES, RELEASED_EXPORT_FILES],
     needs: [
       "root",
       "network namespaces",

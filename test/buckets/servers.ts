@@ -20,6 +20,7 @@ interface Access {
 
 /** Each lasts until the end of the test. */
 export const SERVERS = {
+  MinIO: async (folder) => s3Access(await startMinio(folder), "us-east-1"),
   "MinIO with a region and KMS": async (folder) => {
     const endpoint = await startMinio(folder, {
       MINIO_SITE_REGION: "fr-par",
