@@ -2,10 +2,12 @@ import * as grpc from "@grpc/grpc-js";
 import type { Logger } from "../../../runtime/logger.ts";
 import { session } from "../../../scheduler/model/ids.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
+import type { Directory__Output } from "../../../proto/gen/gpumesh/v1/Directory.ts";
 import type { FromAgent } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
+import type { Welcome__Output } from "../../../proto/gen/gpumesh/v1/Welcome.ts";
 import { namedLeaderSlackMs, REDIAL, silenceMaxMs, spreadMs } from "../../mesh/dial-policy.ts";
 import type { Directory, Member } from "../../mesh/members/directory.ts";
 import type { PeerConnection, Peers } from "../../mesh/peers.ts";
@@ -59,6 +61,38 @@ export interface KnownLeader {
   readonly term: number;
 }
 
+/** One try to reach the leader. */
+interface Dial {
+  readonly callee: Callee;
+  readonly atMs: number;
+}
+
+/** An open stream to a member, with everything that ends with it. */
+interface Call {
+  readonly dial: Dial;
+  readonly stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>;
+  readonly renewals: NodeJS.Timeout;
+  /** Null for a direct connection, which others use too. */
+  readonly closeRelay: (() => void) | null;
+  toldFacts: string;
+  /** When a renewal was last accepted. At first when the call began, so that a member that never answers is left too. */
+  silentSinceMs: number;
+}
+
+/**
+ * idle → (openingRelay) → calling → registered. A dial that fails and a call that ends lead to `waiting`, and from there
+ * to the next dial. Nothing follows `stopped`.
+ */
+type LinkState =
+  /** Before the start, and for an instant after hanging up. */
+  | { readonly kind: "idle" }
+  | { readonly kind: "openingRelay" }
+  /** The hello is sent. Nothing else is, until the member welcomes this daemon. */
+  | { readonly kind: "calling"; readonly call: Call }
+  | { readonly kind: "registered"; readonly call: Call; readonly leader: KnownLeader; hasDirectory: boolean }
+  | { readonly kind: "waiting"; readonly timer: NodeJS.Timeout }
+  | { readonly kind: "stopped" };
+
 /**
  * The daemon's permanent connection to the leader. It calls one member after the other, follows their hints to the
  * leader, registers, renews the lease and passes orders on. It redials a lost connection at once, then with growing
@@ -67,25 +101,12 @@ export interface KnownLeader {
 export class Link {
   readonly #options: LinkOptions;
   readonly #reports = new Reports();
-  #stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output> | null = null;
-  #leader: KnownLeader | null = null;
-  #toldFacts = "";
+  readonly #callees: Callees;
+  #state: LinkState = { kind: "idle" };
   /** The members as a leader has last sent them. The directory may differ, because it also has found addresses. */
   #members: { readonly digest: string; readonly all: readonly Member[] } = { digest: "", all: [] };
-  readonly #callees: Callees;
-  /** The member that is called now. */
-  #callee: Callee | null = null;
-  /** The next directory is the first one of this registration. */
-  #takesWitnesses = false;
-  /** Closes the connection, if only this link uses it. */
-  #closeLine: (() => void) | null = null;
   #delayMs = REDIAL.firstMs;
-  #timer: NodeJS.Timeout | null = null;
-  #renewals: NodeJS.Timeout | null = null;
-  #dialledAtMs = 0;
-  #lastAcceptedMs = 0;
   #readingsSentMs = -Infinity;
-  #stopped = false;
 
   constructor(options: LinkOptions) {
     this.#options = options;
@@ -93,18 +114,19 @@ export class Link {
   }
 
   start(): void {
-    this.#dial();
+    if (this.#state.kind === "idle") this.#dial();
   }
 
   stop(): void {
-    this.#stopped = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#hangUp();
+    const state = this.#state;
+    this.#state = { kind: "stopped" };
+    if (state.kind === "waiting") clearTimeout(state.timer);
+    if ("call" in state) hangUp(state.call);
   }
 
   /** The leader at the other end of the open connection, or null. */
   leader(): KnownLeader | null {
-    return this.#leader;
+    return this.#state.kind === "registered" ? this.#state.leader : null;
   }
 
   /** Sends a report as soon as the connection is open, and repeats it until the leader has settled it. */
@@ -118,97 +140,84 @@ export class Link {
    * later reports after these facts.
    */
   sendFacts(): void {
-    if (this.#leader === null || this.#stream === null) return;
+    if (this.#state.kind !== "registered") return;
+    const { call } = this.#state;
     const factsJson = JSON.stringify(this.#options.facts());
-    if (factsJson === this.#toldFacts) return;
-    this.#toldFacts = factsJson;
-    this.#stream.write({ hello: { factsJson, parts: [] } });
+    if (factsJson === call.toldFacts) return;
+    call.toldFacts = factsJson;
+    call.stream.write({ hello: { factsJson, parts: [] } });
   }
 
   #dial(): void {
-    if (this.#stopped) return;
     const { peers } = this.#options;
     const callee = this.#callees.next();
-    this.#callee = callee;
-    this.#dialledAtMs = this.#options.bootClockMs();
-    if (callee === null) return this.#redial();
-    if (callee.through === null) return this.#open(callee, peers.connection(callee.name));
+    const atMs = this.#options.bootClockMs();
+    if (callee === null) return this.#redial({ callee, atMs });
+    const dial = { callee, atMs };
+    if (callee.through === null) return this.#open(dial, peers.connection(callee.name), null);
+    this.#state = { kind: "openingRelay" };
     peers.connectionThrough(callee.through, callee.name).then(
-      (line) => {
-        if (this.#stopped) return line?.close();
-        this.#closeLine = line?.close ?? null;
-        this.#open(callee, line);
+      (relayed) => {
+        if (this.#state.kind === "stopped") return relayed?.close();
+        this.#open(dial, relayed, relayed?.close ?? null);
       },
-      () => this.#redial(),
+      () => this.#redial(dial),
     );
   }
 
-  #open({ name, through }: Callee, line: PeerConnection | null): void {
-    if (line === null) return this.#redial();
+  #open(dial: Dial, connection: PeerConnection | null, closeRelay: Call["closeRelay"]): void {
+    if (connection === null) return this.#redial(dial);
+    const { name, through } = dial.callee;
     if (through !== null)
       this.#options.log(`${name} does not answer directly: connecting through ${through}`);
-    const stream = line.peer.session();
-    this.#stream = stream;
-    // Silence counts from now on, so that the link also leaves a member that accepts the call and never answers.
-    this.#lastAcceptedMs = this.#options.bootClockMs();
-    stream.on("data", (message: FromLeader__Output) => this.#receive(name, stream, message));
-    stream.on("error", ({ code, details }: grpc.ServiceError) => {
-      if (code === grpc.status.PERMISSION_DENIED && stream === this.#stream)
-        this.#options.onLeftBehind(details);
-      this.#lost(stream);
-    });
-    stream.on("end", () => this.#lost(stream));
-    this.#toldFacts = JSON.stringify(this.#options.facts());
-    const members = { digest: this.#members.digest };
-    const [parts, absentMs] = [[...this.#options.statuses()], this.#options.absentMs()];
-    stream.write({ hello: { factsJson: this.#toldFacts, parts, members, absentMs } });
-    this.#reports.carried(this.#lastAcceptedMs);
+    const stream = connection.peer.session();
+    const now = this.#options.bootClockMs();
+    const hello = {
+      factsJson: JSON.stringify(this.#options.facts()),
+      parts: [...this.#options.statuses()],
+      members: { digest: this.#members.digest },
+      absentMs: this.#options.absentMs(),
+    };
+    stream.write({ hello });
+    this.#reports.carried(now);
     // setImmediate: messages that arrived while this process was held up are read before the silence is measured.
-    this.#renewals = setInterval(() => setImmediate(() => this.#renew(stream)), RENEWAL_INTERVAL_MS);
+    const renewals = setInterval(() => setImmediate(() => this.#renew(call)), RENEWAL_INTERVAL_MS);
+    const call: Call = { dial, stream, renewals, closeRelay, toldFacts: hello.factsJson, silentSinceMs: now };
+    this.#state = { kind: "calling", call };
+    stream.on("data", (message: FromLeader__Output) => this.#receive(call, message));
+    stream.on("error", ({ code, details }: grpc.ServiceError) => {
+      if (code === grpc.status.PERMISSION_DENIED && this.#isOpen(call)) this.#options.onLeftBehind(details);
+      this.#lost(call);
+    });
+    stream.on("end", () => this.#lost(call));
   }
 
-  #receive(
-    from: string,
-    stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>,
-    message: FromLeader__Output,
-  ): void {
-    if (stream !== this.#stream) return;
+  /** A call still has events after its end, and they must change nothing: each session numbers its renewals from 1. */
+  #isOpen(call: Call): boolean {
+    return "call" in this.#state && this.#state.call === call;
+  }
+
+  #receive(call: Call, message: FromLeader__Output): void {
+    if (!this.#isOpen(call)) return;
     if (message.notLeader) {
-      this.#callees.sentTo(message.notLeader.leader, from);
-      this.#lost(stream);
+      this.#callees.sentTo(message.notLeader.leader, call.dial.callee.name);
+      this.#lost(call);
     } else if (message.leftBehind) {
       this.#options.onLeftBehind(message.leftBehind.reason);
     } else if (message.welcome) {
-      // The session may not rely on an older set of witnesses: nobody asks those any more.
-      this.#takesWitnesses = true;
-      this.#options.directory.takeNextWitnesses();
-      this.#leader = { name: from, term: message.welcome.term };
-      this.#delayMs = REDIAL.firstMs;
-      this.#options.lease.begin(message.welcome.leaseMs, session(message.welcome.session));
-      this.#options.log(`leader is ${from} (term ${message.welcome.term})`);
-      this.#options.onWelcome();
-      this.sendFacts();
-      this.#renew(stream);
+      this.#register(call, message.welcome);
     } else if (message.settled) {
       this.#reports.settle(message.settled);
       this.#options.onOrder(message);
     } else if (message.renewalAccepted) {
-      this.#lastAcceptedMs = this.#options.bootClockMs();
+      const acceptedMs = this.#options.bootClockMs();
+      call.silentSinceMs = acceptedMs;
       const { sequence, nowMs } = message.renewalAccepted;
       // Leaders of older versions do not send it.
       if (nowMs > 0) this.#options.onLeaderClock?.(nowMs);
-      if (this.#options.lease.accept(sequence, this.#lastAcceptedMs) !== null) this.#options.onLease();
+      if (this.#options.lease.accept(sequence, acceptedMs) !== null) this.#options.onLease();
     } else if (message.directory) {
-      const { directory } = message;
-      this.#members = { digest: directory.digest, all: membersOf(directory, this.#members.all) };
-      this.#options.directory.replace(
-        this.#members.all,
-        witnessesOf(directory),
-        removedOf(directory),
-        usersOf(directory),
-      );
-      if (this.#takesWitnesses) this.#options.directory.takeNextWitnesses();
-      this.#takesWitnesses = false;
+      this.#takeDirectory(message.directory);
     } else if (message.pool) {
       this.#options.onPoolSettings?.(message.pool.settingsJson);
     } else {
@@ -216,13 +225,37 @@ export class Link {
     }
   }
 
-  #renew(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
-    if (stream !== this.#stream) return;
-    const now = this.#options.bootClockMs();
+  #register(call: Call, welcome: Welcome__Output): void {
+    // The session may not rely on an older set of witnesses: nobody asks those any more.
+    this.#options.directory.takeNextWitnesses();
+    // The directory's listeners have run, and may have stopped the link.
+    if (!this.#isOpen(call)) return;
+    const leader = { name: call.dial.callee.name, term: welcome.term };
+    this.#state = { kind: "registered", call, leader, hasDirectory: false };
+    this.#delayMs = REDIAL.firstMs;
+    this.#options.lease.begin(welcome.leaseMs, session(welcome.session));
+    this.#options.log(`leader is ${leader.name} (term ${leader.term})`);
+    this.#options.onWelcome();
+    this.sendFacts();
+    this.#renew(call);
+  }
+
+  #takeDirectory(message: Directory__Output): void {
+    const state = this.#state;
     const { directory } = this.#options;
-    const slackMs = this.#callee?.isHinted ? namedLeaderSlackMs(directory, now - this.#dialledAtMs) : 0;
-    if (now - this.#lastAcceptedMs > silenceMaxMs(directory, "leader") + slackMs) return this.#silent(stream);
-    if (this.#leader === null) return;
+    this.#members = { digest: message.digest, all: membersOf(message, this.#members.all) };
+    directory.replace(this.#members.all, witnessesOf(message), removedOf(message), usersOf(message));
+    if (state.kind !== "registered" || state.hasDirectory) return;
+    // As in `#register`: the first directory names the witnesses with which the session began.
+    directory.takeNextWitnesses();
+    state.hasDirectory = true;
+  }
+
+  #renew(call: Call): void {
+    if (!this.#isOpen(call)) return;
+    const now = this.#options.bootClockMs();
+    if (this.#isSilent(call, now)) return this.#silent(call);
+    if (this.#state.kind !== "registered") return;
     const { lease, witnessGeneration, activities } = this.#options;
     const renewal = {
       witnessGeneration: witnessGeneration(),
@@ -230,7 +263,7 @@ export class Link {
       activities: activities(),
       gpuReadings: this.#dueReadings(now),
     };
-    stream.write({ renewal: { sequence: lease.send(now), ...renewal } });
+    call.stream.write({ renewal: { sequence: lease.send(now), ...renewal } });
     this.#sendReports();
   }
 
@@ -241,45 +274,49 @@ export class Link {
   }
 
   #sendReports(): void {
-    if (this.#leader === null) return;
-    for (const report of this.#reports.due(this.#options.bootClockMs())) this.#stream?.write({ report });
+    if (this.#state.kind !== "registered") return;
+    const { stream } = this.#state.call;
+    for (const report of this.#reports.due(this.#options.bootClockMs())) stream.write({ report });
+  }
+
+  #isSilent({ dial, silentSinceMs }: Call, now: number): boolean {
+    const { directory } = this.#options;
+    const slackMs = dial.callee.isHinted ? namedLeaderSlackMs(directory, now - dial.atMs) : 0;
+    return now - silentSinceMs > silenceMaxMs(directory, "leader") + slackMs;
   }
 
   /** Drops the connection too: TCP may take long to notice that nothing comes through. */
-  #silent(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
-    if (this.#callee !== null) {
-      this.#callees.isSilent(this.#callee);
-      this.#options.peers.drop(this.#callee.name);
-    }
-    this.#lost(stream);
+  #silent(call: Call): void {
+    const { callee } = call.dial;
+    this.#callees.isSilent(callee);
+    this.#options.peers.drop(callee.name);
+    this.#lost(call);
   }
 
-  #lost(stream: grpc.ClientDuplexStream<FromAgent, FromLeader__Output>): void {
-    if (stream !== this.#stream) return;
-    const leader = this.#leader;
+  #lost(call: Call): void {
+    if (!this.#isOpen(call)) return;
+    const leader = this.leader();
     if (leader !== null) this.#options.log(`the connection to ${leader.name} is lost`, "warn");
-    this.#hangUp();
-    this.#redial(leader === null ? 0 : spreadMs(this.#options.directory));
+    this.#state = { kind: "idle" };
+    hangUp(call);
+    this.#redial(call.dial, leader === null ? 0 : spreadMs(this.#options.directory));
   }
 
-  #hangUp(): void {
-    const stream = this.#stream;
-    this.#stream = null;
-    this.#leader = null;
-    if (this.#renewals !== null) clearInterval(this.#renewals);
-    this.#renewals = null;
-    stream?.cancel();
-    this.#closeLine?.();
-    this.#closeLine = null;
-  }
-
-  #redial(extraMs = 0): void {
-    if (this.#stopped) return;
+  /** @param last has no callee if there was nobody to call */
+  #redial(last: { readonly callee: Callee | null; readonly atMs: number }, extraMs = 0): void {
+    if (this.#state.kind === "stopped") return;
     // If two members name each other as the leader, this daemon must not call them in turn without a pause.
-    const delay = this.#callees.hasHint && this.#callee?.isHinted !== true ? 0 : this.#delayMs;
+    const delay = this.#callees.hasHint && last.callee?.isHinted !== true ? 0 : this.#delayMs;
     // A call that timed out has waited already. So one is always under way when the network returns.
-    const waitedMs = this.#options.bootClockMs() - this.#dialledAtMs;
+    const waitedMs = this.#options.bootClockMs() - last.atMs;
     this.#delayMs = Math.min(this.#delayMs * 2, REDIAL.maxMs);
-    this.#timer = setTimeout(() => this.#dial(), Math.max(0, delay - waitedMs) + extraMs);
+    const timer = setTimeout(() => this.#dial(), Math.max(0, delay - waitedMs) + extraMs);
+    this.#state = { kind: "waiting", timer };
   }
+}
+
+function hangUp({ renewals, stream, closeRelay }: Call): void {
+  clearInterval(renewals);
+  stream.cancel();
+  closeRelay?.();
 }
