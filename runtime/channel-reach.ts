@@ -10,7 +10,8 @@ export function reachedForMs(channel: Channel): number | null {
 
 /**
  * Opens a channel for which `reachedForMs` works. grpc-js 1.14 gives the connected socket to the connector of the
- * credentials (`Http2SubchannelConnector.connect` in src/transport.ts).
+ * credentials (`Http2SubchannelConnector.connect` in src/transport.ts). Its factory is private, but nothing public tells
+ * a dial from a handshake: the channel is CONNECTING during both. channel-reach.test.ts fails if the factory changes.
  */
 export function noteReach(
   credentials: ChannelCredentials,
