@@ -1,4 +1,5 @@
 import type { Cli } from "../../cli.ts";
+import { withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 
 /** Values from the caller's environment for the secrets that have no value in the job file. */
@@ -10,9 +11,12 @@ export async function ownSecrets(
   if (!/secrets|credentials|volumes|:\/\//i.test(jobFile)) return {};
   const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
   const { toJobSpec } = await import("../../../scheduler/jobfile/to-job-spec.ts");
+  const { runnablePartOf } = await import("../../../scheduler/jobfile/batch-ai/not-supported.ts");
   const parsed = parseJobFile(jobFile);
-  if (parsed.kind === "faults" || parsed.notSupportedYet.length > 0) return {};
-  const open = secretsIn(toJobSpec(parsed.job)).filter(({ name }) => !parsed.secretValues.has(name));
+  if (parsed.kind === "faults") return {};
+  // The mesh resolves the names in a pipeline, and refuses what else is not runnable.
+  const job = runnablePartOf(withoutReferences(parsed.job));
+  const open = secretsIn(toJobSpec(job)).filter(({ name }) => !parsed.secretValues.has(name));
   const own = open.flatMap((secret) => {
     const value = "kept" in secret && environment[secret.kept];
     return value ? [[secret.kept, value] as const] : [];
