@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
+import { FORMAT } from "../../../scheduler/model/format.ts";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
+import { ownerOfJob, unsealInMesh } from "../../security/sealing.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { createSweep, resubmitSweep, stopSweep } from "./sweep-calls.ts";
 
@@ -32,4 +34,21 @@ it("keeps the code while trials are left, and continues no sweep without it", as
   await expect(
     resubmitSweep(contextOf(store), { requestId: "request-3", sweepId: 1 }, caller("ann")),
   ).rejects.toThrow("the uploaded files of sweep 1 have expired");
+});
+
+it("gives each of two users who create a sweep from one file their own secret", async () => {
+  const store = await storeOfMesh({ certificatePem: "", privateKeyPem: "the key" });
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  const request = {
+    requestId: "request-1",
+    sweepFile: sweepFile.replace("job: {", "job: {secrets: {KEY}, "),
+  };
+  for (const user of ["ann", "bob"])
+    await createSweep(contextOf(store), { ...request, secrets: { KEY: `of ${user}` } }, caller(user));
+
+  const { mesh, sweeps } = store.view();
+  const values = [...sweeps.values()].flatMap(({ requestId, secrets = [] }) =>
+    secrets.map(({ name, sealed }) => unsealInMesh(mesh, { owner: ownerOfJob(requestId), name }, sealed)),
+  );
+  expect(values).toEqual(["of ann", "of bob"]);
 });

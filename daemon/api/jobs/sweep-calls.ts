@@ -57,7 +57,7 @@ export async function createSweep(
   const attached = defined({
     attached: sweepAttachments(context, request, parsed, submittedBy),
     data: await sweepData(context, request, parsed, submittedBy),
-    secrets: sweepSecrets(context, request, parsed),
+    secrets: sweepSecrets(context, { ...request, requestId }, parsed),
   });
   await authorizeUploads(context, submittedBy, [attached.attached?.code]);
   const isKnown = storeOf(context).view().madeByRequest(requestId) !== null;
