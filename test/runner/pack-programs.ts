@@ -1,9 +1,11 @@
-import { chmodSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeBundle } from "../../package/bundle.ts";
 import { repositoryRoot } from "../machine.ts";
 import { BUNDLE_VARIABLE } from "../programs.ts";
+
+const PROVIDERS = "examples/providers";
 
 /** Makes the programs for the tests of this process's children. They go when this process ends. */
 export async function packPrograms(): Promise<void> {
@@ -12,6 +14,6 @@ export async function packPrograms(): Promise<void> {
   // Jobs may run as any user.
   chmodSync(folder, 0o755);
   await writeBundle(folder);
-  symlinkSync(join(repositoryRoot, "examples"), join(folder, "examples"));
+  cpSync(join(repositoryRoot, PROVIDERS), join(folder, PROVIDERS), { recursive: true });
   process.env[BUNDLE_VARIABLE] = folder;
 }
