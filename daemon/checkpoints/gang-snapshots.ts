@@ -4,7 +4,6 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import {
   LARGE_SAVE_BYTES,
-  NOT_REPLICATED,
   savingNodes,
   type CheckpointRecord,
 } from "../../scheduler/model/job/checkpoint.ts";
@@ -438,7 +437,7 @@ function isSave({ snapshot }: Description): boolean {
 
 /** Empty for none. */
 function describeFaults({ faults }: PartReplication): string {
-  return faults.length === 0 ? "" : `${NOT_REPLICATED}: ${[...new Set(faults)].join("; ")}`;
+  return faults.length === 0 ? "" : `cannot replicate to any other node: ${[...new Set(faults)].join("; ")}`;
 }
 
 function copiesOfStep({ parts }: CheckpointRecord): readonly TreeCopy[] {

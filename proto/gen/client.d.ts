@@ -477,8 +477,13 @@ interface CheckpointStatus__Output {
    */
   'copyMs'?: (number);
   'copiedBytes'?: (number);
+  /**
+   * On how many reachable nodes each of its files is, at the least. With separate directories, a node may hold only a part.
+   */
+  'copies'?: (number);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
+  '_copies'?: "copies";
 }
 /**
  * The ranks on a lost node are frozen, and the mesh waits for that node.

@@ -31,8 +31,22 @@ it("gives the size and holders of the newest checkpoint, beside the problem of a
     bytes: 1_000,
     nodes: ["dev1", "dev2"],
     lostNodes: ["dev2"],
+    copies: 1,
     problem: "the disk is full",
     resumableUntilMs: 0,
+  });
+});
+
+it("two nodes that each hold their own part have one copy", () => {
+  const { cluster, job } = runningJob();
+  saveCheckpoint(cluster, job);
+  const whole = cluster.job(job);
+  const parts = ["dev1", "dev2"].map((node) => ({ id: node.repeat(16), bytes: 1, nodes: [node] }));
+  const inParts = { ...whole, steps: (whole.steps ?? []).map((step) => ({ ...step, parts })) };
+  expect(checkpointStatus(cluster.state, whole, cluster.now)?.copies).toBe(2);
+  expect(checkpointStatus(cluster.state, inParts, cluster.now)).toMatchObject({
+    nodes: ["dev1", "dev2"],
+    copies: 1,
   });
 });
 

@@ -22,6 +22,7 @@ export interface CheckpointStatus {
   readonly copiedBytes?: number;
   readonly nodes?: string[];
   readonly lostNodes?: string[];
+  readonly copies?: number;
   readonly resumableUntilMs?: number;
 }
 
@@ -51,7 +52,9 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     };
   const until = retainedUntil(view, job);
   if (now >= until) return { ...common, whyNone: `it expired at ${formatInstant(until)}` };
-  const nodes = [...new Set(newest.parts.flatMap((part) => located(view, part).nodes))].toSorted();
+  const holders = newest.parts.map((part) => located(view, part).nodes);
+  const nodes = [...new Set(holders.flat())].toSorted();
+  const isReachable = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
   const isSingle = spec.member === undefined && spec.trial === undefined;
   return {
     ...common,
@@ -59,7 +62,8 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
     ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),
     nodes,
-    lostNodes: nodes.filter((name) => view.nodes.get(nodeId(name))?.state.kind !== "ready"),
+    lostNodes: nodes.filter((name) => !isReachable(name)),
+    copies: Math.min(nodes.length, ...holders.map((ofPart) => ofPart.filter(isReachable).length)),
     resumableUntilMs:
       isSingle && isTerminal(job.state) && supports(view, "resume") ? Math.min(until, NO_EXPIRY) : 0,
   };

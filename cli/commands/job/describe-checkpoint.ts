@@ -26,11 +26,17 @@ export function checkpointFacts(job: Job, now: number): Readonly<Record<string, 
 }
 
 function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number): string {
-  const { directory, shared, savedAtMs, bytes, nodes, lostNodes } = checkpoint;
+  const { directory, shared, savedAtMs, bytes, nodes, lostNodes, copies } = checkpoint;
   const saved = `${directory}, saved ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
   if (shared) return `${saved}, on shared storage, so not replicated`;
   const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
-  return `${saved}, ${formatBytes(bytes)}, replicated on ${listNodes(nodes)}${lost}`;
+  return `${saved}, ${formatBytes(bytes)}, ${describeCopies(copies)} on ${listNodes(nodes)}${lost}`;
+}
+
+/** A leader before 0.5.0 does not count them. */
+function describeCopies(copies: number | undefined): string {
+  if (copies === 0) return "unavailable";
+  return copies === 1 ? "only one copy" : "replicated";
 }
 
 function listNodes(nodes: readonly string[]): string {

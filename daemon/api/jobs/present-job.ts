@@ -1,6 +1,5 @@
 import { networkWarning } from "../../../scheduler/explain/network-warning.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { NOT_REPLICATED } from "../../../scheduler/model/job/checkpoint.ts";
 import { setupCommand } from "../../../scheduler/model/job/setup-command.ts";
 import { specBy, writtenNumber } from "../../../scheduler/model/job/alternatives.ts";
 import { describeGpuPart, gpuPartOf } from "../../../scheduler/model/job/gpu-part.ts";
@@ -156,9 +155,10 @@ function timesOf(record: JobRecord): { readonly startedAt: number; readonly ende
 /** Empty if the mesh copies no checkpoints of the job. */
 function describeReplication(checkpoint: CheckpointStatus | null): string {
   if (!checkpoint?.directory || checkpoint.shared) return "";
-  return checkpoint.savedAtMs
-    ? `checkpoint of ${formatInstant(checkpoint.savedAtMs)} ${checkpoint.problem.includes(NOT_REPLICATED) ? "has one copy" : "is replicated"}`
-    : `no checkpoint yet in ${checkpoint.directory}`;
+  if (!checkpoint.savedAtMs) return `no checkpoint yet in ${checkpoint.directory}`;
+  const subject = `checkpoint of ${formatInstant(checkpoint.savedAtMs)}`;
+  if (checkpoint.copies === 0) return `${subject} is unavailable`;
+  return `${subject} ${checkpoint.copies === 1 ? "has one copy" : "is replicated"}`;
 }
 
 function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStatus | null): string {

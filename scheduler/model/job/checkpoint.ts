@@ -96,9 +96,6 @@ export function savingNodes({ savedBy }: Checkpoint, nodeCount: number): number 
   return savedBy === "firstNode" ? 1 : nodeCount;
 }
 
-/** Begins the problem of a job whose newest checkpoint has only one copy. */
-export const NOT_REPLICATED = "cannot replicate to any other node";
-
 /** Begins the activity of a node that sends a large save. */
 export const REPLICATING = "is replicating the checkpoint";
 

@@ -42,8 +42,13 @@ export interface CheckpointStatus {
    */
   'copyMs'?: (number | string | Long);
   'copiedBytes'?: (number | string | Long);
+  /**
+   * On how many reachable nodes each of its files is, at the least. With separate directories, a node may hold only a part.
+   */
+  'copies'?: (number);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
+  '_copies'?: "copies";
 }
 
 /**
@@ -86,6 +91,11 @@ export interface CheckpointStatus__Output {
    */
   'copyMs'?: (number);
   'copiedBytes'?: (number);
+  /**
+   * On how many reachable nodes each of its files is, at the least. With separate directories, a node may hold only a part.
+   */
+  'copies'?: (number);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
+  '_copies'?: "copies";
 }
