@@ -15,7 +15,7 @@ import { debianWith } from "../install/clean-debian.ts";
 import { repositoryRoot } from "../machine.ts";
 import { plant, type Mutant } from "../sim/mutants/mutant.ts";
 
-export const HOST_PACKAGES = ["busybox-static", "docker.io", "openmpi-bin", "rclone", "sshfs"];
+export const HOST_PACKAGES = ["busybox-static", "docker.io", "openmpi-bin", "python3", "rclone", "sshfs"];
 export const DOCKER_HOSTS = ["host-3", "host-5"];
 /** The version of the archive in /srv/next, to which the mesh is upgraded. */
 export const NEXT_VERSION = "99.0.0";
@@ -55,14 +55,22 @@ export function baseImage(): Promise<string> {
   return debianWith(HOST_PACKAGES);
 }
 
-/** Makes the files that all hosts have on top of `baseImage`, and returns their folder. The archive is in /srv/gpumesh. */
-export function writeLayer(work: string, bug: Mutant | undefined): string {
+/** Makes a layer that has these files, by path, and spares the hosts the services that no test needs. */
+export function writeSystemLayer(work: string, files: Readonly<Record<string, string>>): string {
   const layer = join(work, "layer");
-  for (const [path, text] of Object.entries(FILES)) {
+  for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(layer, path)), { recursive: true });
     writeFileSync(join(layer, path), text);
   }
-  for (const unit of UNUSED_UNITS) symlinkSync("/dev/null", join(layer, "etc/systemd/system", unit));
+  const units = join(layer, "etc/systemd/system");
+  mkdirSync(units, { recursive: true });
+  for (const unit of UNUSED_UNITS) symlinkSync("/dev/null", join(units, unit));
+  return layer;
+}
+
+/** Makes the files that all hosts have on top of `baseImage`, and returns their folder. The archive is in /srv/gpumesh. */
+export function writeLayer(work: string, bug: Mutant | undefined): string {
+  const layer = writeSystemLayer(work, FILES);
 
   const [srv, archive, next] = [join(layer, "srv"), join(layer, "srv/gpumesh"), join(layer, "srv/next")];
   mkdirSync(srv);

@@ -14,7 +14,7 @@ export async function findLeftovers({ owner, hosts, cloud }: Site): Promise<read
   const containers = await Promise.all(hosts.map(findContainers));
   return [
     ...containers.flat(),
-    ...(cloud.machine === null ? [] : [`the cloud still has ${cloud.machine}`]),
+    ...cloud.rented.keys().map((name) => `the cloud still has ${name}`),
     ...hosts.flatMap((host) => {
       const node = nodes.find(({ name }) => name === host.name);
       const held = node?.gpus.filter(({ jobIds, withheld }) => jobIds.length > 0 || withheld !== "") ?? [];

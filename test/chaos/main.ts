@@ -84,7 +84,7 @@ async function record(site: Site): Promise<History> {
   await site.owner.deletePool(POOL);
   const isCalm = async (): Promise<boolean> =>
     (await site.owner.nodes()).every(({ state, pool }) => state === "idle" || pool === POOL);
-  await eventually(async () => site.cloud.machine === null && (await isCalm()), timeout);
+  await eventually(async () => site.cloud.rented.size === 0 && (await isCalm()), timeout);
   const results = await workload.readResults(jobs);
   await site.owner
     .removeJobs(await site.owner.endedJobs())

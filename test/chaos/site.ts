@@ -8,13 +8,14 @@ import { MetadataService } from "../harness/metadata-service.ts";
 import type { Hosts } from "../hosts/hosts.ts";
 import { joinLineIn } from "../install/archive.ts";
 import { CleanMachines } from "../install/clean-machines.ts";
+import { Cloud } from "../install/cloud.ts";
 import { Bucket } from "./bucket.ts";
-import { Cloud } from "./cloud.ts";
+import { openPool } from "./cloud.ts";
 import { parseJournal, type Entry } from "./history.ts";
 import { DATA_DISK, Host, SCRATCH_DISK } from "./host.ts";
 import { baseImage, DOCKER_HOSTS, writeLayer } from "./image.ts";
 import type { Options } from "./options.ts";
-import { RECOVERY_SECONDS_MAX, TASK_SECONDS_MAX, waitFor } from "./time.ts";
+import { RECOVERY_SECONDS_MAX, say, TASK_SECONDS_MAX, waitFor } from "./time.ts";
 
 export const USERS = ["ada", "vera"] as const;
 export type User = "owner" | (typeof USERS)[number];
@@ -78,7 +79,7 @@ export class Site {
     this.hosts = hosts;
     this.first = first;
     this.network = all.hosts;
-    this.cloud = new Cloud(spare);
+    this.cloud = new Cloud([spare.machine], "/chaos/logs/first-boot.log", say);
     this.bucket = new Bucket(all.hosts.address(OWN_NUMBER));
     this.common = common;
     this.disks = disks;
@@ -115,7 +116,7 @@ export class Site {
       this.#logIn("ada", ""),
       this.#logIn("vera", "vision"),
       this.owner.setSecret("stored", "stored"),
-      this.cloud.open(this.owner, ownAddress),
+      openPool(this.cloud, this.owner, ownAddress),
       this.bucket.open(join(this.common, "bucket")),
     ]);
     await waitFor(
