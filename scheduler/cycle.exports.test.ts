@@ -136,3 +136,26 @@ it("a failure raises one event, and another after each repair", () => {
     expect(events()).toEqual([]);
   }
 });
+
+it.each([
+  ["the last finished save", "ended", ["quiet", "forced"], 1, "0"],
+  ["its newest forced snapshot if it has no other", "ended", ["forced", "forced"], 1, "1"],
+  ["no forced snapshot of logs alone", "ended", ["forced"], 0, undefined],
+  ["no forced snapshot in its first interval", "running", ["forced"], 1, undefined],
+  ["a forced snapshot after an interval without a finished save", "running", ["forced", "forced"], 1, "1"],
+])("a job exports %s", (_, state, kinds, savedBytes, exported) => {
+  const job = cluster.submit({ export: { ...to("models"), everySeconds: 60 } });
+  cluster.must(note(job, { kind: "check" }));
+  if (state === "ended") finish(job);
+  else cluster.run(job, "a");
+  const steps = kinds.map((kind, generation) => ({
+    name: String(generation),
+    attempt: 1,
+    at: cluster.now + generation * 60_000,
+    parts: [{ id: "e".repeat(64), bytes: 1, nodes: ["a"] }],
+    snapshot: { generation, kind },
+    savedBytes,
+  }));
+  const task = nextExportTask(cluster.state, { ...cluster.job(job), steps } as never, cluster.now + 120_000);
+  expect(task?.kind === "checkpoint" ? task.name : undefined).toBe(exported);
+});

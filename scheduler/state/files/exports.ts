@@ -1,5 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
 import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import {
   bucketUrl,
   EXPORT_KIND,
@@ -8,7 +9,7 @@ import {
   isExportStopped,
   type ExportTask,
 } from "../../model/job/export.ts";
-import { type JobSpec, type JobSummary } from "../../model/job/job.ts";
+import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import type { Volume } from "../../model/job/volume.ts";
 import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
 import { listStorage } from "../../model/secrets/secret.ts";
@@ -16,7 +17,7 @@ import { formatInstant } from "../../model/text/instant.ts";
 import { located } from "../artifacts/holders.ts";
 import { isPermanent } from "../artifacts/placement.ts";
 import { retainedUntil } from "../artifacts/retention.ts";
-import { isWhole } from "../checkpoints.ts";
+import { isProgress, isWhole } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 
@@ -40,16 +41,14 @@ export function nextExportTask(view: StateView, job: JobSummary, now: number): E
   } = exports.get(job.id) ?? {};
   if (!isChecked && failures.length === 0) return { kind: "check" };
   const attempt = findFinalAttempt(job);
-  const newest = job.steps?.findLast(
-    (step) => isWhole(step) && step.verdict !== "skipped" && step.gang?.split === undefined,
-  );
+  const { everySeconds = 0 } = findExportTarget(exports, job) ?? {};
+  const newest = chooseCheckpoint(job, everySeconds);
   // A lost checkpoint must not keep the results from the bucket.
   const isReadable =
     newest !== undefined &&
     newest.parts.length > 0 &&
     now < retainedUntil(view, job) &&
     newest.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
-  const { everySeconds = 0 } = findExportTarget(exports, job) ?? {};
   const failed = failures.find(({ task }) => task.kind === "checkpoint");
   const hasFailed = failed?.task.kind === "checkpoint" && failed.task.name === newest?.name;
   const isDue =
@@ -62,6 +61,21 @@ export function nextExportTask(view: StateView, job: JobSummary, now: number): E
     return { kind: "checkpoint", name: newest.name, number, copy };
   }
   return findResultsTask(view, job);
+}
+
+/**
+ * The newest after a finished save, because a resume from a bucket cannot go back from half a save by itself. A job that has none
+ * at its end, or after a whole interval, exports the one from which it would resume in the mesh.
+ */
+function chooseCheckpoint(job: JobSummary, everySeconds: number): CheckpointRecord | undefined {
+  const { state, steps = [] } = job;
+  const usable = steps.filter((step) => step.verdict !== "skipped" && step.gang?.split === undefined);
+  const whole = usable.findLast(isWhole);
+  if (whole !== undefined) return whole;
+  const forced = usable.findLast((step) => isProgress(step) && step.savedBytes !== 0);
+  if (forced === undefined || isTerminal(state)) return forced;
+  const isOverdue = state.kind === "running" && forced.at - state.startedAt >= everySeconds * 1_000;
+  return isOverdue ? forced : undefined;
 }
 
 /** Null until the job has ended with results. */
