@@ -232,21 +232,21 @@ async function parse(
   const map = requestedItems(context, request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);
   const resumes = await resolveResumeFrom(context, spec, array !== null);
-  const pinned = await pinExportedCheckpoint(context, { requestId, spec }, user);
+  const complete = {
+    ...(await attachData(context, request, spec, user)),
+    ...resumes,
+    ...map,
+    ...code,
+    ...submitterFacts(context, request, spec, user),
+  };
+  const pinned = await pinExportedCheckpoint(context, { requestId, spec: complete }, user);
   if ("faults" in pinned) return pinned;
   const skippedExport =
     job.export === undefined ? describeSkippedExport(storeOf(context).view(), spec) : undefined;
   return {
     kind: "job",
     requestId,
-    spec: {
-      ...(await attachData(context, request, spec, user)),
-      ...resumes,
-      ...pinned,
-      ...map,
-      ...code,
-      ...submitterFacts(context, request, spec, user),
-    },
+    spec: { ...complete, ...pinned },
     array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
     references: findReferences(parsed.job),
     ...defined({ warning: joinWarnings(parsed.warning, skippedExport) }),
