@@ -64,6 +64,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
       "{scheduler,daemon,dashboard,cli,proto,runtime,slurm,transfer}/**/*.test.ts",
       "test/*.test.ts",
       "test/{tidy,runner,bench,chaos}/**/*.test.ts",
+      "test/pairs/table.test.ts",
     ],
     exclude: [
       PROJECT_FILES,
@@ -154,6 +155,25 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     cores: 0.8,
     testTimeoutMs: 900_000,
     limitMinutes: 20,
+  },
+  {
+    name: "pairs",
+    stage: "ci",
+    include: ["test/pairs/some-rows.test.ts"],
+    needs: ["root", "network namespaces", "loop devices", "debootstrap", "minio"],
+    workers: 1,
+    cores: 1.2,
+    testTimeoutMs: 600_000,
+    limitMinutes: 15,
+  },
+  {
+    name: "all pairs",
+    stage: "long",
+    include: ["test/pairs/*.long.test.ts"],
+    needs: ["root", "network namespaces", "loop devices", "debootstrap", "minio", "release"],
+    workers: 1,
+    testTimeoutMs: 600_000,
+    limitMinutes: 28,
   },
   {
     name: "release",

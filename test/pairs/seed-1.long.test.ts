@@ -1,0 +1,4 @@
+import { describeRows } from "./pairs-suite.ts";
+import { makeTable } from "./table.ts";
+
+describeRows(makeTable(1));
