@@ -7,7 +7,6 @@ import { MUTANTS } from "./sim/mutants/mutants.ts";
 const TIMER_FILES = "daemon/**/*.timers.test.ts";
 /** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
 const CI_FILES = "test/cluster/**/*.ci.test.ts";
-const CI_JOURNEY_FILES = "test/journeys/**/*.ci.test.ts";
 const DAMAGE_FILES = "test/cluster/damage/*.long.test.ts";
 const POWER_CUT_FILES = "test/journeys/power-cuts.test.ts";
 const GLUSTERFS_FILES = "test/journeys/glusterfs.test.ts";
@@ -144,16 +143,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     cores: 0.4,
     testTimeoutMs: 120_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "journeys",
-    stage: "ci",
-    include: [CI_JOURNEY_FILES],
-    needs: ["root", "network namespaces", "loop devices", "debootstrap", "frameworks"],
-    workers: 1,
-    cores: 0.8,
-    testTimeoutMs: 900_000,
     limitMinutes: 20,
   },
   {
@@ -316,10 +305,10 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 15,
   },
   {
-    name: "long journeys",
+    name: "journeys",
     stage: "long",
     include: ["test/journeys/**/*.test.ts"],
-    exclude: [CI_JOURNEY_FILES, POWER_CUT_FILES, GLUSTERFS_FILES],
+    exclude: [POWER_CUT_FILES, GLUSTERFS_FILES],
     needs: [
       "root",
       "network namespaces",
