@@ -137,25 +137,50 @@ it("a failure raises one event, and another after each repair", () => {
   }
 });
 
+const SNAPSHOTS = {
+  settings: ["quiet", 100],
+  save: ["quiet", 1e9],
+  logs: ["forced", 0],
+  busy: ["forced", 1e9],
+} as const;
+
 it.each([
-  ["the last finished save", "ended", ["quiet", "forced"], 1, "0"],
-  ["its newest forced snapshot if it has no other", "ended", ["forced", "forced"], 1, "1"],
-  ["no forced snapshot of logs alone", "ended", ["forced"], 0, undefined],
-  ["no forced snapshot in its first interval", "running", ["forced"], 1, undefined],
-  ["a forced snapshot after an interval without a finished save", "running", ["forced", "forced"], 1, "1"],
-])("a job exports %s", (_, state, kinds, savedBytes, exported) => {
-  const job = cluster.submit({ export: { ...to("models"), everySeconds: 60 } });
-  cluster.must(note(job, { kind: "check" }));
-  if (state === "ended") finish(job);
-  else cluster.run(job, "a");
-  const steps = kinds.map((kind, generation) => ({
-    name: String(generation),
-    attempt: 1,
-    at: cluster.now + generation * 60_000,
-    parts: [{ id: "e".repeat(64), bytes: 1, nodes: ["a"] }],
-    snapshot: { generation, kind },
-    savedBytes,
-  }));
-  const task = nextExportTask(cluster.state, { ...cluster.job(job), steps } as never, cluster.now + 120_000);
-  expect(task?.kind === "checkpoint" ? task.name : undefined).toBe(exported);
-});
+  ["save busy end", 0],
+  ["busy end", 0],
+  ["settings busy end", 1],
+  ["logs end", undefined],
+  ["busy", undefined],
+  ["save wait wait wait busy busy", 0],
+  ["save busy busy busy", 3],
+  ["busy busy save busy", 2],
+  ["settings busy retry busy", 3],
+])(
+  "with an interval of two minutes, the minutes '%s' export the snapshot of minute %s",
+  (minutes, exported) => {
+    const checkpoint = { path: "out", savedBy: "everyNode", automatic: true } as const;
+    const job = cluster.submit({ checkpoint, maxRetries: 1, export: { ...to("models"), everySeconds: 120 } });
+    cluster.must(note(job, { kind: "check" }));
+    cluster.run(job, "a");
+    const startedAt = cluster.now;
+    for (const [minute, event] of minutes.split(" ").entries()) {
+      if (event === "end" || event === "retry") {
+        cluster.exit(job, "a", event === "end" ? 0 : 1);
+        cluster.stop(job);
+      }
+      if (event === "retry") cluster.run(job, "a");
+      if (!(event in SNAPSHOTS)) continue;
+      const [kind, savedBytes] = SNAPSHOTS[event as keyof typeof SNAPSHOTS];
+      const step = {
+        name: String(minute),
+        attempt: cluster.attempt(job).number,
+        at: startedAt + minute * 60_000,
+        parts: [{ id: String(minute).repeat(64), bytes: 1, nodes: ["a"] }],
+        snapshot: { generation: minute, kind },
+        savedBytes,
+      };
+      cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
+    }
+    const task = nextExportTask(cluster.state, cluster.job(job), startedAt + 600_000);
+    expect(task?.kind === "checkpoint" ? Number(task.name) : undefined).toBe(exported);
+  },
+);

@@ -80,6 +80,7 @@ const FEATURES = {
   codeTrees: 6,
   exportRepair: 6,
   folderWarnings: 6,
+  forcedSince: 6,
   gateAtCommit: 6,
   imageDigests: 6,
   jobSummaries: 6,

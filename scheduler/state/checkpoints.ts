@@ -1,7 +1,7 @@
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX, type CheckpointChange, type CheckpointRecord } from "../model/job/checkpoint.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
 import { locatedCheckpoint } from "./artifacts/holders.ts";
@@ -11,8 +11,6 @@ const NEWEST_KEPT = 2;
 const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */
 const LOAD_MS_MAX = 5 * 60_000;
-/** A program's settings and logs alone are smaller. */
-const NO_SAVE_BYTES_MAX = 1e6;
 
 /**
  * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last one that was not
@@ -43,6 +41,12 @@ export function withCheckpoint(
     all.findLast(({ verdict }) => verdict === "skipped"),
   ];
   return all.filter((one) => kept.includes(one));
+}
+
+/** The job's new checkpoint with its `forcedSince`. */
+export function withForcedSince(job: Pick<JobRecord, "steps">, step: CheckpointRecord): CheckpointRecord {
+  if (step.snapshot?.kind !== "forced") return step;
+  return { ...step, forcedSince: job.steps?.findLast(isProgress)?.forcedSince ?? step.at };
 }
 
 /**

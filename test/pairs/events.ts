@@ -21,8 +21,7 @@ export const EVENTS: Record<Row["event"], Event> = {
   "daemon restart": { toMesh: restartDaemons, toJob: goOnAndRequeue },
   "resume from a job": { toJob: resumeFromJob },
   "CA rotation": { toMesh: rotateKey, toJob: goOnAndRequeue },
-  // An export prefers an older finished save to one that the cancel may have cut off.
-  "resume from an export": { before: (training) => training.untilCheckpointed(), toJob: resumeFromExport },
+  "resume from an export": { toJob: resumeFromExport },
   "power cut": { before: (training) => training.untilCheckpointed(), toMesh: cutPower },
 };
 

@@ -18,6 +18,9 @@ export interface Checkpoint {
  */
 export const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
 
+/** A program's settings and logs alone are smaller. */
+export const NO_SAVE_BYTES_MAX = 1e6;
+
 const gangWrites = z.object({
   /** How many nodes have written files other than logs. */
   writers: count,
@@ -47,6 +50,8 @@ export interface CheckpointRecord {
   readonly savedBytes?: number;
   /** Format 5. Of the newest large save: the most that one node had saved, and the time until all was replicated. */
   readonly copy?: { readonly bytes: number; readonly ms: number };
+  /** Format 6, for a forced snapshot: the time (Unix ms) of the first one since the job's last finished save. */
+  readonly forcedSince?: number;
   /** Format 5, for nodes with separate directories. */
   readonly gang?: GangWrites;
   /**

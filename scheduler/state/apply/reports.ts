@@ -20,7 +20,7 @@ import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
 import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
-import { isProgress, withChange, withCheckpoint } from "../checkpoints.ts";
+import { isProgress, withChange, withCheckpoint, withForcedSince } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { takeFolderWarning } from "./folder-warning.ts";
@@ -130,9 +130,10 @@ function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: num
   const { state: current } = job;
   if (!isLive(job) || !("attempt" in current) || current.attempt.number !== step.attempt)
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
+  const record = supports(state, "forcedSince") ? withForcedSince(job, step) : step;
   const { checkpointProblem: _, ...next } = {
     ...job,
-    steps: withCheckpoint(job, step, lastReplicated(state, job, step)),
+    steps: withCheckpoint(job, record, lastReplicated(state, job, step)),
   };
   const savedAt = Math.min(step.at, at);
   moveJob(

@@ -1,6 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
 import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../../model/job/checkpoint.ts";
 import {
   bucketUrl,
   EXPORT_KIND,
@@ -64,18 +64,18 @@ export function nextExportTask(view: StateView, job: JobSummary, now: number): E
 }
 
 /**
- * The newest after a finished save, because a resume from a bucket cannot go back from half a save by itself. A job that has none
- * at its end, or after a whole interval, exports the one from which it would resume in the mesh.
+ * The newest after a finished save, because a resume from a bucket cannot go back from half a save by itself. A later, forced one
+ * goes instead if no save has finished for a whole interval, or if the job has ended and the finished one may hold only settings.
  */
 function chooseCheckpoint(job: JobSummary, everySeconds: number): CheckpointRecord | undefined {
   const { state, steps = [] } = job;
   const usable = steps.filter((step) => step.verdict !== "skipped" && step.gang?.split === undefined);
   const whole = usable.findLast(isWhole);
-  if (whole !== undefined) return whole;
-  const forced = usable.findLast((step) => isProgress(step) && step.savedBytes !== 0);
-  if (forced === undefined || isTerminal(state)) return forced;
-  const isOverdue = state.kind === "running" && forced.at - state.startedAt >= everySeconds * 1_000;
-  return isOverdue ? forced : undefined;
+  const newest = usable.findLast(isProgress);
+  if (newest === undefined || newest.savedBytes === 0) return whole;
+  const isOverdue = newest.at - (newest.forcedSince ?? Infinity) >= everySeconds * 1_000;
+  const hasSave = whole !== undefined && (whole.savedBytes ?? Infinity) >= NO_SAVE_BYTES_MAX;
+  return isOverdue || (isTerminal(state) && !hasSave) ? newest : whole;
 }
 
 /** Null until the job has ended with results. */
