@@ -3,6 +3,7 @@ import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import {
+  NO_SAVE_BYTES_MAX,
   LARGE_SAVE_BYTES,
   savingNodes,
   type CheckpointRecord,
@@ -76,7 +77,8 @@ export class GangSnapshots {
   readonly #pin = new GangPin();
   /** Of the last snapshot. After a restore from a backup, the leader knows only an older one. */
   #generation = RESTORED;
-  #hasSaved = false;
+  /** The job's newest checkpoints that are not minor. */
+  #saves: readonly Description[] = [];
   #isUnreadReported = false;
   /** As from `findStraySave`. */
   #straySave = "";
@@ -149,10 +151,12 @@ export class GangSnapshots {
     const sinceMs = Date.now();
     for (let looks = 1; this.#straySave === ""; looks++) {
       await sleep(backoffMs(STRAY_SAVES, looks), undefined, { signal: this.#signal });
-      if (this.#hasSaved) return;
-      this.#straySave = await findStraySave(this.#own.place, sinceMs);
+      if (holdWork(this.#saves)) return;
+      const bytesMin = this.#saves.length > 0 ? NO_SAVE_BYTES_MAX : 1;
+      this.#straySave = await findStraySave(this.#own.place, sinceMs, bytesMin);
     }
-    if (!this.#hasSaved) await reportCheckpoint(this.#mesh, this.#own.entry, { problem: this.#straySave });
+    if (!holdWork(this.#saves))
+      await reportCheckpoint(this.#mesh, this.#own.entry, { problem: this.#straySave });
   }
 
   /** False if the moment has passed. */
@@ -184,7 +188,7 @@ export class GangSnapshots {
     const tree = await this.#merge(plan, captures);
     if (tree === null) return false;
     const description = this.#describe(plan, captures, tree);
-    this.#hasSaved ||= isSave(description);
+    this.#saves = [...this.#saves, description].filter(isSave);
 
     const parts = await this.#replicate(replication, tree, description);
     const fault = plan.isRunning ? describeFaults(replication) : "";
@@ -192,7 +196,7 @@ export class GangSnapshots {
 
     const copy = this.#measureCopy(plan, captures);
     const step = { ...description, parts, ...(copy && { copy }) };
-    const warning = this.#hasSaved ? problem : this.#straySave;
+    const warning = holdWork(this.#saves) ? problem : this.#straySave || problem;
     await this.#commit(plan, step, fault || warning);
 
     if (this.#mayPrune(plan, step, tree)) await this.#prune(plan.generation, tree.leftovers);
@@ -208,7 +212,7 @@ export class GangSnapshots {
       Math.max(0, node.savedBytes - (this.#savedBytes[index] ?? 0)),
     );
     const { steps, partners } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
-    this.#hasSaved ||= steps.some(isSave);
+    this.#saves = steps.filter(isSave);
     const last = steps.findLast((step) => step.attempt === attempt.number);
     return {
       seen,
@@ -433,6 +437,11 @@ export function lookEveryMs(nodes: number): number {
 
 function isSave({ snapshot }: Description): boolean {
   return snapshot?.kind !== "minor";
+}
+
+/** One small save may be no more than the settings that a program writes at its start. */
+function holdWork(saves: readonly Description[]): boolean {
+  return saves.length > 1 || saves.some(({ savedBytes = Infinity }) => savedBytes >= NO_SAVE_BYTES_MAX);
 }
 
 /** Empty for none. */

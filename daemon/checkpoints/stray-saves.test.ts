@@ -14,6 +14,7 @@ it("warns of weights beside the checkpoint directory only while that has none", 
   mkdirSync(join(attemptDir, "code"));
   writeFileSync(join(attemptDir, "code/model.pt"), "weights");
   expect(await find()).toContain("model.pt");
+  expect(await findStraySave(place as never, 0, 1_000)).toBe("");
   mkdirSync(folder);
   writeFileSync(join(folder, "train.log"), "step 1");
   expect(await find()).toContain("model.pt");

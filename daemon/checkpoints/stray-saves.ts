@@ -9,18 +9,27 @@ import { WEIGHTS } from "./save-detector.ts";
 export async function findStraySave(
   { entry, attemptDir, folder, user }: CheckpointLocation,
   sinceMs: number,
+  bytesMin = 1,
 ): Promise<string> {
   const path = join(attemptDir, CODE_FOLDER_NAME);
   if (folder === path) return "";
-  const findWritten = async (where: Parameters<typeof findFiles>[0], isSave: (path: string) => boolean) => {
+  const findWritten = async (
+    where: Parameters<typeof findFiles>[0],
+    isSave: (path: string, size: number) => boolean,
+  ) => {
     for await (const files of findFiles(where, user)) {
-      const save = files.find((file) => file.changedAtMs > sinceMs && file.size > 0 && isSave(file.path));
+      const save = files.find(
+        (file) => file.changedAtMs > sinceMs && file.size > 0 && isSave(file.path, file.size),
+      );
       if (save !== undefined) return save.path;
     }
     return null;
   };
   const beside = { path, except: [relative(path, folder)] };
-  const stray = await findWritten(beside, (file) => WEIGHTS.test(file) && !/(?:^|\/)\./.test(file));
+  const stray = await findWritten(
+    beside,
+    (file, size) => size >= bytesMin && WEIGHTS.test(file) && !/(?:^|\/)\./.test(file),
+  );
   // The directory's first snapshot comes some seconds after its first save.
   if (stray === null || (await findWritten({ path: folder }, (file) => WEIGHTS.test(file))) !== null)
     return "";
