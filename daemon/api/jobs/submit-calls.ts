@@ -38,7 +38,7 @@ import { pinExportedCheckpoint, resolveResumeFrom } from "./resume-from.ts";
 import { submitterFacts } from "./submitter-facts.ts";
 import { inTurns } from "./in-turns.ts";
 import { requestedArray, requestedItems } from "./map-items.ts";
-import { attachData } from "./uploaded-data.ts";
+import { attachData, withoutMissingUploads } from "./uploaded-data.ts";
 import { describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
 import { ExportCheck } from "./export-check.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -136,9 +136,7 @@ export async function validateJob(
   if (job === undefined) throw new Error("linking returned no result for a job");
   if (job.kind === "faults") return job;
   const submitter: Principal = user.role === "reader" ? { ...user, role: "contributor" } : user;
-  // Nobody uploads folders just to ask about a job.
-  const data = job.spec.data?.filter(({ upload }) => !upload);
-  const spec = { ...job.spec, ...(data && { data }) };
+  const spec = withoutMissingUploads(job.spec);
   return admit(context, new Admitter(context, submitter), { ...job, spec });
 }
 
@@ -239,7 +237,11 @@ async function parse(
     ...code,
     ...submitterFacts(context, request, spec, user),
   };
-  const pinned = await pinExportedCheckpoint(context, { requestId, spec: complete }, user);
+  const pinned = await pinExportedCheckpoint(
+    context,
+    { requestId, spec: withoutMissingUploads(complete) },
+    user,
+  );
   if ("faults" in pinned) return pinned;
   const skippedExport =
     job.export === undefined ? describeSkippedExport(storeOf(context).view(), spec) : undefined;

@@ -28,3 +28,9 @@ export async function attachData(
   await authorizeUploads(context, user, attached.data?.map(({ content }) => content) ?? []);
   return attached;
 }
+
+/** Nobody uploads folders just to ask about a job. */
+export function withoutMissingUploads(spec: JobSpec): JobSpec {
+  const data = spec.data?.filter(({ upload, content }) => !upload || content !== undefined);
+  return { ...spec, ...(data && { data }) };
+}
