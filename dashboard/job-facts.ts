@@ -69,6 +69,7 @@ function checkpointFacts(checkpoint: Checkpoint): Facts {
       "Checkpoint",
       savedAtMs === 0 ? none : ["saved ", ago(savedAtMs), " in ", h("code", null, directory), ", ", place],
     ],
+    ["Copies", shared || checkpoint.copies === undefined ? "" : String(checkpoint.copies)],
     ["Unreachable", nodeLinks(lostNodes)],
     ["Warning", problem],
     ["Continues", resumesJobId === 0 ? "" : linkTo("job", resumesJobId, `job ${resumesJobId}`)],
