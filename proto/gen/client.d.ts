@@ -481,9 +481,14 @@ interface CheckpointStatus__Output {
    * On how many reachable nodes each of its files is, at the least. With separate directories, a node may hold only a part.
    */
   'copies'?: (number);
+  /**
+   * The exported checkpoint from which the job starts, until it has one of its own.
+   */
+  'resumesUrl'?: (string);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
+  '_resumesUrl'?: "resumesUrl";
 }
 /**
  * The ranks on a lost node are frozen, and the mesh waits for that node.

@@ -1,5 +1,6 @@
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
+import { bucketUrl } from "../model/job/export.ts";
 import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { locatePath } from "../model/job/locate-path.ts";
 import { NO_EXPIRY } from "../model/job/retention.ts";
@@ -15,6 +16,7 @@ export interface CheckpointStatus {
   readonly shared: boolean;
   readonly problem: string;
   readonly resumesJobId: number;
+  readonly resumesUrl?: string;
   readonly whyNone?: string;
   readonly savedAtMs?: number;
   readonly bytes?: number;
@@ -38,6 +40,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
       .filter(Boolean)
       .join("\n"),
     resumesJobId: spec.resumes?.job ?? 0,
+    ...(spec.resumeBucket && { resumesUrl: bucketUrl(spec.resumeBucket) }),
   };
   const newest = job.steps?.at(-1);
   const savedAt = job.state.kind === "running" ? job.state.savedAt : undefined;

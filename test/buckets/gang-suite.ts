@@ -49,7 +49,10 @@ export function testGangs(rows: readonly (readonly [keyof typeof RCLONES, keyof 
     };
 
     await run(SAVE, "--export", url);
-    const { stdout } = await run(RESUME, "--resume-from", url, "--volume", `bucket=${url}`);
+    writeFileSync(join(cwd, "tokens"), "1 2 3");
+    const inputs = ["--volume", `bucket=${url}`, "--data", "./tokens"];
+    const { stdout, stderr } = await run(RESUME, "--resume-from", url, ...inputs);
+    expect(stderr).toMatch(/attempt 1 restored \S+\/checkpoint-/);
     expect(stdout.match(/node \d has.*/g)?.toSorted()).toEqual(["node 0 has shard 0", "node 1 has shard 1"]);
   });
 }

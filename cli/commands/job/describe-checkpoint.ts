@@ -57,6 +57,7 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
     const age = `${span(startedAtMs - resumedFromMs)} before its start`;
     return `attempt ${number} restored the checkpoint of ${instant(resumedFromMs)}, ${age}`;
   }
+  if (checkpoint.resumesUrl !== undefined) return `attempt ${number} restored ${checkpoint.resumesUrl}`;
   if (started.length === 1) return "";
   const scratch = `attempt ${number} begins from scratch`;
   if (directory === "")

@@ -46,9 +46,14 @@ export interface CheckpointStatus {
    * On how many reachable nodes each of its files is, at the least. With separate directories, a node may hold only a part.
    */
   'copies'?: (number);
+  /**
+   * The exported checkpoint from which the job starts, until it has one of its own.
+   */
+  'resumesUrl'?: (string);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
+  '_resumesUrl'?: "resumesUrl";
 }
 
 /**
@@ -95,7 +100,12 @@ export interface CheckpointStatus__Output {
    * On how many reachable nodes each of its files is, at the least. With separate directories, a node may hold only a part.
    */
   'copies'?: (number);
+  /**
+   * The exported checkpoint from which the job starts, until it has one of its own.
+   */
+  'resumesUrl'?: (string);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
+  '_resumesUrl'?: "resumesUrl";
 }
