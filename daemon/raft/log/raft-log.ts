@@ -164,7 +164,9 @@ export function openingError(folder: string, error: unknown): LogError {
       error,
     );
   }
-  const lacksFile = code === "LEVEL_IO_ERROR" && errorMessage(cause).includes("No such file");
+  // An empty table cannot be mapped: see NewRandomAccessFile in LevelDB's util/env_posix.cc.
+  const lacksFile =
+    code === "LEVEL_IO_ERROR" && /No such file|\.ldb: Invalid argument/.test(errorMessage(cause));
   if (code === "LEVEL_CORRUPTION" || lacksFile) return damage(folder, errorMessage(cause));
   return new LogError(
     "storage",
