@@ -19,13 +19,17 @@ export class RefusedError extends SetupError {}
  * Makes one call on a channel and closes the channel. While the mesh has no leader, the call is repeated, so the request
  * needs an id that makes a repeat safe. Rejects with a RefusedError that has the mesh's answer, or with another SetupError if
  * there was none.
+ *
+ * @param retryForMs the call is repeated for at least this long
  */
 export async function askMesh<Client extends grpc.Client, Name extends keyof Client>(
   address: string,
   client: Client,
   name: Name,
   request: RequestOf<Client[Name]>,
+  retryForMs = 0,
 ): Promise<ReplyOf<Client[Name]>> {
+  const retryUntil = performance.now() + retryForMs;
   try {
     for (let attempt = 1; ; attempt += 1) {
       try {
@@ -33,7 +37,8 @@ export async function askMesh<Client extends grpc.Client, Name extends keyof Cli
       } catch (error) {
         if (!isServiceError(error)) throw error;
         if (!MAY_BE_REPEATED.has(error.code)) throw new RefusedError(error.details);
-        if (attempt === TRIES_MAX) throw new SetupError(channelErrorOf(error, address).message);
+        if (attempt >= TRIES_MAX && performance.now() >= retryUntil)
+          throw new SetupError(channelErrorOf(error, address).message);
         await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
       }
     }

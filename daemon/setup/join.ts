@@ -21,6 +21,9 @@ import { makePortKey } from "./installer-endpoint.ts";
 import { localAddress } from "./listen-address.ts";
 import { daemonOf } from "./lock.ts";
 
+/** The name of a removed node is free once its lease has ended, some seconds after `node remove --now`. */
+const NAME_FREE_MS_MAX = 30_000;
+
 /** The most daemons that a client context names. The client needs only one of them. */
 const CONTEXT_ADDRESSES_MAX = 16;
 
@@ -61,7 +64,7 @@ export async function joinMesh(options: JoinOptions): Promise<{ readonly meshId:
   };
   const channel = openJoiningChannel(token.address, authorityPem);
   const joining = new (loadMesh().Join)(token.address, unusedCredentials, { channelOverride: channel });
-  const reply = await askMesh(token.address, joining, "join", request);
+  const reply = await askMesh(token.address, joining, "join", request, NAME_FREE_MS_MAX);
   const { meshId } = reply;
   // An interrupted init may have left this file.
   await folder.removeBootstrap();
