@@ -1,4 +1,5 @@
 import { mkdtempSync, rmSync } from "node:fs";
+import * as http from "node:http";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,6 +26,34 @@ it.skipIf(process.getuid?.() !== 0)(
     await asked.promise;
     ending.abort(new Error("the job ends"));
     await expect(entering).rejects.toThrow("the job ends");
+  },
+);
+
+it.skipIf(process.getuid?.() !== 0)(
+  "the next daemon removes the container of a part that the last one has forgotten (as root)",
+  async ({ onTestFinished }) => {
+    const dir = mkdtempSync(join(tmpdir(), "gm-engine-"));
+    const calls: string[] = [];
+    const engine = http.createServer(({ method, url = "" }, reply) => {
+      calls.push(`${method} ${url.split("?")[0]}`);
+      if (url.startsWith("/containers/json"))
+        reply.end('[{"Id": "left", "Labels": {"gpumesh.part": "12.1"}}]');
+      else reply.writeHead(method === "DELETE" ? 204 : 500).end();
+    });
+    await new Promise<void>((resolve) => engine.listen(join(dir, "sock"), resolve));
+    vi.stubEnv("DOCKER_HOST", `unix://${join(dir, "sock")}`);
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      engine.close();
+      rmSync(dir, { recursive: true });
+    });
+    const startDaemon = () => new Containers({ stateDir: dir, cgroupBaseName: "test" });
+    const setup = { container: { image: "small", folders: [], gpus: [] } };
+    const part = { id: "12.1", dir, token: "token-of-an-attempt", deadlineFile: "", setup };
+    await expect(startDaemon().enter(part)).rejects.toThrow("the container engine says");
+    expect(calls).not.toContain("GET /containers/json");
+    startDaemon();
+    await expect.poll(() => calls).toContain("DELETE /containers/left");
   },
 );
 

@@ -1,4 +1,5 @@
-import { existsSync, readlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readlinkSync } from "node:fs";
+import { join } from "node:path";
 import { ExecutorError, type ContainerSetup, type ImageConfig, type RegistryLogin } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
 import { findTaggedProcesses } from "../processes/tagged-processes.ts";
@@ -25,6 +26,8 @@ interface ContainersOptions {
 }
 
 const CLEAR_RETRY_MS = 5_000;
+/** An empty folder, which says that this node has made containers. */
+const USED_MARK = "has-containers";
 
 type Entered = Inside & { readonly startTime: number };
 
@@ -42,6 +45,8 @@ export class Containers {
 
   constructor(options: ContainersOptions) {
     this.#options = options;
+    // The last daemon may have ended, or lost power, before a removal was on the engine's disk.
+    if (existsSync(join(options.stateDir, USED_MARK))) this.#clearLater();
   }
 
   /** The progress of the images that are being pulled, in words, by the id of the part. */
@@ -81,10 +86,13 @@ export class Containers {
     const isForgotten = (id: string): boolean => new PartFolder(stateDir, id).record() === undefined;
     for (const id of this.#entered.keys()) if (isForgotten(id)) this.#entered.delete(id);
     const { removeContainers } = await import("./engine.ts");
-    await removeContainers(cgroupBaseName, isForgotten).catch(() => {
-      clearTimeout(this.#retry);
-      this.#retry = setTimeout(() => existsSync(stateDir) && this.clear(), CLEAR_RETRY_MS).unref();
-    });
+    await removeContainers(cgroupBaseName, isForgotten).catch(() => this.#clearLater());
+  }
+
+  #clearLater(): void {
+    const { stateDir } = this.#options;
+    clearTimeout(this.#retry);
+    this.#retry = setTimeout(() => existsSync(stateDir) && this.clear(), CLEAR_RETRY_MS).unref();
   }
 
   async #open(
@@ -99,6 +107,7 @@ export class Containers {
         "no-container",
         "the daemon of this node is not root, so it cannot run containers",
       );
+    mkdirSync(join(this.#options.stateDir, USED_MARK), { recursive: true });
     // Most nodes run no containers, and do not need to load the client of the engine.
     const { makeContainer, startContainer } = await import("./engine.ts");
     const { cgroupBaseName: daemon, containerFolders = [] } = this.#options;
