@@ -149,14 +149,15 @@ export class GangSnapshots {
 
   async #watchForStraySaves(): Promise<void> {
     const sinceMs = Date.now();
-    for (let looks = 1; this.#straySave === ""; looks++) {
+    for (let looks = 1; ; looks++) {
       await sleep(backoffMs(STRAY_SAVES, looks), undefined, { signal: this.#signal });
       if (holdWork(this.#saves)) return;
+      if (this.#straySave !== "") continue;
       const bytesMin = this.#saves.length > 0 ? NO_SAVE_BYTES_MAX : 1;
       this.#straySave = await findStraySave(this.#own.place, sinceMs, bytesMin);
+      if (this.#straySave !== "" && !holdWork(this.#saves))
+        await reportCheckpoint(this.#mesh, this.#own.entry, { problem: this.#straySave });
     }
-    if (!holdWork(this.#saves))
-      await reportCheckpoint(this.#mesh, this.#own.entry, { problem: this.#straySave });
   }
 
   /** False if the moment has passed. */
@@ -189,6 +190,7 @@ export class GangSnapshots {
     if (tree === null) return false;
     const description = this.#describe(plan, captures, tree);
     this.#saves = [...this.#saves, description].filter(isSave);
+    if (isSave(description)) this.#straySave = "";
 
     const parts = await this.#replicate(replication, tree, description);
     const fault = plan.isRunning ? describeFaults(replication) : "";
