@@ -7,11 +7,11 @@ import { until, type ProcessHarness } from "./process-executor-harness.ts";
 import { ProcessExecutor } from "../process-executor.ts";
 import { liveProcess, sendSignal } from "../processes/processes.ts";
 
-/** Reports that it is ready, and on TERM saves its work for 1.5 s, printing meanwhile. */
+/** Reports that it is ready, and on TERM saves its work for 1.5 s, or `slowly` for 10 minutes, printing meanwhile. */
 const SAVER = `
 import signal, sys, time
 def save(*_):
-    for step in range(15):
+    for step in range(6000 if "slowly" in sys.argv else 15):
         print("saving", step, flush=True)
         time.sleep(0.1)
     print("saved", flush=True)
@@ -132,8 +132,8 @@ export function testStopping(open: () => ProcessHarness): void {
     });
 
     it("leaves nothing if its guard dies while it saves its work", async () => {
-      const command = await start(`${save} & wait`);
-      const ending = harness.executor.endPart(part, 20_000);
+      const command = await start(`${save} slowly & wait`);
+      const ending = harness.executor.endPart(part, 600_000);
       await until(() => harness.output(command).includes("saving 3"));
       sendSignal(harness.folder(part, "task-0").started()?.guard.pid ?? 0, "SIGKILL");
       expect(await ending).toEqual({ kind: "gone" });
