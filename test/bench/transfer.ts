@@ -222,7 +222,7 @@ async function moveDataSet(mesh: TestMesh, files: Files): Promise<readonly Cost[
   const client = await mesh.clientOf(mesh.daemon("n4"));
   const meter = new Meter(mesh);
   const onProgress = ({ bytes }: { readonly bytes: number }): void => {
-    if (bytes === files.count * files.bytesEach) meter.lap("data put");
+    if (bytes === files.count * files.bytesEach && meter.costs.length === 0) meter.lap("data put");
   };
   const tree = await client
     .putTree(folder, filesOfFolder(folder, { isDataSet: true }).files, { onProgress })
@@ -243,14 +243,16 @@ async function moveJobFiles(
   mesh: TestMesh,
   files: Files,
 ): Promise<{ readonly costs: readonly Cost[]; readonly resentPercent: number }> {
-  const [first, changed] = [makeFolder(mesh, files), makeFolder(mesh, files, 100)];
   await using job = await startSavingJob(mesh);
+  // While a job runs, only files that are newer than its start are listed as its results.
+  const [first, changed] = [makeFolder(mesh, files), makeFolder(mesh, files, 100)];
   const { id, save } = job;
   const meter = new Meter(mesh);
   await save(first);
   meter.lap("checkpoint");
   for (const isCheckpoint of [true, false]) {
     const listed = await mesh.client.jobFiles(id, { checkpoint: isCheckpoint });
+    if (listed.files.length < files.count) throw new Error(`only ${listed.files.length} files are listed`);
     const to = join(mesh.dir, "got");
     const cli = { stderr: new PassThrough().resume() } as unknown as Cli;
     const { missed } = await saveFiles(cli, mesh.client, id, placeFiles(listed.files, to, false), {
