@@ -13,10 +13,20 @@ const SUPPLIED_LICENCES = new Map([
   ["split-ca", "split-ca.txt"],
 ]);
 
+/** Its copyright line is that of doc.go in github.com/etcd-io/raft. */
+const RAFT_NOTICE = `etcd-io/raft
+
+The raft core of gpumesh (daemon/raft/core) is a port of github.com/etcd-io/raft to TypeScript, with changes.
+
+Copyright 2015 The etcd Authors
+
+Licensed under the Apache License, Version 2.0. The file LICENSE has its text.
+`;
+
 /** The licences of the packages in these folders, as their terms ask for with each copy. Throws if one has no text. */
 export function noticesOf(packages: readonly string[]): string {
   const intro = "gpumesh contains the software below, each part under its own licence.\n";
-  return [intro, ...packages.map(noticeOf)].join(`\n${"=".repeat(80)}\n\n`);
+  return [intro, RAFT_NOTICE, ...packages.map(noticeOf)].join(`\n${"=".repeat(80)}\n\n`);
 }
 
 function noticeOf(folder: string): string {

@@ -15,6 +15,12 @@ it.each(["x64", "arm64"])("NOTICES has the text that BLAKE3's package for %s lac
   expect(noticesOf([packageNamed(blake3Package(arch))])).toMatch(/LongYinan.\s+Permission is hereby granted/);
 });
 
+it("NOTICES credits etcd-io/raft, which is no package", () => {
+  expect(noticesOf([])).toMatch(
+    /etcd-io\/raft.*Copyright 2015 The etcd Authors.*Apache License, Version 2\.0/s,
+  );
+});
+
 it("refuses a package that only names its licence", () => {
   expect(() => noticesOf([packageNamed("tool")])).toThrow("tool has no licence text");
 });
