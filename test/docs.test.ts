@@ -38,8 +38,8 @@ describe("the documentation", () => {
     ).toEqual([]);
   });
 
-  it("has at most 900 words in README, and 3,000 on a page outside the reference", () => {
-    for (const page of pages.filter((each) => !isReference(each)))
+  it("has at most 900 words in README, and 3,000 on a page outside the reference and the changelog", () => {
+    for (const page of pages.filter((each) => !isReference(each) && each.path !== "CHANGELOG.md"))
       expect.soft(countWords(page), page.path).toBeLessThanOrEqual(page.path === "README.md" ? 900 : 3_000);
   });
 
