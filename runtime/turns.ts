@@ -1,5 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 
+const TURN_MS_MAX = 50;
+
 /** Gives each caller its own turn of the event loop, so that other work comes between them. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve();
@@ -9,4 +11,13 @@ export class Turns {
     this.#last = turn;
     await turn;
   }
+}
+
+let turnBegunAt = 0;
+
+/** To be awaited for each file of a long loop, so that the process answers keepalives and other calls on a slow disk too. */
+export async function shareThread(): Promise<void> {
+  if (performance.now() - turnBegunAt < TURN_MS_MAX) return;
+  await nextTurn();
+  turnBegunAt = performance.now();
 }

@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { shareThread } from "../runtime/turns.ts";
 import { releaseBuffer, takeBuffer } from "./buffers.ts";
 import { hasDigest } from "./digest.ts";
 import { writeAt, writeAtSync } from "./direct-io.ts";
@@ -47,6 +48,7 @@ export async function downloadFiles<D extends Download>(
     const { download, offset, length, reply } = window.shift() as Piece<D>;
     windowBytes -= length;
     if (refused.has(download)) return;
+    await shareThread();
     let data: Buffer;
     try {
       data = await reply;
@@ -66,6 +68,7 @@ export async function downloadFiles<D extends Download>(
   const isFull = (): boolean => windowBytes >= WINDOW_BYTES || window.length >= REQUESTS_AT_ONCE;
   for await (const download of downloads) {
     const { path, size, to, blocks } = download;
+    await shareThread();
     if (blocks !== undefined) await keepIntactStart(to, blocks);
     let offset = Math.min(size, fs.lstatSync(to, { throwIfNoEntry: false })?.size ?? 0);
     do {

@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { shareThread } from "../runtime/turns.ts";
 import { BlockCutter, SHARED_BYTES_MAX, startsBlock, type Block, type FileContent } from "./block-cutter.ts";
 import type { DigestCache, FileStatus } from "./digest-cache.ts";
 import type { HashName } from "./digest.ts";
@@ -33,7 +34,7 @@ export class FolderReader {
   }
 
   /** Opens no file. Adds the entries of links and folders. */
-  *groups(files: readonly TreeFile[]): Generator<FileGroup, void> {
+  async *groups(files: readonly TreeFile[]): AsyncGenerator<FileGroup, void> {
     const folders = new Set([""]);
     let shared = { files: [] as FileStatus[], bytes: 0 };
     for (const { type, path: name, target = "" } of files) {
@@ -44,6 +45,7 @@ export class FolderReader {
       }
       if (type === "symlink") this.entries.push({ path, kind: "link", target: storedPath(target) });
       if (type !== "file") continue;
+      await shareThread();
       const file = this.#stat(name);
       if (file.size > SHARED_BYTES_MAX) {
         yield [file];
@@ -71,10 +73,10 @@ export class FolderReader {
     return offset;
   }
 
-  *read(group: FileGroup): Generator<Block, void> {
+  async *read(group: FileGroup): AsyncGenerator<Block, void> {
     const files: FileStatus[] = [];
     const digests: string[] = [];
-    for (const block of this.#cut(group, files)) {
+    for await (const block of this.#cut(group, files)) {
       digests.push(block.digest);
       yield block;
     }
@@ -82,16 +84,18 @@ export class FolderReader {
   }
 
   /** @param found gets the files as they are when they are opened, because one may have been saved again */
-  *#cut(group: FileGroup, found: FileStatus[]): Generator<Block, void> {
+  async *#cut(group: FileGroup, found: FileStatus[]): AsyncGenerator<Block, void> {
     const cutter = new BlockCutter(this.#hash);
     for (const { name } of group) {
+      await shareThread();
       let opened: number | undefined;
       try {
         opened = fs.openSync(`${this.#folder}/${name}`, "r");
         const file = statusOf(name, fs.fstatSync(opened));
         this.#cache.noteReading(file);
         const content = yield* cutter.add(storedPath(name), opened, file.size);
-        if (!this.#isUnchanged(opened, file, content)) throw new Error("it changed during the upload");
+        if (!(await this.#isUnchanged(opened, file, content)))
+          throw new Error("it changed during the upload");
         this.#add(file, content);
         found.push(file);
       } catch (error) {
@@ -104,12 +108,20 @@ export class FolderReader {
   }
 
   /** A file may grow, as a log does. It is read as far as it went when it was opened. */
-  #isUnchanged(opened: number, { name, size, mtimeMs }: FileStatus, content: FileContent): boolean {
+  async #isUnchanged(
+    opened: number,
+    { name, size, mtimeMs }: FileStatus,
+    content: FileContent,
+  ): Promise<boolean> {
     const now = fs.fstatSync(opened);
     if (content.size < size) return false;
     if (now.size <= size) return now.mtimeMs === mtimeMs;
-    const again = new BlockCutter(this.#hash).add(name, opened, size);
-    return again.every(({ digest }, index) => digest === content.blocks[index]);
+    let index = 0;
+    for (const { digest } of new BlockCutter(this.#hash).add(name, opened, size)) {
+      if (digest !== content.blocks[index++]) return false;
+      await shareThread();
+    }
+    return true;
   }
 
   #stat(name: string): FileStatus {

@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { joinPieces, toBlock, type Block } from "./block-cutter.ts";
 import { releaseBuffer } from "./buffers.ts";
 import { compressBlock } from "./compression.ts";
@@ -39,8 +38,10 @@ export async function uploadTree(
     if (isStored) onStored(reader.addUnchanged(group, digests), 0);
     else unread.push(group);
   }
-  const blocks = unread.values().flatMap((group) => reader.read(group));
-  await sendBlocks(stream, blocks, { compresses, onStored }).finally(() => cache.save());
+  async function* blocks(): AsyncGenerator<Block, void> {
+    for (const group of unread) yield* reader.read(group);
+  }
+  await sendBlocks(stream, blocks(), { compresses, onStored }).finally(() => cache.save());
   await sendManifest(stream, reader.entries, onStored);
 }
 
@@ -82,10 +83,9 @@ async function sendManifest(
 }
 
 /** Asks whether the node has the blocks of unchanged files, all in one round trip. */
-async function askForCached(stream: Stream, groups: Iterable<FileGroup>, cache: DigestCache) {
+async function askForCached(stream: Stream, groups: AsyncIterable<FileGroup>, cache: DigestCache) {
   const asked = [];
-  for (const group of groups) {
-    await nextTurn();
+  for await (const group of groups) {
     const digests = cache.find(group);
     const replies = (digests ?? []).map((digest) => stream.request({ verb: "has", digest }));
     asked.push({ group, digests, replies });

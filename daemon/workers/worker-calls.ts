@@ -1,10 +1,8 @@
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { toFault, type Fault } from "../../transfer/faults.ts";
 
 const PROGRESS_EVERY_MS = 500;
-const TURN_MS_MAX = 50;
 export const HEARTBEAT_EVERY_MS = 5_000;
 
 /** Both sides of a call between a daemon and its worker process have this. */
@@ -75,13 +73,4 @@ export function serveCalls(calls: WorkerCalls, finishesCalls: boolean): void {
   const beat = (): void => reply({ id: 0, value: "ready" });
   setInterval(beat, HEARTBEAT_EVERY_MS);
   beat();
-}
-
-let turnBegunAt = 0;
-
-/** To be awaited in a long loop, so that the other calls of the process go on. */
-export async function shareThread(): Promise<void> {
-  if (performance.now() - turnBegunAt < TURN_MS_MAX) return;
-  await nextTurn();
-  turnBegunAt = performance.now();
 }

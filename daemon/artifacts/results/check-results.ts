@@ -1,4 +1,6 @@
 import { join } from "node:path";
+import { SerialQueue } from "../../../runtime/serial-queue.ts";
+import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { digestBlock } from "../../../transfer/digest.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
@@ -11,7 +13,6 @@ import {
   type FileEntry,
 } from "../../../transfer/manifest.ts";
 import type { TransferStream } from "../../../transfer/stream.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
 import { pauseAfterVerifying } from "../verify-rate.ts";
 import { listedDirectory, type Coverage } from "./coverage.ts";
 import { isShown, type FoundFile } from "./find-files.ts";
@@ -20,6 +21,9 @@ import { isEdited, readManifest, writeManifest } from "./manifest-file.ts";
 import { ResultFolders } from "./result-file.ts";
 
 /* The calls of the transfer process that make and use the manifests of results. */
+
+/** An update reads a manifest and writes it back, so no two may overlap. */
+const manifestUpdates = new SerialQueue();
 
 /** One block of a file. `path` is as in a manifest. */
 export interface Damage {
@@ -44,14 +48,23 @@ export async function hashResults({
       await shareThread();
     }
   if (added.length === 0) return;
-  // The collector may have deleted files meanwhile.
-  const entries = new Map(readManifest(results.manifest).entries);
-  for (const entry of added) if (!folders.isMissing(entry.path)) entries.set(entry.path, entry);
-  writeEntries(results.manifest, [...entries.values()]);
+  await manifestUpdates.run(async () => {
+    // The collector may have deleted files meanwhile.
+    const deleted = await findMissing(
+      folders,
+      added.map(({ path }) => path),
+    );
+    const entries = new Map(readManifest(results.manifest).entries);
+    for (const entry of added) if (!deleted.has(entry.path)) entries.set(entry.path, entry);
+    writeEntries(results.manifest, [...entries.values()]);
+  });
 }
 
 /** Takes the covered files that the collector has deleted out of the manifest, so that they are not missed. */
-export function forgetSuperseded({ coverage, ...results }: Results & { readonly coverage: Coverage }): void {
+export async function forgetSuperseded({
+  coverage,
+  ...results
+}: Results & { readonly coverage: Coverage }): Promise<void> {
   const folders = new ResultFolders(results);
   const directory = storedPath(join(coverage.root, coverage.directory));
   const onDisk = coverage.files.map(([path]) => join(directory, path));
@@ -62,9 +75,22 @@ export function forgetSuperseded({ coverage, ...results }: Results & { readonly 
       .filter((file) => file.startsWith(prefix))
       .map((file) => join(name, file.slice(prefix.length)));
   });
-  const deleted = new Set(covered.filter((path) => folders.isMissing(path)));
-  const left = [...folders.manifest.entries.values()].filter(({ path }) => !deleted.has(path));
-  writeEntries(results.manifest, left);
+  await manifestUpdates.run(async () => {
+    const deleted = await findMissing(folders, covered);
+    const left = [...readManifest(results.manifest).entries.values()].filter(
+      ({ path }) => !deleted.has(path),
+    );
+    writeEntries(results.manifest, left);
+  });
+}
+
+async function findMissing(folders: ResultFolders, paths: readonly string[]): Promise<ReadonlySet<string>> {
+  const missing = new Set<string>();
+  for (const path of paths) {
+    await shareThread();
+    if (folders.isMissing(path)) missing.add(path);
+  }
+  return missing;
 }
 
 function writeEntries(manifest: string, entries: readonly FileEntry[]): void {

@@ -1,8 +1,8 @@
+import { shareThread } from "../../../runtime/turns.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { Interrupted, toFault } from "../../../transfer/faults.ts";
 import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
 import { WINDOW_BYTES, type TransferStream } from "../../../transfer/stream.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
 import { DamagedBlock } from "../trees/block-store.ts";
 
 /** One of the processes among which a transfer's blocks are divided. */

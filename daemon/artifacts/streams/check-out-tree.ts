@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { writeAll } from "../../../transfer/direct-io.ts";
@@ -12,7 +13,7 @@ import {
   type FileEntry,
 } from "../../../transfer/manifest.ts";
 import type { TransferStream } from "../../../transfer/stream.ts";
-import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
+import type { CallContext } from "../../workers/worker-calls.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { StoredTree } from "../trees/block-store.ts";
 import { BlockSources, forEachBlock } from "./block-sources.ts";

@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { shareThread } from "../../../runtime/turns.ts";
 import { downloadFiles, stampFile, type Download } from "../../../transfer/download-files.ts";
 import { checkPath, parentPath, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
 import type { TransferStream } from "../../../transfer/stream.ts";
@@ -74,6 +75,7 @@ export async function copyResults(
     },
   });
   for (const { path, link, changedAtMs } of links) {
+    await shareThread();
     const to = prepare(path);
     fs.symlinkSync(Buffer.from(link, "latin1"), to);
     own(to);

@@ -36,7 +36,12 @@ export async function fetchTree(
   const [sources, placed] = [new BlockSources(streams, upstream), new PlacedBlocks(tree.store)];
   const fetchAll = (digests: Iterable<string>): Promise<void> =>
     forEachBlock(new Set(digests).values(), async (digest, slot) => {
-      await storeBlock(tree, digest, async () => placed.read(digest) ?? sources.get(digest, slot), onBytes);
+      await storeBlock(
+        tree,
+        digest,
+        async () => (await placed.read(digest)) ?? sources.get(digest, slot),
+        onBytes,
+      );
     });
   const isLacking = (digest: string): boolean => !tree.adopt(digest) || tree.readIfIntact(digest) === null;
   await fetchAll([id].filter(isLacking));

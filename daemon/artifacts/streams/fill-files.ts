@@ -1,8 +1,8 @@
+import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
 import { isBlockDigest } from "../../../transfer/digest.ts";
 import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
 import type { TransferStream } from "../../../transfer/stream.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
 import { needSpace, StoredTree } from "../trees/block-store.ts";
 import { PlacedBlocks, type PlannedFolder, type Extent } from "../trees/placed-blocks.ts";
 import { BlockSources, forEachBlock, isInLane } from "./block-sources.ts";
@@ -43,8 +43,8 @@ export async function fillFiles(
   const [sources, placed] = [new BlockSources(streams, fill.upstream), new PlacedBlocks(tree.store)];
   const pool = new StoredTree(tree.store, null);
   const held = new StoredTree(tree.store, fill.id);
-  const isRight = (digest: string, extent: Extent): boolean => {
-    const block = planned.read(digest, [extent]);
+  const isRight = async (digest: string, extent: Extent): Promise<boolean> => {
+    const block = await planned.read(digest, [extent]);
     if (block !== null) releaseBuffer(block);
     return block !== null;
   };
@@ -52,11 +52,15 @@ export async function fillFiles(
     (await findWanted(planned, fill)).entries(),
     async ([digest, { extents, unwritten, reused, isForStore, isForGang }], slot) => {
       if (planned.has(digest, fill.part ?? 0)) return;
-      const empty = unwritten.filter((extent) => !(reused.has(extent) && isRight(digest, extent)));
+      const empty: Extent[] = [];
+      for (const extent of unwritten)
+        if (!reused.has(extent) || !(await isRight(digest, extent))) empty.push(extent);
       let bytes = countBytes(extents);
       if (empty.length > 0 || isForStore) {
         const block =
-          pool.readIfIntact(digest) ?? placed.read(digest) ?? (await sources.get(digest, slot, isForGang));
+          pool.readIfIntact(digest) ??
+          (await placed.read(digest)) ??
+          (await sources.get(digest, slot, isForGang));
         if (fill.isCache) needSpace(tree.folder, countBytes(empty));
         if (held.isDamaged(digest)) await held.receive(block, digest);
         if (isForStore && !tree.adopt(digest)) await tree.receive(block, digest);

@@ -286,9 +286,9 @@ describe("a copy of results", () => {
     it("does not miss a superseded file", async () => {
       sh("rm from/model");
       const coverage = { root, directory: "from", files: [] };
-      forgetSuperseded({ ...results(), coverage });
+      await forgetSuperseded({ ...results(), coverage });
       await expect(copy(open())).rejects.toThrow("code/model: ");
-      forgetSuperseded({ ...results(), coverage: { ...coverage, files: [["model", 0, 0, 1]] } });
+      await forgetSuperseded({ ...results(), coverage: { ...coverage, files: [["model", 0, 0, 1]] } });
       await copy(open());
       expect(sh("ls to/code")).toBe("");
     });

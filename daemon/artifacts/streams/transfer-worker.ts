@@ -1,4 +1,5 @@
 import type { SecureContextOptions } from "node:tls";
+import { shareThread } from "../../../runtime/turns.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { storedPath } from "../../../transfer/manifest.ts";
 import { TransferStream, type Grant } from "../../../transfer/stream.ts";
@@ -23,7 +24,7 @@ import { PlannedFolder } from "../trees/placed-blocks.ts";
 import { TreeFiles } from "../trees/tree-files.ts";
 import { beginUnpack, type Unpack } from "../trees/unpack-tree.ts";
 import { verifyUnpacked, type Unpacked } from "../trees/verify-unpacked.ts";
-import { shareThread, type CallContext } from "../../workers/worker-calls.ts";
+import type { CallContext } from "../../workers/worker-calls.ts";
 import type { Lane } from "./block-sources.ts";
 import { checkOutTree, type CheckOut } from "./check-out-tree.ts";
 import { copyResults, type Copy } from "./copy-results.ts";

@@ -1,5 +1,6 @@
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { shareThread } from "../../../runtime/turns.ts";
 import { decompressBlock } from "../../../transfer/compression.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
@@ -8,7 +9,6 @@ import { Interrupted } from "../../../transfer/faults.ts";
 import { STALL_MS_MAX } from "../../../transfer/stream.ts";
 import { Receipts } from "../receipts.ts";
 import { DamagedBlock, StoredTree } from "../trees/block-store.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
 import { Journal } from "../trees/journal.ts";
 import { PlacedBlocks, PlannedFolder } from "../trees/placed-blocks.ts";
 import type { Service } from "./grants.ts";
@@ -34,7 +34,9 @@ export function serveBlocks(tree: StoredTree, isArriving: () => boolean): Servic
       )
         await sleep(LOOK_EVERY_MS);
     const block = verb === "check" ? tree.readIfIntact(digest) : await tree.readUnchecked(digest);
-    return block?.length ? block : ((own.has(digest) ? own.read(digest) : placed.read(digest)) ?? NO_DATA);
+    if (block?.length) return block;
+    const source = own.has(digest) ? own : placed;
+    return (await source.read(digest)) ?? NO_DATA;
   };
 }
 

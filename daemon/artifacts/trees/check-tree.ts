@@ -1,6 +1,6 @@
 import { hasErrorCode } from "../../../runtime/errors.ts";
+import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer } from "../../../transfer/buffers.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
 import { pauseAfterVerifying } from "../verify-rate.ts";
 import { DamagedBlock, StoredTree } from "./block-store.ts";
 import { PlacedBlocks } from "./placed-blocks.ts";
@@ -33,7 +33,7 @@ export async function checkTree(
     try {
       await shareThread();
       // A cache that the mesh has to count on becomes a copy.
-      const cached = tree.has(digest) || tree.adopt(digest) ? null : placed.read(digest);
+      const cached = tree.has(digest) || tree.adopt(digest) ? null : await placed.read(digest);
       if (cached !== null) await tree.receive(cached, digest);
       if (!tree.has(digest)) isWhole = false;
       else if (verify) {

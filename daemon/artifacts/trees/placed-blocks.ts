@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { hasDigest, isBlockDigest } from "../../../transfer/digest.ts";
 import { isWholeBlock, writeAll, writeAt } from "../../../transfer/direct-io.ts";
 import { pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
-import { shareThread } from "../../workers/worker-calls.ts";
 import { StoredTree, tryLink } from "./block-store.ts";
 import { withDaemonRights } from "./rights.ts";
 import { unlessGone } from "./scan-folder.ts";
@@ -91,7 +91,7 @@ export class PlannedFolder {
   }
 
   /** The block, in a buffer from `takeBuffer`; null unless the files have all of it, unchanged. */
-  read(digest: string, given?: readonly Extent[]): Buffer | null {
+  async read(digest: string, given?: readonly Extent[]): Promise<Buffer | null> {
     const buffer = takeBuffer();
     try {
       const extents = given ?? (JSON.parse(fs.readFileSync(this.#note(digest), "utf8")) as Extent[]);
@@ -99,6 +99,7 @@ export class PlannedFolder {
       for (const extent of extents.toSorted((a, b) => a[3] - b[3])) {
         const [, , position, offset, length] = extent;
         if (offset + length <= bytes) continue;
+        await shareThread();
         // A read must not look like one of the job.
         using file = this.#open(extent, O_RDONLY | O_NOATIME);
         bytes = offset + fs.readSync(file.fd, buffer, offset, length, position);
@@ -164,8 +165,11 @@ export class PlacedBlocks {
       .map((name) => new PlannedFolder(store, name));
   }
 
-  read(digest: string): Buffer | null {
-    const found = this.#folders.values().map((one) => (one.has(digest) ? one.read(digest) : null));
-    return found.find((block) => block !== null) ?? null;
+  async read(digest: string): Promise<Buffer | null> {
+    for (const folder of this.#folders) {
+      const block = folder.has(digest) ? await folder.read(digest) : null;
+      if (block !== null) return block;
+    }
+    return null;
   }
 }
