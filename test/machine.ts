@@ -57,6 +57,7 @@ export const RELEASED_COMMITS = {
   "0.2.0-format-3": "1d44af630906ab52167dda02568d4f38e880f748",
   "0.3.0": "2572ad10341c76f834241d57f8bc60a572e20e42",
   "0.4.0": "b647df82875a0cb83543c7b278d6eb438eba0e88",
+  "0.5.0": "d699d639096d03f6af2e60268e8b88db1b460e7d",
 };
 
 /** The distribution's Python, which has its mpi4py and numpy; another python3 may stand before it on PATH. */
