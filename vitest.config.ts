@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { HANG_MS } from "./runtime/hang.fixture.ts";
 import { reporters, REPORTS_VARIABLE } from "./test/runner/reports.ts";
 import { testSuites } from "./test/suites.ts";
 
@@ -26,7 +27,7 @@ export default defineConfig({
         testTimeout: suite.testTimeoutMs,
         hookTimeout: suite.testTimeoutMs,
         setupFiles: ["test/runner/wait-timeout.ts", "test/runner/seed.ts", "test/runner/compile-cache.ts"],
-        expect: { poll: { timeout: 15_000, interval: suite.workers === "all cores" ? 50 : 200 } },
+        expect: { poll: { timeout: HANG_MS, interval: suite.workers === "all cores" ? 50 : 200 } },
       },
     })),
   },

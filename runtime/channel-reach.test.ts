@@ -34,7 +34,7 @@ describe("the private `_createSecureConnector` of grpc-js", () => {
     const { server, channel } = await channelToSilentServer();
     await once(server.close(), "close");
     const hasFailed = () => channel.getConnectivityState(true) === connectivityState.TRANSIENT_FAILURE;
-    await vi.waitUntil(hasFailed, { timeout: 5_000 });
+    await vi.waitUntil(hasFailed);
     expect(reachedForMs(channel)).toBeNull();
   });
 });

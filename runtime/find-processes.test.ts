@@ -7,6 +7,6 @@ it("finds a process by a folder whose name is not ASCII", async ({ onTestFinishe
   const folder = `/srv/données/${randomUUID()}`;
   const child = spawn("sh", ["-c", "read -r _", folder]);
   onTestFinished(() => void child.kill());
-  await expect.poll(() => findProcesses(`${folder}\0`), { timeout: 30_000 }).toEqual([child.pid]);
+  await expect.poll(() => findProcesses(`${folder}\0`)).toEqual([child.pid]);
   expect(findProcesses(`${folder}/`)).toEqual([]);
 });

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { HANG_MS } from "./hang.fixture.ts";
 import { COMMAND_LIMITS, runCommand } from "./run-command.ts";
 
 let dir: string;
@@ -26,7 +27,7 @@ describe("runCommand", () => {
   });
 
   it("passes arguments unchanged, without a shell", async () => {
-    const end = await runCommand("printf", ["%s", "$(id); 'a b'"], { timeoutMs: 10_000 });
+    const end = await runCommand("printf", ["%s", "$(id); 'a b'"], { timeoutMs: HANG_MS });
     expect(end).toMatchObject({ kind: "exited", stdout: "$(id); 'a b'" });
   });
 
@@ -35,7 +36,7 @@ describe("runCommand", () => {
   });
 
   it("reports that a program is absent", async () => {
-    const end = await runCommand("nvidia-smi", [], { timeoutMs: 10_000, env: { PATH: dir } });
+    const end = await runCommand("nvidia-smi", [], { timeoutMs: HANG_MS, env: { PATH: dir } });
     expect(end).toEqual({ kind: "absent" });
   });
 
@@ -48,7 +49,7 @@ describe("runCommand", () => {
     expect(end).toEqual({ kind: "failed", reason: "it did not end within 1000 ms and was killed" });
     const left = (await readFile(pids, "utf8")).trim().split(" ").map(Number);
     expect(left).toHaveLength(2);
-    for (const pid of left) await vi.waitFor(() => expect(isAlive(pid)).toBe(false), { timeout: 5000 });
+    for (const pid of left) await vi.waitFor(() => expect(isAlive(pid)).toBe(false));
   });
 
   it("ends on abort, and does not start after one", async () => {
@@ -82,14 +83,12 @@ describe("runCommand", () => {
       reason: expect.stringContaining("are still there"),
     });
     for (const end of await Promise.all(running)) expect(end).toMatchObject({ reason: "it was cancelled" });
-    await vi.waitFor(async () => expect(await sh("exit 0")).toMatchObject({ kind: "exited" }), {
-      timeout: 5000,
-    });
+    await vi.waitFor(async () => expect(await sh("exit 0")).toMatchObject({ kind: "exited" }));
   });
 });
 
 function sh(script: string, options: { timeoutMs?: number; signal?: AbortSignal } = {}) {
-  return runCommand("sh", ["-c", script], { timeoutMs: 10_000, ...options });
+  return runCommand("sh", ["-c", script], { timeoutMs: HANG_MS, ...options });
 }
 
 /**

@@ -29,7 +29,7 @@ it("gpumesh events -f asks for what came after the newest event, until Ctrl-C", 
     },
   });
   const run = bench.start(["events", "-f"]);
-  await vi.waitFor(() => expect(run.stdout()).toContain("after 1.0\n"), 20_000);
+  await vi.waitFor(() => expect(run.stdout()).toContain("after 1.0\n"));
   run.interrupt();
   expect(await run.exitCode).toBe(0);
   expect(run.stdout()).toMatch(/^\S+ {2}after the start\n\S+ {2}after 1\.0\n/);

@@ -33,7 +33,7 @@ it("gpumesh status does not wait long for a mesh that has no leader", async () =
   const noLeader = failure(status.UNAVAILABLE, "no leader is known");
   await bench.serve({ GetMesh: (_, reply) => reply(noLeader), ListNodes: (_, reply) => reply(noLeader) });
   const run = bench.start(["status"]);
-  await vi.waitFor(() => expect(run.stderr()).toMatch(/ up to \d s more/), 30_000);
+  await vi.waitFor(() => expect(run.stderr()).toMatch(/ up to \d s more/));
   await bench.stopServer();
   expect(await run.exitCode).toBe(3);
 });

@@ -122,7 +122,7 @@ describe("a restarted daemon", () => {
     await machine.executor.setDeadline(handleIn(machine), prolongedMs);
     await machine.clock.advance(foundMs + 1_000 - machine.clock.bootClockMs());
     leader.acceptsRenewals = true;
-    await vi.waitUntil(async () => (await deadlineMs()) > prolongedMs, 10_000);
+    await vi.waitUntil(async () => (await deadlineMs()) > prolongedMs);
   });
 
   it("gives up a part whose records are gone", async () => {

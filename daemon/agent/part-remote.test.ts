@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import type { CommandSpec, Executor } from "../executor/executor.ts";
 import { ExecutorError } from "../executor/executor.ts";
 import type { FakeExecutor, FakeProgram } from "../executor/testing/fake-executor.ts";
@@ -133,7 +134,7 @@ describe("remote commands of a part", () => {
     await node.part.start();
     await node.part.runRemote("exec-0123456789", "true");
     await pass(node, 1_000);
-    expect(await node.part.waitRemote("exec-0123456789", AbortSignal.timeout(1_000))).toMatchObject({
+    expect(await node.part.waitRemote("exec-0123456789", AbortSignal.timeout(HANG_MS))).toMatchObject({
       code: 0,
     });
     expect(node.said).toEqual(["prepared"]);

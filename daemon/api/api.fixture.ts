@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../scheduler/jobfile/to-job-spec.ts";
 import type { Command } from "../../scheduler/model/command.ts";
@@ -252,9 +253,9 @@ export async function turnsDuring(work: () => Promise<unknown>): Promise<number>
 
 /** Checks the condition after every turn of the event loop until it holds; gives up after 5 s. */
 export async function until(holds: () => boolean): Promise<void> {
-  const deadline = performance.now() + 5_000;
+  const deadline = performance.now() + HANG_MS;
   while (!holds()) {
-    if (performance.now() > deadline) throw new Error(`not within 5 s: ${holds.toString()}`);
+    if (performance.now() > deadline) throw new Error(`not within ${HANG_MS} ms: ${holds.toString()}`);
     await new Promise((resolve) => setImmediate(resolve));
   }
 }

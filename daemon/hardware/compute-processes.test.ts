@@ -2,6 +2,7 @@ import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { computeProcesses } from "./compute-processes.ts";
 
 let dir: string;
@@ -49,6 +50,6 @@ async function install(script: string): Promise<void> {
 }
 
 /** PATH holds only the fake nvidia-smi, so a script can use nothing but the shell and its `sleep`. */
-function read(timeoutMs = 10_000) {
+function read(timeoutMs = HANG_MS) {
   return computeProcesses({ timeoutMs, env: { PATH: `${dir}:/bin` } });
 }

@@ -104,7 +104,7 @@ describe("GpuSampler", () => {
   });
 });
 
-const waiting = { timeout: 10_000, interval: 20 };
+const waiting = { interval: 20 };
 const header = "echo 'uuid, utilization.gpu [%]'";
 
 function row(uuid: string, use: string): string {

@@ -45,6 +45,6 @@ it("finds a driver that is installed later, and then a fabric that becomes ready
       mode: 0o755,
     });
     renameSync(join(dir, "new"), join(dir, "nvidia-smi"));
-    await expect.poll(() => known.gpus, { timeout: 30_000 }).toMatchObject([{ healthy }]);
+    await expect.poll(() => known.gpus).toMatchObject([{ healthy }]);
   }
 });

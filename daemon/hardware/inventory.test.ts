@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { readInventory } from "./inventory.ts";
 
 describe("readInventory", () => {
   it("offers this machine, by default with one slot per CPU", async () => {
     const env = { PATH: "/nonexistent" };
-    const { inventory, gpus } = await readInventory({ timeoutMs: 10_000, env });
+    const { inventory, gpus } = await readInventory({ timeoutMs: HANG_MS, env });
     expect(gpus).toEqual({ state: "absent", driver: null, gpus: [], problems: [] });
     expect(inventory).toMatchObject({ slots: inventory.cpus, gpus: [], driver: null });
     expect(inventory.interfaces.map(({ address }) => address)).toContain("127.0.0.1");
@@ -15,6 +16,6 @@ describe("readInventory", () => {
       "speedMbps",
       "up",
     ]);
-    expect((await readInventory({ timeoutMs: 10_000, env, slots: 3 })).inventory.slots).toBe(3);
+    expect((await readInventory({ timeoutMs: HANG_MS, env, slots: 3 })).inventory.slots).toBe(3);
   });
 });

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
 import { withMissing } from "./gpu-inventory.ts";
 import { readInventory } from "./inventory.ts";
@@ -28,7 +29,7 @@ it("remembers the GPUs that the driver still has, until the next boot", () => {
 
 it("a daemon that does not find nvidia-smi calls no GPU lost", async () => {
   const { inventory } = await readInventory({
-    timeoutMs: 10_000,
+    timeoutMs: HANG_MS,
     env: { PATH: makeFileTree({}).root },
     known,
   });

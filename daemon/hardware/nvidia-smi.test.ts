@@ -2,6 +2,7 @@ import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { sampleDocument, sampleUuid } from "./nvidia-smi-parser/testing/sample-document.ts";
 import { readGpus } from "./nvidia-smi.ts";
 
@@ -17,7 +18,7 @@ afterEach(async () => {
 
 describe("readGpus", () => {
   it("finds no GPUs if the command is absent", async () => {
-    const reading = await readGpus({ timeoutMs: 10_000, env: { PATH: dir } });
+    const reading = await readGpus({ timeoutMs: HANG_MS, env: { PATH: dir } });
     expect(reading).toMatchObject({ kind: "none", reason: expect.stringContaining("not on PATH") });
   });
 
@@ -137,5 +138,5 @@ function environment(): NodeJS.ProcessEnv {
 }
 
 function read() {
-  return readGpus({ timeoutMs: 10_000, env: environment() });
+  return readGpus({ timeoutMs: HANG_MS, env: environment() });
 }

@@ -1,4 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import type { Attempt, Fence, JobSpec } from "../../scheduler/model/job/job.ts";
@@ -70,7 +71,7 @@ export function member(name: string, number: number): Member {
 }
 
 /** Checks after every turn of the event loop until the condition holds. Throws after `msMax`. */
-export async function until(holds: () => boolean, msMax = 5_000): Promise<void> {
+export async function until(holds: () => boolean, msMax = HANG_MS): Promise<void> {
   const deadline = performance.now() + msMax;
   while (!holds()) {
     if (performance.now() > deadline) throw new Error(`not within ${msMax} ms: ${holds.toString()}`);

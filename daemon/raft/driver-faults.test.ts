@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { FAST_TIMING, KEEP_LITTLE, proposeSurely, TestGroup } from "./testing/driver.fixture.ts";
-import { LevelLog } from "./log/level-log.ts";
+import { systemEnvironment } from "./environment.ts";
+import type { LevelLog } from "./log/level-log.ts";
 import type { LogIdentity } from "./log/log-identity.ts";
 import type { LogBatch, LogSnapshot, RaftLog, RecoveredLog, StagedRecords } from "./log/raft-log.ts";
 
@@ -80,7 +81,7 @@ describe("a disk that hangs", () => {
     for (const id of [1, 2, 3]) {
       await group.start(id, [1, 2, 3], {
         openLog: async (folder, options) => {
-          const log = new HangingLog(await LevelLog.open(folder, options));
+          const log = new HangingLog(await group.clock.openLog(folder, options));
           logs.set(id, log);
           return log;
         },
@@ -108,7 +109,7 @@ describe("a disk that hangs", () => {
   it("acknowledges nothing before it is synced", async () => {
     let log: HangingLog | null = null;
     const firstVoter = await group.start(1, [1], {
-      openLog: async (folder, options) => (log = new HangingLog(await LevelLog.open(folder, options))),
+      openLog: async (folder, options) => (log = new HangingLog(await group.clock.openLog(folder, options))),
     });
     await group.leader();
     log!.hang();
@@ -131,7 +132,7 @@ describe("a disk that hangs", () => {
 it("a snapshot that could not be sent while the disk hung is sent afterwards", async () => {
   let log: HangingLog | null = null;
   const firstVoter = await group.start(1, [1], {
-    openLog: async (folder, options) => (log = new HangingLog(await LevelLog.open(folder, options))),
+    openLog: async (folder, options) => (log = new HangingLog(await group.clock.openLog(folder, options))),
     compaction: KEEP_LITTLE,
   });
   await group.leader();
@@ -149,11 +150,11 @@ it("a snapshot that could not be sent while the disk hung is sent afterwards", a
     transition: "ConfChangeTransitionAuto",
     changes: [{ type: "ConfChangeAddLearnerNode", nodeId: 2 }],
   });
-  await vi.waitFor(() => expect(held).toBeGreaterThan(0), 5_000);
+  await vi.waitFor(() => expect(held).toBeGreaterThan(0));
   log!.hang();
   const last = firstVoter.driver.propose(bytes("last"));
   // By then the delayed answers have arrived, and the member knows that its disk hangs.
-  await new Promise((resolve) => setTimeout(resolve, 2 * lateMs));
+  await group.clock.sleep(2 * lateMs);
   lateMs = 0;
   log!.release();
   await last;
@@ -164,7 +165,7 @@ describe("a disk that fails", () => {
   it("ends the member, and proposals in flight have an unknown outcome", async () => {
     let log: LevelLog | null = null;
     const firstVoter = await group.start(1, [1], {
-      openLog: async (folder, options) => (log = await LevelLog.open(folder, options)),
+      openLog: async (folder, options) => (log = await group.clock.openLog(folder, options)),
     });
     await group.leader();
     // The write of the next entry fails, as after an EIO. Writes without entries may still be under way.
@@ -183,7 +184,12 @@ describe("a disk that fails", () => {
 
 describe("a process that stalls", () => {
   it("does not mistake its own stall for a silent leader", async () => {
-    await group.startAll([1, 2, 3]);
+    // The real timers are under test here. Only the disk takes no time.
+    const every = (intervalMs: number, action: () => void) =>
+      systemEnvironment.every(intervalMs, () => {
+        if (!group.clock.isHeld) action();
+      });
+    await group.startAll([1, 2, 3], { environment: { ...systemEnvironment, every } });
     await proposeSurely(group, "a");
     const { id } = await group.leader();
     await group.converge();

@@ -6,6 +6,7 @@ import { RaftDriver } from "./driver.ts";
 import { AppliedList, FAST_TIMING, KEEP_LITTLE } from "./testing/driver.fixture.ts";
 import { GrpcTransport } from "./transport/grpc-transport.ts";
 import { openTestChannel, serveRaft } from "./testing/grpc.fixture.ts";
+import { TestClock } from "./testing/test-clock.ts";
 import type { RaftPeer } from "./transport/transport.ts";
 
 const MEMBERS = [1, 2, 3];
@@ -20,6 +21,8 @@ afterEach(async () => {
 it("three members agree over gRPC, also after the leader has stopped and returns far behind", async () => {
   const folder = await mkdtemp(join(tmpdir(), "gpumesh-grpc-"));
   closers.push(() => rm(folder, { recursive: true }));
+  const clock = new TestClock();
+  closers.push(() => clock.stop());
   const peers = new Map<number, RaftPeer>();
   const transports = new Map<number, GrpcTransport>();
   for (const id of MEMBERS) {
@@ -50,31 +53,41 @@ it("three members agree over gRPC, also after the leader has stopped and returns
         throw error;
       },
       timing: FAST_TIMING,
+      environment: clock,
+      openLog: clock.openLog,
       compaction: KEEP_LITTLE,
     });
     drivers.set(id, driver);
     closers.push(() => driver.stop());
   };
   for (const id of MEMBERS) await start(id);
-  const leader = (): Promise<[number, RaftDriver]> =>
-    vi.waitFor(
-      () => {
-        const leading = [...drivers].find(([, driver]) => driver.leadsWithAppliedNoop());
-        if (leading === undefined) throw new Error("there is no leader");
-        return leading;
-      },
-      { timeout: 10_000, interval: 5 },
-    );
-  const [first, driver] = await leader();
+  // The clock does not see what is on a socket. So it stands still from the moment at which all follow one leader.
+  const withLeader = async <T>(work: (leader: RaftDriver) => Promise<T>): Promise<T> => {
+    const result = Promise.withResolvers<T>();
+    const stopLooking = clock.every(FAST_TIMING.tickMs, () => {
+      const leader = [...drivers.values()].find((driver) => driver.leadsWithAppliedNoop());
+      if (leader === undefined) return;
+      const { id, term, applied: index } = leader.status();
+      const statuses = [...drivers.values()].map((driver) => driver.status());
+      if (statuses.some((one) => one.leader !== id || one.term !== term || one.applied < index)) return;
+      stopLooking();
+      result.resolve(clock.holdDuring(work(leader)));
+    });
+    return result.promise;
+  };
   const wanted = Array.from({ length: 500 }, (_, nth) => `p${nth}`);
-  await Promise.all(wanted.map((text) => driver.propose(Buffer.from(text))));
-  await driver.stop();
+  const first = await withLeader(async (leader) => {
+    await Promise.all(wanted.map((text) => leader.propose(Buffer.from(text))));
+    await leader.stop();
+    return leader.status().id;
+  });
   drivers.delete(first);
-  const [, next] = await leader();
   const later = Array.from({ length: 100 }, (_, nth) => `later ${nth}`);
-  for (const text of later) await next.propose(Buffer.from(text));
-  await start(first);
-  await next.propose(Buffer.from("end"));
+  await withLeader(async (leader) => {
+    for (const text of later) await leader.propose(Buffer.from(text));
+    await start(first);
+    await leader.propose(Buffer.from("end"));
+  });
   await vi.waitFor(() => {
     for (const id of drivers.keys()) expect(texts(applied.get(id)!)).toEqual([...wanted, ...later, "end"]);
   });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Entry } from "./core/core.ts";
 import { RaftDriver } from "./driver.ts";
-import { AppliedList, proposeSurely, TestGroup } from "./testing/driver.fixture.ts";
+import { AppliedList, FAST_TIMING, proposeSurely, TestGroup } from "./testing/driver.fixture.ts";
 import { LevelLog } from "./log/level-log.ts";
 
 let group: TestGroup;
@@ -57,7 +57,7 @@ describe("a group of one", () => {
     await group.startAll([1]);
     const { driver } = await group.leader();
     await Promise.all(Array.from({ length: 500 }, (_, nth) => driver.propose(bytes(`p${nth}`))));
-    await vi.waitFor(() => expect(driver.status().commit).toBe(502), 10_000);
+    await vi.waitFor(() => expect(driver.status().commit).toBe(502));
     await group.stop(1);
     const again = await group.start(1);
     await group.leader();
@@ -70,14 +70,13 @@ describe("a group of one", () => {
     await group.startAll([1]);
     await (await group.leader()).driver.propose(bytes("a"));
     // The commit index is written at the next tick that writes nothing else.
-    await vi.waitFor(async () => {
-      await group.stop(1);
-      const log = await LevelLog.open(group.folderOf(1), { onFatal: () => {} });
-      await log.close();
-      const again = await group.start(1);
-      expect(log.recovered.hardState.commit).toBeGreaterThanOrEqual(3);
-      expect(again.applied).toContain("3:a");
-    }, 10_000);
+    await group.clock.sleep(2 * FAST_TIMING.tickMs);
+    await group.stop(1);
+    const log = await LevelLog.open(group.folderOf(1), { onFatal: () => {} });
+    await log.close();
+    const again = await group.start(1);
+    expect(log.recovered.hardState.commit).toBeGreaterThanOrEqual(3);
+    expect(again.applied).toContain("3:a");
   });
 
   it("tells for each proposal what is known of it when the member stops", async () => {
@@ -147,6 +146,8 @@ describe("a group of one", () => {
       machine: new Refusing(),
       bootstrap: null,
       onFatal: (error) => void fatal.push(error),
+      environment: group.clock,
+      openLog: group.clock.openLog,
     });
     await vi.waitFor(() => expect(driver.leadsWithAppliedNoop()).toBe(true));
     await expect(driver.propose(bytes("a"))).rejects.toMatchObject({ code: "unknown-outcome" });
@@ -255,7 +256,7 @@ describe("a group of three", () => {
     leader.driver.onStatus(({ role, term }) => void seen.push(`${role} ${term}`));
     const { term } = leader.driver.status();
     group.network.partition([leader.id]);
-    await vi.waitFor(() => expect(seen).toContain(`follower ${term}`), { timeout: 5000 });
+    await vi.waitFor(() => expect(seen).toContain(`follower ${term}`));
     expect(seen.filter((line) => line === `follower ${term}`)).toHaveLength(1);
   });
 });

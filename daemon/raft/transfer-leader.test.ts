@@ -1,9 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FAST_TIMING, proposeSurely, TestGroup } from "./testing/driver.fixture.ts";
 
-/** An heir has one election timeout, and on a busy machine each process waits for its turn. */
-const PATIENT = { timing: { ...FAST_TIMING, electionTicks: 100 } };
-
 let group: TestGroup;
 
 beforeEach(() => {
@@ -16,7 +13,7 @@ afterEach(async () => {
 });
 
 it("hands the lead to the voter with most of the log, and no member begins a pre-vote", async () => {
-  await group.startAll([1, 2, 3], PATIENT);
+  await group.startAll([1, 2, 3]);
   const old = await group.leader();
   const [heir, behind] = group.members.filter(({ id }) => id !== old.id);
   await proposeSurely(group, "before");
@@ -42,7 +39,7 @@ it("hands the lead to the voter with most of the log, and no member begins a pre
 });
 
 it("hands the lead to a voter that answers when the one with most of the log has just died", async () => {
-  await group.startAll([1, 2, 3], PATIENT);
+  await group.startAll([1, 2, 3]);
   const old = await group.leader();
   const [ahead, behind] = group.members.filter(({ id }) => id !== old.id);
   await proposeSurely(group, "before");
@@ -66,9 +63,9 @@ it("gives up after an election timeout when no other voter answers", async () =>
   await group.startAll([1, 2, 3]);
   const old = await group.leader();
   group.network.partition([old.id]);
-  const begun = performance.now();
+  const begun = group.clock.nowMs;
   await old.driver.transferLeader();
   const { electionTicks, tickMs } = FAST_TIMING;
-  expect(performance.now() - begun).toBeGreaterThanOrEqual(electionTicks * tickMs - 1);
+  expect(group.clock.nowMs - begun).toBeGreaterThanOrEqual(electionTicks * tickMs);
   await group.stop(old.id);
 });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { canonicalState } from "../../scheduler/state/digest.ts";
 import { MemoryNetwork } from "../raft/testing/memory-transport.ts";
+import { TestClock } from "../raft/testing/test-clock.ts";
 import { RaftStore } from "./raft-store.ts";
 import { storeContract, tokenCommand } from "./testing/store-contract.ts";
 
@@ -11,12 +12,14 @@ const TIMING = { tickMs: 10, electionTicks: 10, heartbeatTicks: 2 };
 const MEMBERS = [1, 2, 3];
 
 let folder: string;
+let clock: TestClock;
 let network: MemoryNetwork;
 let stores: Map<number, RaftStore>;
 
 async function openGroup(): Promise<void> {
   folder = await mkdtemp(join(tmpdir(), "gpumesh-store-"));
-  network = new MemoryNetwork();
+  clock = new TestClock();
+  network = new MemoryNetwork(clock);
   stores = new Map();
   for (const id of MEMBERS) await start(id);
 }
@@ -32,6 +35,8 @@ async function start(id: number): Promise<RaftStore> {
       throw error;
     },
     timing: TIMING,
+    environment: clock,
+    openLog: clock.openLog,
     compaction: {
       entriesKeptMin: 10,
       entriesKeptBytesMax: 2 ** 20,
@@ -47,6 +52,7 @@ async function start(id: number): Promise<RaftStore> {
 
 async function closeGroup(): Promise<void> {
   for (const store of stores.values()) await store.stop();
+  clock.stop();
   await rm(folder, { recursive: true });
 }
 
@@ -57,7 +63,7 @@ function leader(): Promise<RaftStore> {
       if (leading === undefined) throw new Error("there is no leader");
       return leading;
     },
-    { timeout: 10_000, interval: 5 },
+    { interval: 5 },
   );
 }
 
@@ -68,7 +74,7 @@ storeContract("RaftStore", async () => {
     store,
     depose: async () => {
       network.partition([store.leadership().leader!]);
-      await vi.waitFor(() => expect(store.leadership().leader).toBeNull(), { timeout: 5000 });
+      await vi.waitFor(() => expect(store.leadership().leader).toBeNull());
     },
     close: closeGroup,
   };
@@ -114,7 +120,7 @@ describe("RaftStore", () => {
     let told = 0;
     behind.watch(() => void (told = behind.view().tokens.size));
     network.heal();
-    await vi.waitFor(() => expect(told).toBe(150), { timeout: 5000 });
+    await vi.waitFor(() => expect(told).toBe(150));
     await (await leader()).propose(tokenCommand(151));
     for (const store of stores.values()) await store.readBarrier();
     const states = [...stores.values()].map((store) => canonicalState(store.view()));

@@ -1,12 +1,13 @@
 import { afterAll, vi } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 
-/**
- * Loaded before each test file. By default, vitest stops waiting after one second. A busy machine may need longer for
- * something that usually takes no time.
- */
-const TIMEOUT = 15_000;
-const { waitFor } = vi;
-vi.waitFor = (callback, options) =>
-  waitFor(callback, typeof options === "number" ? options : { timeout: TIMEOUT, ...options });
+/** Loaded before each test file. By default, vitest stops waiting after one second. */
+const { waitFor, waitUntil } = vi;
+vi.waitFor = (callback, options) => waitFor(callback, withTimeout(options));
+vi.waitUntil = (callback, options) => waitUntil(callback, withTimeout(options));
 // The next file may run in the same process.
-afterAll(() => void (vi.waitFor = waitFor));
+afterAll(() => void Object.assign(vi, { waitFor, waitUntil }));
+
+function withTimeout(options: number | object | undefined): number | object {
+  return typeof options === "number" ? options : { timeout: HANG_MS, ...options };
+}

@@ -237,7 +237,7 @@ describe("the working directory", () => {
   it("is uploaded for a shell in a project", async () => {
     touch("Makefile");
     const shell = bench.start(["shell"]);
-    await expect.poll(shell.stderr, { timeout: 20_000 }).toContain("is submitted");
+    await expect.poll(shell.stderr).toContain("is submitted");
     shell.interrupt();
     await shell.exitCode;
     expect(sent).toMatchObject({ code: { id: "copy" }, jobFile: expect.stringContaining("shell") as string });

@@ -104,7 +104,7 @@ describe("gpumesh run --param", () => {
 
   it("stops the sweep at Ctrl-C", async () => {
     const running = bench.start(["run", "--no-upload", "--param", "x=1", "ls"]);
-    await expect.poll(running.stderr, { timeout: 20_000 }).toContain("sweep 9 is submitted");
+    await expect.poll(running.stderr).toContain("sweep 9 is submitted");
     running.interrupt();
     expect([await running.exitCode, mesh.isStopped]).toEqual([130, true]);
   });

@@ -27,7 +27,7 @@ it("reports a hang that ends the job only after one dump, whose own work is no p
   });
   const end = new AbortController();
   watch.begin(end.signal, new Set(["task-0"]), () => log);
-  await expect.poll(() => watch.activity?.stillSinceMs, { timeout: 20_000 }).toBeGreaterThan(0);
+  await expect.poll(() => watch.activity?.stillSinceMs).toBeGreaterThan(0);
   expect(reportedAtDumps).toEqual([0]);
   end.abort();
 });
@@ -45,11 +45,11 @@ it("takes no pause for a hang", async () => {
   });
   const end = new AbortController();
   watch.begin(end.signal, new Set(["task-0"]), () => log);
-  await expect.poll(() => looks, { timeout: 20_000 }).toBeGreaterThan(10);
+  await expect.poll(() => looks).toBeGreaterThan(10);
   resumedAtMs = performance.now();
   const resumedAt = Date.now();
   expect(watch.activity).toBeNull();
-  await expect.poll(() => watch.activity?.stillSinceMs, { timeout: 20_000 }).toBeGreaterThan(resumedAt - 50);
+  await expect.poll(() => watch.activity?.stillSinceMs).toBeGreaterThan(resumedAt - 50);
   end.abort();
 });
 

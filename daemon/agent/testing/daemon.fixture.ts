@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import type { Member } from "../../mesh/members/directory.ts";
@@ -96,7 +97,7 @@ export function handleIn({ dataDir }: Machine, id = `${JOB}.1`): PartHandle {
 
 /** Waits until a command of that part was started. */
 export async function commandStarts(machine: Machine, id: string): Promise<void> {
-  const endMs = performance.now() + 5_000;
+  const endMs = performance.now() + HANG_MS;
   while ((await commandsOf(machine.executor, id)).length === 0) {
     if (performance.now() > endMs) throw new Error(`no command of part ${id} was started`);
     await sleep(5);

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import type { CommandSpec, Executor, PartHandle } from "../../executor/executor.ts";
 import type { FakeExecutor, FakeProgram } from "../../executor/testing/fake-executor.ts";
@@ -108,7 +109,7 @@ export async function pass({ part, clock }: PartNode, ms: number): Promise<void>
  * clock.
  */
 export async function exitsOf({ part }: PartNode): Promise<PartReport> {
-  const endMs = performance.now() + 10_000;
+  const endMs = performance.now() + HANG_MS;
   for (;;) {
     const report = part.report();
     if (report?.kind === "exited") return report;

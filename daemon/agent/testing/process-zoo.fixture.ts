@@ -89,7 +89,7 @@ export function testProcessZoo(
         reason: expect.stringContaining(`(pid ${left},`),
       });
       process.kill(left, "SIGKILL");
-      await expect.poll(() => node.withheld(0), { timeout: 10_000 }).toBeNull();
+      await expect.poll(() => node.withheld(0)).toBeNull();
     });
   });
 

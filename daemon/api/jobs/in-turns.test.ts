@@ -15,4 +15,4 @@ it("the leader answers others while it reads a job file with 10,000 variables", 
     faults: [],
   });
   expect(await large).toEqual({ jobId: 2, faults: [] });
-}, 30_000);
+});

@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
 import type { Request, TransferStream } from "../../../transfer/stream.ts";
@@ -33,7 +34,7 @@ const holder = () => [streamTo(serveBlocks(new StoredTree(join(root, "holder"), 
 const inode = ({ folder }: Unpack, name: string) => fs.statSync(join(folder, name)).ino;
 const shared = (one: Unpack, other: Unpack) =>
   NAMES.filter((name) => inode(one, name) === inode(other, name));
-const verify = (version: Unpack) => verifyUnpacked(store, version, AbortSignal.timeout(9_000));
+const verify = (version: Unpack) => verifyUnpacked(store, version, AbortSignal.timeout(HANG_MS));
 
 beforeEach(() => {
   root = fs.mkdtempSync(join(tmpdir(), "unpack-"));

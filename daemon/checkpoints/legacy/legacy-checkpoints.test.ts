@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { finishedCheckpoints } from "./finished-checkpoints.ts";
@@ -88,7 +89,7 @@ async function copied(
   expect(await files.hold(newest, 7, hasNotes ? mark : null)).toBe(true);
   meanwhile();
   const pieces: Buffer[] = [];
-  for await (const piece of files.pack(7, newest, AbortSignal.timeout(9_000))) pieces.push(piece);
+  for await (const piece of files.pack(7, newest, AbortSignal.timeout(HANG_MS))) pieces.push(piece);
   return Buffer.concat(pieces);
 }
 
@@ -118,7 +119,7 @@ it("copies a step that the job removes meanwhile, and brings the parts of all no
   );
   const place = join(home, "next/attempt");
   const next = new CheckpointFiles(place, join(home, "held"), null);
-  await next.unpack(parts.map(once), AbortSignal.timeout(9_000));
+  await next.unpack(parts.map(once), AbortSignal.timeout(HANG_MS));
   expect(readdirSync(join(place, "step 1")).toSorted()).toEqual(["part-0", "part-1", "same"]);
   expect(readFileSync(join(place, "step 1/same"), "utf8")).toBe("same of 1");
   expect(readFileSync(join(place, "latest"), "utf8")).toBe("step 1");

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import { bootClockMs } from "../boot-clock.ts";
 import { cgroupFolders, findCgroup2, killCgroup, removeCgroup } from "../processes/cgroup.ts";
 import type { ContractProgram, ExecutorHarness } from "./executor-contract.ts";
@@ -177,7 +178,7 @@ export function whyNoCgroups(): string | null {
 }
 
 /** Looks until something holds. @throws after `timeoutMs`. */
-export async function until(holds: () => boolean, timeoutMs = 20_000): Promise<void> {
+export async function until(holds: () => boolean, timeoutMs = HANG_MS): Promise<void> {
   const endMs = performance.now() + timeoutMs;
   while (!holds()) {
     if (performance.now() > endMs)

@@ -356,7 +356,7 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
       await until(() => harness.watcher() !== undefined);
       const pids = [harness.watcher(), harness.folder(part, "task-0").shim()?.pid] as const;
       await harness.executor.endPart(part, 1_000);
-      await until(() => pids.every((pid) => liveProcess(pid ?? 0) === undefined), 5_000);
+      await until(() => pids.every((pid) => liveProcess(pid ?? 0) === undefined));
       expect(harness.watcher()).toBeUndefined();
     });
 

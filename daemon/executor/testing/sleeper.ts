@@ -1,7 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
-
-const LOAD_MS_MAX = 10_000;
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 
 /**
  * Starts a process that sleeps, and returns once /proc shows its environment. The event `spawn` can come before that:
@@ -10,7 +9,7 @@ const LOAD_MS_MAX = 10_000;
 export function sleeperWith(variables: Readonly<Record<string, string>>): ChildProcess {
   const env = { PATH: "/usr/bin:/bin", ...variables };
   const child = spawn("sleep", ["600"], { env, detached: true, stdio: "ignore" });
-  const deadline = performance.now() + LOAD_MS_MAX;
+  const deadline = performance.now() + HANG_MS;
   while (readFileSync(`/proc/${child.pid}/environ`).length === 0)
     if (performance.now() > deadline) throw new Error(`process ${child.pid} shows no environment`);
   return child;

@@ -1,6 +1,7 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import { createAuthority } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import {
@@ -55,7 +56,11 @@ async function stranger(server: Server): Promise<string> {
   return `127.0.0.1:${address.port}`;
 }
 
-async function failureOf(address: string, peerName: string | null, timeoutMs = 5_000): Promise<ChannelError> {
+async function failureOf(
+  address: string,
+  peerName: string | null,
+  timeoutMs = HANG_MS,
+): Promise<ChannelError> {
   const channel = openChannel({ address, peerName, identity: beta });
   const error: unknown = await callOnce(channel, "whoAmI", "", timeoutMs).catch((caught: unknown) => caught);
   if (!(error instanceof Error)) throw new Error(`the call to ${address} succeeded`);
@@ -170,7 +175,7 @@ describe("watchConnecting", () => {
     let reports = 0;
     const watch = watchConnecting(channel, 20, () => (reports += 1));
     channel.getConnectivityState(true);
-    await expect.poll(() => [attempts, reports > 0], { timeout: 5_000 }).toEqual([2, true]);
+    await expect.poll(() => [attempts, reports > 0]).toEqual([2, true]);
     watch.stop();
     const before = reports;
     await expect(failureOf(await stranger(createServer()), null, 100)).resolves.toMatchObject({

@@ -1,6 +1,7 @@
 import { connect, createServer } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import {
   createAuthority,
   createKeyAndRequest,
@@ -114,7 +115,7 @@ export function call(
   channel: grpc.Channel,
   method: keyof typeof METHODS,
   text = "",
-  timeoutMs = 5_000,
+  timeoutMs = HANG_MS,
 ): Promise<string> {
   const client = new grpc.Client("unused", grpc.credentials.createInsecure(), { channelOverride: channel });
   const deadline = new Date(Date.now() + timeoutMs);

@@ -75,9 +75,9 @@ describe("holds", () => {
     holds.start();
     await vi.waitUntil(() => witness.silentMs("n1") < 500);
     nowMs = 5_000;
-    await vi.waitUntil(() => held.length > 0, 5_000);
+    await vi.waitUntil(() => held.length > 0);
     expect(held[0]).toBe(1_000);
-    await vi.waitUntil(() => held.at(-1) === 5_000, 5_000);
+    await vi.waitUntil(() => held.at(-1) === 5_000);
   });
 
   it("make the next witnesses the present ones, but not before they hold this node", async () => {
@@ -90,7 +90,7 @@ describe("holds", () => {
     expect(held).toEqual([]);
     expect(directory.witnesses().generation).toBe(1);
     directory.replace(directory.members(), { ...next, generation: 3, members: ["n1"] });
-    await vi.waitUntil(() => held.length > 0, 5_000);
+    await vi.waitUntil(() => held.length > 0);
     expect(directory.witnesses().generation).toBe(3);
   });
 
@@ -102,22 +102,22 @@ describe("holds", () => {
     const next = { generation: 2, members: ["n1", "w3"], leaseMs: 6_000 };
     directory.replace([...directory.members(), { ...self, name: "w3", number: 99, address: "" }], next);
     const before = clockReads;
-    await vi.waitUntil(() => clockReads > before + 2, 5_000);
+    await vi.waitUntil(() => clockReads > before + 2);
     expect(directory.witnesses().generation).toBe(1);
     directory.replace(directory.members().filter(({ name }) => name !== "w3"));
-    await vi.waitUntil(() => directory.witnesses().generation === 2, 5_000);
+    await vi.waitUntil(() => directory.witnesses().generation === 2);
   });
 
   it("that are too old do not make the next witnesses the present ones", async () => {
     const { directory } = servers;
     holds.start();
-    await vi.waitUntil(() => held.length > 0, 5_000);
+    await vi.waitUntil(() => held.length > 0);
     servers.stop();
     nowMs += 60_000;
     directory.replace(directory.members(), { generation: 2, members: ["n1", "w1"], leaseMs: 6_000 });
     // Each beat reads the clock once.
     const before = clockReads;
-    await vi.waitUntil(() => clockReads > before + 2, 5_000);
+    await vi.waitUntil(() => clockReads > before + 2);
     expect(directory.witnesses().generation).toBe(1);
   });
 
@@ -126,9 +126,9 @@ describe("holds", () => {
     holds.start();
     const passing = setInterval(() => (nowMs += 100), 50);
     onTestFinished(() => clearInterval(passing));
-    await vi.waitUntil(() => nowMs > 4_000, 5_000);
+    await vi.waitUntil(() => nowMs > 4_000);
     answers = true;
-    await vi.waitUntil(() => held.length > 0, 10_000);
+    await vi.waitUntil(() => held.length > 0);
     expect(held[0]).toBeGreaterThan(3_000);
   });
 });

@@ -1,13 +1,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { bootstrapBatch } from "../bootstrap.ts";
 import { encodeConfChange } from "../core/core.ts";
 import type { ConfChangeSingle, ConfChangeTransition, Entry } from "../core/core.ts";
 import { RaftDriver } from "../driver.ts";
 import { LevelLog } from "./level-log.ts";
 import { MemoryNetwork } from "../testing/memory-transport.ts";
+import { TestClock } from "../testing/test-clock.ts";
 import { PROPOSAL_ID_BYTES } from "../proposals.ts";
 import { otherMembers, recoveryBatch, TERMS_LEFT_OUT } from "./recovery-batch.ts";
 import type { StateMachine } from "../state-machine.ts";
@@ -93,6 +94,8 @@ describe("a recovered member", () => {
       await writeLog(...tail);
       await recover(survivor);
       const machine = new Notes();
+      const clock = new TestClock();
+      onTestFinished(() => clock.stop());
       const driver = await RaftDriver.start({
         id: survivor,
         meshId: "mesh",
@@ -100,6 +103,8 @@ describe("a recovered member", () => {
         transport: new MemoryNetwork().join(survivor),
         machine,
         bootstrap: null,
+        environment: clock,
+        openLog: clock.openLog,
         onFatal: (error) => {
           throw error;
         },

@@ -44,7 +44,7 @@ describe("a member whose log is put back to an older image", () => {
     await group.stop(id);
     await putBack(id, image);
     const { fatal } = await group.start(id);
-    await vi.waitFor(() => expect(fatal).toHaveLength(1), { timeout: 10_000 });
+    await vi.waitFor(() => expect(fatal).toHaveLength(1));
     expect(fatal[0]).toMatchObject({ code: "refused" });
     expect(fatal[0]?.message).toMatch(/the mesh refuses the raft log in .*join again: gpumesh join/s);
     const others = ALL.filter((each) => each !== id);
@@ -67,14 +67,11 @@ describe("a member whose log is put back to an older image", () => {
     await putBack(id, image);
     await group.start(leader);
     const { driver, fatal } = await group.start(id);
-    await vi.waitFor(
-      () => expect(driver.status().refusedBy.get(leader)).toMatchObject({ reason: "incarnation" }),
-      {
-        timeout: 10_000,
-      },
+    await vi.waitFor(() =>
+      expect(driver.status().refusedBy.get(leader)).toMatchObject({ reason: "incarnation" }),
     );
     // After ten election timeouts no member leads with its vote.
-    await new Promise((resolve) => setTimeout(resolve, 1_000));
+    await group.clock.sleep(1_000);
     expect([driver.status().leader, group.member(leader).driver.status().role]).not.toContain("leader");
     expect(driver.leadsWithAppliedNoop()).toBe(false);
     expect(fatal).toEqual([]);
@@ -85,7 +82,7 @@ describe("a member whose log is put back to an older image", () => {
       const texts = group.member(away).applied.map((line) => line.slice(line.indexOf(":") + 1));
       expect(texts).toEqual(["before the image", "known to the leader alone", "after"]);
     });
-    await vi.waitFor(() => expect(fatal).toHaveLength(1), { timeout: 10_000 });
+    await vi.waitFor(() => expect(fatal).toHaveLength(1));
   });
 });
 

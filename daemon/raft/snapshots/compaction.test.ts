@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { AppliedList, FAST_TIMING, KEEP_LITTLE, TestGroup } from "../testing/driver.fixture.ts";
+import { APPLIED_FLUSH_MS } from "../core-config.ts";
 import { RaftDriver } from "../driver.ts";
 import { LevelLog } from "../log/level-log.ts";
 import type { RecoveredLog } from "../log/raft-log.ts";
@@ -29,7 +30,7 @@ describe("applied changes", () => {
     const { driver } = await group.leader();
     for (let nth = 0; nth < 20; nth++) await driver.propose(bytes(`p${nth}`));
     const { lastIndex } = driver.status();
-    await new Promise((resolve) => setTimeout(resolve, 150));
+    await group.clock.sleep(2 * APPLIED_FLUSH_MS);
     await group.stop(1);
     expect((await stored(1)).applied).toMatchObject({ index: lastIndex, confState: { voters: [1] } });
     const replayed: number[] = [];
@@ -51,6 +52,8 @@ describe("applied changes", () => {
         throw error;
       },
       timing: FAST_TIMING,
+      environment: group.clock,
+      openLog: group.clock.openLog,
     });
     expect(lines).toHaveLength(20);
     expect(replayed).toEqual([]);
@@ -64,7 +67,7 @@ describe("applied changes", () => {
     let writes = 0;
     await group.start(1, [1], {
       openLog: async (folder, options) => {
-        const log = await LevelLog.open(folder, options);
+        const log = await group.clock.openLog(folder, options);
         const append = log.append.bind(log);
         log.append = (batch) => {
           writes++;

@@ -102,7 +102,7 @@ describe("a member that needs what is compacted", () => {
     });
     for (let round = 0; round < 20; round++) {
       await propose(20, `round ${round}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await group.clock.sleep(20);
     }
     await expectSame();
     expect(breaks).toBe(0);
@@ -121,7 +121,7 @@ describe("a member that needs what is compacted", () => {
       if (message.type === "MsgSnap" && message.from === old) cut = true;
       return cut && (message.from === old || message.to === old) ? "drop" : { delayMs: 0 };
     });
-    await vi.waitFor(() => expect(cut).toBe(true), { timeout: 5000 });
+    await vi.waitFor(() => expect(cut).toBe(true));
     await group.leader([third]);
     group.network.heal();
     await proposeSurely(group, "after");

@@ -6,6 +6,7 @@ import { RaftDriver } from "../driver.ts";
 import { DriverError } from "../driver-error.ts";
 import type { CommittedEntry, DriverOptions } from "../driver-options.ts";
 import { MemoryNetwork } from "./memory-transport.ts";
+import { TestClock } from "./test-clock.ts";
 import type { RecordChange, Restoration, StateMachine } from "../state-machine.ts";
 
 /** Ten times as fast as the real one. */
@@ -64,9 +65,10 @@ export class AppliedList implements StateMachine {
   }
 }
 
-/** Members with real logs in temporary folders, on a network of this process. */
+/** Members with real logs in temporary folders, on a network of this process and by one `TestClock`. */
 export class TestGroup {
-  readonly network = new MemoryNetwork();
+  readonly clock = new TestClock();
+  readonly network = new MemoryNetwork(this.clock);
   readonly #members = new Map<number, TestMember>();
   #folder: string | null = null;
 
@@ -74,7 +76,7 @@ export class TestGroup {
   async start(
     id: number,
     initialVoters: readonly number[] | null = null,
-    options: Partial<Pick<DriverOptions, "openLog" | "compaction" | "timing">> = {},
+    options: Partial<Pick<DriverOptions, "openLog" | "compaction" | "timing" | "environment">> = {},
   ): Promise<TestMember> {
     this.#folder ??= await mkdtemp(join(tmpdir(), "gpumesh-raft-"));
     const applied: string[] = [];
@@ -88,6 +90,8 @@ export class TestGroup {
       bootstrap: initialVoters === null ? null : { voters: initialVoters },
       onFatal: (error) => void fatal.push(error),
       timing: FAST_TIMING,
+      environment: this.clock,
+      openLog: this.clock.openLog,
       ...options,
     });
     const member = { id, driver, applied, fatal };
@@ -97,7 +101,7 @@ export class TestGroup {
 
   async startAll(
     ids: readonly number[],
-    options: Partial<Pick<DriverOptions, "compaction" | "timing">> = {},
+    options: Partial<Pick<DriverOptions, "compaction" | "timing" | "environment">> = {},
   ): Promise<void> {
     for (const id of ids) await this.start(id, ids, options);
   }
@@ -139,7 +143,7 @@ export class TestGroup {
         if (newest === undefined) throw new Error("there is no leader");
         return newest;
       },
-      { timeout: 10_000, interval: 5 },
+      { interval: 5 },
     );
   }
 
@@ -150,12 +154,13 @@ export class TestGroup {
         const indexes = this.members.map(({ driver }) => driver.status().applied);
         if (new Set(indexes).size !== 1) throw new Error(`applied up to ${indexes.join(", ")}`);
       },
-      { timeout: 10_000, interval: 5 },
+      { interval: 5 },
     );
   }
 
   async close(): Promise<void> {
     for (const id of this.#members.keys()) await this.stop(id);
+    this.clock.stop();
     if (this.#folder !== null) await rm(this.#folder, { recursive: true });
     this.#folder = null;
   }

@@ -1,4 +1,5 @@
 import type { Message } from "../core/core.ts";
+import { systemEnvironment, type Environment } from "../environment.ts";
 import { StreamAdmission } from "./stream-admission.ts";
 import type { Introduction, RaftTransport, SnapshotTransfer } from "../transport/transport.ts";
 
@@ -13,6 +14,11 @@ export class MemoryNetwork {
   readonly #members = new Map<number, MemoryTransport>();
   #groups: readonly ReadonlySet<number>[] = [];
   #rule: LinkRule = () => ({ delayMs: 0 });
+  readonly #clock: Environment;
+
+  constructor(clock = systemEnvironment) {
+    this.#clock = clock;
+  }
 
   /** Creates the transport of this member. It replaces an earlier one with the same number. */
   join(member: number): RaftTransport {
@@ -39,7 +45,7 @@ export class MemoryNetwork {
    * Tells `listener` that the process of `member` has ended, true or not. Messages already on their way arrive first.
    */
   reportGone(listener: number, member: number): void {
-    setImmediate(() => {
+    this.#clock.soon(() => {
       if (this.#connected(listener, member)) this.#members.get(listener)?.peerGone(member);
     });
   }
@@ -68,8 +74,8 @@ export class MemoryNetwork {
       if (!this.#connected(message.from, message.to)) return;
       this.#members.get(message.to)?.receive(sender, batch, message);
     };
-    if (fate.delayMs === 0) setImmediate(deliver);
-    else setTimeout(deliver, fate.delayMs);
+    if (fate.delayMs === 0) this.#clock.soon(deliver);
+    else this.#clock.after(fate.delayMs, deliver);
   }
 
   async #carrySnapshot(sender: MemoryTransport, transfer: SnapshotTransfer): Promise<void> {

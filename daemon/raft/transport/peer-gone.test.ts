@@ -150,7 +150,7 @@ async function start(number: number): Promise<Member> {
 
 /** Waits until the stream and several later dials have failed, and expects no report of an ended process. */
 async function expectNothingTold({ events, failures }: Member): Promise<void> {
-  await vi.waitFor(() => expect(failures()).toBeGreaterThan(3), { timeout: 5_000 });
+  await vi.waitFor(() => expect(failures()).toBeGreaterThan(3));
   expect(events.filter((event) => event.includes("gone"))).toEqual([]);
 }
 

@@ -91,4 +91,4 @@ it("ends a daemon that has only just started", async () => {
     await supervisor.stop();
   }
   expect(pids().filter(isAlive)).toEqual([]);
-}, 20_000);
+});

@@ -100,7 +100,7 @@ mkdir -p "$GPUMESH_SETUP_DIR"; touch "$GPUMESH_SETUP_DIR/half"; `;
   const { program, words, options, link } = call(`${half} exec sleep 60`);
   const child = spawn(program, words, { ...options, detached: true, stdio: "ignore" });
   const exit = once(child, "exit");
-  await vi.waitFor(() => expect(existsSync(join(link, "half"))).toBe(true), 5_000);
+  await vi.waitFor(() => expect(existsSync(join(link, "half"))).toBe(true));
   process.kill(-(child.pid ?? 0), "SIGKILL");
   await exit;
   expect(setUp(`${half} exec sleep 60`, 2).status).toBe(0);

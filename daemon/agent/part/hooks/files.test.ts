@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
+import { HANG_MS } from "../../../../runtime/hang.fixture.ts";
 import {
   assignedEntry,
   cleanUp,
@@ -29,6 +30,6 @@ it.skipIf(process.getuid?.() !== 0)(
     const { executor } = fakeMachine();
     const step = filesOf({ executor, log: () => undefined }, plan, plan.launch, () => undefined);
     const reason = `user nobody cannot create the job's folders: no permission to enter ${closed}. Run: chmod o+x ${closed}`;
-    expect(await step.begin(entry, AbortSignal.timeout(9_000))).toEqual({ kind: "refused", reason });
+    expect(await step.begin(entry, AbortSignal.timeout(HANG_MS))).toEqual({ kind: "refused", reason });
   },
 );

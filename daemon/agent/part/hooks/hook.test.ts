@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { HANG_MS } from "../../../../runtime/hang.fixture.ts";
 import { assignedEntry } from "../../testing/agent.fixture.ts";
 import { beginAll, READY, type Readiness, type PreparationHook } from "./hook.ts";
 
@@ -8,7 +9,7 @@ it("begins a group when the one before is done, and reports what each has found"
     begin: async () => (begun.push(name), result),
   });
   const entry = await assignedEntry();
-  const signal = AbortSignal.timeout(9_000);
+  const signal = AbortSignal.timeout(HANG_MS);
   const refusal = { kind: "refused", reason: "the port is taken" } as const;
   const network = { kind: "prepared", interfaces: [] } as const;
   expect(await beginAll([[step("files"), step("network", network)], [step("code")]], entry, signal)).toEqual(
