@@ -1,8 +1,11 @@
+import { existsSync } from "node:fs";
 import { readFileSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { freezeTime } from "./frozen-time.fixture.ts";
 import { HANG_MS } from "./hang.fixture.ts";
 import { COMMAND_LIMITS, runCommand } from "./run-command.ts";
 
@@ -42,10 +45,13 @@ describe("runCommand", () => {
 
   it("kills the command and its helpers at the deadline without waiting for them", async () => {
     const pids = join(dir, "pids");
-    const startMs = performance.now();
-    // The helper would keep the output pipe open for a minute after the shell has ended.
-    const end = await sh(`sleep 60 & echo $! $$ > ${pids}; trap '' TERM; wait`, { timeoutMs: 1000 });
-    expect(performance.now() - startMs).toBeLessThan(10_000);
+    using _ = freezeTime();
+    // The helper would keep the output pipe open for longer than the test may take.
+    const script = `sleep 1000 & trap '' TERM; echo $! $$ > ${pids}.new; mv ${pids}.new ${pids}; wait`;
+    const ending = sh(script, { timeoutMs: 1000 });
+    while (!existsSync(pids)) await nextTurn();
+    vi.advanceTimersByTime(1000);
+    const end = await ending;
     expect(end).toEqual({ kind: "failed", reason: "it did not end within 1000 ms and was killed" });
     const left = (await readFile(pids, "utf8")).trim().split(" ").map(Number);
     expect(left).toHaveLength(2);

@@ -1,5 +1,7 @@
 import { status } from "@grpc/grpc-js";
-import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { freezeTime } from "../../runtime/frozen-time.fixture.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { connectMesh, type Mesh, type MeshUnreachable } from "./client.ts";
 import {
@@ -29,7 +31,7 @@ async function start(handlers: Partial<ApiHandlers>, port?: number): Promise<Tes
   return server;
 }
 
-async function client(addresses: readonly string[], retryForMs = 10_000): Promise<Mesh> {
+async function client(addresses: readonly string[], retryForMs = HANG_MS): Promise<Mesh> {
   const connected = await connectMesh({ context: mesh.context(addresses), retryForMs });
   stops.push(() => connected.close());
   return connected;
@@ -54,9 +56,9 @@ describe("a call", () => {
     const others = [await deadAddress(), silent.address, (await start(leaderless)).address];
     const connected = await client([...others, good.address]);
     expect(await connected.job(7)).toEqual(job());
-    const begun = performance.now();
+    // Without timers, it would not get past the silent one again.
+    using _ = freezeTime();
     expect(await connected.job(7)).toEqual(job());
-    expect(performance.now() - begun).toBeLessThan(200);
   });
 
   it("succeeds if the daemon is back in time", async () => {
@@ -87,9 +89,11 @@ describe("a call", () => {
     const silent = await serveSilence();
     stops.push(() => silent.stop());
     const dead = await deadAddress();
-    const begun = performance.now();
-    const error = await failureOf((await client([dead, silent.address], 1_000)).job(7));
-    expect(performance.now() - begun).toBeLessThan(3_000);
+    using _ = freezeTime();
+    const failing = failureOf((await client([dead, silent.address], 1_000)).job(7));
+    await silent.called;
+    vi.advanceTimersByTime(1_000);
+    const error = await failing;
     expect(error.name).toBe("MeshUnreachable");
     expect(error.tried).toMatchObject([
       { address: dead, error: "nothing listens there (connection refused)", answered: false },
@@ -106,7 +110,13 @@ describe("a call", () => {
   });
 
   it("says that a mesh without a leader answers", async () => {
-    const { address } = await start(leaderless);
+    const { address } = await start({
+      GetJob(call, reply) {
+        vi.advanceTimersByTime(300);
+        leaderless.GetJob?.(call, reply);
+      },
+    });
+    using _ = freezeTime();
     const error = await failureOf((await client([address], 300)).job(7));
     expect(error.tried).toEqual([{ address, error: "no leader is known", answered: true }]);
     expect(error.message).toContain("no daemon could handle the request");
@@ -115,11 +125,10 @@ describe("a call", () => {
   it("gives up at once if another mesh answers", async () => {
     const stranger = await serve(await makeTestMesh(), {});
     stops.push(() => stranger.stop());
-    const begun = performance.now();
+    using _ = freezeTime();
     const error = await failureOf((await client([stranger.address])).job(7));
     expect(error.name).toBe("MeshUnreachable");
     expect(error.tried[0]?.error).toMatch(/another mesh/);
-    expect(performance.now() - begun).toBeLessThan(3_000);
   });
 
   it("ends with the connection", async () => {

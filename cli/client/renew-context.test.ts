@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { freezeTime } from "../../runtime/frozen-time.fixture.ts";
 import type { CertificatesHandlers } from "../../proto/gen/gpumesh/v1/Certificates.ts";
 import { readContext } from "./context.ts";
 import { renewContext } from "./renew-context.ts";
@@ -20,6 +21,7 @@ const MINUTE_MS = 60_000;
 let folder: string;
 let mesh: TestMesh;
 let server: TestServer;
+let time: Disposable;
 let asked: string[];
 let answer: CertificatesHandlers["Renew"];
 
@@ -39,9 +41,11 @@ beforeEach(async () => {
     LogIn: (_, callback) => callback(failure(status.UNIMPLEMENTED, "")),
   });
   writeContext(folder, mesh, [await deadAddress(), server.address]);
+  time = freezeTime();
 });
 
 afterEach(async () => {
+  time[Symbol.dispose]();
   await server.stop();
   rmSync(folder, { recursive: true });
 });
@@ -69,9 +73,7 @@ it("changes nothing and is no error when the mesh refuses or the folder cannot b
 });
 
 it("gives up after 2 s while nobody answers", async () => {
-  answer = () => undefined;
-  const begun = performance.now();
+  answer = () => void vi.advanceTimersByTime(2_000);
   await renewContext(folder, await readContext(folder));
-  expect(performance.now() - begun).toBeLessThan(10_000);
   expect(asked).toHaveLength(1);
 });

@@ -111,7 +111,7 @@ export async function serve(
 }
 
 /** Accepts connections and never answers. */
-export async function serveSilence(): Promise<TestServer> {
+export async function serveSilence(): Promise<TestServer & { readonly called: Promise<unknown> }> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const sockets = new Set<{ destroy(): void }>();
@@ -121,6 +121,7 @@ export async function serveSilence(): Promise<TestServer> {
   });
   return {
     address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    called: new Promise((resolve) => server.once("connection", resolve)),
     async stop() {
       for (const socket of sockets) socket.destroy();
       await new Promise((resolve) => server.close(resolve));

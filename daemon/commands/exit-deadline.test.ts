@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 
 const BLOCK = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)";
 
@@ -7,7 +8,7 @@ const BLOCK = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)";
 function run(code: string) {
   const module = JSON.stringify(new URL("./exit-deadline.ts", import.meta.url));
   const program = `import { setExitDeadline } from ${module}; ${code}`;
-  return spawnSync(process.execPath, ["-e", program], { encoding: "utf8", timeout: 20_000 });
+  return spawnSync(process.execPath, ["-e", program], { encoding: "utf8", timeout: HANG_MS });
 }
 
 it.each([

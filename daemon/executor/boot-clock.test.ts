@@ -11,9 +11,10 @@ describe("the boot clock", () => {
   });
 
   it("reads a clock that runs as fast as the monotonic one", () => {
-    const bootBefore = bootClockMs();
     const monotonicBefore = performance.now();
-    while (performance.now() - monotonicBefore < 100);
+    const bootBefore = bootClockMs();
+    const beganMs = performance.now();
+    while (performance.now() - beganMs < 100);
     const elapsed = bootClockMs() - bootBefore;
     expect(elapsed).toBeGreaterThanOrEqual(80);
     expect(elapsed).toBeLessThanOrEqual(performance.now() - monotonicBefore + 20);

@@ -2,11 +2,12 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { GpuSampler } from "./gpu-sampler.ts";
 
 const one = "GPU-00000001";
 const two = "GPU-00000002";
-const timing = { intervalS: 1, silenceMaxMs: 10_000, restartDelayMinMs: 20, restartDelayMaxMs: 40 };
+const timing = { intervalS: 1, silenceMaxMs: HANG_MS, restartDelayMinMs: 20, restartDelayMaxMs: 40 };
 
 let dir: string;
 let changes: string[];

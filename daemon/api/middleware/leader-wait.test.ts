@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import { freezeTime } from "../../../runtime/frozen-time.fixture.ts";
 import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { heldUntil, LeaderWait } from "./leader-wait.ts";
 
@@ -72,6 +73,7 @@ describe("how long a call is held", () => {
     heldUntil({ getDeadline: () => deadline }) - performance.now();
 
   it("is half of the time that the caller waits, and at most two seconds", () => {
+    using _ = freezeTime();
     for (const deadline of [Date.now() + 1_000, new Date(Date.now() + 1_000)]) {
       expect(holdMs(deadline)).toBeGreaterThan(400);
       expect(holdMs(deadline)).toBeLessThanOrEqual(501);

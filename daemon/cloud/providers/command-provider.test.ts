@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import { CommandProvider } from "./command-provider.ts";
 import { itKeepsTheProviderContract } from "./testing/provider-contract.ts";
 
@@ -23,7 +24,7 @@ let dir = "";
 beforeEach(() => (dir = mkdtempSync(join(tmpdir(), "gm-provider-"))));
 afterEach(() => rmSync(dir, { recursive: true }));
 
-function providerWith(changed: Partial<typeof programs> = {}, listMsMax = 20_000): CommandProvider {
+function providerWith(changed: Partial<typeof programs> = {}, listMsMax = HANG_MS): CommandProvider {
   const all = { ...programs, ...changed };
   const scripts = { create: begin + all.create, delete: begin + all.delete, list: begin + all.list };
   const record = { name: "test", programs: scripts, secrets: [] };

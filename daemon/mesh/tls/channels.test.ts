@@ -1,6 +1,9 @@
 import { createServer, type Server, type Socket } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { createServer as createTlsServer } from "node:tls";
-import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { connectivityState } from "@grpc/grpc-js";
+import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { freezeTime } from "../../../runtime/frozen-time.fixture.ts";
 import { HANG_MS } from "../../../runtime/hang.fixture.ts";
 import { createAuthority } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
@@ -148,11 +151,14 @@ describe("openChannel", () => {
     stops.push(async () => channel.close());
     expect(await call(channel, "whoAmI")).toContain("beta");
     await first.stop();
+    using _ = freezeTime();
+    await expect(call(channel, "whoAmI")).rejects.toThrow("UNAVAILABLE");
     const second = await runDaemon(alpha, {}, first.port);
     stops.push(() => second.stop());
-    const backAt = performance.now();
-    await expect.poll(() => call(channel, "whoAmI").catch(() => ""), { interval: 20 }).toContain("beta");
-    expect(performance.now() - backAt).toBeLessThan(1_500);
+    // gRPC adds up to a fifth to its back-off.
+    vi.advanceTimersByTime(1_200);
+    while (channel.getConnectivityState(true) !== connectivityState.READY) await nextTurn();
+    expect(await call(channel, "whoAmI")).toContain("beta");
   });
 });
 

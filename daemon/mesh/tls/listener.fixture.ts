@@ -64,7 +64,9 @@ export async function runDaemon(
   mutual.addService(definition(METHODS.whoAmI), {
     call: (call: grpc.ServerUnaryCall<Buffer, Buffer>, reply: grpc.sendUnaryData<Buffer>) => {
       const identity = Buffer.from(JSON.stringify(peerIdentity(call)));
-      setTimeout(() => reply(null, identity), Number(call.request));
+      const delayMs = Number(call.request);
+      if (delayMs > 0) setTimeout(() => reply(null, identity), delayMs);
+      else reply(null, identity);
     },
   });
   const joining = new grpc.Server(SERVER_OPTIONS);

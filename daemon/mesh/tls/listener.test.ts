@@ -4,6 +4,7 @@ import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { connectivityState, Server, status } from "@grpc/grpc-js";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { advanceUntil, freezeTime } from "../../../runtime/frozen-time.fixture.ts";
 import { TRANSFER_SERVER_NAME } from "../../../transfer/stream.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { channelErrorOf, openChannel, openJoiningChannel } from "./channels.ts";
@@ -177,10 +178,11 @@ describe("the joining endpoint", () => {
 
   it("accepts a limited number of callers, each for a limited time", async () => {
     const to = await daemon({ joiningConnectionsMax: 1, joiningConnectionMsMax: 300 });
+    using _ = freezeTime();
     const first = tlsEnd(to, { servername: "join.gpumesh", checkServerIdentity: () => undefined });
     const second = tlsEnd(to, { servername: "join.gpumesh", checkServerIdentity: () => undefined });
     expect(await to.refusal(1)).toContain("1 join requests are already in progress");
-    await Promise.all([first, second]);
+    await advanceUntil(Promise.all([first, second]));
     const channel = openJoiningChannel(to.address, mesh.authority.certificatePem);
     expect(await callOnce(channel, "ask", "again")).toBe("again from null");
   });
@@ -198,7 +200,9 @@ describe("bytes from a stranger", () => {
     ["an endless hello", endlessHello(), "its TLS hello is longer than 4096 bytes"],
   ])("%s is dropped, and members are still served", async (_name, bytes, reason) => {
     const to = await daemon({ helloTimeoutMs: 100, helloBytesMax: 4_096 });
-    expect(await sendRaw(to.port, bytes)).toEqual(Buffer.alloc(0));
+    using _ = freezeTime();
+    const reply = sendRaw(to.port, bytes);
+    expect(await (bytes === halfHello ? advanceUntil(reply) : reply)).toEqual(Buffer.alloc(0));
     expect(await to.refusal(1)).toContain(reason);
     expect(await whoAmI(to, beta)).toMatchObject({ name: "beta" });
     expect(to.listener.refusedCount).toBe(1);

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,7 +32,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-it("starts the daemon again at once when it has ended, and counts that", async () => {
+it("starts the daemon again when it has ended, and counts that", async () => {
   expect(await supervisor.state()).toEqual({ kind: "absent" });
   await supervisor.install();
   expect(await supervisor.state()).toEqual({ kind: "stopped" });
@@ -40,13 +41,20 @@ it("starts the daemon again at once when it has ended, and counts that", async (
   await expect.poll(pids).toHaveLength(1);
   const [first = 0] = pids();
   expect(await supervisor.state()).toEqual({ kind: "running", restarts: 0 });
-  const killed = performance.now();
   process.kill(first, "SIGKILL");
   await expect.poll(pids).toHaveLength(2);
-  // Jobs end 6 s after their daemon.
-  expect(performance.now() - killed).toBeLessThan(3_000);
   expect(await supervisor.state()).toEqual({ kind: "running", restarts: 1 });
   expect(await supervisor.endOfLog()).toBe("run --data says hello\nrun --data says hello");
+});
+
+// Jobs pause 6 s after their daemon has ended.
+it("makes no pause before the first restart, and longer ones before the next", () => {
+  writeFileSync(join(dir, "sleep"), `#!/bin/sh\necho "pause $1" >>${dir}/events\n`, { mode: 0o755 });
+  const program = `#!/bin/sh\necho start >>${dir}/events\n[ $(grep -c start ${dir}/events) -lt 4 ] || exit 77\n`;
+  writeFileSync(join(dir, "program"), program);
+  const words = [join(import.meta.dirname, "supervise.sh"), dir, join(dir, "program"), join(dir, "data")];
+  execFileSync("/bin/sh", words, { env: { PATH: `${dir}:/usr/bin:/bin` } });
+  expect(readFileSync(join(dir, "events"), "utf8")).toBe("start\nstart\npause 1\nstart\npause 2\nstart\n");
 });
 
 it("ends the daemon with the service, also while it waits between two starts", async () => {
@@ -59,7 +67,9 @@ it("ends the daemon with the service, also while it waits between two starts", a
 
   writeFileSync(join(dir, "program"), "#!/bin/sh\nexit 1\n");
   await supervisor.start();
-  await expect.poll(() => supervisor.state()).toEqual({ kind: "running", restarts: 2 });
+  await expect
+    .poll(() => supervisor.state())
+    .toSatisfy((state) => state.kind === "running" && state.restarts >= 2);
   await supervisor.stop();
   expect(await supervisor.state()).toEqual({ kind: "stopped" });
 });

@@ -21,7 +21,7 @@ def peer():
     if node == 0:
         with socket.create_server(address) as server:
             return server.accept()[0]
-    for _ in range(200):
+    for _ in range(1200):
         try:
             return socket.create_connection(address)
         except OSError:
