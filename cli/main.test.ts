@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { cliProgram } from "../package/programs.fixture.ts";
 import { TestBench } from "./cli.fixture.ts";
 import { attempt, job } from "./client/test-mesh.fixture.ts";
 
@@ -15,7 +16,7 @@ function gpumesh(
   words: readonly string[],
   stdin: string,
 ): { code: number | null; stdout: string; stderr: string } {
-  const ran = spawnSync(process.execPath, [main, ...words], { input: stdin, encoding: "utf8" });
+  const ran = spawnSync(process.execPath, [cliProgram, ...words], { input: stdin, encoding: "utf8" });
   return { code: ran.status, stdout: ran.stdout, stderr: ran.stderr };
 }
 
@@ -71,7 +72,7 @@ describe("the gpumesh program", () => {
       },
     });
     const env = { ...process.env, GPUMESH_CONTEXT: bench.folder };
-    const run = spawn(process.execPath, [main, "run", "--", "sleep", "1000"], { env });
+    const run = spawn(process.execPath, [cliProgram, "run", "--", "sleep", "1000"], { env });
     onTestFinished(() => void run.kill("SIGKILL"));
     await once(run.stdout, "data");
     run.kill("SIGTERM");

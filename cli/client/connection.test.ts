@@ -6,6 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
+import { cliProgram } from "../../package/programs.fixture.ts";
+import { HANG_MS } from "../../runtime/hang.fixture.ts";
 import { addressHeader } from "../../proto/address-header.ts";
 import { readContext } from "./context.ts";
 import { deadAddress, job, makeTestMesh, serve, serveSilence, writeContext } from "./test-mesh.fixture.ts";
@@ -47,11 +49,9 @@ it("a command gets past more silent addresses than it has seconds, ends, and rem
   writeContext(folder, mesh, [...silent, good.address]);
 
   const words = ["job", "show", "7", "-o", "json", "--context", folder, "--timeout", "10"];
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    [join(import.meta.dirname, "../main.ts"), ...words],
-    { timeout: 50_000 },
-  );
+  const { stdout } = await promisify(execFile)(process.execPath, [cliProgram, ...words], {
+    timeout: HANG_MS,
+  });
   expect(JSON.parse(stdout)).toMatchObject({ id: 7 });
   expect((await readContext(folder)).addresses).toEqual([good.address, told, ...silent]);
-}, 60_000);
+});

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { daemonArguments, runDaemonProgram } from "./daemon-program.ts";
 
 describe("the daemon's commands", () => {
@@ -28,14 +29,12 @@ it.each([
   [["init"], "gpumesh init"],
   [["mesh", "recover"], "gpumesh mesh recover"],
 ])("the help of %j names the command that was typed", (words, name) => {
-  const main = join(import.meta.dirname, "../main.ts");
-  const { stdout } = spawnSync(process.execPath, [main, ...words, "--help"], { encoding: "utf8" });
+  const { stdout } = spawnSync(process.execPath, [cliProgram, ...words, "--help"], { encoding: "utf8" });
   expect(stdout).toContain(`Usage: ${name} [options]\n`);
 });
 
 it("say how to type them if other options come first", () => {
-  const main = join(import.meta.dirname, "../main.ts");
-  const words = [main, "--output", "json", "mesh", "recover"];
+  const words = [cliProgram, "--output", "json", "mesh", "recover"];
   const { stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
   expect(stderr).toContain('"recover" takes no options before it: gpumesh mesh recover ...');
 });

@@ -2,12 +2,10 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
+import { daemonProgram as program } from "../../package/programs.fixture.ts";
 import { DataFolder } from "../setup/data-folder.ts";
 import { VERSION } from "../setup/version.ts";
-
-const program = fileURLToPath(new URL("../main.js", import.meta.url));
 
 const askVersion = (env: NodeJS.ProcessEnv, uid?: number): string => {
   const options = {

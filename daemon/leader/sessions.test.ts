@@ -178,7 +178,7 @@ describe("a connection", () => {
     early.hello({ bootId: "boot-2" });
     await until(() => early.ended);
     expect([early.kinds, daemon.ended]).toEqual([[], false]);
-    await until(() => leases.silentMs(nodeId("n2")) >= 2_500);
+    await vi.waitUntil(() => leases.silentMs(nodeId("n2")) >= 2_500);
     const again = server.dial("n2");
     again.hello({ bootId: "boot-2" });
     await again.welcomed();

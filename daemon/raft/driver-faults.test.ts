@@ -201,8 +201,7 @@ describe("a process that stalls", () => {
     });
     // Longer than every election timeout: all timers are late, and no message has been read.
     for (let stall = 0; stall < 5; stall++) {
-      const until = performance.now() + 30 * FAST_TIMING.tickMs;
-      while (performance.now() < until);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30 * FAST_TIMING.tickMs);
       await new Promise((resolve) => setTimeout(resolve, 3 * FAST_TIMING.tickMs));
     }
     expect(campaigns).toEqual([]);

@@ -8,7 +8,7 @@ import { connectMesh, type Mesh } from "../../cli/client/client.ts";
 import { PartFolder } from "../../daemon/executor/part-folder.ts";
 import { DataFolder } from "../../daemon/setup/data-folder.ts";
 import { daemonOf } from "../../daemon/setup/lock.ts";
-import { cliProgram, daemonProgram } from "../programs.ts";
+import { cliProgram, daemonProgram } from "../../package/programs.fixture.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 
 const ROUND_MS = 120_000;

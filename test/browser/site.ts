@@ -8,7 +8,7 @@ import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
 import { samplePath } from "../peers/nvidia-smi/samples.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { launchChromium } from "./chromium.ts";
 import { startDashboard, type Dashboard } from "./dashboard.ts";
 

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { BUCKETS_PREFIX, OLD_RCLONE } from "../machine.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { SERVERS } from "./servers.ts";
 
 /** Debian 12's is 1.60. */

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { RECENTLY } from "../../scheduler/explain/findings/outcomes.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { FAULTS, type Scene } from "./faults.ts";
 import { eventually, now, say } from "./time.ts";
 

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { TestDaemon } from "../harness/test-daemon.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { MovedClock } from "./clock.ts";
 
 const DAY_MS = 86_400_000;

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { COMPATIBILITY_PREFIXES, SYSTEM_PYTHON } from "../machine.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { recordRow } from "./table.ts";
 
 const BIN = `${COMPATIBILITY_PREFIXES.get("projects")}/bin`;

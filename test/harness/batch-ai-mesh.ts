@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { BatchAIManagementClient } from "@azure/arm-batchai";
 import { TokenCredentials } from "@azure/ms-rest-js";
-import { cliProgram, daemonProgram } from "../programs.ts";
+import { cliProgram, daemonProgram } from "../../package/programs.fixture.ts";
 import { untilOrThrow } from "./test-daemon.ts";
 
 const WAIT_MS_MAX = 90_000;

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { repositoryRoot } from "../machine.ts";
-import { bundle } from "../programs.ts";
+import { bundle } from "../../package/programs.fixture.ts";
 
 /**
  * Installs this repository's daemon into the folder, and replaces one that is already there. Returns the daemon's

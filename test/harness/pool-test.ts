@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import type { Ran } from "../../cli/cli.fixture.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import type { TestMesh } from "./test-mesh.ts";
 
 /** Runs `gpumesh pool test` as a process. `interrupt` is Ctrl-C. */

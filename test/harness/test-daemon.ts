@@ -11,7 +11,7 @@ import {
 import { findTmpfs } from "../../daemon/executor/shim/deadline-file.ts";
 import { removeShortPaths } from "../../daemon/executor/short-path.ts";
 import { backoffMs } from "../../runtime/backoff.ts";
-import { daemonProgram } from "../programs.ts";
+import { daemonProgram } from "../../package/programs.fixture.ts";
 
 const START_MS_MAX = 60_000;
 const END_MS_MAX = 10_000;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { untilOrThrow } from "../harness/test-daemon.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 /** Every look is a process of its own, which takes the time of the daemons. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DataFolder } from "../../daemon/setup/data-folder.ts";
 import { daemonOf } from "../../daemon/setup/lock.ts";
-import { daemonProgram } from "../programs.ts";
+import { daemonProgram } from "../../package/programs.fixture.ts";
 import { examplePrograms } from "./example-programs.ts";
 import { alone, startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 

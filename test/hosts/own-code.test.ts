@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SYSTEM_PYTHON } from "../machine.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { alone, startOnHosts, type MeshOnHosts } from "./mesh-on-hosts.ts";
 
 /** Fits a line to points. Each rank has its own points, so a wrong sum over the ranks gives another line. */

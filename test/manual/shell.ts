@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestMesh } from "../harness/test-mesh.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 
 /** The variables of a shell in which `gpumesh` calls this mesh, and whose home is an empty folder. */
 export function environmentFor(

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import type { GpuHost } from "./gpu-host.ts";
 import type { GpuMesh } from "./gpu-mesh.ts";
 

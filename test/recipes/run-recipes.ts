@@ -25,7 +25,7 @@ import {
 } from "../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { openMpiFiles } from "../hosts/open-mpi-files.ts";
 import { readRecipe, recipePath, RECIPES } from "../peers/batch-ai/recipes.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 
 export interface Outcome {

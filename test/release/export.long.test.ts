@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { SERVERS } from "../buckets/servers.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
-import { cliProgram, daemonProgram } from "../programs.ts";
+import { cliProgram, daemonProgram } from "../../package/programs.fixture.ts";
 import { installRelease } from "./release.ts";
 
 const execute = promisify(execFile);

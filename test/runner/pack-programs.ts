@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeBundle } from "../../package/bundle.ts";
 import { repositoryRoot } from "../machine.ts";
-import { BUNDLE_VARIABLE } from "../programs.ts";
+import { BUNDLE_VARIABLE } from "../../package/programs.fixture.ts";
 
 const PROVIDERS = "examples/providers";
 

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";
-import { cliProgram } from "../programs.ts";
+import { cliProgram } from "../../package/programs.fixture.ts";
 
 // The behaviour that Slurm cannot show. scripts.test.ts compares the rest with it.
 

@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { expect, it } from "vitest";
-import { bootClockMs } from "../boot-clock.ts";
 import type { CommandGroup } from "./command-group.ts";
 import { askUnguarded, endProcesses } from "./part-ending.ts";
 
@@ -19,8 +18,8 @@ function slowGroup(looks: number): CommandGroup {
     members: () => [],
     isFrozen: () => false,
     isEmpty: () => {
-      const endMs = bootClockMs() + KILL_MS;
-      while (bootClockMs() <= endMs);
+      // The boot clock counts in steps of 10 ms.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, KILL_MS + 20);
       looksLeft -= 1;
       return looksLeft < 0;
     },

@@ -1,4 +1,5 @@
-import { systemEnvironment, type Environment } from "../environment.ts";
+import { randomBytes } from "node:crypto";
+import type { Environment } from "../environment.ts";
 import { LevelLog } from "../log/level-log.ts";
 import type { OpenLogOptions } from "../log/raft-log.ts";
 
@@ -14,8 +15,8 @@ interface Timer {
  * waits for its disk. So the members see an infinitely fast machine, however slow the real one is.
  */
 export class TestClock implements Environment {
-  readonly random = systemEnvironment.random;
-  readonly randomBytes = systemEnvironment.randomBytes;
+  readonly random = Math.random;
+  readonly randomBytes = randomBytes;
   readonly #timers = new Set<Timer>();
   readonly #steps = setInterval(() => this.#step(), STEP_MS);
   #nowMs = 0;

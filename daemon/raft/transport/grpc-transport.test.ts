@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { RaftMessage } from "../../../proto/gen/gpumesh/v1/RaftMessage.ts";
@@ -129,7 +130,8 @@ describe("GrpcTransport", () => {
     );
     transport.send(sent);
     await vi.waitFor(() => expect(receiver.received).toHaveLength(8));
-    expect(receiver.received).toEqual(sent);
+    // vitest would compare the bytes one by one.
+    expect(isDeepStrictEqual(receiver.received, sent)).toBe(true);
   });
 
   it("dials again, and does not deliver messages from the time in between", async () => {

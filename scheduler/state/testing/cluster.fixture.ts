@@ -75,16 +75,10 @@ export class TestCluster {
   }
 
   apply(command: Command): ApplyResult {
-    const jobs = new Map(this.state.jobs);
     const records = JSON.stringify([...recordsOf(this.state)]);
-    this.log.push(command);
-    const result = apply(this.state, command, this.log.length);
-    if (result.kind !== "refused") {
-      checkInvariants(this.state);
-      checkStep(jobs, this.state, command);
-    } else if (JSON.stringify([...recordsOf(this.state)]) !== records) {
+    const result = this.#applyAndCheck(command);
+    if (result.kind === "refused" && JSON.stringify([...recordsOf(this.state)]) !== records)
       throw new Error(`a refused command changed the state: ${JSON.stringify(command)}`);
-    }
     return result;
   }
 
@@ -243,9 +237,20 @@ export class TestCluster {
 
   /** Applies a command, and throws if it is refused. */
   must(command: Command): ApplyResult {
-    const result = this.apply(command);
+    const result = this.#applyAndCheck(command);
     if (result.kind === "refused")
       throw new Error(`${command.kind} was refused: ${result.code}: ${result.reason}`);
+    return result;
+  }
+
+  #applyAndCheck(command: Command): ApplyResult {
+    const jobs = new Map(this.state.jobs);
+    this.log.push(command);
+    const result = apply(this.state, command, this.log.length);
+    if (result.kind !== "refused") {
+      checkInvariants(this.state);
+      checkStep(jobs, this.state, command);
+    }
     return result;
   }
 

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import type { Page } from "playwright-core";
 import { expect, it, vi } from "vitest";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { browser, cli, faultsOf, firstRow, link, mesh, PATIENT, tile } from "../site.ts";
 
 export function fleetCases(): void {

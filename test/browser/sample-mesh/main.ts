@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import { writeFakeGpus } from "../../../daemon/setup/fake-gpus.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 // `npm run sample-mesh` runs a busy mesh with fake GPUs until Ctrl-C, for work on the dashboard.
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { certificatesIn } from "../../../runtime/certificate-chain.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { TestDaemon } from "../../harness/test-daemon.ts";
 
 let mesh: TestMesh;

@@ -10,7 +10,7 @@ import { connectMesh } from "../../../cli/client/client.ts";
 import { findStacks } from "../../../cli/commands/job/stacks.ts";
 import { freePort } from "../../../daemon/agent/testing/agent.fixture.ts";
 import type { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 /** Types a line as this user, in a project folder of their own. Returns the output, or the error output of a failure. */
 export function typeAs(mesh: TestMesh, user: string, ...words: readonly string[]): Promise<string> {

@@ -13,7 +13,7 @@ import { needOf, whyNotEnough } from "../../../daemon/api/middleware/roles.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import type { Access } from "../../../scheduler/model/users/principal.ts";
 import { USER_ROLES } from "../../../scheduler/model/users/user.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 

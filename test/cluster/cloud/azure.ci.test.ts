@@ -11,7 +11,7 @@ import { AzureProvider } from "../../../daemon/cloud/providers/azure/azure-provi
 import { itKeepsTheProviderContract } from "../../../daemon/cloud/providers/testing/provider-contract.ts";
 import { serve, useProxy } from "../../../runtime/http-server.fixture.ts";
 import { azureAccountOf } from "../../../scheduler/model/pool/azure-account.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { AzureService, CLIENT_SECRET, fault, SUBNET, TOKEN } from "../../harness/azure-service.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 

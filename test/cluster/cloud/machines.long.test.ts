@@ -10,7 +10,7 @@ import { itKeepsTheProviderContract } from "../../../daemon/cloud/providers/test
 import { daemonOf } from "../../../daemon/setup/lock.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import { untilOrThrow } from "../../harness/test-daemon.ts";
-import { cliProgram, daemonProgram } from "../../programs.ts";
+import { cliProgram, daemonProgram } from "../../../package/programs.fixture.ts";
 
 const WAIT_MS_MAX = 120_000;
 

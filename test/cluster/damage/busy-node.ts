@@ -7,7 +7,7 @@ import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import { writeFakeGpus } from "../../../daemon/setup/fake-gpus.ts";
 import type { TestDaemon } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 export const DAMAGES = {
   emptied: (path: string) => fs.truncateSync(path),

@@ -8,7 +8,7 @@ import { describeJob } from "../../../cli/commands/job/describe-job.ts";
 import { findStacks } from "../../../cli/commands/job/stacks.ts";
 import { PrivateEngine } from "../../../daemon/executor/testing/engine.fixture.ts";
 import { findUser } from "../../../daemon/executor/run-as.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 const containerSettings = { imageSourceRegistry: { image: "small" } };

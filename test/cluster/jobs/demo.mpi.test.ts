@@ -41,7 +41,8 @@ describe("./install.sh demo, in a checkout whose path has special characters", (
   it("trains on three daemons, each with its own ranks, two of them through the remote shell", async () => {
     const owners = new Set<string>();
     const ended = exitCode.then(() => true);
-    while (!(await Promise.race([ended, tick()]))) for (const name of ownersOfRanks()) owners.add(name);
+    while (owners.size < names.length && !(await Promise.race([ended, tick()])))
+      for (const name of ownersOfRanks()) owners.add(name);
     expect(await exitCode, output).toBe(0);
     expect([...owners].toSorted()).toEqual(names);
 
@@ -110,6 +111,6 @@ describe("./install.sh demo, in a checkout whose path has special characters", (
 /** Resolves to false when the processes should be checked again, so that it can race with the end of the command. */
 function tick(): Promise<boolean> {
   return new Promise((resolve) => {
-    setTimeout(() => resolve(false), 20);
+    setTimeout(() => resolve(false), 100);
   });
 }

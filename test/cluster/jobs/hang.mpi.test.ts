@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findStacks } from "../../../cli/commands/job/stacks.ts";
 import { SYSTEM_PYTHON } from "../../machine.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
 const gpumesh = async (...words: readonly string[]): Promise<string> =>

@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { PrivateEngine } from "../../../daemon/executor/testing/engine.fixture.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 const IMAGES = { "a b": "1", bad: "2", [`it's "so"`]: "3", "two\nlines": "4" };
 const SCORE = `mkdir out

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { borrowMesh } from "../../harness/shared-mesh.ts";
 import { FRAMEWORKS_PREFIX, whyNot } from "../../machine.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 const mesh = await borrowMesh();
 

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { borrowMesh } from "../../harness/shared-mesh.ts";
 import { whyNot } from "../../machine.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 const missing = ["/usr/sbin/sshd", "/usr/bin/rsync", "/usr/bin/tmux"].find((path) => !existsSync(path));
 const obstacle = whyNot("root") ?? (missing && `no ${missing} (test/set-up.sh all installs it)`);

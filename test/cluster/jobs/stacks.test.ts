@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
 import { SYSTEM_PYTHON } from "../../machine.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
 import { borrowMesh } from "../../harness/shared-mesh.ts";
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { withChildren } from "../../bench/process-use.ts";
 import { commandOf } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 const BYTES = 40_000_000;
 /** In MB/s. It leaves two seconds to interrupt a transfer. */

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { preferAddresses } from "../../../cli/client/context.ts";
 import { SYSTEM_PYTHON, whyNot } from "../../machine.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 const obstacle = whyNot("root");
 let mesh: TestMesh;

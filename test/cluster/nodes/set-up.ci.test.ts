@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { connectMesh } from "../../../cli/client/client.ts";
 import { removeShortPaths } from "../../../daemon/executor/short-path.ts";
-import { daemonProgram } from "../../programs.ts";
+import { daemonProgram } from "../../../package/programs.fixture.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "gm-set-up-"));
 const data = join(dir, "dev");

@@ -8,7 +8,7 @@ import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { connectMesh } from "../../../cli/client/client.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 import { repositoryRoot } from "../../machine.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 let mesh: TestMesh;
 let folder: string;

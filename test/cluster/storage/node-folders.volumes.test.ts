@@ -7,7 +7,7 @@ import { endNode } from "../../../daemon/commands/end-node.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import { RESUME_MS_MAX } from "../../../daemon/volumes/sftp/session.ts";
 import { mountsBelow, unmount } from "../../../daemon/volumes/mount-point.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 import type { TestDaemon } from "../../harness/test-daemon.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PrivateEngine } from "../../../daemon/executor/testing/engine.fixture.ts";
 import { mountsBelow, unmount } from "../../../daemon/volumes/mount-point.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
-import { cliProgram } from "../../programs.ts";
+import { cliProgram } from "../../../package/programs.fixture.ts";
 
 let engine: PrivateEngine;
 let mesh: TestMesh;

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { repositoryRoot } from "./machine.ts";
+
+const repositoryRoot = join(import.meta.dirname, "..");
 
 /** The variable that names a folder with a bundle of this repository. */
 export const BUNDLE_VARIABLE = "GPUMESH_TEST_BUNDLE";
