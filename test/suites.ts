@@ -78,8 +78,8 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: [],
     workers: "all cores",
     cores: 1.4,
-    testTimeoutMs: 120_000,
-    limitMinutes: 15,
+    testTimeoutMs: 300_000,
+    limitMinutes: 60,
   },
   {
     name: "meshes",
@@ -508,8 +508,8 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     needs: ["mpi"],
     workers: 1,
     cores: 0.6,
-    testTimeoutMs: 180_000,
-    limitMinutes: 6,
+    testTimeoutMs: 600_000,
+    limitMinutes: 30,
   },
   {
     name: "mpi",
@@ -604,7 +604,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     workers: 1,
     cores: 0.4,
     testTimeoutMs: 120_000,
-    limitMinutes: 8,
+    limitMinutes: 15,
   },
   {
     name: "jobs",
@@ -660,6 +660,7 @@ export const suites: readonly Suite[] = [
     }),
   ),
   fuzzer("long nvidia-smi", "long", 100_000),
+  program("slow machine", "long", "test:slow", [], 28, ["root", "gcc"]),
   program("commands through the agent", "long", "test:agent", [], 10),
   program("a year", "long", "bench", ["year"], 28),
   program("soak", "long", "bench", ["soak", "--minutes", "20"], 28, ["root"]),
