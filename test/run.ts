@@ -25,7 +25,8 @@ const EXIT_UNFINISHED = 3;
  *   --stage S       test (the default), ci or long: see test/suites.ts
  *   --only A,B      these suites, of any stage
  *   FILE...         only these test files, of any stage
- *   --changed       the checks and tests of all that differs from HEAD, or from --since COMMIT
+ *   --changed       the static checks, and the tests beside the files that differ from HEAD, or from --since COMMIT
+ *   --affected      with --changed, also the tests that depend on those files
  *   --shard K/N     only the share of one of N machines
  *   --slice         continue after the last slice, for less than half an hour; the exit code is 3 while suites are left
  *   --must-run A,B  a failure where one of these suites cannot run here
@@ -39,6 +40,7 @@ const { values: options, positionals: namedFiles } = parseArgs({
     stage: { type: "string", default: "test" },
     only: { type: "string" },
     changed: { type: "boolean", default: false },
+    affected: { type: "boolean", default: false },
     since: { type: "string", default: "HEAD" },
     shard: { type: "string", default: "1/1" },
     slice: { type: "boolean", default: false },
@@ -68,7 +70,9 @@ const busyAtStart = busySeconds();
 console.log(
   `Running ${chosen.length > 40 ? `${chosen.length} suites` : chosen.map(({ name }) => name).join(", ")}`,
 );
-if (chosen.some(({ kind }) => kind === "tests")) await packPrograms();
+// A few unit tests end sooner than the bundle is made.
+const isQuickLoop = options.changed && !options.affected;
+if (!isQuickLoop && chosen.some(({ kind }) => kind === "tests")) await packPrograms();
 const ticker = setInterval(
   () => console.log(`     ${clock()} ${[...progress.values()].join(", ")}`),
   PROGRESS_EVERY_MS,
@@ -129,7 +133,7 @@ function failure(faults: readonly string[]): Outcome {
 }
 
 function chosenSuites(): readonly Suite[] {
-  if (options.changed) return suitesForChange(options.since);
+  if (options.changed) return suitesForChange(options.since, options.affected);
   if (namedFiles.length > 0) return suitesOfFiles(namedFiles);
   const only = named(options.only);
   const found = suites.filter(({ name, stage }) => only?.includes(name) ?? stage === options.stage);

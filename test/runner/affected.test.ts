@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findDependents } from "./affected.ts";
+import { findDependents, findNeighbours } from "./affected.ts";
 
 const files = Object.entries({
   "a/run.ts": 'read(join(import.meta.dirname, "step.sh"))',
@@ -14,4 +14,9 @@ it("follows imports, scripts and programs, but not types", () => {
     [...findDependents(files, [changed])].filter((path) => path.startsWith("b/"));
   expect(tests("a/step.sh").toSorted()).toEqual(["b/process.test.ts", "b/run.test.ts"]);
   expect(tests("a/start.ts")).toEqual(["b/process.test.ts"]);
+});
+
+it("finds the tests in a changed file's folder, and none above or below it", () => {
+  const tests = ["top.test.ts", "a/one.test.ts", "a/two.test.ts", "a/deep/three.test.ts", "ab/four.test.ts"];
+  expect(findNeighbours(tests, ["a/run.ts"])).toEqual(["a/one.test.ts", "a/two.test.ts"]);
 });

@@ -4,17 +4,19 @@ import { basename, dirname, join } from "node:path";
 import { repositoryRoot } from "../machine.ts";
 import { program, testSuites } from "../suites.ts";
 import { readProject, type SourceFile } from "../tidy/source-file.ts";
-import { narrowTo } from "./selection.ts";
+import { narrowTo, testFiles } from "./selection.ts";
 import type { Suite } from "./suite.ts";
 
 /** No file imports them, and every test depends on them. */
 const SETTINGS = ["package.json", "package-lock.json", "vitest.config.ts"];
 
 /**
- * What checks the files that differ from the commit: the static checks, the changed tests, the unit tests that depend on those
- * files, and for a change to the daemon the meshes of `npm test`.
+ * The suites that check the files that differ from the commit: the static checks, the changed tests, and the unit tests in those
+ * files' folders.
+ *
+ * @param withDependents adds the checks of layers and manual, the unit tests that depend on those files, and for a change to the daemon the meshes of `npm test`
  */
-export function suitesForChange(commit: string): readonly Suite[] {
+export function suitesForChange(commit: string, withDependents: boolean): readonly Suite[] {
   const git = (...words: readonly string[]): readonly string[] =>
     execFileSync("git", words, { cwd: repositoryRoot, encoding: "utf8" }).split("\0").slice(0, -1);
   const changed = [
@@ -22,19 +24,29 @@ export function suitesForChange(commit: string): readonly Suite[] {
     ...git("ls-files", "-z", "--others", "--exclude-standard"),
   ];
   const present = changed.filter((path) => existsSync(join(repositoryRoot, path)));
-  const affected = findDependents(readProject(repositoryRoot), changed);
-  const affectsAll = changed.some((path) => SETTINGS.includes(path));
+  const dependents = withDependents
+    ? findDependents(readProject(repositoryRoot), changed)
+    : new Set<string>();
+  const affectsAll = withDependents && changed.some((path) => SETTINGS.includes(path));
   const hasScripts = present.some((path) => !/\.(?:ts|md|json|proto)$/.test(path));
   return [
     { ...program("checks", "test", "check:static", present, 10), cores: 1.2 },
     ...(hasScripts ? [program("scripts", "test", "check:scripts", [], 3, ["linters"])] : []),
     ...testSuites.flatMap((suite) => {
       const isUnit = suite.name === "unit";
-      const isWhole = affectsAll || (!isUnit && affected.has("daemon/main.js"));
-      if (suite.name === "project" || (suite.stage === "test" && isWhole)) return suite;
-      return suite.stage === "long" ? [] : narrowTo(isUnit ? affected : new Set(changed), suite);
+      const isWhole = affectsAll || (!isUnit && dependents.has("daemon/main.js"));
+      if ((suite.name === "project" && withDependents) || (suite.stage === "test" && isWhole)) return suite;
+      if (suite.stage === "long") return [];
+      const chosen = isUnit ? [...findNeighbours(testFiles(suite), changed), ...dependents] : changed;
+      return narrowTo(new Set(chosen), suite);
     }),
   ];
+}
+
+/** Those of the files that are in the same folder as a changed one. */
+export function findNeighbours(files: readonly string[], changed: readonly string[]): readonly string[] {
+  const folders = new Set(changed.map((path) => dirname(path)));
+  return files.filter((path) => folders.has(dirname(path)));
 }
 
 /** These files, and all modules that import or name one, directly or through others. */
