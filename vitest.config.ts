@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { HANG_MS } from "./runtime/hang.fixture.ts";
+import { HANG_MS } from "./runtime/testing/hang.ts";
 import { reporters, REPORTS_VARIABLE } from "./test/runner/reports.ts";
 import { testSuites } from "./test/suites.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { freezeTime } from "./frozen-time.fixture.ts";
-import { HANG_MS } from "./hang.fixture.ts";
+import { HANG_MS } from "./testing/hang.ts";
 import { COMMAND_LIMITS, runCommand } from "./run-command.ts";
 
 let dir: string;

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { freezeTime } from "../../runtime/frozen-time.fixture.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { connectMesh, type Mesh, type MeshUnreachable } from "./client.ts";

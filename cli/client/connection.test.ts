@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { cliProgram } from "../../package/programs.fixture.ts";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { addressHeader } from "../../proto/address-header.ts";
 import { readContext } from "./context.ts";
 import { deadAddress, job, makeTestMesh, serve, serveSilence, writeContext } from "./test-mesh.fixture.ts";

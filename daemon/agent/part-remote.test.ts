@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import type { CommandSpec, Executor } from "../executor/executor.ts";
 import { ExecutorError } from "../executor/executor.ts";
 import type { FakeExecutor, FakeProgram } from "../executor/testing/fake-executor.ts";

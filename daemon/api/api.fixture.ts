@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../scheduler/jobfile/to-job-spec.ts";
 import type { Command } from "../../scheduler/model/command.ts";

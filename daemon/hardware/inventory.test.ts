@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { readInventory } from "./inventory.ts";
 
 describe("readInventory", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
 import { withMissing } from "./gpu-inventory.ts";
 import { readInventory } from "./inventory.ts";

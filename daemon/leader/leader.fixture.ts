@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import type { Attempt, Fence, JobSpec } from "../../scheduler/model/job/job.ts";

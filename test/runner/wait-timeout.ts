@@ -1,5 +1,5 @@
 import { afterAll, vi } from "vitest";
-import { HANG_MS } from "../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 
 /** Loaded before each test file. By default, vitest stops waiting after one second. */
 const { waitFor, waitUntil } = vi;

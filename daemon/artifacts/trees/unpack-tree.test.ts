@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
 import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
 import type { Request, TransferStream } from "../../../transfer/stream.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import type { Code } from "../../../scheduler/model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { finishedCheckpoints } from "./finished-checkpoints.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { CommandProvider } from "./command-provider.ts";
 import { itKeepsTheProviderContract } from "./testing/provider-contract.ts";
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, w
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { bootClockMs } from "../boot-clock.ts";
 import { cgroupFolders, findCgroup2, killCgroup, removeCgroup } from "../processes/cgroup.ts";
 import type { ContractProgram, ExecutorHarness } from "./executor-contract.ts";

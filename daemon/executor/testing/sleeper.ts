@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 
 /**
  * Starts a process that sleeps, and returns once /proc shows its environment. The event `spawn` can come before that:

@@ -4,7 +4,7 @@ import { createServer as createTlsServer } from "node:tls";
 import { connectivityState } from "@grpc/grpc-js";
 import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { freezeTime } from "../../../runtime/frozen-time.fixture.ts";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { createAuthority } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import {

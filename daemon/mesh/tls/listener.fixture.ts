@@ -1,7 +1,7 @@
 import { connect, createServer } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
-import { HANG_MS } from "../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import {
   createAuthority,
   createKeyAndRequest,

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import { HANG_MS } from "../../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../../runtime/testing/hang.ts";
 import {
   assignedEntry,
   cleanUp,

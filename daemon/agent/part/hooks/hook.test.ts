@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HANG_MS } from "../../../../runtime/hang.fixture.ts";
+import { HANG_MS } from "../../../../runtime/testing/hang.ts";
 import { assignedEntry } from "../../testing/agent.fixture.ts";
 import { beginAll, READY, type Readiness, type PreparationHook } from "./hook.ts";
 
