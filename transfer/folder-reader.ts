@@ -73,10 +73,11 @@ export class FolderReader {
     return offset;
   }
 
-  async *read(group: FileGroup): AsyncGenerator<Block, void> {
+  /** @param signal ends the reading before the next file */
+  async *read(group: FileGroup, signal: AbortSignal): AsyncGenerator<Block, void> {
     const files: FileStatus[] = [];
     const digests: string[] = [];
-    for await (const block of this.#cut(group, files)) {
+    for await (const block of this.#cut(group, files, signal)) {
       digests.push(block.digest);
       yield block;
     }
@@ -84,10 +85,11 @@ export class FolderReader {
   }
 
   /** @param found gets the files as they are when they are opened, because one may have been saved again */
-  async *#cut(group: FileGroup, found: FileStatus[]): AsyncGenerator<Block, void> {
+  async *#cut(group: FileGroup, found: FileStatus[], signal: AbortSignal): AsyncGenerator<Block, void> {
     const cutter = new BlockCutter(this.#hash);
     for (const { name } of group) {
       await shareThread();
+      signal.throwIfAborted();
       let opened: number | undefined;
       try {
         opened = fs.openSync(`${this.#folder}/${name}`, "r");

@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { SHARED_BYTES_MAX } from "./block-cutter.ts";
 import { NO_DATA } from "./frames.ts";
 import { uploadTree } from "./upload-tree.ts";
 
@@ -44,3 +45,20 @@ it.each(["statSync", "openSync"] as const)(
     expect(new Set(turnsOfCalls).size).toBe(files.length);
   },
 );
+
+it("stops reading at the first block that the node refuses", async () => {
+  const folder = fs.mkdtempSync(join(tmpdir(), "gm-upload-"));
+  onTestFinished(() => fs.rmSync(folder, { recursive: true }));
+  const files = Array.from({ length: 12 }, (_, index) => ({ type: "file", path: `${index}.bin` }) as const);
+  for (const { path } of files) fs.writeFileSync(join(folder, path), Buffer.alloc(SHARED_BYTES_MAX + 1));
+  let requests = 0;
+  const request = async (): Promise<Buffer> => {
+    requests += 1;
+    throw new Error("the disk is full");
+  };
+
+  const upload = uploadTree({ request }, folder, files, { onStored: () => undefined });
+
+  await expect(upload).rejects.toThrow("the disk is full");
+  expect(requests).toBeLessThan(files.length / 2);
+});

@@ -38,10 +38,10 @@ export async function uploadTree(
     if (isStored) onStored(reader.addUnchanged(group, digests), 0);
     else unread.push(group);
   }
-  async function* blocks(): AsyncGenerator<Block, void> {
-    for (const group of unread) yield* reader.read(group);
+  async function* blocks(failed: AbortSignal): AsyncGenerator<Block, void> {
+    for (const group of unread) yield* reader.read(group, failed);
   }
-  await sendBlocks(stream, blocks(), { compresses, onStored }).finally(() => cache.save());
+  await sendBlocks(stream, blocks, { compresses, onStored }).finally(() => cache.save());
   await sendManifest(stream, reader.entries, onStored);
 }
 
@@ -68,7 +68,7 @@ export async function uploadPieces(
       yield block;
     }
   }
-  await sendBlocks(stream, blocks(), options);
+  await sendBlocks(stream, blocks, options);
   await sendManifest(stream, entries, options.onStored);
 }
 
@@ -78,7 +78,7 @@ async function sendManifest(
   onStored: UploadOptions["onStored"],
 ): Promise<void> {
   const manifest = new ManifestWriter(toBlock).end(entries.toSorted(byPath));
-  await sendBlocks(stream, manifest.values(), { onStored: (_, wireBytes) => onStored(0, wireBytes) });
+  await sendBlocks(stream, () => manifest.values(), { onStored: (_, wireBytes) => onStored(0, wireBytes) });
   await stream.request({ verb: "finish" }, Buffer.from(JSON.stringify(manifest.map(({ digest }) => digest))));
 }
 
@@ -93,9 +93,10 @@ async function askForCached(stream: Stream, groups: AsyncIterable<FileGroup>, ca
   return asked;
 }
 
+/** @param open gets a signal of the first failure, because all lanes may already have asked for their next block */
 async function sendBlocks(
   stream: Stream,
-  blocks: IterableIterator<Block> | AsyncIterableIterator<Block>,
+  open: (failed: AbortSignal) => IterableIterator<Block> | AsyncIterableIterator<Block>,
   { compresses, onStored }: Pick<UploadOptions, "compresses" | "onStored">,
 ): Promise<void> {
   const put = async ({ digest, data }: Block): Promise<number> => {
@@ -103,11 +104,17 @@ async function sendBlocks(
     await stream.request({ verb: "put", digest, isCompressed: compressed !== null }, compressed ?? data);
     return (compressed ?? data).length;
   };
+  const send = async (block: Block): Promise<void> => {
+    const isNew = (await stream.request({ verb: "has", digest: block.digest })).length === 0;
+    onStored(block.data.length, isNew ? await put(block) : 0);
+    releaseBuffer(block.data);
+  };
+  const failure = new AbortController();
+  const blocks = open(failure.signal);
   const lane = async (): Promise<void> => {
     for await (const block of blocks) {
-      const isNew = (await stream.request({ verb: "has", digest: block.digest })).length === 0;
-      onStored(block.data.length, isNew ? await put(block) : 0);
-      releaseBuffer(block.data);
+      await send(block).catch((error: unknown) => failure.abort(error));
+      failure.signal.throwIfAborted();
     }
   };
   await Promise.all(Array.from({ length: BLOCKS_AT_ONCE }, lane));
