@@ -2,7 +2,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import { attempt, failure, job } from "../../client/test-mesh.fixture.ts";
@@ -220,9 +219,9 @@ describe("gpumesh sweep", () => {
 });
 
 describe("a metric", () => {
-  function read(text: string, pattern: RegExp, searchMsMax = HANG_MS): readonly Reading[] {
+  function read(text: string, pattern: RegExp): readonly Reading[] {
     const readings: Reading[] = [];
-    const reader = new PatternReader(pattern, (reading) => void readings.push(reading), searchMsMax);
+    const reader = new PatternReader(pattern, (reading) => void readings.push(reading));
     reader.push(text);
     reader.end();
     return readings;
@@ -257,6 +256,6 @@ describe("a metric", () => {
 
   it("that would take for ever is refused", () => {
     const line = `${"a".repeat(100)}!`;
-    expect(() => read(line, /^(a+)+$/g, 10)).toThrow("--metric ^(a+)+$ takes too long");
+    expect(() => read(line, /^(a+)+$/g)).toThrow("--metric ^(a+)+$ takes too long");
   });
 });
