@@ -1,6 +1,10 @@
-import { vi } from "vitest";
+import { onTestFinished, vi } from "vitest";
 
-const { setInterval: setRealInterval, clearInterval: clearRealInterval } = globalThis;
+const {
+  setTimeout: setRealTimeout,
+  setInterval: setRealInterval,
+  clearInterval: clearRealInterval,
+} = globalThis;
 const STEP_MS = 10;
 
 /**
@@ -12,6 +16,8 @@ export function freezeTime(): Disposable {
     toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "Date", "performance"],
     shouldClearNativeTimers: true,
   });
+  // A test that hangs disposes of nothing.
+  onTestFinished(() => void vi.useRealTimers());
   return { [Symbol.dispose]: () => void vi.useRealTimers() };
 }
 
@@ -23,4 +29,9 @@ export async function advanceUntil<T>(work: Promise<T>): Promise<T> {
   } finally {
     clearRealInterval(steps);
   }
+}
+
+/** Waits for a condition. Unlike `vi.waitFor`, it lets no frozen time pass. */
+export async function untilFrozen(holds: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await holds())) await new Promise((resolve) => setRealTimeout(resolve, STEP_MS));
 }

@@ -3,9 +3,8 @@ import { readFileSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { freezeTime } from "./frozen-time.fixture.ts";
+import { freezeTime, untilFrozen } from "./frozen-time.fixture.ts";
 import { HANG_MS } from "./testing/hang.ts";
 import { COMMAND_LIMITS, runCommand } from "./run-command.ts";
 
@@ -49,7 +48,7 @@ describe("runCommand", () => {
     // The helper would keep the output pipe open for longer than the test may take.
     const script = `sleep 1000 & trap '' TERM; echo $! $$ > ${pids}.new; mv ${pids}.new ${pids}; wait`;
     const ending = sh(script, { timeoutMs: 1000 });
-    while (!existsSync(pids)) await nextTurn();
+    await untilFrozen(() => existsSync(pids));
     vi.advanceTimersByTime(1000);
     const end = await ending;
     expect(end).toEqual({ kind: "failed", reason: "it did not end within 1000 ms and was killed" });

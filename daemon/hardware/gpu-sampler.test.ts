@@ -2,6 +2,7 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { freezeTime, untilFrozen } from "../../runtime/frozen-time.fixture.ts";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { GpuSampler } from "./gpu-sampler.ts";
 
@@ -63,9 +64,15 @@ describe("GpuSampler", () => {
   it("never calls a GPU idle while it has no samples", async () => {
     sampler = samplerWith({ ...timing, silenceMaxMs: 300 });
     await install(`${header}; ${row(one, "0 %")}; exec sleep 60`);
+    using _ = freezeTime();
     sampler.start();
-    await vi.waitFor(() => expect(changes[1]).toBe("nvidia-smi reports GPU metrics again"), waiting);
-    await vi.waitFor(() => expect(sampler.latest(one)?.ageMs).toBeGreaterThan(50), waiting);
+    await untilFrozen(() => sampler.latest(one) !== null);
+    vi.advanceTimersByTime(300);
+    await untilFrozen(() => changes.length === 1);
+    vi.advanceTimersByTime(timing.restartDelayMaxMs);
+    await untilFrozen(() => changes[1] === "nvidia-smi reports GPU metrics again");
+    vi.advanceTimersByTime(100);
+    expect(sampler.latest(one)?.ageMs).toBeGreaterThan(50);
     expect(sampler.latest(one)?.idleMs).toBe(0);
   });
 
@@ -82,11 +89,12 @@ describe("GpuSampler", () => {
   it("kills an nvidia-smi that stops writing", async () => {
     sampler = samplerWith({ ...timing, silenceMaxMs: 300 });
     await install("sleep 60");
+    using _ = freezeTime();
     sampler.start();
-    await vi.waitFor(() => expect(changes).toHaveLength(1), waiting);
-    expect(changes[0]).toContain("it wrote nothing for 300 ms");
-    const [first = 0] = await startedPids();
-    await vi.waitFor(() => expect(isAlive(first)).toBe(false), waiting);
+    await untilFrozen(async () => (await startedPids()).length > 0);
+    vi.advanceTimersByTime(300);
+    await untilFrozen(async () => !(await startedPids()).some(isAlive));
+    expect(changes).toEqual([expect.stringContaining("it wrote nothing for 300 ms")]);
   });
 
   it("asks an older driver again without the fields that it does not know", async () => {

@@ -5,7 +5,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { RaftDriver } from "./driver.ts";
 import { AppliedList, FAST_TIMING, KEEP_LITTLE } from "./testing/driver.fixture.ts";
 import { GrpcTransport } from "./transport/grpc-transport.ts";
-import { openTestChannel, serveRaft } from "./testing/grpc.fixture.ts";
+import { NO_TIMEOUTS, openTestChannel, serveRaft } from "./testing/grpc.fixture.ts";
 import { TestClock } from "./testing/test-clock.ts";
 import type { RaftPeer } from "./transport/transport.ts";
 
@@ -38,7 +38,10 @@ it("three members agree over gRPC, also after the leader has stopped and returns
   const applied = new Map<number, string[]>();
   const drivers = new Map<number, RaftDriver>();
   const start = async (id: number): Promise<void> => {
-    const transport = new GrpcTransport({ openChannel: (peer) => openTestChannel(peer, id) });
+    const transport = new GrpcTransport({
+      openChannel: (peer) => openTestChannel(peer, id),
+      limits: NO_TIMEOUTS,
+    });
     transports.set(id, transport);
     applied.set(id, []);
     transport.setPeers(new Map([...peers].filter(([member]) => member !== id)));

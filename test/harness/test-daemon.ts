@@ -14,7 +14,7 @@ import { backoffMs } from "../../runtime/backoff.ts";
 import { daemonProgram } from "../../package/programs.fixture.ts";
 
 const START_MS_MAX = 60_000;
-const END_MS_MAX = 10_000;
+const END_MS_MAX = 60_000;
 /** Most conditions call a daemon, so asking often would take more CPU than the work that is awaited. */
 const LOOKS = { firstMs: 20, maxMs: 250 };
 

@@ -1,9 +1,8 @@
 import { createServer, type Server, type Socket } from "node:net";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { createServer as createTlsServer } from "node:tls";
 import { connectivityState } from "@grpc/grpc-js";
 import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { freezeTime } from "../../../runtime/frozen-time.fixture.ts";
+import { freezeTime, untilFrozen } from "../../../runtime/frozen-time.fixture.ts";
 import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { createAuthority } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
@@ -157,7 +156,7 @@ describe("openChannel", () => {
     stops.push(() => second.stop());
     // gRPC adds up to a fifth to its back-off.
     vi.advanceTimersByTime(1_200);
-    while (channel.getConnectivityState(true) !== connectivityState.READY) await nextTurn();
+    await untilFrozen(() => channel.getConnectivityState(true) === connectivityState.READY);
     expect(await call(channel, "whoAmI")).toContain("beta");
   });
 });

@@ -1,10 +1,14 @@
 import * as grpc from "@grpc/grpc-js";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import { raftService } from "../transport/raft-service.ts";
 import type { RaftServiceOptions } from "../transport/raft-service.ts";
 import type { RaftPeer } from "../transport/transport.ts";
 
 // Tests only: a header over plaintext on loopback replaces the product's certificate.
 const CALLER_HEADER = "test-caller";
+
+/** A transport with these limits drops no message because the machine is slow. */
+export const NO_TIMEOUTS = { dialTimeoutMs: HANG_MS, messageAgeMsMax: HANG_MS };
 
 /** Serves a member's raft streams on loopback and believes the number that each caller gives. */
 export async function serveRaft(

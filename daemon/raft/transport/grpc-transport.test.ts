@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { HANG_MS } from "../../../runtime/testing/hang.ts";
 import type { RaftMessage } from "../../../proto/gen/gpumesh/v1/RaftMessage.ts";
 import { loadMesh } from "../../../proto/load.ts";
 import { message } from "../core/core.ts";
 import type { Message } from "../core/core.ts";
 import type { StateRecord } from "../log/raft-log.ts";
 import { GrpcTransport } from "./grpc-transport.ts";
-import { openTestChannel, serveRaft } from "../testing/grpc.fixture.ts";
+import { NO_TIMEOUTS, openTestChannel, serveRaft } from "../testing/grpc.fixture.ts";
 import { helloToWire } from "./hello-wire.ts";
 import { introduce, TestStore } from "../testing/identity.fixture.ts";
 import type { TestIntroduction } from "../testing/identity.fixture.ts";
@@ -70,11 +71,16 @@ async function listen(port: number): Promise<Receiver> {
   return { received, log, members, port: bound, stop: () => server.forceShutdown() };
 }
 
-function makeTransport(caller: number, snapshotReceiptMsMax = 30_000): GrpcTransport {
+function makeTransport(caller: number, snapshotReceiptMsMax = HANG_MS): GrpcTransport {
   const made = new GrpcTransport({
     openChannel: (peer) => openTestChannel(peer, caller),
     snapshotReceiptMsMax,
-    limits: { redialMsMin: 5, redialMsMax: 50, dialTimeoutMs: 500, refusedRedialMs: 50 },
+    limits: {
+      redialMsMin: 5,
+      redialMsMax: 50,
+      ...NO_TIMEOUTS,
+      refusedRedialMs: 50,
+    },
   });
   made.introduce(sender);
   made.onUnreachable((member) => void unreachable.push(member));

@@ -7,7 +7,7 @@ import { loadMesh } from "../../../proto/load.ts";
 import { message } from "../core/core.ts";
 import type { Message } from "../core/core.ts";
 import { GrpcTransport } from "./grpc-transport.ts";
-import { openTestChannel, serveRaft } from "../testing/grpc.fixture.ts";
+import { NO_TIMEOUTS, openTestChannel, serveRaft } from "../testing/grpc.fixture.ts";
 import { helloToWire } from "./hello-wire.ts";
 import { introduce, TestStore } from "../testing/identity.fixture.ts";
 import type { TestIntroduction } from "../testing/identity.fixture.ts";
@@ -82,7 +82,10 @@ const hello = (change: Partial<PeerHello> = {}): RaftBatch => ({
 
 /** A correct member is still served. */
 async function expectServed(): Promise<void> {
-  const transport = new GrpcTransport({ openChannel: (peer) => openTestChannel(peer, 1) });
+  const transport = new GrpcTransport({
+    openChannel: (peer) => openTestChannel(peer, 1),
+    limits: NO_TIMEOUTS,
+  });
   closers.push(() => transport.stop());
   transport.introduce(caller);
   transport.setPeers(new Map([[2, { name: "two", address: server.address }]]));
@@ -185,7 +188,7 @@ describe("a stream of messages is refused with a reason, and counted", () => {
 it("a member learns on its own stream that a newer process uses its store", async () => {
   const old = new GrpcTransport({
     openChannel: (peer) => openTestChannel(peer, 1),
-    limits: { refusedRedialMs: 20 },
+    limits: { refusedRedialMs: 20, ...NO_TIMEOUTS },
   });
   closers.push(() => old.stop());
   old.introduce(caller);
@@ -204,7 +207,10 @@ it("a member learns on its own stream that a newer process uses its store", asyn
 it("nothing is sent to a peer whose store was replaced", async () => {
   const before = await introduce(2, new TestStore());
   await caller.gate.admit(2, before.gate.hello());
-  const transport = new GrpcTransport({ openChannel: (peer) => openTestChannel(peer, 1) });
+  const transport = new GrpcTransport({
+    openChannel: (peer) => openTestChannel(peer, 1),
+    limits: NO_TIMEOUTS,
+  });
   closers.push(() => transport.stop());
   transport.introduce(caller);
   transport.setPeers(new Map([[2, { name: "two", address: server.address }]]));

@@ -135,4 +135,4 @@ it("uploads the files that git lists, from any folder of a random tree, with eit
     }),
     { numRuns: 50, seed: 1, endOnFailure: true },
   );
-}, 120_000);
+});
