@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { HANG_MS } from "./runtime/testing/hang.ts";
 import { reporters, REPORTS_VARIABLE } from "./test/runner/reports.ts";
+import { SpawningFirst } from "./test/runner/sequencer.ts";
 import { testSuites } from "./test/suites.ts";
 
 // Without it, each worker strips the types of hundreds of modules again.
@@ -10,6 +11,7 @@ process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.c
 export default defineConfig({
   test: {
     reporters: reporters(process.env[REPORTS_VARIABLE]),
+    sequence: { sequencer: SpawningFirst },
     projects: testSuites.map((suite, groupOrder) => ({
       test: {
         name: suite.name,
