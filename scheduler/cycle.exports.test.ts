@@ -7,7 +7,7 @@ import type { JobId } from "./model/ids.ts";
 import { EXPORT_KIND, type ExportTask } from "./model/job/export.ts";
 import { memberId } from "./model/job/job-array.ts";
 import { EventWatch } from "./state/events/event-watch.ts";
-import { nextExportTask } from "./state/files/exports.ts";
+import { findResultsTask, labelCopy, nextExportTask } from "./state/files/exports.ts";
 import { recordsOf, restoreRecord, restoreState } from "./state/records.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
@@ -137,6 +137,45 @@ it("a failure raises one event, and another after each repair", () => {
   }
 });
 
+it("the results of a later run sort after all earlier ones, also after those that a restore has forgotten", () => {
+  const copyOf = (job: JobId) => {
+    const task = findResultsTask(cluster.state, cluster.job(job));
+    assert(task?.kind === "results");
+    return `${task.copy}.complete`;
+  };
+  const job = cluster.submit({ export: to("models") });
+  const backup = [...cluster.log];
+  const first = copyOf(finish(job));
+  const ran = cluster.job(job);
+  const ended = { ...ran, endedAt: "endedAt" in ran.state ? ran.state.endedAt : 0 };
+  const change = { kind: "requeue", hold: false, ended } as never;
+  cluster.must({ kind: "changeJob", at: cluster.now, requestId: "again", job, change, by: "alice" });
+  const second = copyOf(finish(job));
+
+  cluster = new TestCluster();
+  for (const command of backup) cluster.must(command);
+  cluster.skip(3_600_000);
+  cluster.state.setMesh({ ...cluster.state.mesh!, recoveryEpoch: 6e7, restoreEpoch: 6e7, jobFloor: job });
+  const third = copyOf(finish(job));
+
+  expect([third, second, first].toSorted()).toEqual(["results.complete", second, third]);
+  expect(new Set([first, second, third]).size).toBe(3);
+});
+
+it("results say how their run has ended", () => {
+  const job = cluster.submit({ export: to("models") });
+  cluster.run(job, "a");
+  cluster.exit(job, "a", 3);
+  cluster.stop(job);
+  const task = findResultsTask(cluster.state, cluster.job(job))!;
+  expect(labelCopy(cluster.state, cluster.job(job), task).facts).toEqual([
+    `job: ${job}`,
+    "attempt: 1",
+    "state: failed",
+    "exit code: 3",
+  ]);
+});
+
 const SNAPSHOTS = {
   settings: ["quiet", 100],
   save: ["quiet", 1e9],
@@ -145,17 +184,17 @@ const SNAPSHOTS = {
 } as const;
 
 it.each([
-  ["save busy end", 0],
-  ["busy end", 0],
-  ["settings busy end", 1],
-  ["logs end", undefined],
-  ["busy", undefined],
-  ["save wait wait wait busy busy", 0],
-  ["save busy busy busy", 3],
-  ["busy busy save busy", 2],
-  ["settings busy retry busy", 3],
+  ["save busy end", [0]],
+  ["busy end", [0]],
+  ["settings busy end", [0, 1]],
+  ["logs end", []],
+  ["busy", []],
+  ["save wait wait wait busy busy", [0]],
+  ["save busy busy busy", [0, 3]],
+  ["busy busy save busy", [2]],
+  ["settings busy retry busy", [0, 3]],
 ])(
-  "with an interval of two minutes, the minutes '%s' export the snapshot of minute %s",
+  "with an interval of two minutes, the minutes '%s' export the snapshots of the minutes %j",
   (minutes, exported) => {
     const checkpoint = { path: "out", savedBy: "everyNode", automatic: true } as const;
     const job = cluster.submit({ checkpoint, maxRetries: 1, export: { ...to("models"), everySeconds: 120 } });
@@ -180,7 +219,14 @@ it.each([
       };
       cluster.must({ kind: "noteCheckpoint", at: cluster.now, job, step });
     }
-    const task = nextExportTask(cluster.state, cluster.job(job), startedAt + 600_000);
-    expect(task?.kind === "checkpoint" ? Number(task.name) : undefined).toBe(exported);
+    const names = [];
+    for (let round = 0; round < 4; round++) {
+      cluster.skip(600_000);
+      const task = nextExportTask(cluster.state, cluster.job(job), cluster.now);
+      if (task?.kind !== "checkpoint") break;
+      names.push(Number(task.name));
+      cluster.must(note(job, task));
+    }
+    expect(names).toEqual(exported);
   },
 );

@@ -63,9 +63,9 @@ export function parseManifest(text: Buffer): readonly BucketEntry[] {
   return entries;
 }
 
-/** The text of `COPY.complete`. */
-export function formatMarker(copy: string, manifest: Buffer): string {
-  return `${copy}\n${digestBlock(manifest)}\n`;
+/** The text of `COPY.complete`, and of the other markers. */
+export function formatMarker(copy: string, manifest: Buffer, facts: readonly string[]): string {
+  return [copy, digestBlock(manifest), ...facts, ""].join("\n");
 }
 
 /** The digest of the manifest; undefined for an export of gpumesh 0.4, which has none. */

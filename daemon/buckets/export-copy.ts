@@ -12,7 +12,7 @@ import {
   parseMarker,
   type BucketEntry,
 } from "./bucket-manifest.ts";
-import { listCheckpoints } from "./layout.ts";
+import { listCheckpoints, listWritten, type Marker } from "./checkpoint-order.ts";
 import { nameObject, toRcloneName } from "./object-names.ts";
 import { toContent, type Content } from "./serve-objects.ts";
 
@@ -34,6 +34,13 @@ export interface ExportSource {
   readonly faults: readonly Error[];
 }
 
+/** The files that end a copy, and their text for readers. */
+export interface Seal {
+  /** In the order in which they are written. */
+  readonly markers: readonly Marker[];
+  readonly facts: readonly string[];
+}
+
 interface PlannedObject extends Content {
   /** All are known once it has been read. */
   readonly blocks: readonly string[];
@@ -50,6 +57,7 @@ export async function exportCopy(
   folder: string,
   copy: string,
   source: ExportSource,
+  { markers, facts }: Seal = { markers: ["complete"], facts: [] },
 ): Promise<void> {
   const names = await client.list(folder);
   const path = `${folder}/${copy}`;
@@ -66,9 +74,11 @@ export async function exportCopy(
   const all = new Set(objects.keys());
   const sizes = names.includes(`${copy}/`) ? await client.listSizes(path) : new Map<string, number>();
   const present = selectPresent(objects, sizes);
-  if (names.includes(`${copy}.complete`)) {
+  const lastMarker = `${copy}.${markers.at(-1)}`;
+  if (names.includes(lastMarker)) {
     // For a key that may not read, the listing decides.
-    const isWhole = (await isIntact(client, path, sizes).catch(rethrowOutage)) ?? present.size === all.size;
+    const intact = isIntact(client, path, `${folder}/${lastMarker}`, sizes);
+    const isWhole = (await intact.catch(rethrowOutage)) ?? present.size === all.size;
     if (isWhole) return;
     if (source.faults.length > 0) throw joinFaults(copy, source.faults);
   }
@@ -78,7 +88,7 @@ export async function exportCopy(
     [`${copy}.manifest`]: manifestWithout(present.difference(done)),
   });
 
-  const earlier = listCheckpoints(names, "complete").findLast((other) => other !== copy);
+  const earlier = listWritten(listCheckpoints(names)).findLast(({ name }) => name !== copy)?.name;
   const unchanged = (await findEqualIn(earlier)).difference(present);
   if (unchanged.size > 0) {
     // Not every server can copy. The listing shows which objects have to be sent after all.
@@ -99,18 +109,20 @@ export async function exportCopy(
 
   const manifest = manifestWithout(new Set());
   await client.write(folder, { [`${copy}.manifest`]: manifest });
-  await client.write(folder, { [`${copy}.complete`]: formatMarker(copy, manifest) });
+  for (const marker of markers)
+    await client.write(folder, { [`${copy}.${marker}`]: formatMarker(copy, manifest, facts) });
 }
 
 /** Whether a copy with a marker still has its files, and the manifest that the marker names. */
 async function isIntact(
   client: BucketClient,
   path: string,
+  marker: string,
   sizes: ReadonlyMap<string, number>,
 ): Promise<boolean> {
   const files = await client.readLines(`${path}.files`);
   if (files.length === 0 || files.some((file) => !sizes.has(file))) return false;
-  const digest = parseMarker(await client.read(`${path}.complete`));
+  const digest = parseMarker(await client.read(marker));
   return digest === undefined || hasDigest(await client.read(`${path}.manifest`), digest);
 }
 

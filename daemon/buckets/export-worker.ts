@@ -8,7 +8,7 @@ import type { Sources } from "../artifacts/streams/find-sources.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
 import { BucketClient, toFailure } from "./bucket-client.ts";
 import { openCheckpoint } from "./checkpoint-source.ts";
-import { exportCopy, type ExportSource } from "./export-copy.ts";
+import { exportCopy, type ExportSource, type Seal } from "./export-copy.ts";
 import { openResults, type NodeResults } from "./results-source.ts";
 
 /** The files of a copy, with the grants of their holders. */
@@ -23,6 +23,7 @@ export type GrantedFiles =
 
 interface Export extends Pick<BucketOrder, "bucket" | "password"> {
   readonly copy: string;
+  readonly seal: Seal;
   readonly files: GrantedFiles;
   readonly credentials: SecureContextOptions;
 }
@@ -31,7 +32,7 @@ interface Export extends Pick<BucketOrder, "bucket" | "password"> {
 export const calls = {
   /** All streams are open from start to end, which keeps a checkpoint on its holders when the job replaces it. */
   export: async (
-    { bucket, password, copy, files, credentials }: Export,
+    { bucket, password, copy, seal, files, credentials }: Export,
     { signal }: CallContext,
   ): Promise<BucketReply> => {
     using streams = new DisposableStack();
@@ -43,6 +44,7 @@ export const calls = {
         bucket.source,
         copy,
         await open(files, dial),
+        seal,
       );
       return {};
     } catch (error) {

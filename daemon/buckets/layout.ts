@@ -1,14 +1,26 @@
 import { basename, dirname } from "node:path";
+import { bucketUrl } from "../../scheduler/model/job/export.ts";
+import type { Volume } from "../../scheduler/model/job/volume.ts";
 import type { BucketClient } from "./bucket-client.ts";
+import {
+  findKind,
+  findPrunable,
+  findResumed,
+  isCheckpointName,
+  listCheckpoints,
+  listWritten,
+  MARKERS,
+  type Marker,
+} from "./checkpoint-order.ts";
 
 // docs/internals/exports.md describes the layout.
 
 const README = `gpumesh exports a job here. The folder NAME is a complete copy if the file NAME.complete exists.
-The last of those by name is the newest. NAME.files lists the files that gpumesh has written, and may delete.
+The last of those by name is the one to use. For results, that file also says how the job ended.
+A checkpoint with NAME.forced may hold half a save, and one with NAME.small only settings.
+NAME.files lists the files that gpumesh has written, and may delete.
 NAME.manifest has their digests, times and modes, and is needed to resume.
 `;
-/** A reader may still fetch the one before the newest. */
-const CHECKPOINTS_KEPT = 2;
 const RUNS_NAMED_MAX = 10;
 
 /** Makes the calls without which no export completes, in the same way. */
@@ -19,29 +31,40 @@ export async function checkAccess(client: BucketClient, folder: string): Promise
   await client.list(folder);
 }
 
-/** Deletes the files of older checkpoints, also of those that were never completed. The marker goes first, and the list last. */
+/** Deletes the files of older checkpoints, also of those that were never completed. The markers go first, and the list last. */
 export async function pruneCheckpoints(client: BucketClient, folder: string): Promise<void> {
-  const names = await client.list(folder);
-  const kept = listCheckpoints(names, "complete").slice(-CHECKPOINTS_KEPT);
-  for (const copy of listCheckpoints(names, "files").filter(
-    (one) => one < (kept.at(-1) ?? "") && !kept.includes(one),
-  )) {
-    await client.erase(folder, [`${copy}.complete`]);
-    await client.erase(`${folder}/${copy}`, await client.readLines(`${folder}/${copy}.files`));
-    await client.erase(folder, [`${copy}.manifest`, `${copy}.files`]);
+  for (const { name, markers } of findPrunable(listCheckpoints(await client.list(folder)))) {
+    for (const marker of markers) await client.erase(folder, [`${name}.${marker}`]);
+    await client.erase(`${folder}/${name}`, await client.readLines(`${folder}/${name}.files`));
+    await client.erase(folder, [`${name}.manifest`, `${name}.files`]);
   }
 }
 
+export interface FoundCheckpoint {
+  readonly path: string;
+  readonly isForced: boolean;
+  /** The path of a newer copy that may hold no finished save. */
+  readonly passedOver?: string;
+}
+
 /** @param path of a copy, of a job's folder, or of a folder with only one of those */
-export async function findCheckpoint(client: BucketClient, path: string): Promise<string> {
-  if (listCheckpoints([`${basename(path)}.files`], "files").length > 0)
-    return assertComplete(client, path).then(() => path);
+export async function findCheckpoint(client: BucketClient, path: string): Promise<FoundCheckpoint> {
+  if (isCheckpointName(basename(path))) {
+    const markers = await assertComplete(client, path);
+    return { path, isForced: markers.includes("forced") };
+  }
   const names = await client.list(path);
-  const newest = listCheckpoints(names, "complete").at(-1);
-  if (newest !== undefined) {
+  const written = listWritten(listCheckpoints(names));
+  const resumed = findResumed(written);
+  if (resumed !== undefined) {
     // A key may have the right to list, but not to read.
-    await client.read(`${path}/${newest}.complete`);
-    return `${path}/${newest}`;
+    await client.read(`${path}/${resumed.name}.complete`);
+    const newest = written.at(-1);
+    return {
+      path: `${path}/${resumed.name}`,
+      isForced: findKind(resumed) === "forced",
+      ...(newest !== resumed && { passedOver: `${path}/${newest?.name}` }),
+    };
   }
   const runs = names.filter((name) => /-\d+-\w{6}\/$/.test(name)).map((name) => name.slice(0, -1));
   if (runs.length === 1) return findCheckpoint(client, `${path}/${runs[0]}`);
@@ -52,25 +75,36 @@ export async function findCheckpoint(client: BucketClient, path: string): Promis
   );
 }
 
-async function describeRun(client: BucketClient, path: string, run: string): Promise<string> {
-  const newest = listCheckpoints(await client.list(`${path}/${run}`), "complete").at(-1);
-  return `${run} (${newest ?? "no checkpoint"})`;
+/** For the user who resumes from it; empty if it is the newest copy, and not forced. */
+export function warnOfResume(bucket: Volume, { path, isForced, passedOver }: FoundCheckpoint): string {
+  if (isForced)
+    return `${basename(path)} was taken while the job was writing, and may hold half a save: check what the program loads`;
+  if (passedOver === undefined) return "";
+  const url = bucketUrl({ ...bucket, source: passedOver });
+  return `the job resumes from ${basename(path)}, the last finished save. A newer snapshot may hold half a save; to use it anyway: --resume-from ${url}`;
 }
 
-/** Rejects if the copy has no marker, or has lost a file. */
-export async function assertComplete(client: BucketClient, path: string): Promise<void> {
-  if (!(await client.list(dirname(path))).includes(`${basename(path)}.complete`))
-    throw new Error(`${basename(path)} is not complete`);
+async function describeRun(client: BucketClient, path: string, run: string): Promise<string> {
+  const resumed = findResumed(listCheckpoints(await client.list(`${path}/${run}`)));
+  return `${run} (${resumed?.name ?? "no checkpoint"})`;
+}
+
+/** Rejects if the copy has no marker, or has lost a file. Returns its markers. */
+export async function assertComplete(client: BucketClient, path: string): Promise<readonly Marker[]> {
+  const names = await client.list(dirname(path));
+  const markers = MARKERS.filter((marker) => names.includes(`${basename(path)}.${marker}`));
+  if (markers.length === 0) throw new Error(`${basename(path)} is not complete`);
   const present = await client.listSizes(path);
   const missing = (await client.readLines(`${path}.files`)).find((file) => !present.has(file));
   if (missing !== undefined) throw new Error(`${basename(path)} lacks its file ${missing}`);
+  return markers;
 }
 
-/** The oldest first. */
-export function listCheckpoints(names: readonly string[], ending: "complete" | "files"): readonly string[] {
-  return names
-    .flatMap(
-      (name) => new RegExp(String.raw`^(checkpoint-\d{5,}-\d{8}T\d{6}Z)\.${ending}$`).exec(name)?.[1] ?? [],
-    )
-    .toSorted();
+/** The text of the copy's first marker. Rejects if it has none. */
+export async function readMarker(client: BucketClient, path: string): Promise<Buffer> {
+  for (const marker of MARKERS) {
+    const text = await client.readStart(`${path}.${marker}`);
+    if (text.length > 0) return text;
+  }
+  throw new Error(`${basename(path)} is not complete`);
 }

@@ -15,7 +15,7 @@ import {
 import { scanFolder } from "../artifacts/trees/scan-folder.ts";
 import type { BucketClient } from "../buckets/bucket-client.ts";
 import { MANIFEST_BYTES_MAX, parseManifest, parseMarker } from "../buckets/bucket-manifest.ts";
-import { assertComplete } from "../buckets/layout.ts";
+import { assertComplete, readMarker } from "../buckets/layout.ts";
 import { toRcloneName } from "../buckets/object-names.ts";
 import { entriesForNode, type MergedEntry } from "./merge.ts";
 import { withoutBlocks, type RestoreSource } from "./restore-directory.ts";
@@ -41,9 +41,7 @@ export async function downloadCheckpoint(
   staging: string,
   listWanted: (download: Download) => Promise<void> | void,
 ): Promise<Download> {
-  const marker = await client.readStart(`${path}.complete`);
-  if (marker.length === 0) throw new Error(`${basename(path)} is not complete`);
-  const digest = parseMarker(marker);
+  const digest = parseMarker(await readMarker(client, path));
   if (digest === undefined) {
     await client.downloadAll(path, join(staging, OBJECTS));
     await assertComplete(client, path);

@@ -235,7 +235,7 @@ it.each([
   fs.mkdirSync(path, { recursive: true });
   for (const name of ["a", "b"]) fs.writeFileSync(join(path, name), "mine");
   fs.writeFileSync(`${path}.manifest`, manifest);
-  fs.writeFileSync(`${path}.complete`, formatMarker(basename(path), manifest));
+  fs.writeFileSync(`${path}.complete`, formatMarker(basename(path), manifest, []));
   await expect(resume(gang)).rejects.toThrow(message);
   expect(Object.keys(gang.files(0)).filter((name) => name !== "train.py")).toEqual([]);
 });

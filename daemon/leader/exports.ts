@@ -7,6 +7,7 @@ import { isTerminal, type JobSummary } from "../../scheduler/model/job/job.ts";
 import {
   exportFolder,
   findResultsTask,
+  labelCopy,
   listExporters,
   mayGetExporter,
   nextExportTask,
@@ -66,7 +67,12 @@ export function startExports({ store, peers, now, log }: ExportsOptions): () => 
     // The job's other secrets are not needed, and may be gone.
     const exported = { ...job, spec: { ...remainsOf(job.spec), export: target } };
     const order = (one: ExportTask) =>
-      orderBucketTask({ view, peers, signal }, exported, { bucket, task: one, node });
+      orderBucketTask({ view, peers, signal }, exported, {
+        bucket,
+        task: one,
+        label: labelCopy(view, job, one),
+        node,
+      });
     const { failure: message, isDenied, ...reply } = await order(task);
     if (signal.aborted) return;
     const times = (retries.get(id)?.times ?? 0) + 1;
@@ -80,13 +86,15 @@ export function startExports({ store, peers, now, log }: ExportsOptions): () => 
       retries.set(id, { times, revision, notBefore: performance.now() + backoffMs(RETRY, times) });
     else retries.delete(id);
     const failure = message === "" ? undefined : { message, isDenied, ...(isPermanent && { isPermanent }) };
+    const { copy, number } = reply;
+    const done = task.kind === "checkpoint" && copy !== "" ? { ...task, copy, number } : task;
     if (!isOutage || message !== view.files.exports.get(id)?.problem)
       await store.propose({
         kind: "noteExport",
         at: now(),
         job: id,
         folder,
-        task,
+        task: done,
         ...defined({ failure, revision }),
       });
     // The outage may be of the checkpoint's holders alone. The results go ahead, and are recorded in their own turn.

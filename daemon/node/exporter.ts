@@ -4,14 +4,15 @@ import type { BucketReply } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
 import type { JobFiles__Output } from "../../proto/gen/gpumesh/v1/JobFiles.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { jobId, nodeId } from "../../scheduler/model/ids.ts";
-import { bucketOrder, type ExportTask } from "../../scheduler/model/job/export.ts";
+import { bucketOrder, type BucketOrder, type ExportTask } from "../../scheduler/model/job/export.ts";
 import { Interrupted, toFault, type Fault } from "../../transfer/faults.ts";
 import { NO_FILES } from "../agent/output/job-files-service.ts";
 import { locateFiles } from "../api/jobs/locate-files.ts";
 import { findSources } from "../artifacts/streams/find-sources.ts";
 import { BucketClient, toFailure } from "../buckets/bucket-client.ts";
+import { listCheckpoints, placeCheckpoint, type Marker } from "../buckets/checkpoint-order.ts";
 import type { calls, GrantedFiles } from "../buckets/export-worker.ts";
-import { checkAccess, findCheckpoint, pruneCheckpoints } from "../buckets/layout.ts";
+import { checkAccess, findCheckpoint, pruneCheckpoints, warnOfResume } from "../buckets/layout.ts";
 import { resultSources } from "../mesh/members/preferred.ts";
 import { NICE, WorkerProcess } from "../workers/worker-process.ts";
 import type { NodeStorage } from "./artifact-services/open-storage.ts";
@@ -33,34 +34,59 @@ export class Exporter {
   }
 
   async serve(orderJson: string, signal: AbortSignal): Promise<BucketReply> {
-    const { mesh, transfers } = this.#stores;
-    const { bucket, password, job, task } = bucketOrder.parse(JSON.parse(orderJson));
+    const order = bucketOrder.parse(JSON.parse(orderJson));
+    const { bucket, password, job, task, label = {} } = order;
     try {
       const client = new BucketClient(bucket, password, signal);
-      if (task.kind === "find") return { found: await findCheckpoint(client, bucket.source) };
       if (task.kind === "check") return await checkAccess(client, bucket.source).then(() => ({}));
-      const granting =
-        task.kind === "results"
-          ? this.#grantResults(job, task, signal)
-          : this.#grantCheckpoint(job, task.name);
-      const files = await granting.catch((error: unknown) => {
-        throw new Interrupted(errorMessage(error));
-      });
-      const { credentials } = transfers.network();
-      const reply = await this.#worker.call(
-        "export",
-        { bucket, password, copy: task.copy, files, credentials },
-        { signal },
-      );
-      // Credentials need no right to delete.
-      if (reply.failure === undefined)
-        await pruneCheckpoints(client, bucket.source).catch((error: unknown) =>
-          mesh.log(`job ${job}: older checkpoints stay in its bucket: ${errorMessage(error)}`, "warn"),
+      if (task.kind === "find") {
+        const found = await findCheckpoint(client, bucket.source);
+        return { found: found.path, warning: warnOfResume(bucket, found) };
+      }
+      if (task.kind === "results") {
+        const granting = this.#grantResults(job, task, signal);
+        return await this.#export(
+          client,
+          order,
+          { copy: task.copy, markers: ["complete"] },
+          granting,
+          signal,
         );
-      return reply;
+      }
+      const copies = listCheckpoints(await client.list(bucket.source));
+      const { copy, number, markers } = placeCheckpoint(copies, task, label);
+      if (markers === undefined) return { copy, number };
+      const granting = this.#grantCheckpoint(job, task.name);
+      return { ...(await this.#export(client, order, { copy, markers }, granting, signal)), copy, number };
     } catch (error) {
       return toFailure(error);
     }
+  }
+
+  async #export(
+    client: BucketClient,
+    { bucket, password, job, label }: BucketOrder,
+    { copy, markers }: { readonly copy: string; readonly markers: readonly Marker[] },
+    granting: Promise<GrantedFiles>,
+    signal: AbortSignal,
+  ): Promise<BucketReply> {
+    const { mesh, transfers } = this.#stores;
+    const files = await granting.catch((error: unknown) => {
+      throw new Interrupted(errorMessage(error));
+    });
+    const { credentials } = transfers.network();
+    const seal = { markers, facts: label?.facts ?? [] };
+    const reply = await this.#worker.call(
+      "export",
+      { bucket, password, copy, seal, files, credentials },
+      { signal },
+    );
+    // Credentials need no right to delete.
+    if (reply.failure === undefined)
+      await pruneCheckpoints(client, bucket.source).catch((error: unknown) =>
+        mesh.log(`job ${job}: older checkpoints stay in its bucket: ${errorMessage(error)}`, "warn"),
+      );
+    return reply;
   }
 
   stop(): void {

@@ -5,7 +5,6 @@ import { describeFault } from "../../scheduler/model/fault.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
 import type { BucketOrder } from "../../scheduler/model/job/export.ts";
 import type { JobSummary } from "../../scheduler/model/job/job.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { checkIdentityUse } from "../../scheduler/model/pool/cloud-identity.ts";
 import { whyNoExporter } from "../../scheduler/state/files/exports.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -20,17 +19,17 @@ export async function orderBucketTask(
     signal,
   }: { readonly view: StateView; readonly peers: Pick<Peers, "connection">; readonly signal: AbortSignal },
   job: Pick<JobSummary, "requestId" | "spec"> & { readonly id: number },
-  {
-    bucket,
-    task,
-    node,
-  }: { readonly bucket: Volume; readonly task: BucketOrder["task"]; readonly node: NodeId | undefined },
+  { node, ...work }: Pick<BucketOrder, "bucket" | "task" | "label"> & { readonly node: NodeId | undefined },
 ): Promise<BucketReply__Output> {
+  const { bucket } = work;
   const failed = (failure: string, isPermanent = false): BucketReply__Output => ({
     failure,
     isDenied: false,
     isPermanent,
     found: "",
+    copy: "",
+    number: 0,
+    warning: "",
   });
   const misuse = checkIdentityUse(view.mesh, job.spec.pool, bucket);
   if (misuse !== null) return failed(describeFault(misuse), true);
@@ -38,7 +37,7 @@ export async function orderBucketTask(
   if (fault) return failed(fault, true);
   const peer = node && peers.connection(node)?.peer;
   if (!peer) return failed(whyNoExporter(bucket, job.spec.pool));
-  const order: BucketOrder = { bucket, password: volumes?.[bucket.path] ?? "", job: job.id, task };
+  const order: BucketOrder = { ...work, password: volumes?.[bucket.path] ?? "", job: job.id };
   return callUnary(peer, "workOnBucket", { orderJson: JSON.stringify(order) }, { signal }).catch(
     (error: unknown) => failed(`node ${node} did not finish: ${errorMessage(error)}`),
   );

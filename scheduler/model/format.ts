@@ -96,6 +96,7 @@ const FEATURES = {
   sweepDependencies: 6,
   syncedResults: 6,
   volumeVariables: 6,
+  forcedExports: 7,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

@@ -2,12 +2,11 @@ import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import { NO_SAVE_BYTES_MAX, type CheckpointChange, type CheckpointRecord } from "../model/job/checkpoint.ts";
+import { classifySave, NEWEST_KEPT, pickSaves } from "../model/job/saves.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
 import { locatedCheckpoint } from "./artifacts/holders.ts";
 
-/** The newest may hold half a save, or all of its holders may be lost. */
-const NEWEST_KEPT = 2;
 const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */
 const LOAD_MS_MAX = 5 * 60_000;
@@ -26,6 +25,7 @@ export function withCheckpoint(
   const others = (job.steps ?? []).filter(({ name }) => name !== step.name);
   const all = [...(from?.snapshot === undefined ? others : withVerdict(others, from, "resumed")), step];
   const unused = all.filter(({ unusedBy }) => unusedBy !== undefined);
+  const saves = all.filter((one) => isProgress(one) && one.verdict !== "skipped");
   const kept = [
     step,
     // The attempt may yet turn out not to use it.
@@ -35,8 +35,7 @@ export function withCheckpoint(
     all.find(({ name }) => name === alsoKept?.name),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
-    all.findLast((one) => isWhole(one) && one.verdict !== "skipped"),
-    ...all.filter((one) => isProgress(one) && one.verdict !== "skipped").slice(-NEWEST_KEPT),
+    ...pickSaves(saves, classifySave, "nodes").kept,
     all.findLast(({ verdict }) => verdict === "resumed"),
     all.findLast(({ verdict }) => verdict === "skipped"),
   ];
@@ -62,7 +61,8 @@ export function nextCheckpoint(
   const isThere = (name: string): boolean => nodes.get(nodeId(name))?.state.kind === "ready";
   const isReachable = ({ parts }: CheckpointRecord): boolean =>
     parts.every((part) => part.nodes.some(isThere));
-  return steps.findLast((step) => step.verdict !== "skipped" && isReachable(step)) ?? steps.at(-1);
+  const usable = steps.filter((step) => step.verdict !== "skipped" && isReachable(step));
+  return pickSaves(usable, classifySave, "nodes").resume ?? steps.at(-1);
 }
 
 /** Whether the running attempt has brought the job forward. */

@@ -7,7 +7,7 @@ import type { Mesh, StateView } from "./state-view.ts";
  * A recovery skips this many numbers. The lost members may have used some of them for jobs and attempts that the
  * survivor does not know, and the nodes may still hold files of those.
  */
-const NUMBERS_LEFT_OUT = 1_000;
+export const NUMBERS_LEFT_OUT = 1_000;
 /** The same for job numbers. One command may use as many of them as an array has members. */
 const JOBS_LEFT_OUT = NUMBERS_LEFT_OUT * (ARRAY_INDEX_MAX + 2);
 
@@ -28,7 +28,11 @@ export function nextJob(view: StateView): JobId {
 
 /** The number of the job's next attempt. */
 export function nextAttempt(view: Pick<StateView, "mesh">, job: JobSummary): number {
+  return Math.max(job.attempts, attemptFloor(view, job)) + 1;
+}
+
+/** The job's attempts since the last restore or recovery have numbers above this; 0 for a job that was submitted since. */
+export function attemptFloor(view: Pick<StateView, "mesh">, job: Pick<JobSummary, "id">): number {
   const { recoveryEpoch = 0, restoreEpoch = 0, jobFloor = 0 } = view.mesh ?? {};
-  const floor = job.id <= jobFloor ? restoreEpoch + (recoveryEpoch - restoreEpoch) * NUMBERS_LEFT_OUT : 0;
-  return Math.max(job.attempts, floor) + 1;
+  return job.id <= jobFloor ? restoreEpoch + (recoveryEpoch - restoreEpoch) * NUMBERS_LEFT_OUT : 0;
 }

@@ -45,7 +45,7 @@ export class Bucket {
       return reply.text();
     };
     if (checkpoint?.savedAtMs) await read(`${status?.checkpoint}.complete`);
-    await read("results.complete");
-    return read("results/result");
+    await read(`${status?.results}.complete`);
+    return read(`${status?.results}/result`);
   }
 }

@@ -31,12 +31,14 @@ export async function resolveResumeFrom(
   return { resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id } };
 }
 
-/** Finds the newest complete checkpoint at the job's URL now, so that all nodes and attempts start from the same. */
+/** Finds the checkpoint to resume at the job's URL now, so that all nodes and attempts start from the same. */
 export async function pinExportedCheckpoint(
   context: ApiContext,
   job: Pick<JobRecord, "requestId" | "spec">,
   user: Principal,
-): Promise<Pick<JobSpec, "resumeBucket"> | Extract<Outcome, { kind: "faults" }>> {
+): Promise<
+  (Pick<JobSpec, "resumeBucket"> & { readonly warning?: string }) | Extract<Outcome, { kind: "faults" }>
+> {
   const { resumeBucket: bucket } = job.spec;
   if (bucket === undefined) return {};
   needSupport(context, "buckets", "resume from a bucket");
@@ -45,14 +47,14 @@ export async function pinExportedCheckpoint(
   if (user.role === "reader" || view.madeByRequest(job.requestId) !== null) return {};
   const outcome = await new Admitter(context, user).ask((admission) => admission.submit(job.spec, []));
   if (outcome.kind === "faults") return outcome;
-  const { found, failure } = await orderBucketTask(
+  const { found, failure, warning } = await orderBucketTask(
     { view, peers: context.peers, signal: AbortSignal.timeout(FIND_MS_MAX) },
     { ...job, id: 0 },
     { bucket, task: { kind: "find" }, node: listExporters(view, bucket, job.spec.pool)[0] },
   );
   if (failure)
     throw new CallError(status.FAILED_PRECONDITION, `cannot resume from ${bucketUrl(bucket)}: ${failure}`);
-  return { resumeBucket: { ...bucket, source: found } };
+  return { resumeBucket: { ...bucket, source: found }, ...(warning !== "" && { warning }) };
 }
 
 const FIND_MS_MAX = 20_000;

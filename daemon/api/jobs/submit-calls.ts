@@ -243,15 +243,16 @@ async function parse(
     user,
   );
   if ("faults" in pinned) return pinned;
+  const { warning: resumeWarning, ...resumeBucket } = pinned;
   const skippedExport =
     job.export === undefined ? describeSkippedExport(storeOf(context).view(), spec) : undefined;
   return {
     kind: "job",
     requestId,
-    spec: { ...complete, ...pinned },
+    spec: { ...complete, ...resumeBucket },
     array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
     references: findReferences(parsed.job),
-    ...defined({ warning: joinWarnings(parsed.warning, skippedExport) }),
+    ...defined({ warning: joinWarnings(parsed.warning, skippedExport, resumeWarning) }),
   };
 }
 

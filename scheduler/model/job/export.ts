@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { JobId } from "../ids.ts";
 import { volume, type Volume } from "./volume.ts";
 import { endedAttempts, isTerminal, type JobSpec, type JobSummary } from "./job.ts";
+import { SAVE_KINDS } from "./saves.ts";
 import { locatePath } from "./locate-path.ts";
 
 /** In a node's facts, the kind of volume that stands for copying to and from buckets. */
@@ -36,6 +37,8 @@ export interface JobExport {
     readonly copy: string;
     readonly number: number;
     readonly at: number;
+    /** As in its task. */
+    readonly after?: string;
   };
   readonly results?: { readonly attempt: number; readonly copy: string };
   /** The outage that has ended the last try. */
@@ -53,10 +56,27 @@ export interface JobExport {
 /** `copy` is the name of a folder in the job's own. */
 const exportTask = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("check") }),
-  z.object({ kind: z.literal("checkpoint"), copy: z.string(), name: z.string(), number: z.int() }),
+  z.object({
+    kind: z.literal("checkpoint"),
+    copy: z.string(),
+    name: z.string(),
+    number: z.int(),
+    /** Format 7, for a forced snapshot: the name of the job's last other checkpoint, which has had its turn. */
+    after: z.string().exactOptional(),
+  }),
   z.object({ kind: z.literal("results"), copy: z.string(), attempt: z.int(), merge: z.boolean() }),
 ]);
 export type ExportTask = Readonly<z.infer<typeof exportTask>>;
+
+/** What a copy says about itself in the bucket. */
+const copyLabel = z.object({
+  /** Lines for readers, such as `state: failed`. */
+  facts: z.array(z.string()).readonly().exactOptional(),
+  save: z.enum(SAVE_KINDS).exactOptional(),
+  /** The checkpoint is from before a restore or a recovery, so the bucket may have a newer one. */
+  predatesRecovery: z.boolean().exactOptional(),
+});
+export type CopyLabel = Readonly<z.infer<typeof copyLabel>>;
 
 /** The leader's order to a node. With `find`, the reply names the newest complete checkpoint below the bucket's folder. */
 export const bucketOrder = z.object({
@@ -64,6 +84,7 @@ export const bucketOrder = z.object({
   password: z.string(),
   job: z.int(),
   task: z.union([exportTask, z.object({ kind: z.literal("find") })]),
+  label: copyLabel.exactOptional(),
 });
 export type BucketOrder = Readonly<z.infer<typeof bucketOrder>>;
 
@@ -132,6 +153,11 @@ export function isExportStopped(exports: Exports, job: JobSummary): boolean {
     results?.attempt === attempt ||
     failures.some(({ task }) => task.kind === "results" && task.attempt === attempt)
   );
+}
+
+/** @param takenAt such as `20261230T071500Z` */
+export function nameCheckpointCopy(number: number, takenAt: string): string {
+  return `checkpoint-${String(number).padStart(5, "0")}-${takenAt}`;
 }
 
 export const EXPORT_DENIED = "its export was denied";

@@ -88,5 +88,5 @@ function describeDone(task: ExportTask, at: number): Partial<JobExport> {
   const { copy } = task;
   return task.kind === "results"
     ? { results: { attempt: task.attempt, copy } }
-    : { checkpoint: { name: task.name, number: task.number, copy, at } };
+    : { checkpoint: { name: task.name, number: task.number, copy, at, ...defined({ after: task.after }) } };
 }

@@ -1,15 +1,20 @@
+import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";
+import { supports } from "../../model/format.ts";
 import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
-import { NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../../model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import {
   bucketUrl,
   EXPORT_KIND,
   findExportTarget,
   findFinalAttempt,
   isExportStopped,
+  nameCheckpointCopy,
+  type CopyLabel,
   type ExportTask,
 } from "../../model/job/export.ts";
-import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
+import { isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../../model/job/job.ts";
+import { classifySave } from "../../model/job/saves.ts";
 import type { Volume } from "../../model/job/volume.ts";
 import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
 import { listStorage } from "../../model/secrets/secret.ts";
@@ -18,72 +23,126 @@ import { located } from "../artifacts/holders.ts";
 import { isPermanent } from "../artifacts/placement.ts";
 import { retainedUntil } from "../artifacts/retention.ts";
 import { isProgress, isWhole } from "../checkpoints.ts";
+import { attemptFloor, NUMBERS_LEFT_OUT } from "../numbering.ts";
 import type { StateView } from "../state-view.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 
-const pad = (number: number): string => String(number).padStart(5, "0");
+/** Attempt numbers have 32 bits. */
+const ATTEMPT_DIGITS = 10;
+/** A job that is back in the queue for a shorter time keeps the interval of its export. */
+const QUEUED_MS_MIN = 60_000;
 
 /** No other job of any mesh has this folder. */
 export function exportFolder({ files, mesh }: StateView, { id, spec }: JobSummary): string {
   return files.exports.get(id)?.folder ?? `${spec.name}-${id}-${mesh?.id.replaceAll("-", "").slice(-6)}`;
 }
 
-/** The step of an open export that is due at `now` (Unix ms); null for none. Names of later copies sort later. */
+/** The step of an open export that is due at `now` (Unix ms); null for none. */
 export function nextExportTask(view: StateView, job: JobSummary, now: number): ExportTask | null {
   const { exports } = view.files;
   if (isExportStopped(exports, job)) return null;
-  const {
-    isChecked,
-    checkpoint: last,
-    earlierNumber = 0,
-    problem,
-    failures = [],
-  } = exports.get(job.id) ?? {};
+  const record = exports.get(job.id);
+  const { isChecked, checkpoint: last, earlierNumber = 0, problem, failures = [] } = record ?? {};
   if (!isChecked && failures.length === 0) return { kind: "check" };
-  const attempt = findFinalAttempt(job);
   const { everySeconds = 0 } = findExportTarget(exports, job) ?? {};
-  const newest = chooseCheckpoint(job, everySeconds);
-  // A lost checkpoint must not keep the results from the bucket.
-  const isReadable =
-    newest !== undefined &&
-    newest.parts.length > 0 &&
-    now < retainedUntil(view, job) &&
-    newest.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
   const failed = failures.find(({ task }) => task.kind === "checkpoint");
-  const hasFailed = failed?.task.kind === "checkpoint" && failed.task.name === newest?.name;
   const isDue =
-    attempt !== undefined ||
+    hasStopped(job, now) ||
     problem !== undefined ||
     Math.abs(now - ((failed ?? last)?.at ?? 0)) >= everySeconds * 1_000;
-  if (isReadable && isDue && !hasFailed && newest.name !== last?.name) {
-    const number = (last?.number ?? earlierNumber) + 1;
-    const copy = `checkpoint-${pad(number)}-${formatInstant(newest.at).replaceAll(/[-:]/g, "")}`;
-    return { kind: "checkpoint", name: newest.name, number, copy };
-  }
-  return findResultsTask(view, job);
+  const next = isDue ? findUnexported(view, job, now) : undefined;
+  if (next === undefined) return findResultsTask(view, job);
+  const { step, after } = next;
+  const number = (last?.number ?? earlierNumber) + 1;
+  const copy = nameCheckpointCopy(number, formatInstant(step.at).replaceAll(/[-:]/g, ""));
+  return { kind: "checkpoint", name: step.name, number, copy, ...defined({ after }) };
+}
+
+/** Whether the job is queued, and has a checkpoint that its bucket will get without another attempt. */
+export function hasCheckpointToExport(view: StateView, job: JobSummary): boolean {
+  const { state } = job;
+  return state.kind === "queued" && findUnexported(view, job, state.since + QUEUED_MS_MIN) !== undefined;
+}
+
+/** Whether no newer checkpoint is in sight, so that waiting for the interval gains nothing. */
+function hasStopped({ state, held }: JobSummary & Pick<JobRecord, "held">, now: number): boolean {
+  if (state.kind !== "queued") return isTerminal(state);
+  return held !== undefined || now - state.since >= QUEUED_MS_MIN;
+}
+
+/** The checkpoint that the bucket gets next. A resume takes the last finished save, so that goes before a forced snapshot. */
+function findUnexported(
+  view: StateView,
+  job: JobSummary,
+  now: number,
+): { readonly step: CheckpointRecord; readonly after?: string } | undefined {
+  const { checkpoint: last, failures = [] } = view.files.exports.get(job.id) ?? {};
+  const failed = failures.flatMap(({ task }) => (task.kind === "checkpoint" ? [task.name, task.after] : []));
+  const tried = [last?.name, last?.after, ...failed];
+  // A lost checkpoint must not keep the results from the bucket.
+  const isOpen = (step: CheckpointRecord | undefined): step is CheckpointRecord =>
+    step !== undefined &&
+    !tried.includes(step.name) &&
+    step.parts.length > 0 &&
+    now < retainedUntil(view, job) &&
+    step.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
+  const { whole, forced } = chooseCheckpoints(view, job, now);
+  const exportsBoth = supports(view, "forcedExports");
+  if ((exportsBoth || forced === undefined) && isOpen(whole)) return { step: whole };
+  return isOpen(forced) ? { step: forced, ...(exportsBoth && whole && { after: whole.name }) } : undefined;
 }
 
 /**
- * The newest after a finished save, because a resume from a bucket cannot go back from half a save by itself. A later, forced one
- * goes instead if no save has finished for a whole interval, or if the job has ended and the finished one may hold only settings.
+ * The newest checkpoint after a finished save, and a later, forced one. That counts only if no save has finished for a whole
+ * interval, or if the job has stopped and the finished one may hold only settings.
  */
-function chooseCheckpoint(job: JobSummary, everySeconds: number): CheckpointRecord | undefined {
-  const { state, steps = [] } = job;
-  const usable = steps.filter((step) => step.verdict !== "skipped" && step.gang?.split === undefined);
+function chooseCheckpoints(
+  { files }: StateView,
+  job: JobSummary,
+  now: number,
+): { readonly whole: CheckpointRecord | undefined; readonly forced?: CheckpointRecord } {
+  const { everySeconds = 0 } = findExportTarget(files.exports, job) ?? {};
+  const usable = (job.steps ?? []).filter(
+    (step) => step.verdict !== "skipped" && step.gang?.split === undefined,
+  );
   const whole = usable.findLast(isWhole);
   const newest = usable.findLast(isProgress);
-  if (newest === undefined || newest.savedBytes === 0) return whole;
+  if (newest === undefined || newest === whole || newest.savedBytes === 0) return { whole };
   const isOverdue = newest.at - (newest.forcedSince ?? Infinity) >= everySeconds * 1_000;
-  const hasSave = whole !== undefined && (whole.savedBytes ?? Infinity) >= NO_SAVE_BYTES_MAX;
-  return isOverdue || (isTerminal(state) && !hasSave) ? newest : whole;
+  const hasSave = whole !== undefined && classifySave(whole) === "finished";
+  return isOverdue || (hasStopped(job, now) && !hasSave) ? { whole, forced: newest } : { whole };
 }
 
-/** Null until the job has ended with results. */
-export function findResultsTask({ files }: StateView, job: JobSummary): ExportTask | null {
+/**
+ * Null until the job has ended with results. An earlier run may have results in the bucket too, also one that a restore has
+ * forgotten. Attempt numbers rise across restores, so the name of a later run sorts after those.
+ */
+export function findResultsTask({ files, mesh }: StateView, job: JobSummary): ExportTask | null {
   const attempt = findFinalAttempt(job);
   if (attempt === undefined) return null;
   const merge = findExportTarget(files.exports, job)?.merge === true;
-  return { kind: "results", attempt, merge, copy: job.reopened ? `results-${pad(attempt)}` : "results" };
+  const ranAfterRecovery = attemptFloor({ mesh }, job) > 0 && attempt > NUMBERS_LEFT_OUT;
+  const isLaterRun = job.reopened !== undefined || ranAfterRecovery;
+  const copy = isLaterRun ? `results_run-${String(attempt).padStart(ATTEMPT_DIGITS, "0")}` : "results";
+  return { kind: "results", attempt, merge, copy };
+}
+
+/** What the copy of this task says about itself. */
+export function labelCopy({ mesh }: StateView, job: JobSummary, task: ExportTask): CopyLabel {
+  if (task.kind === "results") {
+    const { state } = job;
+    const exit = state.kind === "failed" ? [`exit code: ${state.exitCode}`] : [];
+    return { facts: [`job: ${job.id}`, `attempt: ${task.attempt}`, `state: ${state.kind}`, ...exit] };
+  }
+  const step = task.kind === "checkpoint" ? job.steps?.find(({ name }) => name === task.name) : undefined;
+  if (step === undefined) return {};
+  const save = classifySave(step);
+  const floor = attemptFloor({ mesh }, job);
+  return {
+    facts: [`job: ${job.id}`, `attempt: ${step.attempt}`, `save: ${save}`],
+    save,
+    predatesRecovery: floor > 0 && step.attempt <= floor,
+  };
 }
 
 /**

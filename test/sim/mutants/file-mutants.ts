@@ -34,8 +34,8 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "daemon/buckets/layout.ts",
-        find: "client.readLines(`${folder}/${copy}.files`)",
-        put: "client.list(`${folder}/${copy}`)",
+        find: "client.readLines(`${folder}/${name}.files`)",
+        put: "client.list(`${folder}/${name}`)",
       },
     ],
     unitTests: "daemon/buckets/layout.test.ts",

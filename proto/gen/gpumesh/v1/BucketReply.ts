@@ -18,6 +18,15 @@ export interface BucketReply {
    * The failure is no outage: trying again would end the same way.
    */
   'isPermanent'?: (boolean);
+  /**
+   * The name and number that a checkpoint has got in the bucket. Empty from daemons before format 7, which take the order's.
+   */
+  'copy'?: (string);
+  'number'?: (number);
+  /**
+   * For the user who resumes from `found`.
+   */
+  'warning'?: (string);
 }
 
 export interface BucketReply__Output {
@@ -37,4 +46,13 @@ export interface BucketReply__Output {
    * The failure is no outage: trying again would end the same way.
    */
   'isPermanent': (boolean);
+  /**
+   * The name and number that a checkpoint has got in the bucket. Empty from daemons before format 7, which take the order's.
+   */
+  'copy': (string);
+  'number': (number);
+  /**
+   * For the user who resumes from `found`.
+   */
+  'warning': (string);
 }
