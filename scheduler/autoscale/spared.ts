@@ -2,7 +2,7 @@ import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
 import { isTerminal } from "../model/job/job.ts";
 import { durability, DURABILITY } from "../state/artifacts/placement.ts";
 import { located } from "../state/artifacts/holders.ts";
-import { listExporters } from "../state/files/exports.ts";
+import { hasCheckpointToExport, listExporters } from "../state/files/exports.ts";
 import { neededInputs, resultParts } from "../state/files/results.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -34,12 +34,15 @@ export function lastHolders({ committed: view }: PlanView): ReadonlyMap<NodeId, 
   return spared;
 }
 
-/** For each ended job whose export is open and needs no repair, a node that can write it. */
+/** For each ended or queued job whose export is open and needs no repair, a node that can write it. */
 export function* neededExporters(view: StateView): Generator<readonly [NodeId, JobId]> {
   const { exports, exporting } = view.files;
   for (const job of exporting.values()) {
     const target = findExportTarget(exports, job);
-    if (target === undefined || !isTerminal(job.state) || isExportStopped(exports, job)) continue;
+    const isPending = isTerminal(job.state)
+      ? !isExportStopped(exports, job)
+      : hasCheckpointToExport(view, job);
+    if (target === undefined || !isPending) continue;
     const [node] = listExporters(view, target.bucket, job.spec.pool);
     if (node !== undefined) yield [node, job.id];
   }

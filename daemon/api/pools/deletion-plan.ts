@@ -8,7 +8,7 @@ import { findExportTarget, isExportStopped } from "../../../scheduler/model/job/
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
-import { listExporters } from "../../../scheduler/state/files/exports.ts";
+import { hasCheckpointToExport, listExporters } from "../../../scheduler/state/files/exports.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 
@@ -35,12 +35,16 @@ export function* listOpenExports(view: StateView, going: readonly NodeId[]): Gen
   const { exports, exporting } = view.files;
   for (const job of exporting.values()) {
     const target = findExportTarget(exports, job);
-    if (target === undefined || job.state.kind === "queued") continue;
+    const isQueued = job.state.kind === "queued";
+    const hasFailed = exports.get(job.id)?.failures !== undefined;
+    const isPending = hasCheckpointToExport(view, job);
+    if (target === undefined || (isQueued && !isPending && !hasFailed)) continue;
     const needsMachines = listExporters(view, target.bucket, job.spec.pool).some((name) =>
       going.includes(name),
     );
-    if (!needsMachines && !isTerminal(job.state)) continue;
+    if (!needsMachines && !isQueued && !isTerminal(job.state)) continue;
     const problem = findExportProblem(exports.get(job.id)) ?? "";
-    yield { jobId: job.id, needsMachines, problem, stopped: isExportStopped(exports, job) };
+    const stopped = isQueued ? !isPending : isExportStopped(exports, job);
+    yield { jobId: job.id, needsMachines, problem, stopped };
   }
 }
