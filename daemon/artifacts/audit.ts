@@ -30,13 +30,13 @@ export interface AuditOptions extends MeshAccess {
   readonly labels: () => Promise<readonly string[]>;
   /** Those that have left results here, such as `12.1`. */
   readonly attempts: () => Promise<string[]>;
-  /** Changes whenever this node returns to the mesh; null until a leader has accepted it. */
-  readonly session: () => number | null;
+  /** The session changes whenever this node returns to the mesh, and is null until a leader has accepted it. */
+  readonly lease: { readonly session: number | null; readonly recoveryEpoch: number };
   readonly log: Logger;
 }
 
 /**
- * Compares this node's disk with the catalogue when the node returns, and once a day. So the leader learns of a wiped disk, a
+ * Compares this node's disk with the catalogue when the node returns, after a restore, and once a day. So the leader learns of a wiped disk, a
  * damaged block, and of all that is newer than a restored backup.
  */
 export class Audit {
@@ -48,16 +48,17 @@ export class Audit {
   }
 
   repeatUntil(signal: AbortSignal): void {
-    let [audited, dueAtMs, failures] = [null as number | null, Infinity, 0];
+    let [audited, dueAtMs, failures] = [null as string | null, Infinity, 0];
     let current = new AbortController();
     const look = (): void => {
-      const session = this.#options.session();
-      if (session === audited && performance.now() < dueAtMs) return;
-      [audited, dueAtMs] = [session, performance.now() + AUDIT_EVERY_MS];
+      const { session, recoveryEpoch } = this.#options.lease;
+      const stay = session === null ? null : `${recoveryEpoch}.${session}`;
+      if (stay === audited && performance.now() < dueAtMs) return;
+      [audited, dueAtMs] = [stay, performance.now() + AUDIT_EVERY_MS];
       current.abort();
       current = new AbortController();
       const over = AbortSignal.any([signal, current.signal]);
-      this.#run(over).then(
+      this.#run(recoveryEpoch, over).then(
         () => (failures = 0),
         (error: unknown) => {
           if (over.aborted) return;
@@ -70,10 +71,11 @@ export class Audit {
     every(LOOK_EVERY_MS, look, { signal, onError: () => undefined });
   }
 
-  async #run(signal: AbortSignal): Promise<void> {
+  async #run(recoveryEpoch: number, signal: AbortSignal): Promise<void> {
     const labels = await this.#options.labels();
     for (let at = 0; at < labels.length; at += LABELS_PER_CALL)
       await this.#report({ labelsJson: labels.slice(at, at + LABELS_PER_CALL) });
+    if (recoveryEpoch > 0) await this.#report({ labelsEpoch: recoveryEpoch });
     const held: ExpectedArtifact__Output[] = [];
     // The leader names a copy only after it was made. So one that is absent after that answer is missing.
     for (

@@ -205,7 +205,8 @@ export class Sessions {
     const earlier = this.#lines.get(line.node);
     if (earlier !== undefined) this.#close(earlier);
     this.#lines.set(line.node, line);
-    this.#send(line, { welcome: { session, term, leaseMs: LEASE_MS } });
+    const recoveryEpoch = store.view().mesh?.recoveryEpoch ?? 0;
+    this.#send(line, { welcome: { session, term, leaseMs: LEASE_MS, recoveryEpoch } });
     // This daemon's own directory is the source, and a copy that came back would be older.
     if (store.view().nodes.get(line.node)?.number !== store.leadership().leader)
       this.#deltas.add(line, hello.members);

@@ -288,12 +288,7 @@ export class Daemon {
     agent.start();
     this.#restartOnChanges(scratch);
     if (scratch.problem === null) {
-      maintainStorage(
-        stores,
-        { folder, agent, jobFiles },
-        () => this.#options.lease.session,
-        this.#ending.signal,
-      );
+      maintainStorage(stores, { folder, agent, jobFiles }, this.#options.lease, this.#ending.signal);
       deleting.collector.runUntil(this.#ending.signal);
     }
     await this.#facts.watch(() => agent.factsChanged());

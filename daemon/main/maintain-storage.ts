@@ -30,7 +30,7 @@ interface Maintained {
 export function maintainStorage(
   stores: NodeStorage,
   { folder, agent, jobFiles }: Maintained,
-  session: () => number | null,
+  lease: AuditOptions["lease"],
   ending: AbortSignal,
 ): void {
   const { mesh, blobStore, results, transfers, logCopies, logShipper } = stores;
@@ -62,7 +62,7 @@ export function maintainStorage(
     verifyCaches,
     attempts,
     labels: () => transfers.labels(),
-    session,
+    lease,
   }).repeatUntil(ending);
 }
 

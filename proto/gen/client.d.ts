@@ -2519,8 +2519,10 @@ interface ChangeCalls {
   holdJob(id: number, options?: {
     readonly requestId?: string;
   }): Promise<void>;
+  /** After a restore, `onRemark` gets the nodes that have not reported their checkpoints. */
   releaseJob(id: number, options?: {
     readonly requestId?: string;
+    readonly onRemark?: (remark: string) => void;
   }): Promise<void>;
   /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
   updateJob(id: number, update: JobUpdate, options?: {

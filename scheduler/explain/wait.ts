@@ -1,3 +1,4 @@
+import { describeAwaitedReports } from "./unreported-nodes.ts";
 import { alternativesOf } from "../model/job/alternatives.ts";
 import { DEFAULT_POOL, type JobId, type NodeId } from "../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
@@ -12,7 +13,7 @@ import type {
   PartProgress,
 } from "../model/job/job.ts";
 import { describeNeed } from "../model/job/link.ts";
-import { RESTORE_HOLD, type JobHold } from "../model/job/job-change.ts";
+import { REPORT_HOLD, RESTORE_HOLD, type JobHold } from "../model/job/job-change.ts";
 import { runsUntil, startsBefore } from "../model/job/time-limits.ts";
 import {
   describeHolder,
@@ -118,7 +119,7 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
 }
 
 function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: number): WaitReason {
-  if (job.held !== undefined) return waitsForRelease(job, job.held);
+  if (job.held !== undefined) return waitsForRelease(view, job, job.held);
   if (job.spec.begin !== undefined) return waitsToBegin(job, job.spec.begin);
   if (state.waitsFor !== undefined) return waitsForOthers(view, state.waitsFor);
   const quota = quotaInTheWay(view, job);
@@ -137,7 +138,8 @@ function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: numbe
   return { kind: "rest", summary, until };
 }
 
-function waitsForRelease(job: JobRecord, { by, byOperator }: JobHold): WaitReason {
+function waitsForRelease(view: StateView, job: JobRecord, { by, byOperator }: JobHold): WaitReason {
+  if (by === REPORT_HOLD.by) return { kind: "held", summary: describeAwaitedReports(view) };
   const why = by === RESTORE_HOLD.by ? ": the job may already have run after the backup was taken" : "";
   const who = byOperator === true ? "an operator can" : "to";
   return {

@@ -29,6 +29,8 @@ export interface NoteCopies {
   readonly forget?: readonly string[];
   /** This node leaves the mesh or was wiped, and no artifact counts on it any more. */
   readonly emptied?: NodeId;
+  /** This node has reported all its checkpoints since the restore. Format 7. */
+  readonly reported?: NodeId;
 }
 
 const LOGS_PREFIX = "logs/";

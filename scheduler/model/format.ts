@@ -96,6 +96,7 @@ const FEATURES = {
   sweepDependencies: 6,
   syncedResults: 6,
   volumeVariables: 6,
+  checkpointReports: 7,
   forcedExports: 7,
 } as const;
 

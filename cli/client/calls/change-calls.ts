@@ -18,7 +18,11 @@ export interface JobUpdate {
 export interface ChangeCalls {
   /** Keeps queued jobs from starting. They keep their position in the queue. */
   holdJob(id: number, options?: { readonly requestId?: string }): Promise<void>;
-  releaseJob(id: number, options?: { readonly requestId?: string }): Promise<void>;
+  /** After a restore, `onRemark` gets the nodes that have not reported their checkpoints. */
+  releaseJob(
+    id: number,
+    options?: { readonly requestId?: string; readonly onRemark?: (remark: string) => void },
+  ): Promise<void>;
   /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
   updateJob(id: number, update: JobUpdate, options?: { readonly requestId?: string }): Promise<void>;
   /** Adds or repairs an export, also after the end. `to` is as a job file's `export`; without it, the present one is tried again. */

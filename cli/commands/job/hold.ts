@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { Bind } from "../../cli.ts";
+import { note, type Bind } from "../../cli.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 
 const COMMANDS = [
@@ -22,7 +22,8 @@ export function addHoldCommands(group: Command, bind: Bind): void {
       answerForJobs(cli, options, words, {
         changes: true,
         ask: async (mesh, id, typed) => {
-          await mesh[`${name}Job`](id);
+          if (name === "hold") await mesh.holdJob(id);
+          else await mesh.releaseJob(id, { onRemark: (text) => note(cli, text) });
           return { document: { jobId: id }, text: () => done(typed) };
         },
       }),

@@ -22,6 +22,7 @@ export class Lease {
   #leaseMs = 0;
   #sequence = 0;
   #session: Session | null = null;
+  #recoveryEpoch = 0;
   #number = 0;
 
   /** Rises each time that a lease begins. So it stays the same exactly as long as the deadline never passes. */
@@ -34,12 +35,18 @@ export class Lease {
     return this.#session;
   }
 
+  /** Of the leader that has last accepted this daemon. */
+  get recoveryEpoch(): number {
+    return this.#recoveryEpoch;
+  }
+
   /** The node has registered. Renewals are numbered from 1 again, and the deadline that it already has stays valid. */
-  begin(leaseMs: number, session: Session): void {
+  begin(leaseMs: number, session: Session, recoveryEpoch = 0): void {
     this.#sent.clear();
     this.#sequence = 0;
     this.#leaseMs = leaseMs;
     this.#session = session;
+    this.#recoveryEpoch = recoveryEpoch;
   }
 
   /** Notes a renewal that is sent at `nowMs` (read before sending), and returns its number. */

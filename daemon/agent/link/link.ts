@@ -233,7 +233,7 @@ export class Link {
     const leader = { name: call.dial.callee.name, term: welcome.term };
     this.#state = { kind: "registered", call, leader, hasDirectory: false };
     this.#delayMs = REDIAL.firstMs;
-    this.#options.lease.begin(welcome.leaseMs, session(welcome.session));
+    this.#options.lease.begin(welcome.leaseMs, session(welcome.session), welcome.recoveryEpoch);
     this.#options.log(`leader is ${leader.name} (term ${leader.term})`);
     this.#options.onWelcome();
     this.sendFacts();

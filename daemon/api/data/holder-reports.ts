@@ -85,7 +85,7 @@ export function holderReportCalls(
 
     ReportHoldings: unary(async (call) => {
       const [store, node, at] = [await openStore(), nodeId(callingDaemon(call)), context.now()];
-      const { missing, found, expired, attempts, labelsJson } = call.request;
+      const { missing, found, expired, attempts, labelsJson, labelsEpoch } = call.request;
       if (attempts !== null) await store.propose(auditMachine(store.view(), node, attempts.names, at));
       const expiry = noteExpiry(store.view(), node, expired, at);
       if (expiry !== null) await resultOf(store.propose(expiry));
@@ -112,6 +112,9 @@ export function holderReportCalls(
           change: { kind: "adopted", step },
         });
       }
+      const { mesh, nodes } = store.view();
+      if (labelsEpoch === mesh?.recoveryEpoch && nodes.get(node)?.owesReport)
+        await resultOf(store.propose({ kind: "noteCopies", at, changes: [], reported: node }));
       return {};
     }),
   };

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { remarkOnRelease } from "../../../scheduler/explain/unreported-nodes.ts";
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
@@ -48,7 +49,10 @@ export async function changeJob(
   if (store.view().answerTo(requestId)?.kind === "applied") return {};
   const change = await admitChange(context, request, by);
   const job = jobId(request.jobId);
-  const reply = change.kind === "requeue" ? remarkOnLoss(store.view(), by, job, context.now()) : {};
+  const reply =
+    change.kind === "requeue"
+      ? remarkOnLoss(store.view(), by, job, context.now())
+      : defined({ remark: change.kind === "release" ? remarkOnRelease(store.view(), job) : undefined });
   await resultOf(
     store.propose({
       kind: "changeJob",

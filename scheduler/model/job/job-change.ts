@@ -6,7 +6,7 @@ import type { JobRecord, JobSpec, Priority } from "./job.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
 export interface JobHold {
-  /** A user, or `RESTORE_HOLD.by`. */
+  /** A user, or that of `RESTORE_HOLD` or `REPORT_HOLD`. */
   readonly by: string;
   /** An operator holds the job of another user, so only operators may release it. */
   readonly byOperator?: true;
@@ -14,6 +14,8 @@ export interface JobHold {
 
 /** No user has a name with a space. */
 export const RESTORE_HOLD: JobHold = { by: "mesh restore" };
+/** Follows the release of a job after a restore, and ends by itself. */
+export const REPORT_HOLD: JobHold = { by: "the search for its checkpoints" };
 
 /** Whether a hold or a begin time keeps the job from being placed. */
 export function isDeferred({ held, spec }: JobRecord): boolean {

@@ -160,6 +160,8 @@ export interface NodeRecord {
   readonly leaving?: Leaving;
   /** A restore has given its name to an empty machine, and artifacts may still count on it. From format 4 on. */
   readonly isWiped?: true;
+  /** It has not reported its checkpoints since a restore. From format 7 on. */
+  readonly owesReport?: true;
   /** Its certificates carry its number, so that they can be refused even if another machine gets its name. */
   readonly numbered?: true;
   readonly state: NodeState;

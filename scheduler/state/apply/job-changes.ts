@@ -2,8 +2,9 @@ import type { ApplyResult } from "../../model/command.ts";
 import { indexesOf, indexSet } from "../../model/index-set.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import { holdsWithout, withHolds, type JobArray } from "../../model/job/job-array.ts";
-import { isByOperator, type ChangeJob, type JobHold } from "../../model/job/job-change.ts";
+import { isByOperator, REPORT_HOLD, type ChangeJob, type JobHold } from "../../model/job/job-change.ts";
 import { isLive, type JobRecord } from "../../model/job/job.ts";
+import { listUnreported, mayLackCheckpoint } from "../artifacts/awaited-reports.ts";
 import { findTarget, hasWaitingTasks, holdBy, isOpen, type Target } from "../change-target.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
@@ -35,7 +36,8 @@ export function changeJob(state: State, command: ChangeJob): ApplyResult {
 /** Holds all unended work of the mesh. Earlier holds stay. */
 export function holdEverything(state: State, held: JobHold): void {
   for (const job of state.jobs.values())
-    if (isLive(job) && job.held === undefined) setJobHold(state, job, held);
+    if (isLive(job) && (job.held === undefined || job.held.by === REPORT_HOLD.by))
+      setJobHold(state, job, held);
   for (const array of [...state.arrays()].filter(hasWaitingTasks)) {
     const { holds = [], together } = array;
     const taken = new Set(holds.flatMap(({ indexes }) => [...indexesOf(indexes)]));
@@ -66,7 +68,12 @@ function replaceHolds(
       "not-permitted",
       `job ${command.job} is held by ${locked.by}; ask an operator to release it`,
     );
-  for (const job of jobs) setJobHold(state, job, held);
+  const areReportsOwed = held === null && listUnreported(state).awaited.length > 0;
+  for (const job of jobs) {
+    const mustWait =
+      areReportsOwed && job.held !== undefined && state.jobs.has(job.id) && mayLackCheckpoint(state, job);
+    setJobHold(state, job, mustWait ? REPORT_HOLD : held);
+  }
   if (array !== undefined) state.putArray(withHolds(array, held ? [{ held, indexes: array.together }] : []));
   if (sweep !== undefined) {
     const { held: _, ...released } = sweep;

@@ -116,7 +116,11 @@ export function readmitNode(state: State, { id, pool, spot }: NodeFacts, number:
   admit(
     state,
     { node: id, requestId: null, at, numbered: true },
-    { number, ...(isBought && !rejoinsPool && { vote: "barred", drain }) },
+    {
+      number,
+      ...(isBought && !rejoinsPool && { vote: "barred", drain }),
+      ...(supports(state, "checkpointReports") && { owesReport: true }),
+    },
   );
 }
 

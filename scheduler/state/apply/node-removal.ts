@@ -1,3 +1,4 @@
+import { releaseIfReported } from "../artifacts/awaited-reports.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
 import { indexesOf, indexSet } from "../../model/index-set.ts";
@@ -80,5 +81,6 @@ export function forgetNode(state: State, { node: id }: ForgetNode): ApplyResult 
     removed: { numbers: indexSet(all), names: node.numbered ? names : [...names, id] },
   });
   state.removeNode(id);
+  if (node.owesReport) releaseIfReported(state);
   return APPLIED;
 }

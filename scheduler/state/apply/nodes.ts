@@ -23,6 +23,7 @@ import {
   resumeParts,
   type LossProof,
 } from "../nodes/node-loss.ts";
+import { releaseIfReported } from "../artifacts/awaited-reports.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -167,6 +168,7 @@ export function lose(
   const placeable = node.placeable + 1;
   state.putNode({ ...node, placeable, state: { kind: "lost", since: at, reason, dead: proof === "dead" } });
   loseParts(state, node, at, reason, proof);
+  if (node.owesReport) releaseIfReported(state);
 }
 
 /** All facts that a placement rests on, as one text that can be compared. It leaves out facts that change with use. */

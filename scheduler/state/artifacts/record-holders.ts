@@ -7,6 +7,7 @@ import { storedContents } from "../../model/job/retention.ts";
 import { namedDigests } from "../files/file-records.ts";
 import { APPLIED } from "../refusal.ts";
 import type { State } from "../state.ts";
+import { releaseIfReported } from "./awaited-reports.ts";
 import { catalogue, COPIES, holdersOf } from "./catalogue.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold } from "./placement.ts";
@@ -14,7 +15,7 @@ import { withoutNamedData } from "../../model/data/project-data.ts";
 import { sweepUploads } from "../../model/job/sweep.ts";
 
 export function noteCopies(state: State, command: NoteCopies): ApplyResult {
-  const { at, changes, forget = [], surplus = [], emptied, isAudit, isExpiry } = command;
+  const { at, changes, forget = [], surplus = [], emptied, reported, isAudit, isExpiry } = command;
   if (isAudit) state.files.audits += 1;
   forgetUnneeded(state, forget, at);
   for (const { id, node, isThere } of changes) {
@@ -30,6 +31,7 @@ export function noteCopies(state: State, command: NoteCopies): ApplyResult {
     const others = state.files.copies.get(id)?.added.filter((name) => name !== node && canHold(state, name));
     if ((others?.length ?? 0) >= COPIES) dropHolder(state, id, node);
   }
+  if (reported !== undefined) noteReport(state, reported);
   const node = emptied === undefined ? undefined : state.nodes.get(emptied);
   if (node === undefined) return APPLIED;
   const { isWiped: _, leaving, ...rest } = node;
@@ -40,6 +42,14 @@ export function noteCopies(state: State, command: NoteCopies): ApplyResult {
       leaving: { since: leaving.since, by: leaving.by, ...(leaving.atOnce && { atOnce: true }) },
     });
   return APPLIED;
+}
+
+function noteReport(state: State, id: NodeId): void {
+  const node = state.nodes.get(id);
+  if (node?.owesReport === undefined) return;
+  const { owesReport: _, ...settled } = node;
+  state.putNode(settled);
+  releaseIfReported(state);
 }
 
 /** Called before a command is applied. The result brings the records of holders up to date once it is accepted. */

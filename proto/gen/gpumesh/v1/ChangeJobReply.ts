@@ -3,7 +3,8 @@
 
 export interface ChangeJobReply {
   /**
-   * Names the user and the unsaved work, if it ends the attempts of another user.
+   * Names the user and the unsaved work, if it ends the attempts of another user. For a release after a restore, names the
+   * nodes that have not reported their checkpoints.
    */
   'remark'?: (string);
   '_remark'?: "remark";
@@ -11,7 +12,8 @@ export interface ChangeJobReply {
 
 export interface ChangeJobReply__Output {
   /**
-   * Names the user and the unsaved work, if it ends the attempts of another user.
+   * Names the user and the unsaved work, if it ends the attempts of another user. For a release after a restore, names the
+   * nodes that have not reported their checkpoints.
    */
   'remark'?: (string);
   '_remark'?: "remark";

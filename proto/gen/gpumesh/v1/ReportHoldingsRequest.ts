@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/artifacts.proto
 
 import type { HeldAttempts as _gpumesh_v1_HeldAttempts, HeldAttempts__Output as _gpumesh_v1_HeldAttempts__Output } from '../../gpumesh/v1/HeldAttempts.ts';
+import type { Long } from '@grpc/proto-loader';
 
 export interface ReportHoldingsRequest {
   /**
@@ -23,6 +24,10 @@ export interface ReportHoldingsRequest {
    * Only if the leader has asked.
    */
   'attempts'?: (_gpumesh_v1_HeldAttempts | null);
+  /**
+   * The caller has sent all its labels since the `Welcome` with this epoch; 0 in any other report.
+   */
+  'labelsEpoch'?: (number | string | Long);
 }
 
 export interface ReportHoldingsRequest__Output {
@@ -46,4 +51,8 @@ export interface ReportHoldingsRequest__Output {
    * Only if the leader has asked.
    */
   'attempts': (_gpumesh_v1_HeldAttempts__Output | null);
+  /**
+   * The caller has sent all its labels since the `Welcome` with this epoch; 0 in any other report.
+   */
+  'labelsEpoch': (number);
 }

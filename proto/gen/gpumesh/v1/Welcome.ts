@@ -9,6 +9,10 @@ export interface Welcome {
    * How long a rank may run after the newest accepted renewal was sent.
    */
   'leaseMs'?: (number | string | Long);
+  /**
+   * Rises with each restore or recovery, which a session may outlast. The node then reports what it holds.
+   */
+  'recoveryEpoch'?: (number | string | Long);
 }
 
 export interface Welcome__Output {
@@ -18,4 +22,8 @@ export interface Welcome__Output {
    * How long a rank may run after the newest accepted renewal was sent.
    */
   'leaseMs': (number);
+  /**
+   * Rises with each restore or recovery, which a session may outlast. The node then reports what it holds.
+   */
+  'recoveryEpoch': (number);
 }
