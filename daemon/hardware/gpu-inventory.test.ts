@@ -88,6 +88,13 @@ describe("withMissing", () => {
     ]);
   });
 
+  it("takes a missing nvidia-smi for no loss of a GPU", () => {
+    const { gpus } = withMissing(known, { state: "absent", driver: null, gpus: [], problems: [] });
+    expect(gpus).toEqual(
+      known.map((one) => ({ ...one, healthy: false, reasons: [expect.stringContaining("is missing")] })),
+    );
+  });
+
   it("gives each GPU the reason why nvidia-smi gave no answer", () => {
     const failed: GpuInventory = { state: "failed", driver: null, gpus: [], problems: ["it hangs; reboot"] };
     const { gpus } = withMissing(known, failed);

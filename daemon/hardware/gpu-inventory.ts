@@ -81,13 +81,15 @@ export function withMissing(known: readonly Gpu[], { gpus, ...told }: GpuInvento
   return { ...told, gpus: [...indexed, ...missing].toSorted((a, b) => a.index - b.index) };
 }
 
-/** A reading that has failed proves the loss only of the GPUs that it names. */
+/** A reading that has failed, or has found no nvidia-smi, proves the loss only of the GPUs that it names. */
 function whyMissing(
   { pciBusId }: Gpu,
   { state, lost = [], problems }: Omit<GpuInventory, "gpus">,
 ): Pick<Gpu, "reasons" | "isLost"> {
   if (lost.includes(pciBusId)) return { reasons: [LOST_REASON], isLost: true };
   if (state === "failed") return { reasons: problems.slice(0, 1) };
+  if (state === "absent")
+    return { reasons: ["nvidia-smi is missing, as during an upgrade of the driver: install it again"] };
   const reason = "nvidia-smi no longer lists it: look for Xid 79 in the kernel log, and reboot the node";
   return { reasons: [reason], isLost: true };
 }
