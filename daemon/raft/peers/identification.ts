@@ -131,8 +131,8 @@ export class Identification implements Introduction {
     const why =
       "This data folder is a copy, or was rolled back to an older state, and lacks votes or entries that this daemon had confirmed";
     const message =
-      `the mesh refuses the raft log in ${folder}: ${details}. ${why}. Remove this daemon from the mesh, delete its ` +
-      "data folder, and join again: gpumesh join TOKEN";
+      `the mesh refuses the raft log in ${folder}: ${details}. ${why}. Remove this daemon from the mesh, move its ` +
+      "data folder aside, and join again: gpumesh join TOKEN. The mesh then loses the results that only this node has; they stay in that folder's `jobs`";
     const end = (): void => onFatal(new LogError("refused", message));
     // If the log cannot be written, that failure has already ended the process.
     log.identity.condemn(message).then(end, () => {});
