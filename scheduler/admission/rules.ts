@@ -1,6 +1,6 @@
 import { missingDataSets, projectDataFaults } from "../explain/data-sets.ts";
 import { deadlineFaults } from "../explain/feasibility.ts";
-import { missingFileServers } from "../explain/file-servers.ts";
+import { faultsOfFileServers } from "../explain/file-servers.ts";
 import { formatFaults } from "../explain/format-faults.ts";
 import { faultsOfCopies } from "../explain/results.ts";
 import type { Fault } from "../model/fault.ts";
@@ -54,7 +54,7 @@ export const RULES = {
   identity: ({ view, spec }) => identityFaults(view, spec),
   secrets: ({ view, spec }) => missingSecrets(view, spec),
   dataSets: ({ view, spec }) => [...missingDataSets(view, spec), ...projectDataFaults(spec)],
-  fileServers: ({ view, spec }) => missingFileServers(view, spec),
+  fileServers: ({ view, spec }) => faultsOfFileServers(view, spec),
 } satisfies Record<string, (review: Review) => readonly Fault[]>;
 
 /** The same for faults of today's nodes and quotas. These may pass, so work that was accepted waits in the queue instead. */

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
-import { missingFileServers } from "../../../scheduler/explain/file-servers.ts";
+import { faultsOfFileServers } from "../../../scheduler/explain/file-servers.ts";
 import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
 import { describeLimits, lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { orderOf } from "../../../scheduler/model/queueing/need.ts";
@@ -52,7 +52,7 @@ export async function setPool(
     throw new CallError(status.PERMISSION_DENIED, "only an owner can turn on cloudIdentity");
   if (!hasIdentity && settings.volumes?.some(({ identity }) => identity))
     return { faults: [identityFault(pool)] };
-  const missing = missingFileServers(storeOf(context).view(), settings);
+  const missing = faultsOfFileServers(storeOf(context).view(), settings);
   if (missing.length > 0) return { faults: [...missing] };
   await resultOf(
     storeOf(context).propose({
