@@ -9,9 +9,17 @@ const UNUSED_MS_MAX = 30 * 24 * 3_600_000;
 const TICK_MS = { coarse: 2_000, fine: 50 };
 /** Linux writes a changed page to the disk within about half of this. */
 const WRITEBACK_MS_MAX = 60_000;
+/**
+ * The types in statfs(2) of ext4, XFS and Btrfs, which stamp a file when a mapped page is first written (tried on each). tmpfs does not, and a
+ * network's or FUSE's file system may answer with a status that it has cached.
+ */
+const STAMPS_EACH_CHANGE = new Set([0xef53, 0x58465342, 0x9123683e]);
 
 /** The metadata by which a file counts as unchanged. */
-export interface FileStatus extends Pick<fs.Stats, "size" | "ino" | "uid" | "mode" | "mtimeMs" | "ctimeMs"> {
+export interface FileStatus extends Pick<
+  fs.Stats,
+  "size" | "dev" | "ino" | "uid" | "mode" | "mtimeMs" | "ctimeMs"
+> {
   readonly name: string;
 }
 
@@ -23,15 +31,19 @@ type Digests = readonly string[];
  */
 export class DigestCache {
   readonly #path: string | undefined;
+  readonly #folder: string;
   readonly #openedAtMs = Date.now();
   readonly #last: ReadonlyMap<string, Digests> | undefined;
   readonly #next = new Map<string, Digests>();
   /** Files that may change without a new time stamp after they are read. */
   readonly #unsettled = new WeakSet<FileStatus>();
+  /** By device: whether its file system is one of those whose time stamps prove that a file is unchanged. */
+  readonly #provesUnchanged = new Map<number, boolean>();
   #mapped: ReadonlySet<number> | undefined;
 
   /** @param cacheFolder undefined for a cache that keeps nothing */
   constructor(cacheFolder: string | undefined, folder: string, hashName: HashName) {
+    this.#folder = folder;
     if (cacheFolder === undefined) return;
     this.#path = join(cacheFolder, `${hash("sha256", resolve(folder))}.${hashName}`);
     try {
@@ -42,7 +54,7 @@ export class DigestCache {
   }
 
   find(files: readonly FileStatus[]): Digests | undefined {
-    if (this.#last === undefined) return undefined;
+    if (this.#last === undefined || !files.every((file) => this.#hasTrueStatus(file))) return undefined;
     const key = keyOf(files);
     const digests = this.#last.get(key);
     if (digests !== undefined) this.#next.set(key, digests);
@@ -60,6 +72,12 @@ export class DigestCache {
   add(files: readonly FileStatus[], digests: Digests): void {
     if (this.#path === undefined || files.some((file) => this.#unsettled.has(file))) return;
     this.#next.set(keyOf(files), digests);
+  }
+
+  #hasTrueStatus({ dev, name }: FileStatus): boolean {
+    const proves = this.#provesUnchanged.get(dev) ?? stampsEachChange(join(this.#folder, name));
+    this.#provesUnchanged.set(dev, proves);
+    return proves;
   }
 
   /** A write through a mapping, as by NumPy's memmap, gives a new time stamp only if its page was flushed since the last one. */
@@ -83,6 +101,17 @@ export class DigestCache {
     } catch {
       // The home folder may be full or read-only.
     }
+  }
+}
+
+/** Only Linux has the same numbers for the types of file systems on every machine. */
+function stampsEachChange(path: string): boolean {
+  if (process.platform !== "linux") return true;
+  try {
+    return STAMPS_EACH_CHANGE.has(fs.statfsSync(path).type);
+  } catch {
+    // The file is read, and its error is reported then.
+    return false;
   }
 }
 

@@ -139,8 +139,8 @@ export class FolderReader {
   }
 }
 
-function statusOf(name: string, { size, ino, uid, mode, mtimeMs, ctimeMs }: fs.Stats): FileStatus {
-  return { name, size, ino, uid, mode, mtimeMs, ctimeMs };
+function statusOf(name: string, { size, dev, ino, uid, mode, mtimeMs, ctimeMs }: fs.Stats): FileStatus {
+  return { name, size, dev, ino, uid, mode, mtimeMs, ctimeMs };
 }
 
 function unreadable(name: string, error: unknown): Error {

@@ -1,6 +1,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
@@ -22,13 +23,24 @@ const streamTo = (service: Service) =>
     request: async (head: Request, data?: Buffer) => service(head, data ?? NO_DATA),
   }) as TransferStream;
 
+const EXT4 = 0xef53;
+const TMPFS = 0x01021994;
+
+/** So the tests hold wherever the machine keeps its temporary files. */
+function pretendFileSystem(type: number): void {
+  vi.spyOn(fs, "statfsSync").mockReturnValue({ ...fs.statfsSync(tmpdir()), type });
+  syncBuiltinESMExports();
+}
+
 beforeEach(() => {
+  pretendFileSystem(EXT4);
   root = fs.mkdtempSync(join(tmpdir(), "check-out-"));
   sh(`umask 022; mkdir -p from/lib from/empty; cd from; seq 30000 >lib/größe.py; : >lib/__init__.py; ln -s lib alias
     echo 1 >train.sh; chmod 750 train.sh; head -c 9000000 /dev/urandom >weights; cp weights twin`);
 });
 afterEach(() => {
   vi.restoreAllMocks();
+  syncBuiltinESMExports();
   fs.rmSync(root, { recursive: true });
 });
 
@@ -123,6 +135,14 @@ mapped[:1] = b"2"; input("written"); mapped[:1] = b"3"`;
   await once(writer, "exit");
   await checkOut((await upload()).id);
   expect(sh("cat to/train.sh")).toBe("3\n");
+});
+
+it("reads every file again on tmpfs, where a write through a mapping never changes a time stamp", async () => {
+  pretendFileSystem(TMPFS);
+  const first = await upload();
+  const second = await upload();
+  expect(first.read).toContain("weights");
+  expect(second.read).toEqual(first.read);
 });
 
 it("refuses a user's private environment", async () => {
