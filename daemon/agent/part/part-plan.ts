@@ -14,7 +14,7 @@ import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
 import { isLabel } from "../../../scheduler/launch/nccl-interface.ts";
 import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
 import { interfacesOf, reachable } from "../../hardware/host.ts";
-import { isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
+import { absolutePath, isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import {
@@ -65,6 +65,10 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly hasRawStreams: boolean;
   /** The folders that are linked to their paths, because this node cannot mount. */
   readonly links: readonly FolderMount[];
+  /** The data sets that are copied into the attempt's folder, because nothing else would protect the node's cache. */
+  readonly copies: readonly FolderMount[];
+  /** Those with which `placeOfData` says where the job finds a data set. */
+  readonly dataPaths: Parameters<typeof placeOfData>[1];
 }
 
 export function planPart(
@@ -110,7 +114,19 @@ export function planPart(
     ...(written.some(isOfPool) && { poolMountRoot: join(mountRoot, POOL_FOLDER) }),
   };
   const forbidden = whyForbidden(spec, context.runAs, user);
-  const input = { job, spec, attempt, partIndex, paths, gpus, nodeGpus, addresses: readAddresses(entry) };
+  const { dataSets: _, ...withoutCache } = paths;
+  const couldChangeCache = owner === null && spec.container === undefined && !canMount();
+  const jobPaths = couldChangeCache ? withoutCache : paths;
+  const input = {
+    job,
+    spec,
+    attempt,
+    partIndex,
+    paths: jobPaths,
+    gpus,
+    nodeGpus,
+    addresses: readAddresses(entry),
+  };
   const { launch, volumes } = planLaunch(input, written, forbidden);
   const firstDir = partIndex === 0 ? dir : join(mountRoot, FIRST_PART_FOLDER);
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot, firstDir);
@@ -163,6 +179,8 @@ export function planPart(
     mountRoot,
     outputs,
     links,
+    copies: planCopies(spec, paths, jobPaths),
+    dataPaths: jobPaths,
     gpuRefusal: refusal,
     hasRawStreams: supports(attempt, "sharedFolder"),
     hasPoolSettings: attempt.pool !== undefined,
@@ -214,6 +232,18 @@ function planReadOnlyMounts(
   const moved = [...grafts, ...readable].filter(({ source, target }) => source !== target);
   if (moved.length > 0 && spec.container === undefined && !canMount()) return { readable, links: moved };
   return { readable, links: [], grafts: grafts.length === 0 ? undefined : grafts };
+}
+
+/** The data sets that the job finds elsewhere than in the node's cache, without a path of its own choice. */
+function planCopies(
+  { data = [] }: JobSpec,
+  nodePaths: NodePaths,
+  jobPaths: NodePaths,
+): readonly FolderMount[] {
+  return data
+    .filter((one) => absolutePath(one) === undefined)
+    .map((one) => ({ source: placeOfData(one, nodePaths).source, target: placeOfData(one, jobPaths).source }))
+    .filter(({ source, target }) => source !== target);
 }
 
 /** Those of the job and its pool, and the folders of the first node that this one shares. */

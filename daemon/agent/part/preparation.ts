@@ -22,6 +22,7 @@ import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
 import { resultsOf } from "./hooks/results.ts";
 import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./hooks/hook.ts";
+import { copyData } from "./hooks/own-copy.ts";
 import { applyPool } from "./hooks/pool.ts";
 import { bringItems } from "./hooks/items.ts";
 import { linkProjectData } from "./hooks/project-data.ts";
@@ -66,8 +67,8 @@ export class Preparation {
       ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
       [linkCode(plan, this.#volumes, "before setup")],
       [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
-      [inputsOf(context, plan), linkFolders(context, plan)],
-      [linkProjectData(context, plan)],
+      [inputsOf(context, plan), linkFolders(context, plan), copyData(plan)],
+      [linkProjectData(plan)],
       [trackTree(plan)],
       [checkpointOf(context, plan, secrets), linkCompileCache(plan)],
       [commands.setup],

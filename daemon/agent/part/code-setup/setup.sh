@@ -131,6 +131,8 @@ expand() {
 note_variable() {
   case $2 in GPUMESH_JOB_ID | SETUP_REFRESH) return ;; esac
   value=$(printenv "$2") && [ "$value" != "$link" ] || return
+  # A result may name the job's own copy of a data set, which ends with the job.
+  case $2 in GPUMESH_DATA_*) printf %s "$value" | cover "$1" "\$$2"; return ;; esac
   for own in "${link%/*}" "$GPUMESH_ATTEMPT_DIR" "$attempt"; do
     while [ "$value" != "${value#*"$own"}" ]; do value=${value%%"$own"*}@${value#*"$own"}; done
   done

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { makeFileTree } from "../../../../runtime/file-tree.fixture.ts";
 import { linkFolders } from "./links.ts";
@@ -36,6 +36,20 @@ it("keeps a link while any job uses it, and lets a job with other files wait", a
   await second.release();
   expect(existsSync(`${root}/a/env`)).toBe(false);
   expect(await other.begin()).toEqual({ kind: "prepared" });
+});
+
+it("gives no job what another has written there", async () => {
+  const { root, part } = makeNode();
+  const [first, second] = [part("1.1", "old", "env"), part("2.1", "old", "env")];
+  await first.begin();
+  writeFileSync(`${root}/env/file`, "changed");
+  expect(await first.begin()).toEqual({ kind: "prepared" });
+  expect(await second.begin()).toMatchObject({ outage: "storage" });
+  await first.release();
+  expect(await second.begin()).toEqual({ kind: "prepared" });
+  expect(readFileSync(`${root}/env/file`, "utf8")).toBe("1\n");
+  await second.release();
+  expect(readdirSync(`${root}/links`)).toEqual([]);
 });
 
 it.each([

@@ -4,26 +4,36 @@ import type { FolderMount } from "../../../executor/containers/folder-mount.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { COPY_FUNCTIONS } from "./own-copy.ts";
 import { runScript } from "./run-script.ts";
 
 const BUSY = "another job is using that path for different files";
 
 /**
- * $users has a file for each part that uses the link. A folder with the same files, as on the machine that has uploaded
+ * $users has a file for each part that uses the link. It leads to a copy, which the first of them makes and the last removes.
+ * Another part joins them only while the copy is unchanged. A folder with the same files, as on the machine that has uploaded
  * them, is left as it is.
  */
-const LINK = `source=$1 target=$2 users=$3 part=$4 jobs=$5
+const LINK = `${COPY_FUNCTIONS}source=$1 target=$2 users=$3 part=$4 jobs=$5
+compare() { diff -rq --no-dereference -x __pycache__ "$source/" "$target/" 2>&1; }
+own=$users.\${source##*/}
 if [ -L "$target" ] && [ -d "$users" ]; then
-  if [ "$(readlink "$target")" != "$source" ]; then
-    for other in $jobs; do [ ! -e "$users/$other" ] || { echo "${BUSY}" >&2; exit 1; }; done
-  else touch "$users/$part"; exit; fi
+  [ ! -e "$users/$part" ] || exit 0
+  for other in $jobs; do
+    [ -e "$users/$other" ] || continue
+    [ "$(readlink "$target")" = "$own" ] && compare >/dev/null || { echo "${BUSY}" >&2; exit 1; }
+    touch "$users/$part"; exit
+  done
 elif [ -e "$target" ] || [ -L "$target" ]; then
-  diff -rq --no-dereference -x __pycache__ "$source/" "$target/" 2>&1 | grep -qvF "Only in $target/" || exit 0
+  compare | grep -qvF "Only in $target/" || exit 0
   echo "the node has other files at that path" >&2; exit 1
 fi
-mkdir -p "$users" "\${target%/*}/" && touch "$users/$part" && ln -sfT "$source" "$target"`;
-const UNLINK = `target=$2 users=$3 part=$4
-rm "$users/$part" && rmdir "$users" && [ -L "$target" ] && rm "$target"`;
+remove "$users".* "$users"/* && mkdir -p "$users" "\${target%/*}/" && copy "$source" "$own" &&
+  ln -sfT "$own" "$target" && touch "$users/$part"`;
+const UNLINK = `${COPY_FUNCTIONS}target=$2 users=$3 part=$4
+rm "$users/$part" && rmdir "$users" || exit
+[ ! -L "$target" ] || rm "$target"
+remove "$users".*`;
 
 /** All parts take turns, because they may share a path. */
 let turn: Promise<unknown> = Promise.resolve();

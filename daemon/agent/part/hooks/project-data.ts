@@ -6,7 +6,6 @@ import { placeOfData } from "../../../../scheduler/launch/data-places.ts";
 import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { isInProject } from "../../../../scheduler/model/data/project-data.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
-import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
@@ -21,17 +20,19 @@ const LINK = `target=$1 link=$2 mark=$3
 mkdir -p "\${link%/*}" && ln -sT "$target" "$link" && touch -c "$mark"`;
 
 /** Puts data sets at their relative paths in the job's working directory. */
-export function linkProjectData(
-  { paths }: Pick<PartContext, "paths">,
-  { handle: { dir }, setup: { user }, commonDir }: PartPlan,
-): PreparationHook {
+export function linkProjectData({
+  handle: { dir },
+  setup: { user },
+  commonDir,
+  dataPaths,
+}: PartPlan): PreparationHook {
   const code = join(dir, CODE_FOLDER_NAME);
   const link = (target: string, path: string) => runScript(LINK, [target, path, unpackedMark(code)], user);
   return {
     begin: async (entry) => {
       for (const data of entry.spec.data?.filter(isInProject) ?? []) {
         const { name, path, isFile } = data;
-        const { target } = placeOfData(data, { ...paths, attemptDir: dir });
+        const { target } = placeOfData(data, dataPaths);
         const ownCopy = isFile ? join(target, basename(path)) : target;
         let fault = await link(ownCopy, join(dir, NODE_LINKS, name));
         if (!isCodeLinked(entry, dir))
