@@ -26,12 +26,12 @@ export interface ParsedSetup {
 export function parseSetup(setup: string): ParsedSetup {
   const text = setup.replaceAll("\\\n", " ").replaceAll(/^[ \t]*#.*/gm, "");
   const commands: string[][] = [[]];
-  let isTarget = false;
+  let redirected: string | undefined;
   for (const [, end, redirection, word] of text.matchAll(TOKEN)) {
     if (end !== undefined) commands.push([]);
-    // The target of a redirection is no input, but its variables are.
-    if (word !== undefined && (!isTarget || word.includes("$"))) commands.at(-1)?.push(word);
-    isTarget = redirection !== undefined;
+    if (word !== undefined && (redirected === undefined || isTargetWatched(redirected, word)))
+      commands.at(-1)?.push(word);
+    redirected = redirection;
   }
   const words = commands.flat().map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, "$1$2"));
   const compound = words.filter((word) => partsOf(word)[0] !== word);
@@ -39,6 +39,15 @@ export function parseSetup(setup: string): ParsedSetup {
     opaque: OPAQUE_SYNTAX.exec(text)?.[0] ?? commands.find(isOpaque)?.join(" ") ?? null,
     words: [...compound.flatMap((word) => [word, word.replace(/^[-\w]+=/, "")]), ...words.flatMap(partsOf)],
   };
+}
+
+/**
+ * The target of a redirection is no input, but its variables are. So is a file in the home, or one that is replaced outside
+ * the working directory: the cache does not bring it back once another job has changed it.
+ */
+function isTargetWatched(redirection: string, target: string): boolean {
+  const isReplacedOutside = !redirection.includes(">>") && /^["']?(?:\/(?!dev\/)|\.\.\/)/.test(target);
+  return target.includes("$") || target.startsWith("~") || isReplacedOutside;
 }
 
 function partsOf(word: string): readonly string[] {

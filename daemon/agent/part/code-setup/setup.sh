@@ -24,7 +24,7 @@ for list in key stamp files covered; do : >"$work/$list"; done
 NEWLINE='
 '
 # Raise it when the results of earlier versions of this script must not be used.
-CACHE_VERSION=3
+CACHE_VERSION=4
 BUILD_VARIABLES='(PIP|UV|POETRY|CONDA|MAMBA|CMAKE|HOROVOD|DS_BUILD)_.*|CC|CXX|(C|CXX|CPP|LD)FLAGS|CUDA_HOME|FORCE_CUDA|TORCH_CUDA_ARCH_LIST'
 
 resolve() (cd -- "$1" 2>/dev/null && pwd -P)
@@ -53,7 +53,7 @@ note_content() (
 note() (
   word= base=$1 IFS=
   while last=$word && IFS= read -r word; do
-    case $word in -[rce]?*) last=${word%"${word#??}"} word=${word#??} ;; '~/'*) word=${HOME-}/${word#??} ;; esac
+    case $word in -[rce]?*) last=${word%"${word#??}"} word=${word#??} ;; '~' | '~/'*) word=${HOME-}${word#?} ;; esac
     case $word in *'$'*) word=$(expand "$word") ;; esac
     case $word in '' | -* | "$link" | "$link"/*) continue ;; /*) at= ;; *) at=$base/ ;; esac
     if [ "$last" = cd ]; then
@@ -281,18 +281,47 @@ save_built() {
   [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
 }
 
-# Prints a line that changes with the container's files, except for package managers' caches. `tar -x` keeps a file's
-# mtime, but not its ctime. A folder's times do not count, because each temporary file changes them.
-digest_image() {
-  find / -xdev \( -path "$work" -o -name __pycache__ -o -path '/tmp/uv-*.lock' \
-    -o -path '*/.cache/pip' -o -path '*/.cache/uv' -o -path '*/.cache/pypoetry' -o -path '*/.cache/pdm' \
-    -o -path "${PIP_CACHE_DIR-}" -o -path "${UV_CACHE_DIR-}" \) -prune \
-    -o ! -type d -exec stat -c '%z %s %n' {} + -o -type d ! -name .cache -exec stat -c '%a %n' {} + >"$work/image" 2>/dev/null
-  sorted "$work/image" | digest
+# Prints the folders and files that the next job will not have: the container with its VOLUMEs, and what is new in the
+# attempt's folder, which is the home of some users.
+list_transient_places() {
+  ls -A "$attempt" | sorted | except "$work/attempt" | grep -vx setup | while IFS= read -r name; do
+    printf '%s\n' "$attempt/$name"
+  done
+  [ -n "$image" ] || return 0
+  echo /
+  # Docker and Podman keep a VOLUME in ID/_data. For the fields and their escapes, see proc_pid_mountinfo(5).
+  grep -E '^([^ ]+ ){3}[^ ]*/[0-9a-f]{64}/_data ' /proc/self/mountinfo | while read -r _ _ _ _ place _; do
+    printf '%b\n' "$place"
+  done
 }
 
-# The next job's container will lack what apt, for one, has installed. conda only keeps its downloads there.
-has_changed_image() { [ -n "$image" ] && [ ! -d "$env/conda-meta" ] && [ "$(digest_image)" != "$image_before" ]; }
+# Prints lines that change with the files there, except for package managers' caches. `tar -x` keeps a file's mtime, but
+# not its ctime. A folder's times do not count, because each temporary file changes them.
+list_transient() {
+  list_transient_places | while IFS= read -r place; do
+    find "$place" -xdev \( -path "$work" -o -name __pycache__ -o -path '/tmp/uv-*.lock' \
+      -o -path '*/.cache/pip' -o -path '*/.cache/uv' -o -path '*/.cache/pypoetry' -o -path '*/.cache/pdm' \
+      -o -path "${PIP_CACHE_DIR-}" -o -path "${UV_CACHE_DIR-}" \) -prune \
+      -o ! -type d -exec stat -c 'file %z %s %n' {} + -o -type d ! -name .cache -exec stat -c 'folder %a %n' {} +
+  done 2>/dev/null | sorted
+}
+
+# conda keeps its downloads and a list of environments in folders that it makes as needed.
+except_conda_caches() {
+  if [ -d "$env/conda-meta" ]; then grep -avE '^folder |/(pkgs|\.conda|\.mamba|\.cache)/|/\.conda_envs_dir_test$'; else cat; fi
+}
+
+# Prints the inputs that lie outside the working directory.
+list_outside_inputs() { cat "$work/key" "$work/stamp" | grep -aE '^(/|\.\./)' | sorted; }
+
+# Fails if the command has written where the cache does not reach, as apt does in a container, or `cp` in the home.
+left_all_else_unchanged() {
+  [ "$(list_transient | except_conda_caches | digest)" = "$(except_conda_caches <"$work/transient" | digest)" ] || return
+  before=$(list_outside_inputs)
+  for list in key stamp files; do : >"$work/$list"; done
+  note_inputs
+  [ "$(list_outside_inputs)" = "$before" ]
+}
 
 outside_checkpoint() {
   while IFS= read -r name; do
@@ -303,7 +332,7 @@ outside_checkpoint() {
 # Prints why the cached result cannot stand in for a run; nothing if it can.
 explain_rerun() {
   if [ -n "$opaque" ]; then printf 'the inputs of `%s` cannot be known\n' "$opaque"
-  elif [ ! -e "$folder/stamp" ]; then echo "its changes to the working directory${image:+ or the container} could not be cached"
+  elif [ ! -e "$folder/stamp" ]; then echo "its changes to the working directory${image:+, the container} or other folders could not be cached"
   elif [ "$(cat "$folder/stamp")" != "$stamp" ]; then echo "a file or variable has changed"
   else list_conflicts | outside_checkpoint | sed 's/^\.\//the job has its own /; q'
   fi
@@ -369,9 +398,10 @@ rm -f "$folder/done" "$folder/stamp"
 restored=$(ls -A "$checkpoint" 2>/dev/null)
 list_copy >"$work/names"
 list_versions >"$work/versions"
-image_before=${image:+$(digest_image)}
+ls -A "$attempt" | sorted >"$work/attempt"
+list_transient >"$work/transient"
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
-! save_built || has_changed_image || echo "$stamp" >"$folder/stamp"
+if save_built && left_all_else_unchanged; then echo "$stamp" >"$folder/stamp"; fi
 touch "$env" && ln -sfn "$env" "$folder/current" || exit
 
 # After a crash of the machine, `done` must not be there without the files.

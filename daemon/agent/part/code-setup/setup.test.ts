@@ -83,6 +83,32 @@ it.each(["epoch=3.ckpt", "a,b:c", "my model (1)", "w[0]", "$HOME"])(
   },
 );
 
+it.each(["cp needs.txt ~/.rc", "cp needs.txt $HOME/.rc", "cat needs.txt >~/.rc", "cp needs.txt ../.rc"])(
+  "writes its file in the home again, after another job has replaced it: %s",
+  (line) => {
+    for (const job of [1, 2]) {
+      writeFileSync(join(home, ".rc"), "of another job");
+      const { program, words, options } = call(line, job);
+      spawnSync(program, words, { ...options, env: { ...options.env, HOME: home } });
+      expect(readFileSync(join(home, ".rc"), "utf8")).toBe("-r more.txt\n");
+    }
+  },
+);
+
+it("runs for each job if a program writes to a home that ends with the attempt", () => {
+  mkdirSync(join(home, "bin"));
+  writeFileSync(join(home, "bin/pip"), '#!/bin/sh\necho bf16 >"$HOME/.rc"', { mode: 0o755 });
+  for (const job of [1, 2]) {
+    const { program, words, options } = call("pip install tool", job);
+    const attempt = options.env.GPUMESH_ATTEMPT_DIR;
+    spawnSync(program, words, {
+      ...options,
+      env: { ...options.env, HOME: attempt, PATH: `${home}/bin:/usr/bin:/bin` },
+    });
+    expect(readFileSync(join(attempt, ".rc"), "utf8")).toBe("bf16\n");
+  }
+});
+
 it("runs again after a change in a folder that it installs", () => {
   const line = `: ./package; ${INSTALL}`;
   setUp(line, 1);
