@@ -3,12 +3,14 @@ import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "../../runtime/logger.ts";
+import { readIfThere } from "../../runtime/read-if-there.ts";
 import { FIRST_PART_FOLDER, GANG_FOLDER, type Volume } from "../../scheduler/model/job/volume.ts";
 import type { Executor, PartHandle } from "../executor/executor.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { attempt } from "./attempt.ts";
 import { toolFor } from "./kinds.ts";
 import { abortConnection, isEmpty, isMounted, lookInto, setReadAhead, unmount } from "./mount-point.ts";
+import { findReadError } from "./observers/guard-volume.ts";
 import type { Mounting, VolumePaths } from "./tool.ts";
 import { lastErrorIn } from "../buckets/rclone-log.ts";
 import { SaveProgress } from "./save-progress.ts";
@@ -110,7 +112,7 @@ export class MountedVolume {
 
   /**
    * Waits until everything that was written is where it belongs. Returns why that fails, or null. The only copies of files
-   * that are not saved stay on this node.
+   * that are not saved stay on this node. A read error on another node's folder counts too, since the job may have ignored it.
    */
   async save(): Promise<string | null> {
     const { place, stallMsMax } = this.#options;
@@ -121,6 +123,9 @@ export class MountedVolume {
       if (done?.code === 0) return null;
       return `volume ${path} failed to store some writes: ${done?.said ?? "it does not answer"}`;
     }
+    const readError =
+      this.volume.kind === "node" ? findReadError(readIfThere(this.#logFile) ?? "") : undefined;
+    if (readError !== undefined) return `volume ${path} on ${readError}`;
     const saving = new SaveProgress(path, performance.now());
     for (;;) {
       const unsaved = await unsavedFiles(place.cache);

@@ -26,14 +26,14 @@ const IO_ERRORS = ["EIO", "ENOMEM"];
  * Each call is about a path that sftp-server has just used, so the kernel has it cached. The job may have removed it since,
  * which proves nothing.
  */
-export function openServedDisk(folder: string, uploadMark: string): ServedDisk {
+export function openServedDisk(folder: string, uploadMark?: string): ServedDisk {
   let uploadedAtNs: bigint | undefined;
   return {
     look: (path) => {
       const stats = lookAt(join(folder, path));
       if (!stats?.isFile()) return null;
       // The mark is touched again after the job's inputs have come.
-      const mark = uploadedAtNs === undefined ? lookAt(uploadMark) : null;
+      const mark = uploadedAtNs === undefined && uploadMark !== undefined ? lookAt(uploadMark) : null;
       uploadedAtNs ??= mark?.birthtimeNs || mark?.mtimeNs;
       const isUploaded = stats.ctimeNs <= (uploadedAtNs ?? 0n);
       return {

@@ -27,6 +27,7 @@ import type { Credentials } from "../../security/credentials-store.ts";
 import { handOver } from "../../workers/handed-sockets.ts";
 import { WorkerProcess } from "../../workers/worker-process.ts";
 import { findSftpServer } from "../kinds.ts";
+import { describeReadError } from "../observers/guard-volume.ts";
 import {
   connectToSession,
   endSession,
@@ -187,7 +188,9 @@ export class FolderServer implements ServedFolders {
     if (as.kind === "refused") throw refusal(as.reason);
     while (!existsSync(join(jobsDir, shared)) && !call.cancelled) await sleep(LOOK_MS);
     const start = (argv: readonly string[]): Promise<void> =>
-      this.#start(call, { ...session, job, cacheBytes, argv }).then(() => this.#attach(call, session, raw));
+      this.#start(call, { ...session, job, shared, cacheBytes, argv }).then(() =>
+        this.#attach(call, session, raw),
+      );
     if (as.kind === "daemon") return start([program]);
     const argv = asUser(as.user, [program]);
     if (as.user.isOfMesh !== true) return start(argv);
@@ -240,6 +243,8 @@ export class FolderServer implements ServedFolders {
     };
     await this.#sendWindows();
     const wasThere = await worker.call("attach", stream, { signal: over.signal });
+    const readError = describeReadError(this.#sockets, session);
+    if (readError !== undefined) throw refusal(readError);
     throw wasThere ? new Error("the stream has closed") : refusal(ENDED);
   }
 

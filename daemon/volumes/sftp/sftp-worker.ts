@@ -7,6 +7,7 @@ import type { SecureContextOptions } from "node:tls";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { accept, shakeHands, type HandedSocket } from "../../workers/handed-sockets.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
+import { guardVolume } from "../observers/guard-volume.ts";
 import { observeSession, type ObservedFolder } from "../observers/observe-session.ts";
 import { RepeatEncoder } from "./read-cache.ts";
 import { connectToSession } from "./session-sockets.ts";
@@ -23,6 +24,8 @@ export interface SftpServer {
   /** The attempt whose working directory it serves; null for any other folder. */
   readonly part: string | null;
   readonly observed: ObservedFolder | null;
+  /** As in `SharedFolder`. */
+  readonly shared: string;
   /** As in `SharedFolder`. */
   readonly cacheBytes: number;
   readonly argv: readonly string[];
@@ -52,7 +55,8 @@ export const calls = {
   ping: () => undefined,
 
   /** Listens before it first waits, and resolves when the session is over. */
-  serve: async ({ sockets, session: name, job, part, observed, cacheBytes, argv, cwd, env }: SftpServer) => {
+  serve: async (wanted: SftpServer) => {
+    const { sockets, session: name, job, part, observed, shared, cacheBytes, argv, cwd, env } = wanted;
     // A socket's path has at most 107 bytes (unix(7)).
     process.chdir(sockets);
     const [command = "", ...words] = argv;
@@ -62,14 +66,15 @@ export const calls = {
       listener.close();
     };
     const isOver = (): boolean => !sessions.has(name);
-    const tap = observed && observeSession(observed, { sockets, session: name, cwd, isOver, abort });
+    const tapped = { sockets, session: name, cwd, isOver, abort };
+    const tap = observed === null ? guardVolume(shared, tapped) : observeSession(observed, tapped);
     // The first listener, so that it sees each reply before that is sent.
-    if (tap !== null) server.stdout.on("data", tap.replies);
+    server.stdout.on("data", tap.replies);
     const stdout = cacheBytes === 0 ? server.stdout : server.stdout.pipe(new RepeatEncoder(cacheBytes));
     const session = new SftpSession(
       { stdin: server.stdin, stdout: stdout.on("error", () => server.kill()) },
       (requests) => {
-        tap?.requests(requests);
+        tap.requests(requests);
         return requests;
       },
     );

@@ -1,4 +1,4 @@
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -36,6 +36,20 @@ it("all nodes of a job write to the folder of one node, and lose no line", async
   const lines = readFileSync(join(team, "log"), "utf8").trim().split("\n");
   expect(new Set(lines).size).toBe(100);
   expect(lines).toHaveLength(100);
+});
+
+it("a read error reaches the program, and fails even a job that ignores it", async () => {
+  const script = `mkdir fill disk; head -c 8M /dev/urandom >fill/f; mkfs.ext4 -q -O ^has_journal -d fill image 16M
+    mount -o loop,ro image disk; head -c 1 disk/f; truncate -s 6M image; losetup -c $(findmnt -no SOURCE disk)`;
+  execFileSync("sh", ["-ec", script], { cwd: mesh.dir });
+  const id = await mesh.submit({
+    nodeNames: { only: ["n2"] },
+    volumes: { team: `node://n1${mesh.dir}/disk` },
+    command: "cat $GPUMESH_JOB_MOUNT_ROOT/team/f >/dev/null || echo ignored",
+  });
+  const reason = expect.stringContaining(`volume team on n1: cannot read ${mesh.dir}/disk/f`);
+  expect(await mesh.inState(id, "failed")).toMatchObject({ exitCode: 74, reason });
+  expect(await mesh.log(id)).toBe("ignored\n");
 });
 
 it("jobs mount a file server by its name, also as Batch AI's jobs do", async () => {
