@@ -2,12 +2,13 @@ import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { describeJob } from "../../cli/commands/job/describe-job.ts";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
 import { blamesImage } from "../../scheduler/model/job/resolved-image.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { REGISTRY } from "../machine.ts";
+import { getNewerDockerd } from "./cdi-engine.ts";
 
 const engines: PrivateEngine[] = [];
 let registry: ChildProcess;
@@ -74,6 +75,25 @@ it("a gang runs one image after its tag has moved, and pull: always updates a no
   const nodeNames = { only: ["n1"] };
   expect(await mesh.log((await run(name, { nodeNames })).id)).toBe("new\n");
   expect(await mesh.log((await run(name, { nodeNames, pull: "always" })).id)).toBe("next\n");
+});
+
+it("a gang keeps its fresh builds in the containerd image store, where they look like pulled images", async () => {
+  const settings = { features: { "containerd-snapshotter": true } };
+  const nodes = [3, 4];
+  for (const _ of nodes) engines.push(await PrivateEngine.open(settings, [getNewerDockerd()]));
+  const name = `${host}/built:latest`;
+  await push(3, name, "old");
+  for (const node of nodes) await build(node, name, "new");
+  const tagged = async () => (await docker(4, "image", "inspect", "--format", "{{.Id}}", name)).stdout;
+  const before = await tagged();
+  const other = await TestMesh.start({
+    daemons: 2,
+    environment: (node) => ({ DOCKER_HOST: socketOf(node + 2) }),
+  });
+  onTestFinished(() => other.stop());
+  const id = await other.submit({ image: name, nodeCount: 2, command: "echo $VERSION" });
+  await other.succeeded(id);
+  expect([await other.log(id), await tagged()]).toEqual(["new\n", before]);
 });
 
 it("local images that differ get a warning", async () => {

@@ -81,7 +81,7 @@ export function makeContainer(
       }
       const info: unknown = setup.gpus.length === 0 ? null : await engine.info();
       const devices = info === null ? null : deviceRequest(info, setup.gpus);
-      const Image = await chooseImage(engine, setup, async (reference) => {
+      const Image = await chooseImage(engine, plan, async (reference) => {
         if (devices?.Driver === "nvidia" && !hasContainerToolkit(info))
           throw new ExecutorError(
             "no-container",
@@ -103,9 +103,10 @@ export function makeContainer(
 /** Returns the name or id of the image to use, which the engine then has. */
 async function chooseImage(
   engine: Docker,
-  { image, pinned, refresh, pull: policy }: ContainerSetup,
+  { setup, login }: ContainerPlan,
   download: (reference: string) => Promise<void>,
 ): Promise<string> {
+  const { image, pinned, refresh, pull: policy } = setup;
   const has = async (reference: string): Promise<boolean> => (await findImage(engine, reference)) !== null;
   if (pinned !== undefined && (await has(pinned.id))) return pinned.id;
   const own = await findImage(engine, image);
@@ -114,6 +115,14 @@ async function chooseImage(
     if (own === null || policy === "always") await download(image);
     return image;
   }
+  // By its id it is reported without a digest, as a local build is in the classic image store.
+  if (
+    !exact &&
+    own !== null &&
+    policy !== "always" &&
+    (await mayBeLocalBuild(engine, resolveImage(image, own), login))
+  )
+    return own.Id;
   const wanted = exact ?? image;
   try {
     if (refresh || !(await has(wanted))) await download(wanted);
@@ -121,6 +130,27 @@ async function chooseImage(
   } catch (error) {
     // The leader warns of the difference.
     if (own !== null && isInNoRegistry(pinned ?? resolveImage(image, own), errorMessage(error))) return image;
+    throw error;
+  }
+}
+
+/**
+ * Whether a pull of its tag might replace an image that exists nowhere else. The containerd image store gives a local build its
+ * id as a digest, as it does a pulled image (seen with Docker 28). Only the registry can tell them apart.
+ */
+async function mayBeLocalBuild(
+  engine: Docker,
+  { name, id, digest }: ResolvedImage,
+  login: RegistryLogin | undefined,
+): Promise<boolean> {
+  if (digest === undefined) return true;
+  if (digest !== id) return false;
+  const authconfig = login ?? (await registryCredentials(name));
+  try {
+    await engine.getImage(`${repositoryOf(name)}@${digest}`).distribution({ authconfig });
+    return false;
+  } catch (error) {
+    if (isAnswer(error)) return true;
     throw error;
   }
 }

@@ -38,6 +38,15 @@ it("a gang with two images asks the registry, then tries the newer one, at no co
   });
 });
 
+it("warns if the registry's image is used instead of a local build that had looked like a pulled one", () => {
+  const job = cluster.submit({ container, nodeCount: 2 });
+  prepare(job, old, fresh);
+  cluster.stop(job);
+  prepare(job, { name: "train", id: old.id, createdAt: 1 }, fresh);
+  cluster.stop(job);
+  expect(prepare(job, { ...fresh, overridesTag: true }, fresh).imageWarning).toContain("on n0 differs");
+});
+
 it.each([
   ["another architecture", { ...old, id: "id-arm" }],
   ["a loaded copy", { name: "train", id: old.id, createdAt: 1 }],

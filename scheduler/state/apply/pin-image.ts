@@ -2,6 +2,7 @@
  * Only nodes can resolve a tag: they have the images, the credentials and the route to the registry. So each reports
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
+import { supports } from "../../model/format.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import type { JobRecord, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
@@ -53,7 +54,11 @@ export function pinImage(
     updateGroup(state, job, { images: [...(group?.images ?? []), image] });
   }
 
-  const pinned = { ...job, image, state: current };
+  // The registry has not spoken for a local build, so its user is warned if it is passed over.
+  const { refreshImage: _, ...unrefreshed } = job;
+  const hasLocalBuild =
+    supports(state, "localImages") && others.some((part) => part.image?.digest === undefined);
+  const pinned = { ...(hasLocalBuild ? unrefreshed : job), image, state: current };
   if (others.length > 0) {
     const difference = describeDifference(image, others);
     if (image.digest !== undefined && attempt.image === undefined)

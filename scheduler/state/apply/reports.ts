@@ -100,7 +100,7 @@ function takePrepared(
     ...(restoreMs > (current.attempt.restoreMs ?? 0) && { restoreMs }),
   };
   const { state: next, ...pinned } = pinImage(state, job, withAttempt(current, attempt));
-  settle(state, { ...job, ...pinned }, next, at);
+  settle(state, { ...pinned, state: job.state }, next, at);
   return APPLIED;
 }
 
