@@ -89,7 +89,11 @@ function whyMissing(
   if (lost.includes(pciBusId)) return { reasons: [LOST_REASON], isLost: true };
   if (state === "failed") return { reasons: problems.slice(0, 1) };
   if (state === "absent")
-    return { reasons: ["nvidia-smi is missing, as during an upgrade of the driver: install it again"] };
+    return {
+      reasons: [
+        "nvidia-smi is missing and no longer lists it: finish the driver's upgrade, or install it again",
+      ],
+    };
   const reason = "nvidia-smi no longer lists it: look for Xid 79 in the kernel log, and reboot the node";
   return { reasons: [reason], isLost: true };
 }
