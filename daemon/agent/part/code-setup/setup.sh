@@ -12,6 +12,7 @@
 #     env.*       environments; they never move, because their programs name their path, and jobs may still use older ones
 #     current     a link to the newest of them
 #     built.tar   the files that COMMAND added to the job's code, and their names in `built`
+#     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
 set -u
@@ -323,6 +324,11 @@ left_all_else_unchanged() {
   [ "$(list_outside_inputs)" = "$before" ]
 }
 
+# Jobs can write to their environment, as with `pip install`. Python's bytecode follows from its sources.
+digest_environment() {
+  find "$env" -name __pycache__ -prune -o ! -type d -exec stat -c '%y %s %a %n' {} + | sorted | digest
+}
+
 outside_checkpoint() {
   while IFS= read -r name; do
     case $copy${name#.} in "${checkpoint:-//}"/*) ;; *) printf '%s\n' "$name" ;; esac
@@ -383,6 +389,7 @@ env=
 if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
   env=$(readlink "$folder/current")
   reason=$(explain_rerun)
+  [ "$(digest_environment)" = "$(cat "$folder/left")" ] || reason="a job has changed its result" env=
   if [ -z "$reason" ]; then
     echo "job $(cat "$folder/done") has set up the same on this node"
     touch "$folder/done" "$env"
@@ -394,7 +401,7 @@ fi
 
 rm -f "$folder/done" "$folder/stamp"
 # A power cut must not bring `done` back beside a half-changed environment.
-[ -z "$env" ] || sync "$folder"
+[ ! -d "$folder/current" ] || sync "$folder"
 restored=$(ls -A "$checkpoint" 2>/dev/null)
 list_copy >"$work/names"
 list_versions >"$work/versions"
@@ -402,7 +409,7 @@ ls -A "$attempt" | sorted >"$work/attempt"
 list_transient >"$work/transient"
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
 if save_built && left_all_else_unchanged; then echo "$stamp" >"$folder/stamp"; fi
-touch "$env" && ln -sfn "$env" "$folder/current" || exit
+digest_environment >"$folder/left" && touch "$env" && ln -sfn "$env" "$folder/current" || exit
 
 # After a crash of the machine, `done` must not be there without the files.
 sync -f "$env" 2>/dev/null || sync

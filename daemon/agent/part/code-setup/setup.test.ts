@@ -109,6 +109,16 @@ it("runs for each job if a program writes to a home that ends with the attempt",
   }
 });
 
+it("runs from scratch once a job has written to its result, but not for Python's bytecode", () => {
+  mkdirSync(join(setUp(INSTALL, 1).link, "__pycache__/module.pyc"), { recursive: true });
+  const second = setUp(INSTALL, 2);
+  expect(second.stdout).toContain("job 1 has set up the same");
+  writeFileSync(join(second.link, "extra"), "");
+  const third = setUp(INSTALL, 3);
+  expect(third.stdout).toContain("a job has changed its result");
+  expect(readdirSync(third.link).toSorted()).toEqual(["bin", "made"]);
+});
+
 it("runs again after a change in a folder that it installs", () => {
   const line = `: ./package; ${INSTALL}`;
   setUp(line, 1);
