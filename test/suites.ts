@@ -415,6 +415,15 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 20,
   },
   {
+    name: "caches",
+    stage: "long",
+    include: ["test/caches/*.test.ts"],
+    needs: ["root", "network namespaces", "docker"],
+    workers: 1,
+    testTimeoutMs: 900_000,
+    limitMinutes: 15,
+  },
+  {
     name: "tools",
     stage: "long",
     include: ["test/tools/**/*.test.ts"],

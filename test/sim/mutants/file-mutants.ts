@@ -41,6 +41,48 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     unitTests: "daemon/buckets/layout.test.ts",
   },
   {
+    bug: "half-save-resumed",
+    what: "a bucket keeps and resumes its newest checkpoints, finished or not",
+    edits: [
+      {
+        file: "scheduler/model/job/saves.ts",
+        find: 'kindOf(copy) === "finished"',
+        put: "kindOf(copy) !== undefined",
+      },
+    ],
+    unitTests: "daemon/buckets/layout.test.ts",
+  },
+  {
+    bug: "release-before-reports",
+    what: "after a restore, a job starts before the nodes have reported their checkpoints",
+    edits: [{ file: "scheduler/state/apply/backups.ts", find: "owesReport: true", put: "" }],
+    unitTests: "scheduler/state/artifacts/awaited-reports.test.ts",
+  },
+  {
+    bug: "writable-data-cache",
+    what: "a node that cannot mount lets jobs write to its cache of data sets",
+    edits: [
+      {
+        file: "daemon/agent/part/part-plan.ts",
+        find: "couldChangeCache ? withoutCache : paths",
+        put: "paths",
+      },
+    ],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
+    bug: "setup-loses-home",
+    what: "a setup is cached although it has written to its home or a VOLUME",
+    edits: [{ file: "daemon/agent/part/code-setup/setup.sh", find: " && left_all_else_unchanged", put: "" }],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
+    bug: "trusted-tmpfs",
+    what: "an upload trusts the time stamps of tmpfs",
+    edits: [{ file: "transfer/digest-cache.ts", find: "[0xef53, ", put: "[0x01021994, 0xef53, " }],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
     bug: "stored-summary",
     what: "a rotation of the CA key writes an ended job's summary over its record",
     edits: [

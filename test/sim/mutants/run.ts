@@ -46,6 +46,8 @@ interface Result {
   readonly invariants: readonly string[];
 }
 
+/** The tests that have passed without a bug. */
+const sound = new Set<string | undefined>();
 const mutants: Result[] = [];
 for (const { simulator, mutant } of chosen) {
   const result = await hunt(simulator, mutant);
@@ -65,6 +67,10 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
   const copy = mkdtempSync(join(tmpdir(), "gpumesh-mutant-"));
   try {
     for (const part of [
+      "cli",
+      "clients",
+      "dashboard",
+      "package",
       "daemon",
       "scheduler",
       "proto",
@@ -79,8 +85,9 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
     }
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
     // Else they would fail with any bug, and without one.
-    if (unitTests !== undefined && !(await pass(copy, unitTests)))
+    if (unitTests !== undefined && !sound.has(unitTests) && !(await pass(copy, unitTests)))
       throw new Error(`${unitTests} fails without the bug ${bug}`);
+    sound.add(unitTests);
     plant(copy, edits);
     if (unitTests !== undefined) {
       const median = (await pass(copy, unitTests)) ? null : 0;
@@ -101,7 +108,7 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
 
 function pass(copy: string, unitTests: string): Promise<boolean> {
   const vitest = join(copy, "node_modules/vitest/vitest.mjs");
-  const child = spawn(process.execPath, [vitest, "run", unitTests], {
+  const child = spawn(process.execPath, [vitest, "run", "--bail", "1", unitTests], {
     cwd: copy,
     stdio: "ignore",
   });
