@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { faultsOfFileServers } from "./file-servers.ts";
 
-const view = { mesh: { fileServers: [{ name: "team" }] } };
+const view = { mesh: { fileServers: [{ name: "team" }] } } as never;
 
 it.each([
   ["node", "team/../other", ["/../other"]],
