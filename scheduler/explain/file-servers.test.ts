@@ -10,7 +10,7 @@ it.each([
   ["node", "team/a/../b", []],
   ["node", "team/..b", []],
   ["nfs", "outside:/mnt/data/../other", []],
-])("the %s volume %s has the faults %j", (kind, source, found) => {
+] as const)("the %s volume %s has the faults %j", (kind, source, found) => {
   const faults = faultsOfFileServers(view, { volumes: [{ path: "v", kind, source }] });
   expect(faults.map((fault) => fault.found)).toEqual(found);
 });

@@ -77,7 +77,9 @@ it.each([false, true])(
       // The first round only fills the caches.
       if (round === 0) continue;
       const fresh = await NodeAndClient.start(canMount);
-      const expected = await runAll(fresh, project, jobs, "").finally(() => fresh.stop());
+      await using stack = new AsyncDisposableStack();
+      stack.defer(() => fresh.stop());
+      const expected = await runAll(fresh, project, jobs, "");
       for (const text of Object.values(expected))
         expect(text).toMatch(/^code.py: \d+\na: \d+\nb: \d+\na: \d+\n\S+: \d+\n/);
       expect(seen, `seed ${SEED}: ${history.join("; ")}`).toEqual(expected);

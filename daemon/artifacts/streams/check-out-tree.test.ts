@@ -28,7 +28,7 @@ const TMPFS = 0x01021994;
 
 /** So the tests hold wherever the machine keeps its temporary files. */
 function pretendFileSystem(type: number): void {
-  vi.spyOn(fs, "statfsSync").mockReturnValue({ ...fs.statfsSync(tmpdir()), type });
+  vi.spyOn(fs, "statfsSync").mockReturnValue(Object.assign(fs.statfsSync(tmpdir()), { type }));
   syncBuiltinESMExports();
 }
 

@@ -44,7 +44,7 @@ export function resumeFromBackup(state: State, mesh: Mesh, epoch: number, at: nu
     state.cloud.put({ kind: "plan", plan: { ...plan, paused: true } });
   holdEverything(state, RESTORE_HOLD);
   if (supports(state, "checkpointReports"))
-    for (const node of [...state.nodes.values()]) state.putNode({ ...node, owesReport: true });
+    for (const node of Array.from(state.nodes.values())) state.putNode({ ...node, owesReport: true });
   // Their ranks may still run, so these jobs are queued only once each node has proven that they do not.
   const outcome = {
     kind: "retry",

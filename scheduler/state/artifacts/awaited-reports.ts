@@ -33,7 +33,7 @@ export function mayLackCheckpoint(view: StateView, job: JobRecord): boolean {
 /** To be called when a node that owed its report has given it, or is lost. */
 export function releaseIfReported(state: State): void {
   if (listUnreported(state).awaited.length > 0) return;
-  for (const job of [...state.jobs.values()]) {
+  for (const job of Array.from(state.jobs.values())) {
     if (!isLive(job) || job.held?.by !== REPORT_HOLD.by) continue;
     const { held: _, ...released } = job;
     moveJob(state, released);
