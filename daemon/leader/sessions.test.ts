@@ -375,7 +375,7 @@ describe("after a recovery of the mesh", () => {
     await until(() => daemon.ended);
     expect(daemon.received.map(({ leftBehind }) => leftBehind?.reason)).toEqual([
       "this mesh was recovered at 2023-11-14T22:13:20Z without n2, whose data folder predates the recovery; " +
-        "remove the data folder and join again under another name",
+        "move the data folder aside and join again under another name. The mesh loses the results that only this node has",
     ]);
     expect(lines).toHaveLength(1);
     expect(store.view().nodes.get(nodeId("n2"))?.state.kind).toBe("joining");

@@ -102,7 +102,7 @@ it("a mesh that has lost a majority for good goes on with one survivor, and refu
     () => first.log(),
   );
   expect(first.log()).toMatch(
-    /fatal: this mesh was recovered at \S+ without n1, whose data folder predates the recovery; remove the data folder and join again under another name/,
+    /fatal: this mesh was recovered at \S+ without n1, whose data folder predates the recovery; move the data folder aside and join again under another name. The mesh loses the results that only this node has/,
   );
   expect(await names()).toBe("n3,n4,n5");
 });

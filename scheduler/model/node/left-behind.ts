@@ -5,6 +5,6 @@ import { formatInstant } from "../text/instant.ts";
 export function whyLeftBehind(node: NodeId, recoveredAt: number): string {
   return (
     `this mesh was recovered at ${formatInstant(recoveredAt)} without ${node}, whose data folder predates the ` +
-    "recovery; remove the data folder and join again under another name"
+    "recovery; move the data folder aside and join again under another name. The mesh loses the results that only this node has"
   );
 }

@@ -92,7 +92,7 @@ describe("recoverMesh", () => {
     mesh.must(recover);
     expect(() => mesh.register("n1")).toThrow(
       "this mesh was recovered at 1970-01-02T00:00:00Z without n1, whose data folder predates the recovery; " +
-        "remove the data folder and join again under another name",
+        "move the data folder aside and join again under another name. The mesh loses the results that only this node has",
     );
     expect(mesh.apply({ ...bar, vote: "preferred" })).toMatchObject({ kind: "refused", code: "impossible" });
     mesh.register("n3");
