@@ -11,6 +11,8 @@ export interface Choice {
 
 export const COMMAND = "sh train.sh";
 const OWN_KEY = `endpoint=${BUCKET_ACCESS.endpoint},user=${BUCKET_ACCESS.user},secret=AWS_SECRET_ACCESS_KEY`;
+/** Each row has another `CONTROL`, and a home may be the same for all. */
+const WRITE_TO_HOME = "mkdir -p $HOME$CONTROL && cp a $HOME$CONTROL/built";
 const TWO_NODES: Setting = ["--nodes 2", { nodes: 2 }];
 const SHARED: Setting = ["--shared", { shared: true }];
 const SAVES_IN_OUT: Setting = ["--checkpoint out", { checkpoint: "out" }];
@@ -20,6 +22,8 @@ export const CHOICES = {
   // In the order in which they happen to one mesh: see events.ts.
   event: {
     upgrade: {},
+    "restore from a backup": {},
+    "requeue without mounts": {},
     drain: {},
     requeue: {},
     crash: { settings: [["--retries 2", { maxRetries: 2 }]] },
@@ -73,6 +77,10 @@ export const CHOICES = {
   setup: {
     none: {},
     build: { settings: [["--setup 'cp a built'", { setup: "cp a built" }]], input: ["built", "code"] },
+    home: {
+      settings: [[`--setup '${WRITE_TO_HOME}'`, { setup: WRITE_TO_HOME }]],
+      input: ["$HOME$CONTROL/built", "code"],
+    },
   },
   kind: {
     job: {},
@@ -98,14 +106,26 @@ export type Factor = keyof typeof CHOICES;
 export type Row = { readonly [F in Factor]: keyof (typeof CHOICES)[F] };
 
 /** The manual says that these are refused. Any other refusal fails its row. */
-export const REFUSED_PAIRS: readonly Partial<Row>[] = [{ software: "venv", setup: "build" }];
+export const REFUSED_PAIRS: readonly Partial<Row>[] = [
+  { software: "venv", setup: "build" },
+  { software: "venv", setup: "home" },
+];
+
+const NO_MOUNTS = { event: "requeue without mounts" } as const;
 
 /** Nobody can ask for these. */
 export const IMPOSSIBLE: readonly Partial<Row>[] = [
   { event: "resume from an export", export: "none" },
-  // The job is submitted to 0.4.0, which has neither.
-  { event: "upgrade", data: "folder" },
-  { event: "upgrade", kind: "sweep", inputs: "job" },
+  // These need a mount. Rented machines get their daemon from the archive, with all rights.
+  { ...NO_MOUNTS, software: "image" },
+  { ...NO_MOUNTS, volume: "bucket" },
+  { ...NO_MOUNTS, nodes: "shared" },
+  { ...NO_MOUNTS, nodes: "elastic" },
+  { ...NO_MOUNTS, pool: "rented" },
+  // A link at a path of the job's choice is only for the daemon's own account.
+  { ...NO_MOUNTS, user: "contributor", data: "set at a path" },
+  { ...NO_MOUNTS, user: "token", data: "set at a path" },
+  { ...NO_MOUNTS, user: "contributor", software: "venv" },
   // Only the command line makes these uploads, and it takes no token.
   { user: "token", data: "folder" },
   { user: "token", software: "venv" },

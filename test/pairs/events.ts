@@ -1,10 +1,16 @@
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
+import type { Node } from "../../cli/client/client.ts";
+import { DATA_DISK } from "../chaos/host.ts";
+import { joinLineIn } from "../install/archive.ts";
+import type { CleanMachine } from "../install/clean-machines.ts";
 import type { Row } from "./choices.ts";
 import { BUCKET_ACCESS, POOL_SIZE, USERS, type Site } from "./site.ts";
-import type { Training } from "./training.ts";
+import { POLLING, type Training } from "./training.ts";
 
 /** It comes after a training's first saves, and ends its attempt. */
 interface Event {
+  /** Changes the mesh before the trainings are submitted. Returns what undoes that. */
+  readonly prepare?: (site: Site) => Promise<() => Promise<unknown>>;
   readonly before?: (training: Training) => Promise<unknown>;
   /** Happens once, while the trainings of all its rows run. */
   readonly toMesh?: (site: Site, trainings: readonly Training[]) => Promise<unknown>;
@@ -13,6 +19,8 @@ interface Event {
 
 export const EVENTS: Record<Row["event"], Event> = {
   upgrade: { toMesh: (site) => site.upgrade(), toJob: goOnAndRequeue },
+  "restore from a backup": { prepare: moveVotesToSpares, toMesh: restoreOlderBackup, toJob: release },
+  "requeue without mounts": { prepare: forbidMounts, toJob: requeue },
   drain: { toMesh: drainFirstNodes },
   requeue: { toJob: requeue },
   crash: { toJob: async (training) => training.crash() },
@@ -34,6 +42,59 @@ async function goOnAndRequeue(training: Training): Promise<void> {
   await training.advance();
   expect((await training.show()).attempts.filter(({ startedAtMs }) => startedAtMs > 0)).toHaveLength(1);
   await requeue(training);
+}
+
+/** A restore leaves all voters behind, so two spare machines take the seats of the workers. */
+async function moveVotesToSpares({ head, spares }: Site): Promise<() => Promise<unknown>> {
+  const line = joinLineIn(await head.does("gpumesh join-token --pool head"));
+  await Promise.all(spares.map((spare) => spare.does(line)));
+  const { nodes } = JSON.parse(await head.does("gpumesh -o json node list")) as { nodes: Node[] };
+  const namesOf = (machines: readonly CleanMachine[]) =>
+    nodes
+      .filter((node) => machines.some(({ address }) => node.address.startsWith(`${address}:`)))
+      .map(({ name }) => name);
+  const workers = nodes.filter(({ pool }) => pool === "default").map(({ name }) => name);
+  for (const name of workers) await head.does(`gpumesh mesh demote ${name}`);
+  await vi.waitFor(async () => {
+    const { members } = JSON.parse(await head.does("gpumesh -o json mesh voters")) as { members: Node[] };
+    expect(members.map(({ name }) => name).toSorted()).toEqual(namesOf([head, ...spares]).toSorted());
+  }, POLLING);
+  return async () => {
+    for (const name of namesOf(spares)) await head.does(`gpumesh node remove ${name} --now`);
+    for (const name of workers) await head.does(`gpumesh mesh unpin ${name}`);
+  };
+}
+
+/** The trainings save again after the backup, and must resume from there. */
+async function restoreOlderBackup({ head, spares }: Site, trainings: readonly Training[]): Promise<void> {
+  const backup = "backup --passphrase-file passphrase";
+  await head.does(`echo 'a long passphrase' >passphrase && gpumesh mesh backup ${backup}`);
+  const saveAgain = (training: Training) => training.advance().then(() => training.untilCheckpointed());
+  await Promise.all(trainings.map(saveAgain));
+  await Promise.all([head, ...spares].map((voter) => voter.does("sudo systemctl stop gpumesh")));
+  await head.does(`set -e
+    sudo find ${DATA_DISK} -mindepth 1 -delete
+    sudo sh /srv/new/install.sh restore ${backup} --pool head
+    gpumesh pool resume rented`);
+}
+
+function release(training: Training): Promise<string> {
+  return training.shell(`gpumesh job release ${training.submitted}`);
+}
+
+/** As Docker does by default for a rented container. */
+async function forbidMounts({ workers }: Site): Promise<() => Promise<unknown>> {
+  const dropIn = "/etc/systemd/system/gpumesh.service.d/no-mounts.conf";
+  const restartAfter = (change: string) =>
+    Promise.all(
+      workers.map((node) =>
+        node.does(`${change} && sudo systemctl daemon-reload && sudo systemctl restart gpumesh`),
+      ),
+    );
+  await restartAfter(
+    `printf '[Service]\\nCapabilityBoundingSet=~CAP_SYS_ADMIN\\n' | sudo install -D -m 644 /dev/stdin ${dropIn}`,
+  );
+  return () => restartAfter(`sudo rm ${dropIn}`);
 }
 
 /** One at a time, so that a gang of two has another place. */

@@ -14,7 +14,8 @@ export function describeRows(rows: readonly Row[]): void {
   const finished: Training[] = [];
   let site: Site;
   beforeAll(async () => {
-    site = await Site.start(byEvent.has("upgrade") ? releases.at(-1) : undefined);
+    const release = byEvent.has("upgrade") ? releases.at(-1) : undefined;
+    site = await Site.start(release, byEvent.has("restore from a backup") ? 2 : 0);
   });
   afterAll(() => site?.remove());
 
@@ -25,7 +26,9 @@ export function describeRows(rows: readonly Row[]): void {
     let faults: ReadonlyMap<Row, string>;
     beforeAll(async () => {
       const trainings = batch.map((row) => new Training(site, row, nameOf(row)));
+      const undo = await EVENTS[event].prepare?.(site);
       faults = await play(site, event, trainings);
+      await undo?.();
       finished.push(...trainings.filter(({ row }) => !faults.has(row)));
       console.log(`${event}: ${batch.length - faults.size} of ${batch.length} rows hold`);
     });

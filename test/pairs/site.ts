@@ -42,21 +42,24 @@ const SYSTEM_FILES = {
  */
 export class Site {
   readonly head: CleanMachine;
+  /** Those of the pool `default`. */
+  readonly workers: readonly CleanMachine[];
+  /** Machines without gpumesh. */
+  readonly spares: readonly CleanMachine[];
   readonly cloud: Cloud;
   /** The path of `CONTROL` for the test. */
   readonly control: string;
   readonly #laptop: CleanMachine;
-  readonly #workers: readonly CleanMachine[];
   readonly #all: CleanMachines;
   readonly #work: string;
   readonly #submits = new SerialQueue();
 
   /** Installs this checkout, or a release. Leaves nothing behind if it rejects. */
-  static async start(release?: Release): Promise<Site> {
+  static async start(release: Release | undefined, spares: number): Promise<Site> {
     const work = mkdtempSync("/var/tmp/gm-pairs-");
     let site: Site | undefined;
     try {
-      site = new Site(await boot(work, release), work);
+      site = new Site(await boot(work, release, spares), work);
       await site.#install(release ?? "new");
       return site;
     } catch (error) {
@@ -69,16 +72,17 @@ export class Site {
   private constructor(all: CleanMachines, work: string) {
     const [laptop, head, ...others] = all.machines as [CleanMachine, CleanMachine, ...CleanMachine[]];
     this.head = head;
-    this.cloud = new Cloud(others.slice(POOL_SIZE), `${CONTROL}/first-boot.log`, console.log);
+    this.cloud = new Cloud(others.slice(POOL_SIZE, 2 * POOL_SIZE), `${CONTROL}/first-boot.log`, console.log);
     this.control = join(work, "control");
     this.#laptop = laptop;
-    this.#workers = others.slice(0, POOL_SIZE);
+    this.workers = others.slice(0, POOL_SIZE);
+    this.spares = others.slice(2 * POOL_SIZE);
     this.#all = all;
     this.#work = work;
   }
 
   get nodes(): readonly CleanMachine[] {
-    return [this.head, ...this.#workers, ...this.cloud.rented.values()];
+    return [this.head, ...this.workers, ...this.cloud.rented.values()];
   }
 
   /** Runs a script in the user's project on the laptop. */
@@ -140,7 +144,7 @@ export class Site {
       printf ${BUCKET_KEY} | gpumesh secret set ${BUCKET_ACCESS.secret}
       gpumesh provider set cloud /srv/provider
       gpumesh pool create rented --provider cloud --size any --cpus 2 --memory 1GiB --dedicated 0-${POOL_SIZE}`);
-    await Promise.all(this.#workers.map((worker) => worker.does(line)));
+    await Promise.all(this.workers.map((worker) => worker.does(line)));
   }
 
   /** Gives each kind of input a file named `a`. */
@@ -173,7 +177,7 @@ export class Site {
 }
 
 /** The machines have the archives in /srv/new and /srv/RELEASE. */
-async function boot(work: string, release: Release | undefined): Promise<CleanMachines> {
+async function boot(work: string, release: Release | undefined, spares: number): Promise<CleanMachines> {
   const layer = writeSystemLayer(work, SYSTEM_FILES);
   const srv = join(layer, "srv");
   cpSync(join(import.meta.dirname, "project"), join(srv, "project"), { recursive: true });
@@ -191,9 +195,14 @@ async function boot(work: string, release: Release | undefined): Promise<CleanMa
   const control = join(work, "control");
   cpSync(await openMpiFiles(), join(control, "image.tar"));
   chmodSync(control, 0o777);
-  return CleanMachines.boot(2 + 2 * POOL_SIZE, "systemd", [`${control}:${CONTROL}`, BUCKETS_PREFIX], {
-    layers: [layer, await baseImage()],
-    // Neither Docker's default driver nor the data sets of 0.4.0 work on this overlay.
-    extraDisks: ["/var/lib/docker", DATA_DISK],
-  });
+  return CleanMachines.boot(
+    2 + 2 * POOL_SIZE + spares,
+    "systemd",
+    [`${control}:${CONTROL}`, BUCKETS_PREFIX],
+    {
+      layers: [layer, await baseImage()],
+      // Neither Docker's default driver nor the data sets of 0.4.0 work on this overlay.
+      extraDisks: ["/var/lib/docker", DATA_DISK],
+    },
+  );
 }

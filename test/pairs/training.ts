@@ -10,7 +10,7 @@ import { ownerOf, submit } from "./submit.ts";
 
 const LAST_STEP = 9;
 const STEPS_AT_ONCE = 3;
-const POLLING = { interval: 2_000, timeout: WAIT_SECONDS_MAX * 1_000 };
+export const POLLING = { interval: 2_000, timeout: WAIT_SECONDS_MAX * 1_000 };
 
 /** The run of project/train.sh for one row. It stands still after each three steps, until it may go on. */
 export class Training {
@@ -21,6 +21,7 @@ export class Training {
   /** Those that must take part in each attempt. */
   readonly #ranks: readonly number[];
   #id = 0;
+  #submitted = 0;
   #step = 0;
 
   constructor(site: Site, row: Row, name: string) {
@@ -34,6 +35,11 @@ export class Training {
   /** The number of its newest job, task or trial. */
   get id(): number {
     return this.#id;
+  }
+
+  /** The number of its newest job, array or sweep. */
+  get submitted(): number {
+    return this.#submitted;
   }
 
   shell(script: string): Promise<string> {
@@ -55,6 +61,7 @@ export class Training {
   async submit(resumeFrom?: Setting): Promise<void> {
     const kind = resumeFrom === undefined ? this.row.kind : "job";
     this.#id = await submit(this.#site, { ...this.row, kind }, this.name, resumeFrom && [resumeFrom]);
+    this.#submitted = this.#id;
     if (kind === "job") return;
     const findMember = async () => {
       const list = await this.shell(
@@ -130,7 +137,7 @@ export class Training {
       const model = this.#model(rank);
       if (this.row.volume === "bucket") expect(await read(`s3:volume/${this.name}`)).toBe(model);
       if (this.row.export === "bucket")
-        expect(await read(`${status?.url.replace("//", "")}/results`)).toBe(model.repeat(2));
+        expect(await read(`${status?.url.replace("//", "")}/${status?.results}`)).toBe(model.repeat(2));
     }
   }
 
