@@ -187,6 +187,8 @@ it.each([
   ["save busy end", [0]],
   ["busy end", [0]],
   ["settings busy end", [0, 1]],
+  ["save save settings end", [1, 2]],
+  ["save save settings settings settings end", [1, 4]],
   ["logs end", []],
   ["busy", []],
   ["save wait wait wait busy busy", [0]],

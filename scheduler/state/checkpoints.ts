@@ -12,7 +12,7 @@ const UNUSED_BY_MAX = 20;
 const LOAD_MS_MAX = 5 * 60_000;
 
 /**
- * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last one that was not
+ * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last finished one, the last one that was not
  * forced, the last one from which the job has resumed well, the last one that it has passed over, and some that it has not used.
  */
 export function withCheckpoint(
@@ -26,6 +26,7 @@ export function withCheckpoint(
   const all = [...(from?.snapshot === undefined ? others : withVerdict(others, from, "resumed")), step];
   const unused = all.filter(({ unusedBy }) => unusedBy !== undefined);
   const saves = all.filter((one) => isProgress(one) && one.verdict !== "skipped");
+  const place = attempt && supports(attempt, "forcedExports") ? "nodes" : "nodes before format 7";
   const kept = [
     step,
     // The attempt may yet turn out not to use it.
@@ -35,7 +36,7 @@ export function withCheckpoint(
     all.find(({ name }) => name === alsoKept?.name),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
-    ...pickSaves(saves, classifySave, "nodes").kept,
+    ...pickSaves(saves, classifySave, place).kept,
     all.findLast(({ verdict }) => verdict === "resumed"),
     all.findLast(({ verdict }) => verdict === "skipped"),
   ];

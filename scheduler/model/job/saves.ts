@@ -21,11 +21,12 @@ export function classifySave({ snapshot, savedBytes = Infinity }: CheckpointReco
 export function pickSaves<Copy>(
   copies: readonly Copy[],
   kindOf: (copy: Copy) => SaveKind,
-  place: "nodes" | "bucket",
+  place: "nodes" | "nodes before format 7" | "bucket",
 ): { readonly resume: Copy | undefined; readonly kept: readonly Copy[] } {
   const lastQuiet = copies.findLast((copy) => kindOf(copy) !== "forced");
   const lastFinished =
-    place === "bucket" ? copies.findLast((copy) => kindOf(copy) === "finished") : undefined;
+    place === "nodes before format 7" ? undefined : copies.findLast((copy) => kindOf(copy) === "finished");
   const kept = new Set([lastFinished, lastQuiet, ...copies.slice(-NEWEST_KEPT)]);
-  return { resume: lastFinished ?? copies.at(-1), kept: copies.filter((copy) => kept.has(copy)) };
+  const resume = place === "bucket" ? (lastFinished ?? copies.at(-1)) : copies.at(-1);
+  return { resume, kept: copies.filter((copy) => kept.has(copy)) };
 }

@@ -70,7 +70,7 @@ function hasStopped({ state, held }: JobSummary & Pick<JobRecord, "held">, now: 
   return held !== undefined || now - state.since >= QUEUED_MS_MIN;
 }
 
-/** The checkpoint that the bucket gets next. A resume takes the last finished save, so that goes before a forced snapshot. */
+/** The checkpoint that the bucket gets next. A resume takes the last finished save, so that goes before a small or forced snapshot. */
 function findUnexported(
   view: StateView,
   job: JobSummary,
@@ -86,31 +86,35 @@ function findUnexported(
     step.parts.length > 0 &&
     now < retainedUntil(view, job) &&
     step.parts.every((part) => located(view, part).nodes.some((name) => view.nodes.has(nodeId(name))));
-  const { whole, forced } = chooseCheckpoints(view, job, now);
-  const exportsBoth = supports(view, "forcedExports");
-  if ((exportsBoth || forced === undefined) && isOpen(whole)) return { step: whole };
-  return isOpen(forced) ? { step: forced, ...(exportsBoth && whole && { after: whole.name }) } : undefined;
+  const { whole, finished, forced } = chooseCheckpoints(view, job, now);
+  const newest = forced ?? whole;
+  const first = supports(view, "forcedExports") ? (finished ?? whole) : undefined;
+  if (isOpen(first)) return { step: first };
+  return isOpen(newest) ? { step: newest, ...(first && { after: first.name }) } : undefined;
 }
 
 /**
- * The newest checkpoint after a finished save, and a later, forced one. That counts only if no save has finished for a whole
+ * The newest checkpoint of a quiet directory, the last finished save, and a later, forced one. That counts only if no save has finished for a whole
  * interval, or if the job has stopped and the finished one may hold only settings.
  */
 function chooseCheckpoints(
   { files }: StateView,
   job: JobSummary,
   now: number,
-): { readonly whole: CheckpointRecord | undefined; readonly forced?: CheckpointRecord } {
+): Readonly<Record<"whole" | "finished", CheckpointRecord | undefined>> & {
+  readonly forced?: CheckpointRecord;
+} {
   const { everySeconds = 0 } = findExportTarget(files.exports, job) ?? {};
   const usable = (job.steps ?? []).filter(
     (step) => step.verdict !== "skipped" && step.gang?.split === undefined,
   );
   const whole = usable.findLast(isWhole);
+  const finished = usable.findLast((step) => isWhole(step) && classifySave(step) === "finished");
   const newest = usable.findLast(isProgress);
-  if (newest === undefined || newest === whole || newest.savedBytes === 0) return { whole };
+  if (newest === undefined || newest === whole || newest.savedBytes === 0) return { whole, finished };
   const isOverdue = newest.at - (newest.forcedSince ?? Infinity) >= everySeconds * 1_000;
-  const hasSave = whole !== undefined && classifySave(whole) === "finished";
-  return isOverdue || (hasStopped(job, now) && !hasSave) ? { whole, forced: newest } : { whole };
+  const hasSave = whole !== undefined && whole === finished;
+  return { whole, finished, ...((isOverdue || (hasStopped(job, now) && !hasSave)) && { forced: newest }) };
 }
 
 /**
