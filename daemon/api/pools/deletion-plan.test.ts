@@ -54,6 +54,10 @@ it("lists the export of a queued job until the bucket has its last checkpoint, w
   cluster.stop(job);
 
   expect([...listOpenExports(cluster.state, [])]).toMatchObject([{ jobId: job, stopped: false }]);
+  cluster.register("a", { format: FORMAT, volumes: [] });
+  const problem = expect.stringContaining("rclone");
+  expect([...listOpenExports(cluster.state, [])]).toMatchObject([{ stopped: true, problem }]);
+  cluster.register("a", { format: FORMAT, volumes: [{ kind: EXPORT_KIND }] });
   expect(exportDue()).toBeNull();
   cluster.skip(60_000);
   expect(exportDue()).toMatchObject({ name: "2" });

@@ -8,7 +8,12 @@ import { findExportTarget, isExportStopped } from "../../../scheduler/model/job/
 import { isTerminal } from "../../../scheduler/model/job/job.ts";
 import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
-import { hasCheckpointToExport, listExporters } from "../../../scheduler/state/files/exports.ts";
+import {
+  hasCheckpointToExport,
+  listExporters,
+  mayGetExporter,
+  whyNoExporter,
+} from "../../../scheduler/state/files/exports.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 
@@ -43,8 +48,12 @@ export function* listOpenExports(view: StateView, going: readonly NodeId[]): Gen
       going.includes(name),
     );
     if (!needsMachines && !isQueued && !isTerminal(job.state)) continue;
-    const problem = findExportProblem(exports.get(job.id)) ?? "";
-    const stopped = isQueued ? !isPending : isExportStopped(exports, job);
+    // The leader goes on trying for a queued job, since an exporter may come with its next attempt.
+    const hasNobody = isQueued && !mayGetExporter(view, target.bucket, job.spec.pool);
+    const problem =
+      findExportProblem(exports.get(job.id)) ??
+      (hasNobody ? whyNoExporter(target.bucket, job.spec.pool) : "");
+    const stopped = isQueued ? !isPending || hasNobody : isExportStopped(exports, job);
     yield { jobId: job.id, needsMachines, problem, stopped };
   }
 }
