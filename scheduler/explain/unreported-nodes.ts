@@ -8,7 +8,7 @@ const NAMED_MAX = 8;
 /** Why a released job does not start yet, as words that follow "job 12". */
 export function describeAwaitedReports(view: StateView): string {
   const nodes = listNodes(listUnreported(view).awaited);
-  return `waits until these nodes have reported their checkpoints since the restore, or are lost: ${nodes}`;
+  return `waits until these nodes have reported their checkpoints since the restore, or are lost: ${nodes}. To go on without one, stop its daemon`;
 }
 
 /** For the user who releases a job after a restore; undefined if no node can have a newer checkpoint of it. */
