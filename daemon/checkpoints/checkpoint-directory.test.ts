@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
@@ -38,6 +39,21 @@ describe("between saves", () => {
       expect(gang.names(0)).toEqual(["last=rank-0", "rank-1", "step"]);
       expect(gang.names(1)).toEqual(["last=rank-1", "rank-0", "step"]);
     }
+  });
+
+  it("on tmpfs, takes what was written through a mapping that is gone", () => {
+    using gang = new TestGang(1);
+    gang.rereads = undefined;
+    gang.restartDaemons();
+    const sizes = { large: BLOCK_BYTES, small: 1 };
+    for (const [name, size] of Object.entries(sizes)) gang.write(0, name, "1".repeat(size));
+    expect(gang.pass(3_000)).toBe(true);
+    const script = "import mmap, sys; f = open(sys.argv[1], 'r+b'); m = mmap.mmap(f.fileno(), 0); m[0] += 1";
+    for (const name of Object.keys(sizes)) execFileSync("python3", ["-c", script, gang.path(0, name)]);
+    gang.write(0, "step", "2");
+    expect(gang.pass(3_000)).toBe(true);
+    gang.restart();
+    expect(Object.values(gang.files(0)).map((text) => text[0])).toEqual(["2", "2", "2"]);
   });
 
   it("is neither held up nor set off by logs", () => {

@@ -42,6 +42,7 @@ import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 import ignore from "ignore";
+import { isOnTmpfs } from "../../runtime/tmpfs.ts";
 import { SHARED_BYTES_MAX } from "../../transfer/block-cutter.ts";
 
 const SAMPLE_BYTES = 4_096;
@@ -55,6 +56,8 @@ const TICK_MS = 20;
 const SCAN_SHARE = 0.1;
 
 export interface DirectoryOptions {
+  /** Whether each snapshot reads all files again; by default on tmpfs. */
+  readonly rereads?: boolean | undefined;
   /** The folder of the block store. */
   readonly store: string;
   /** Such as `12.1`. This node's snapshots are the trees `12.1.GENERATION`. */
@@ -383,7 +386,14 @@ export class CheckpointDirectory {
 
   /** Does all that need not be done while the ranks are frozen. */
   #begin(generation: number, pids: readonly number[]): DirectorySnapshot {
-    const snapshot = new DirectorySnapshot((number) => this.#tree(number), generation, this.#options.node);
+    // On tmpfs, a write through a mapping sets no time, and the mapping may be gone by now.
+    const rereads = this.#options.rereads ?? isOnTmpfs(this.#options.attemptDir);
+    const snapshot = new DirectorySnapshot(
+      (number) => this.#tree(number),
+      generation,
+      this.#options.node,
+      rereads,
+    );
     this.#maps = { names: findMapped(pids), flushed: new Set() };
     for (const scanned of this.#listing.values()) {
       snapshot.keeps(scanned);

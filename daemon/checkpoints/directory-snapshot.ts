@@ -1,4 +1,4 @@
-import type { FileContent } from "../../transfer/block-cutter.ts";
+import { SHARED_BYTES_MAX, type FileContent } from "../../transfer/block-cutter.ts";
 import { byPath, type FileEntry } from "../../transfer/manifest.ts";
 import type { StoredTree } from "../artifacts/trees/block-store.ts";
 import { signature, type Scanned } from "../artifacts/trees/scan-folder.ts";
@@ -30,8 +30,11 @@ export class DirectorySnapshot {
   readonly #node: number;
   /** Those of the previous generation, by signature. */
   readonly #linkGroups = new Map<string, string>();
+  readonly #rereads: boolean;
 
-  constructor(tree: (generation: number) => StoredTree, generation: number, node: number) {
+  /** @param rereads a file may have changed without a new status, so each of this node's own is read */
+  constructor(tree: (generation: number) => StoredTree, generation: number, node: number, rereads = false) {
+    this.#rereads = rereads;
     this.#node = node;
     this.generation = generation;
     const [before, { id }] = [tree(generation - 1), tree(generation - 1)];
@@ -66,7 +69,7 @@ export class DirectorySnapshot {
   /** Whether the file need not be read: it is unchanged, and this node has its blocks, or leaves them to another. */
   keeps(scanned: Scanned): boolean {
     const old = this.unchanged(scanned);
-    return old?.foreign === true || this.adopt(old);
+    return old?.foreign === true || (this.adopt(old) && !this.#rereads);
   }
 
   /** @throws FileChanged */
@@ -106,7 +109,8 @@ export class DirectorySnapshot {
     isMapped: boolean,
     isLog: boolean,
   ): NodeEntry {
-    const old = isMapped ? undefined : this.unchanged(scanned);
+    const before = this.unchanged(scanned);
+    const old = isMapped || hasOtherBytes(before, content) ? undefined : before;
     return {
       ...(content === undefined && old?.kind === "file" ? old : withoutBlocks(scanned)),
       ...content,
@@ -164,4 +168,10 @@ export interface Pin {
   readonly isExact: boolean;
   /** The paths that have gone lately, each with its successor. */
   readonly gone: readonly (readonly [string, string])[];
+}
+
+/** A small file shares its block, whose digest says nothing about that file alone. */
+function hasOtherBytes(old: LiveEntry | undefined, content: FileContent | undefined): boolean {
+  if (old?.kind !== "file" || content === undefined) return false;
+  return old.size > SHARED_BYTES_MAX && old.blocks.length > 0 && old.blocks.join() !== content.blocks.join();
 }

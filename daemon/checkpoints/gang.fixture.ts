@@ -22,6 +22,8 @@ export class TestGang implements Disposable {
   /** The processes that write on any node. */
   pids: readonly number[] = [];
   exclude: readonly string[] | undefined;
+  /** Its folder is on tmpfs for speed alone, and stands for a disk. */
+  rereads: boolean | undefined = false;
   #now = 0;
   #sameAt = 0;
   #attempt = 0;
@@ -62,6 +64,7 @@ export class TestGang implements Disposable {
         attempt: `${node}.${this.#attempt}`,
         node,
         attemptDir,
+        rereads: this.rereads,
         folder,
         mark,
         exclude: this.exclude,

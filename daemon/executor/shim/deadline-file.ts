@@ -3,15 +3,13 @@
  * clock, the unit of `/proc/uptime`. It is on tmpfs, so that moving it never waits for a disk, and no deadline survives
  * a reboot.
  */
-import { accessSync, constants, lstatSync, mkdirSync, statfsSync } from "node:fs";
+import { accessSync, constants, lstatSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { isOnTmpfs } from "../../../runtime/tmpfs.ts";
 import { writeDisposable } from "../../../runtime/node-files.ts";
 import { ExecutorError } from "../executor.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { isGone } from "../processes/processes.ts";
-
-/** TMPFS_MAGIC of statfs(2). */
-const TMPFS = 0x01021994;
 
 /**
  * The first tmpfs that this user may write: /run, else the folder that systemd made for this service
@@ -26,7 +24,7 @@ export function findTmpfs(
   return [systemFolder, ...ofService, "/dev/shm"].find((folder) => {
     try {
       accessSync(folder, constants.W_OK);
-      return statfsSync(folder).type === TMPFS;
+      return isOnTmpfs(folder);
     } catch {
       return false;
     }
