@@ -89,8 +89,9 @@ function findUnexported(
   const { whole, finished, forced } = chooseCheckpoints(view, job, now);
   const newest = forced ?? whole;
   const first = supports(view, "forcedExports") ? (finished ?? whole) : undefined;
+  const after = first?.name;
   if (isOpen(first)) return { step: first };
-  return isOpen(newest) ? { step: newest, ...(first && { after: first.name }) } : undefined;
+  return isOpen(newest) ? { step: newest, ...defined({ after }) } : undefined;
 }
 
 /**
