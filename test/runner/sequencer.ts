@@ -7,8 +7,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
  */
 export class SpawningFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    // oxlint-disable-next-line unicorn/no-array-sort -- This is the sequencer's method, and no array's.
-    const sorted = await super.sort(files);
+    const sorted = await BaseSequencer.prototype.sort.call(this, files);
     const spawning = sorted.filter(({ moduleId }) =>
       readFileSync(moduleId, "utf8").includes('"node:child_process"'),
     );
