@@ -206,6 +206,8 @@ export class Daemons {
       const attempts = [...disk.keys()].flatMap((id) => /^\d+\.\d+/.exec(id) ?? []);
       if (mayHaveUnknownFiles(world.state, node))
         world.propose(auditMachine(world.state, node, attempts, world.now));
+      if (world.state.nodes.get(node)?.owesReport)
+        world.propose({ kind: "noteCopies", changes: [], reported: node });
     }
   }
 
