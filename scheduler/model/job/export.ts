@@ -68,7 +68,7 @@ const exportTask = z.discriminatedUnion("kind", [
 ]);
 export type ExportTask = Readonly<z.infer<typeof exportTask>>;
 
-/** What a copy says about itself in the bucket. */
+/** The metadata of an export in the bucket. */
 const copyLabel = z.object({
   /** Lines for readers, such as `state: failed`. */
   facts: z.array(z.string()).readonly().exactOptional(),

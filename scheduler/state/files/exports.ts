@@ -132,7 +132,7 @@ export function findResultsTask({ files, mesh }: StateView, job: JobSummary): Ex
   return { kind: "results", attempt, merge, copy };
 }
 
-/** What the copy of this task says about itself. */
+/** The metadata of this task's export. */
 export function labelCopy({ mesh }: StateView, job: JobSummary, task: ExportTask): CopyLabel {
   if (task.kind === "results") {
     const { state } = job;

@@ -31,7 +31,7 @@ export function copyData({ copies }: Pick<PartPlan, "copies">): PreparationHook 
     },
     activity: () => activity,
     end: async () => {
-      // What stays goes with the attempt's folder.
+      // If this fails, the copy is deleted with the attempt's folder.
       for (const { target } of copies) await runScript(REMOVE, [target], undefined);
     },
   };
