@@ -8,7 +8,7 @@ import { isAtRest } from "../state/artifacts/plan.ts";
 import { findSubmitter } from "../state/change-target.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
-import { describeProblem } from "./checkpoint-status.ts";
+import { describeProblem } from "../state/checkpoint-warnings.ts";
 import { count } from "./demand.ts";
 
 const AT_RISK_MAX = 100;
