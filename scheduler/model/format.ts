@@ -97,6 +97,7 @@ const FEATURES = {
   syncedResults: 6,
   volumeVariables: 6,
   checkpointReports: 7,
+  fairPreemption: 7,
   forcedExports: 7,
   localImages: 7,
 } as const;

@@ -5,15 +5,14 @@ import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
 import { demandOn } from "../state/capacity.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
+import { mayYield, UNSAVED_MS_MAX, whyProtected } from "../state/protection.ts";
+import { guessedNeed } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
 const FACTOR = 4;
 /** No attempt is preempted sooner. */
 const ATTEMPT_MS_MIN = 3_600_000;
-/** A job that does not save on notice is preempted only this shortly after a save. */
-const UNSAVED_MS_MAX = 300_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */
 const TRIES_MAX = 4;
 
@@ -31,8 +30,10 @@ export function preemptLongRunner(
   const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
   const losesLittle = ({ spec, state }: JobRecord): boolean =>
     spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= UNSAVED_MS_MAX);
+  const mayStop = (victim: JobRecord, job: JobRecord): boolean =>
+    whyProtected(view, victim, job, "longJob", now) === null;
   const largest = [...yielders(view)]
-    .filter(({ job, from }) => from <= now && losesLittle(job))
+    .filter(({ job, from }) => from <= now && losesLittle(job) && mayStop(job, job))
     .map(({ job }) => job)
     .toSorted((a, b) => workUntilNow(b) - workUntilNow(a) || a.id - b.id);
   const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${gpusNeeded(job.spec)}`);
@@ -41,7 +42,7 @@ export function preemptLongRunner(
       (command) => command.kind === "placeGang",
     );
     const job = first === undefined ? undefined : view.liveJob(first.job);
-    if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
+    if (first === undefined || job === undefined || !mayStop(victim, job)) continue;
     if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);
     const reserved = first.parts
@@ -58,10 +59,10 @@ export function preemptLongRunner(
 /** The running jobs in whose place a waiting job of their owner would fit, and from when on (Unix ms) they have run long enough. */
 export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; readonly from: number }> {
   let waiting: ReturnType<typeof leastWork> | undefined;
-  for (const job of view.yieldingJobs()) {
+  for (const job of view.savingJobs()) {
+    if (job.state.kind !== "running" || !mayYield(view, job)) continue;
     waiting ??= leastWork(view);
     if (waiting.size === 0) return;
-    if (job.state.kind !== "running" || !letsSmallerGo(view, job)) continue;
     const size = gpusNeeded(job.spec);
     const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
     if (fitting.length === 0) continue;

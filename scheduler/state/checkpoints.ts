@@ -79,6 +79,11 @@ export function isWhole(step: CheckpointRecord): boolean {
   return isProgress(step) && step.snapshot?.kind !== "forced";
 }
 
+/** Whether it holds a finished save, as far as the mesh can tell. */
+export function isSave(step: CheckpointRecord): boolean {
+  return isWhole(step) && step.savedBytes !== 0;
+}
+
 interface Fallback {
   readonly steps: readonly CheckpointRecord[];
   readonly outcome: Outcome;

@@ -1,3 +1,4 @@
+import { destinationOf, withLoss } from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
@@ -11,6 +12,7 @@ import type {
   Part,
   PartProgress,
   PastAttempt,
+  ReservedPart,
 } from "../model/job/job.ts";
 import { beginIdleTime } from "./cloud/idle-cost.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
@@ -59,7 +61,8 @@ export function terminating(state: ActiveState, attempt: Attempt, outcome: Outco
  */
 export function settle(state: State, job: JobRecord, changed: ActiveState, at: number): void {
   const next = reviewAbsences(state, job, changed, at);
-  moveJob(state, { ...job, state: next });
+  const changedJob = { ...job, state: next };
+  moveJob(state, changedJob);
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 
   charge(state, job, at);
@@ -71,7 +74,11 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const fallback = failed ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
   const refusal = failed ? afterRefusedDirectory(job, next.attempt, ranMs, next.outcome) : null;
   const outcome =
-    afterLaunch ?? refusal ?? fallback?.outcome ?? stalledAtTimeLimit(job, next.outcome) ?? next.outcome;
+    afterLaunch ??
+    refusal ??
+    fallback?.outcome ??
+    stalledAtTimeLimit(job, next.outcome) ??
+    withLoss(changedJob, next.outcome);
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
   const { format, from } = next.attempt;
@@ -96,15 +103,16 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     for (const node of nodes) passProbation(state, node);
   const used = usedAfter(job, past, fallback !== null && supports(state, "snapshots"));
   const spent = spentBy(job, used, outcome);
-  const goodput = goodputUntil(state, { ...job, state: next }, at, unsavedFrom(job, past, spent));
+  const goodput = goodputUntil(state, changedJob, at, unsavedFrom(job, past, spent));
+  const destination = outcome.kind === "retry" ? destinationOf(changedJob) : undefined;
   moveJob(state, {
     ...job,
     ...tally(job, outcome),
     ...items,
     ...(fallback && { steps: fallback.steps }),
     ...(supports(state, "usage") ? { ...spent, used: { ...used, ...goodput } } : {}),
-    spec: outcome.kind === "retry" ? specBy(job.spec) : job.spec,
-    state: afterwards(outcome, at),
+    spec: outcome.kind === "retry" && destination === undefined ? specBy(job.spec) : job.spec,
+    state: afterwards(outcome, at, destination),
     ...withPastAttempt(state, job, past),
   });
   beginIdleTime(state, nodes, at);
@@ -228,7 +236,7 @@ function startOf(state: ActiveState): number | null {
   return state.kind === "starting" ? null : state.startedAt;
 }
 
-function afterwards(outcome: Outcome, at: number): JobState {
+function afterwards(outcome: Outcome, at: number, destination?: readonly ReservedPart[]): JobState {
   switch (outcome.kind) {
     case "succeed":
       return { kind: "succeeded", endedAt: at };
@@ -242,6 +250,7 @@ function afterwards(outcome: Outcome, at: number): JobState {
         since: at,
         notBefore: endOfBackoff(outcome.cause, at),
         because: outcome.reason,
+        ...(destination && { room: destination }),
       };
   }
 }

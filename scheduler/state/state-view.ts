@@ -192,8 +192,8 @@ export interface StateView {
    * from spot machines to dedicated ones (see `mayLeaveSpot`). For some of them it is too early.
    */
   risingJobs(): Iterable<JobRecord>;
-  /** See `mayYield`. */
-  yieldingJobs(): Iterable<JobRecord>;
+  /** See `savesItsWork`. */
+  savingJobs(): Iterable<JobRecord>;
   /** The priorities, in points, of the starting and running jobs in the pool, each once. */
   pointsIn(pool: PoolId): Iterable<number>;
   /** The preemption costs of all starting and running jobs. */

@@ -211,8 +211,8 @@ export class State implements StateView {
   endingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.ending();
   }
-  yieldingJobs(): Iterable<JobRecord> {
-    return this.#jobIndex.yielding();
+  savingJobs(): Iterable<JobRecord> {
+    return this.#jobIndex.saving();
   }
   risingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.rising();

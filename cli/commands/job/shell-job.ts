@@ -1,3 +1,4 @@
+import { DETACHED_SHELL_START } from "../../../scheduler/model/job/preemption.ts";
 import { interruptibleLine, quoteWord, userLine } from "../../../scheduler/launch/shell.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
@@ -123,7 +124,7 @@ exit "$code"`;
 function untilIdle(idleMs: number): string {
   const seconds = Math.ceil(idleMs / 1_000);
   const step = Math.min(5, seconds);
-  return `mark=$GPUMESH_JOB_TEMP/.idle idle=0
+  return `${DETACHED_SHELL_START}idle=0
 is_used() {
   for pipe in "$GPUMESH_ATTEMPT_DIR"/rsh/*.read; do
     for open in /proc/[0-9]*/fd/3; do [ "$open" -ef "$pipe" ] && return; done

@@ -1,6 +1,6 @@
 import { defined, given } from "../defined.ts";
 import type { Fault } from "../fault.ts";
-import { poolId } from "../ids.ts";
+import { poolId, type PoolId } from "../ids.ts";
 import { priorityPoints, type JobSpec, type Priority } from "../job/job.ts";
 import { durationSeconds } from "../text/duration.ts";
 import { describeProperties } from "../text/properties.ts";
@@ -19,16 +19,32 @@ export interface PoolLimits {
   readonly idleSeconds?: number;
 }
 
-/** The `defaults` and `limits` of a pool file. Format 5. */
+/** `preemption: fair`: jobs of equal priority may preempt each other. Format 7. */
+export interface FairPreemption {
+  readonly minRunSeconds: number;
+}
+
+export const MIN_RUN_SECONDS_DEFAULT = 1_800;
+
+/** The `defaults`, `limits` and `preemption` of a pool file. Format 5. */
 export interface PoolRules {
   readonly defaults: JobDefaults;
   readonly limits: PoolLimits;
+  readonly preemption?: FairPreemption;
 }
 
 export type Pools = { readonly pools?: PoolsSettings } | null;
 
 export function poolRules(mesh: Pools, pool: string): PoolRules {
   return mesh?.pools?.[poolId(pool)]?.rules ?? { defaults: {}, limits: {} };
+}
+
+export function fairPreemptionOf(mesh: Pools, pool: PoolId): FairPreemption | undefined {
+  return mesh?.pools?.[pool]?.rules?.preemption;
+}
+
+export function hasFairPool(mesh: Pools): boolean {
+  return Object.values(mesh?.pools ?? {}).some((pool) => pool?.rules?.preemption !== undefined);
 }
 
 /** Gives the defaults of the pool of this name. */

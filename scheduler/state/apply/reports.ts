@@ -1,3 +1,4 @@
+import { withLastSave } from "../last-preemption.ts";
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
 import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
@@ -132,7 +133,7 @@ function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: num
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
   const record = supports(state, "forcedSince") ? withForcedSince(job, step) : step;
   const { checkpointProblem: _, ...next } = {
-    ...job,
+    ...withLastSave(job, step),
     steps: withCheckpoint(job, record, lastReplicated(state, job, step)),
   };
   const savedAt = Math.min(step.at, at);

@@ -1,3 +1,4 @@
+import { isResumable } from "../protection.ts";
 import { wayFromSpot } from "../../model/job/alternatives.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { kindOf, needOf, ownerOf, workOf } from "../../model/queueing/need.ts";
@@ -136,6 +137,7 @@ function groupKey({ line, first, work }: Entry): string {
     spec.deadline === undefined,
     gaveWay === undefined,
     wayFromSpot(spec) === null,
+    isResumable(spec),
   ];
   return `${rules.join()} ${ownerOf(first)} ${line.request}`;
 }

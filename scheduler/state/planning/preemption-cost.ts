@@ -17,7 +17,8 @@ export interface PreemptionCost extends QueuePosition {
   /** When (Unix ms) it should have saved its work again, if it goes on saving as before; null if that is unknown. */
   readonly savesNext: number | null;
   readonly isPreemptible: boolean;
-  readonly savesOnNotice: boolean;
+  /** The most run time (ms) that it can lose: its grace period, if it saves on notice. */
+  readonly lostMsMax: number;
 }
 
 /** The next save may be late by this much. To end a job just before its save would cost the most. */
@@ -38,7 +39,7 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
     since === null || saveGapMs === undefined
       ? null
       : since + saveGapMs + Math.min(Math.floor(saveGapMs / 4), SAVE_LATENESS_MAX_MS);
-  const savesOnNotice = job.spec.savesOnNotice === true;
+  const lostMsMax = job.spec.savesOnNotice === true ? stopGraceMs(job.spec) : Infinity;
   return {
     job,
     ...queuePositionOf(job),
@@ -46,7 +47,7 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
     since,
     savesNext,
     isPreemptible: isPreemptible(job),
-    savesOnNotice,
+    lostMsMax,
   };
 }
 
@@ -67,7 +68,7 @@ export function costOfLeaving(cost: PreemptionCost, now: number): number {
  *
  * @param now Unix ms
  */
-export function lostWork({ job, held, since, savesOnNotice }: PreemptionCost, now: number): number {
+export function lostWork({ held, since, lostMsMax }: PreemptionCost, now: number): number {
   const lostMs = since === null ? 0 : Math.max(0, now - since);
-  return (held * Math.min(lostMs, savesOnNotice ? stopGraceMs(job.spec) : Infinity)) / 1_000;
+  return (held * Math.min(lostMs, lostMsMax)) / 1_000;
 }

@@ -27,7 +27,7 @@ export interface PlanView extends Pick<
   | "preparedJobs"
   | "endingJobs"
   | "risingJobs"
-  | "yieldingJobs"
+  | "savingJobs"
   | "pointsIn"
   | "preemptionCosts"
   | "array"
@@ -97,7 +97,7 @@ function delegate(view: PlanView): PlanView {
     preparedJobs: () => view.preparedJobs(),
     endingJobs: () => view.endingJobs(),
     risingJobs: () => view.risingJobs(),
-    yieldingJobs: () => view.yieldingJobs(),
+    savingJobs: () => view.savingJobs(),
     pointsIn: (pool) => view.pointsIn(pool),
     quotas: view.quotas,
     usageOf: (key) => view.usageOf(key),
@@ -154,7 +154,7 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
     preparedJobs: () => without(view.preparedJobs()),
     endingJobs: () => without(view.endingJobs()),
     risingJobs: () => without(view.risingJobs()),
-    yieldingJobs: () => without(view.yieldingJobs()),
+    savingJobs: () => without(view.savingJobs()),
     freeCapacities: () => {
       const index = view.freeCapacities();
       for (const { node: name } of activeAttempt(gone)?.parts ?? []) {

@@ -1,0 +1,52 @@
+import type { JobId } from "../ids.ts";
+import type { JobSpec, ReservedPart } from "./job.ts";
+
+/** The rules that only a pool with `preemption: fair` has. Format 7. */
+export type FairRule = "backfill" | "consolidation" | "fairShare";
+
+/** `longJob`: a much smaller job of the same owner waits. */
+export type PreemptionRule = "priority" | "longJob" | FairRule;
+
+/** As users read them. */
+export const RULE_NAMES: Readonly<Record<PreemptionRule, string>> = {
+  priority: "priority",
+  longJob: "much smaller",
+  backfill: "preemptible backfill",
+  consolidation: "consolidation",
+  fairShare: "fair share",
+};
+
+/** One attempt of a job. */
+export interface JobAttempt {
+  readonly job: JobId;
+  readonly attempt: number;
+}
+
+/** An attempt that is preempted. */
+export interface PreemptedAttempt extends JobAttempt {
+  /** Absent for `priority` and `longJob`, which follow from the two jobs. */
+  readonly rule?: FairRule;
+  /** For `consolidation`: where it moves. */
+  readonly destination?: readonly ReservedPart[];
+}
+
+/** A job's newest preemption in a pool with `preemption: fair`. Format 7. */
+export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "destination"> {
+  /** Unix ms. */
+  readonly at: number;
+  readonly rule: PreemptionRule;
+  readonly by: JobId;
+  /** The run time since its last save. A save during the grace period lowers it. */
+  readonly lostMs: number;
+  /** How many attempts in a row were preempted before they had saved. */
+  readonly unsavedInARow: number;
+  /** How often a `FairRule` has preempted the job in all. */
+  readonly fairCount: number;
+}
+
+/** The command of `gpumesh shell --detach` begins so in every release. Nothing else marks such a job. */
+export const DETACHED_SHELL_START = "mark=$GPUMESH_JOB_TEMP/.idle ";
+
+export function isDetachedShell({ toolkit }: Pick<JobSpec, "toolkit">): boolean {
+  return toolkit.kind === "customToolkit" && toolkit.commandLine.startsWith(DETACHED_SHELL_START);
+}
