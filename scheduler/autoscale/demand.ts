@@ -32,6 +32,8 @@ export interface Demand {
   readonly needed: ReadonlyMap<NodeId, JobId>;
   /** Machines to ask for, one entry each. */
   readonly missing: readonly (Order & { readonly job: JobId })[];
+  /** The jobs that will start on a machine that has not joined yet. */
+  readonly awaiting: ReadonlySet<JobId>;
   /** The pools in which a job of several nodes waits. */
   readonly withGangs: ReadonlySet<PoolId>;
 }
@@ -54,7 +56,9 @@ export function demandOf(view: PlanView, now: number): Demand {
   const growth = new Growth(view, draft, now);
   const quotaHeadroom = new QuotaHeadroom(view);
   const needed = new Map<NodeId, JobId>();
+  const awaiting = new Set<JobId>();
   const withGangs = new Set<PoolId>();
+  const isExpected = (name: NodeId): boolean => draft.node(name)?.record !== view.nodes.get(name);
 
   const place = (job: JobRecord): boolean => {
     const { spec } = job;
@@ -71,6 +75,7 @@ export function demandOf(view: PlanView, now: number): Demand {
     }
     quotaHeadroom.take(job, gpus);
     for (const { node } of placement.parts) needed.set(node, job.id);
+    if (placement.parts.some(({ node }) => isExpected(node))) awaiting.add(job.id);
     return true;
   };
 
@@ -87,7 +92,7 @@ export function demandOf(view: PlanView, now: number): Demand {
     const job = needed.get(name);
     return job === undefined ? [] : [{ ...order, job }];
   });
-  return { needed, missing, withGangs };
+  return { needed, missing, awaiting, withGangs };
 }
 
 /** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */

@@ -1,20 +1,22 @@
 import sortedBTree from "sorted-btree";
 import type { JobId, NodeId } from "../model/ids.ts";
-import { priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import type { FairRule } from "../model/job/preemption.ts";
 import { standsSince } from "../model/queueing/queue-position.ts";
 import type { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
+import type { Allocation } from "../state/capacity.ts";
 import { byDomain } from "../state/nodes/domains.ts";
-import { isLessUrgent } from "../state/preemption.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PendingReleases, Victim } from "./pending-releases.ts";
+import type { Shares } from "./shares.ts";
 
 const { default: BTree } = sortedBTree;
 
 /** A place for one part of a gang, and the jobs that have to leave for it. */
-export interface PreemptionCandidate {
+interface PreemptionCandidate {
   readonly node: NodeId;
   readonly traits: Traits;
   readonly victims: readonly Victim[];
@@ -32,14 +34,45 @@ export interface Planning {
   readonly quotaHeadroom: {
     permits(job: JobRecord, gpus: number): boolean;
     forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
-    take(job: JobRecord, gpus: number): void;
+    take(job: JobRecord, gpus: number, sign?: 1 | -1): void;
   };
   /** What it costs to end a job at `now` (Unix ms). */
   readonly price: (cost: PreemptionCost, now: number) => number;
+  readonly shares: Shares;
+  /** See `whyProtected`. */
+  readonly mayPreempt: (victim: JobRecord, job: JobRecord, rule: FairRule) => boolean;
 }
 
-/** What each node offers to jobs of one priority that ask for the same. Stays up to date while a plan is made. */
+/** Says whom a job may preempt. Among the jobs that share candidates, no later one may preempt more. */
+export interface VictimRule {
+  /** The jobs whose reservations the job may use. */
+  readonly lenders: readonly JobId[];
+  /** A quick test of what a job holds on a node. `victim` decides on those that it does not spare. */
+  readonly spares: (holder: Allocation, job: JobRecord) => boolean;
+  /** The running job as a victim of `job`; null if it may not be one. */
+  readonly victim: (cost: PreemptionCost, job: JobRecord) => Victim | null;
+  /** Whether the job may preempt all of these together. `nodes` has an entry for each of its parts. */
+  readonly permits: (job: JobRecord, victims: readonly Victim[], nodes: readonly FreeCapacity[]) => boolean;
+  /** The last check, which may be slow. Returns the victims as they are to be preempted, or null. */
+  readonly confirm: (
+    job: JobRecord,
+    victims: readonly Victim[],
+    nodes: readonly FreeCapacity[],
+  ) => readonly Victim[] | null;
+}
+
+/** The nodes for a whole gang, sorted by name, and the victims that are needed to free them. */
+export interface VictimChoice {
+  readonly nodes: readonly FreeCapacity[];
+  readonly victims: readonly Victim[];
+}
+
+/** The search gives up after so many choices that the rule has not confirmed. */
+const TRIES_MAX = 20;
+
+/** The one search for victims: what each node offers, by one rule, to jobs that ask for the same. Stays up to date while a plan is made. */
 export class PreemptionCandidates {
+  readonly #rule: VictimRule;
   readonly #plan: Planning;
   readonly #draft: Draft;
   readonly #pendingReleases: PendingReleases;
@@ -50,7 +83,8 @@ export class PreemptionCandidates {
   #seenOfDraft: number;
   #seenOfReleases: number;
 
-  constructor(job: JobRecord, plan: Planning, pendingReleases: PendingReleases) {
+  constructor(job: JobRecord, rule: VictimRule, plan: Planning, pendingReleases: PendingReleases) {
+    this.#rule = rule;
     this.#plan = plan;
     this.#draft = plan.draft;
     this.#pendingReleases = pendingReleases;
@@ -67,48 +101,89 @@ export class PreemptionCandidates {
     return standsSince(this.#job) <= standsSince(job);
   }
 
-  /** The cheapest places for the gang; null where there are not enough. Jobs must ask in the order of the queue. */
-  cheapest(job: JobRecord): readonly PreemptionCandidate[] | null {
+  /** The cheapest choice for the gang; null where there is none. Jobs must ask in the order of the queue. */
+  cheapest(job: JobRecord): VictimChoice | null {
     this.#job = job;
     const { nodeCount, sameLabel } = job.spec;
     this.#catchUp();
-    if (nodeCount > 1) {
-      for (const offer of this.#byNode.values()) this.#renew(offer);
-      const [cheapest = null] = byDomain([...this.#byPrice.keys()], sameLabel)
-        .filter(({ length }) => length >= nodeCount)
-        .map((offers) => this.#cheapestTogether(offers, nodeCount))
-        .toSorted((a, b) => priceOfAll(a) - priceOfAll(b));
-      return cheapest;
+    if (nodeCount === 1) return this.#choose(this.#inOrder())?.choice ?? null;
+    for (const offer of this.#byNode.values()) this.#renew(offer);
+    const [cheapest] = byDomain([...this.#byPrice.keys()], sameLabel)
+      .filter(({ length }) => length >= nodeCount)
+      .flatMap((offers) => this.#choose(byShareOfPrice(offers, nodeCount)) ?? [])
+      .toSorted((a, b) => a.price - b.price);
+    return cheapest?.choice ?? null;
+  }
+
+  /** The offers by price, each renewed when it has its turn. */
+  *#inOrder(): Generator<PreemptionCandidate> {
+    const after = (last?: PreemptionCandidate): PreemptionCandidate | undefined =>
+      last === undefined ? this.#byPrice.minKey() : this.#byPrice.nextHigherKey(last);
+    let last: PreemptionCandidate | undefined;
+    for (let next = after(last); next !== undefined; next = after(last)) {
+      if (this.#renew(next)) continue;
+      last = next;
+      yield next;
     }
-    for (let first = this.#byPrice.minKey(); first !== undefined; first = this.#byPrice.minKey())
-      if (!this.#renew(first)) return [first];
+  }
+
+  /** Takes the first offers whose victims the rule lets go together. */
+  #choose(
+    offers: Iterable<PreemptionCandidate>,
+  ): { readonly choice: VictimChoice; readonly price: number } | null {
+    const job = this.#job;
+    const nodes: FreeCapacity[] = [];
+    const victims = new Map<JobId, Victim>();
+    let tries = 0;
+    for (const offer of offers) {
+      const node = this.#draft.node(offer.node);
+      if (node === undefined) continue;
+      const more = offer.victims.filter((victim) => !victims.has(idOf(victim)));
+      const isLast = nodes.length + 1 === job.spec.nodeCount;
+      const needsCheck = more.some(({ rule }) => rule !== "priority");
+      if (needsCheck && !this.#permits([...victims.values(), ...more], node)) continue;
+      if (!isLast) {
+        nodes.push(node);
+        for (const victim of more) victims.set(idOf(victim), victim);
+        continue;
+      }
+      const all = [...victims.values(), ...more];
+      const choice = this.#confirm([...nodes, node], all);
+      if (choice !== null) return { choice, price: priceOfAll(all) };
+      if (++tries === TRIES_MAX) break;
+    }
     return null;
   }
 
-  /**
-   * Computes an offer again, and returns true, where the job may not preempt all of its victims. Each job that asks
-   * may preempt fewer jobs than the one before, so offers only become dearer.
-   */
-  #renew({ node: name, victims }: PreemptionCandidate): boolean {
-    const node = victims.every(({ job }) => isLessUrgent(job, this.#job))
-      ? undefined
-      : this.#draft.node(name);
-    if (node !== undefined) this.#put(node);
-    return node !== undefined;
+  #confirm(unsorted: readonly FreeCapacity[], offered: readonly Victim[]): VictimChoice | null {
+    const job = this.#job;
+    const nodes = unsorted.toSorted(byName);
+    const needed = this.#pendingReleases.needed(nodes, job.spec.shape, offered, this.#rule.lenders);
+    const victims = this.#rule.permits(job, needed, nodes) ? this.#rule.confirm(job, needed, nodes) : null;
+    return victims === null ? null : { nodes, victims: victims.toSorted((a, b) => idOf(a) - idOf(b)) };
   }
 
-  /** Where the same victims free capacity on several nodes, each of these nodes costs only its share. */
-  #cheapestTogether(offers: readonly PreemptionCandidate[], count: number): readonly PreemptionCandidate[] {
-    const nodesFor = new Map<string, number>();
-    const key = ({ victims }: PreemptionCandidate): string => victims.map(idOf).join(" ");
-    for (const offer of offers) nodesFor.set(key(offer), (nodesFor.get(key(offer)) ?? 0) + 1);
-    const shared = offers.map((offer) => {
-      return { offer, share: offer.price / Math.min(count, nodesFor.get(key(offer)) ?? 1) };
-    });
-    return shared
-      .toSorted((a, b) => a.share - b.share || compareOffers(a.offer, b.offer))
-      .slice(0, count)
-      .map(({ offer }) => offer);
+  /** Supposes that the gang's other nodes are like this one. */
+  #permits(victims: readonly Victim[], node: FreeCapacity): boolean {
+    const job = this.#job;
+    return this.#rule.permits(job, victims, Array<FreeCapacity>(job.spec.nodeCount).fill(node));
+  }
+
+  /**
+   * Computes an offer again, and returns true, where it no longer holds for the job. Each job that asks may preempt
+   * fewer jobs than the one before, so offers only become dearer.
+   */
+  #renew({ node: name, victims }: PreemptionCandidate): boolean {
+    const node = this.#draft.node(name);
+    const isSame = (victim: Victim): boolean => this.#victimOf(idOf(victim))?.price === victim.price;
+    if (node === undefined || victims.every(isSame)) return false;
+    this.#put(node);
+    return true;
+  }
+
+  #victimOf(id: JobId): Victim | null {
+    const cost = this.#pendingReleases.isLeaving(id) ? undefined : this.#plan.view.preemptionCosts.get(id);
+    return cost === undefined ? null : this.#rule.victim(cost, this.#job);
   }
 
   #catchUp(): void {
@@ -143,34 +218,50 @@ export class PreemptionCandidates {
    * not.
    */
   #offerOf(node: FreeCapacity): PreemptionCandidate | null {
-    const { shape, priority } = this.#job.spec;
-    const points = priorityPoints(priority);
-    const { view, now, price: priceOf } = this.#plan;
-    const since = standsSince(this.#job);
+    const { shape } = this.#job.spec;
+    const { lenders } = this.#rule;
+    const fitsWithout = (victims: readonly Victim[]): boolean =>
+      this.#pendingReleases.makePlace(node, shape, victims.map(idOf).concat(lenders));
     const candidates: Victim[] = [];
     for (const holder of node.holders) {
-      if (holder.points >= points || this.#pendingReleases.isLeaving(holder.job)) continue;
-      const cost = view.preemptionCosts.get(holder.job);
-      if (cost?.isPreemptible === true && cost.standsSince > since)
-        candidates.push({ job: cost.job, price: priceOf(cost, now) });
+      const victim = this.#rule.spares(holder, this.#job) ? null : this.#victimOf(holder.job);
+      if (victim !== null) candidates.push(victim);
     }
-    if (!this.#pendingReleases.makePlace(node, shape, candidates.map(idOf))) return null;
+    if (!fitsWithout(candidates)) return null;
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);
-    for (let count = 0; count <= candidates.length; count++) {
-      const victims = candidates.slice(0, count);
-      if (!this.#pendingReleases.makePlace(node, shape, victims.map(idOf))) continue;
-      const needed = this.#pendingReleases.needed([node], shape, victims);
-      const price = needed.reduce((sum, victim) => sum + victim.price, 0);
-      return { node: node.record.id, traits: node.traits, victims: needed, price };
+    const victims: Victim[] = [];
+    while (!fitsWithout(victims)) {
+      const next = candidates.shift();
+      if (next === undefined) return null;
+      if (next.rule === "priority" || this.#permits([...victims, next], node)) victims.push(next);
     }
-    return null;
+    const needed = this.#pendingReleases.needed([node], shape, victims, lenders);
+    return { node: node.record.id, traits: node.traits, victims: needed, price: priceOfAll(needed) };
   }
 }
 
-/** The price of all victims, each counted once. */
-function priceOfAll(offers: readonly PreemptionCandidate[]): number {
-  const prices = new Map(offers.flatMap(({ victims }) => victims.map(({ job, price }) => [job.id, price])));
-  return prices.values().reduce((sum, price) => sum + price, 0);
+/** Where the same victims free capacity on several nodes, each of these nodes costs only its share. */
+function byShareOfPrice(
+  offers: readonly PreemptionCandidate[],
+  count: number,
+): readonly PreemptionCandidate[] {
+  const nodesFor = new Map<string, number>();
+  const key = ({ victims }: PreemptionCandidate): string => victims.map(idOf).join(" ");
+  for (const offer of offers) nodesFor.set(key(offer), (nodesFor.get(key(offer)) ?? 0) + 1);
+  const shared = offers.map((offer) => {
+    return { offer, share: offer.price / Math.min(count, nodesFor.get(key(offer)) ?? 1) };
+  });
+  return shared
+    .toSorted((a, b) => a.share - b.share || compareOffers(a.offer, b.offer))
+    .map(({ offer }) => offer);
+}
+
+function priceOfAll(victims: readonly Victim[]): number {
+  return victims.reduce((sum, { price }) => sum + price, 0);
+}
+
+export function byName(a: FreeCapacity, b: FreeCapacity): number {
+  return a.record.id < b.record.id ? -1 : 1;
 }
 
 function idOf({ job }: Victim): JobId {

@@ -1,0 +1,63 @@
+import type { PoolId } from "../model/ids.ts";
+import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
+import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
+import { holderKey } from "../model/queueing/account.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+
+/** An amount of a pool. */
+export interface Holding {
+  readonly gpuThousandths: number;
+  readonly slots: number;
+}
+
+const NOTHING: Holding = { gpuThousandths: 0, slots: 0 };
+
+/** What each user holds of each pool while a plan is made. */
+export class Shares {
+  readonly #view: Pick<PlanView, "usageOf" | "poolSize">;
+  readonly #held = new Map<string, Holding>();
+
+  constructor(view: Pick<PlanView, "usageOf" | "poolSize">) {
+    this.#view = view;
+  }
+
+  /** What the job's user holds of the job's pool. */
+  heldBy(job: JobRecord): Holding {
+    const key = keyOf(job);
+    return this.#held.get(key) ?? this.#view.usageOf(key);
+  }
+
+  /** Counts what the job's user gains, or with `-1` loses. */
+  count(job: JobRecord, change: Holding, sign: 1 | -1): void {
+    this.#held.set(keyOf(job), plus(this.heldBy(job), change, sign));
+  }
+
+  /** From 0 to 1. GPUs or slots count, whichever are the larger part of the pool. */
+  partOf(pool: PoolId, { gpuThousandths, slots }: Holding): number {
+    const size = this.#view.poolSize(pool);
+    const gpuPart = size.gpus === 0 ? 0 : gpuThousandths / (size.gpus * WHOLE_GPU);
+    return Math.max(gpuPart, size.slots === 0 ? 0 : slots / size.slots);
+  }
+}
+
+export function plus(a: Holding, b: Holding, sign: 1 | -1 = 1): Holding {
+  return { gpuThousandths: a.gpuThousandths + sign * b.gpuThousandths, slots: a.slots + sign * b.slots };
+}
+
+/** What the job takes on these nodes; by default, what its attempt holds. */
+export function holdingOf(
+  job: JobRecord,
+  parts: readonly (Pick<ReservedPart, "slots"> & {
+    readonly gpus: number | readonly string[];
+  })[] = activeAttempt(job)?.parts ?? [],
+): Holding {
+  const each = thousandthsEach(job.spec.shape);
+  return parts.reduce<Holding>((sum, { gpus, slots }) => {
+    const count = typeof gpus === "number" ? gpus : gpus.length;
+    return plus(sum, { gpuThousandths: count * each, slots });
+  }, NOTHING);
+}
+
+function keyOf({ spec, submittedBy }: JobRecord): string {
+  return holderKey({ pool: spec.pool, kind: "user", name: submittedBy });
+}

@@ -1,0 +1,130 @@
+import { activeAttempt, priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
+import type { FairRule, PreemptionRule } from "../model/job/preemption.ts";
+import { gpusNeeded } from "../model/queueing/need.ts";
+import { findPlacement } from "../placement/gang.ts";
+import { keepFree } from "../placement/job-reservation.ts";
+import { demandOn } from "../state/capacity.ts";
+import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
+import { isLessUrgent } from "../state/preemption.ts";
+import { backfillsFor } from "../state/protection.ts";
+import type { Planning, VictimRule } from "./candidates.ts";
+import type { Victim } from "./pending-releases.ts";
+import { holdingOf, plus } from "./shares.ts";
+
+/** The rules that the search for victims takes. */
+export type SearchRule = Exclude<PreemptionRule, "longJob">;
+
+/** In GPU-seconds. It outweighs lost work, so that only victims of equal rank are compared by that. */
+const RANK = 1e9;
+
+/**
+ * A fair rule also takes the victims that the job may preempt anyway, by priority or as backfill on its reservation.
+ *
+ * @param priceOf what it costs to preempt a job
+ */
+export function victimRule(
+  name: SearchRule,
+  plan: Planning,
+  priceOf: (cost: PreemptionCost) => number,
+): Omit<VictimRule, "lenders"> {
+  const byPriority: VictimRule["victim"] = (cost, job) =>
+    cost.isPreemptible && isLessUrgent(cost.job, job)
+      ? { job: cost.job, price: priceOf(cost), rule: "priority" }
+      : null;
+  if (name === "priority")
+    return {
+      ...ANY,
+      victim: byPriority,
+      spares: ({ points }, { spec }) => points >= priorityPoints(spec.priority),
+    };
+  const { rank, permits, confirm } = FAIR[name](plan);
+  const victim: VictimRule["victim"] = (cost, job) => {
+    if (backfillsFor(cost.job, job)) return { job: cost.job, price: priceOf(cost), rule: "backfill" };
+    const urgent = byPriority(cost, job);
+    if (urgent !== null || !plan.mayPreempt(cost.job, job, name)) return urgent;
+    return { job: cost.job, price: priceOf(cost) + RANK * rank(cost.job), rule: name };
+  };
+  return { victim, permits, confirm, spares: () => false };
+}
+
+type Checks = Pick<VictimRule, "permits" | "confirm">;
+
+const ANY: Checks = { permits: () => true, confirm: (_, victims) => victims };
+
+interface FairChoice extends Checks {
+  /** Victims with a lower rank go first. */
+  readonly rank: (victim: JobRecord) => number;
+}
+
+const FAIR: Readonly<Record<FairRule, (plan: Planning) => FairChoice>> = {
+  backfill: () => ({ ...ANY, rank: () => 0 }),
+  consolidation: (plan) => ({
+    ...ANY,
+    rank: ({ spec }) => gpusNeeded(spec),
+    confirm: (job, victims, nodes) => findDestinations(plan, job, victims, nodes),
+  }),
+  fairShare: (plan) => ({
+    ...ANY,
+    rank: (victim) => 1 / plan.shares.partOf(victim.spec.pool, plan.shares.heldBy(victim)),
+    permits: (job, victims, nodes) => keepsAsMuch(plan, job, victims, nodes),
+  }),
+};
+
+/** What the job takes of these nodes. */
+export function partsOn(job: JobRecord, nodes: readonly FreeCapacity[]): readonly ReservedPart[] {
+  return nodes.map(({ record }) => ({ node: record.id, ...demandOn(job.spec.shape, record) }));
+}
+
+/**
+ * Whether each user who loses a job for fair share afterwards still holds as much as the job's user. So the victim
+ * cannot preempt the job in turn.
+ */
+function keepsAsMuch(
+  { shares }: Planning,
+  job: JobRecord,
+  victims: readonly Victim[],
+  nodes: readonly FreeCapacity[],
+): boolean {
+  const { pool } = job.spec;
+  const own = shares.partOf(pool, plus(shares.heldBy(job), holdingOf(job, partsOn(job, nodes))));
+  const byUser = Map.groupBy(victims, (victim) => victim.job.submittedBy);
+  return byUser.values().every((lost) => {
+    const some = lost.find(({ rule }) => rule === "fairShare");
+    if (some === undefined) return true;
+    const left = lost.reduce((held, one) => plus(held, holdingOf(one.job), -1), shares.heldBy(some.job));
+    return shares.partOf(pool, left) >= own;
+  });
+}
+
+/**
+ * The victims, each that moves with its destination; null if one of them has none. A destination is free already, or
+ * is the victim's own, so no victim waits for another.
+ */
+function findDestinations(
+  { draft }: Planning,
+  job: JobRecord,
+  victims: readonly Victim[],
+  nodes: readonly FreeCapacity[],
+): readonly Victim[] | null {
+  const checkpoint = draft.checkpoint();
+  const taken = new Set(nodes.map(({ record }) => record.id));
+  keepFree(draft, job, partsOn(job, nodes));
+  const move = (victim: Victim): Victim | null => {
+    if (victim.rule !== "consolidation") return victim;
+    const before = draft.checkpoint();
+    for (const { node } of activeAttempt(victim.job)?.parts ?? [])
+      if (!taken.has(node)) draft.release(node, victim.job.id);
+    const placement = findPlacement(draft, victim.job);
+    draft.rollback(before);
+    if (placement.kind === "waits") return null;
+    const targets = placement.parts.flatMap(({ node }) => draft.node(node) ?? []);
+    const destination = partsOn(victim.job, targets);
+    keepFree(draft, victim.job, destination);
+    return { ...victim, destination };
+  };
+  const widestFirst = victims.toSorted((a, b) => gpusNeeded(b.job.spec) - gpusNeeded(a.job.spec));
+  const moved = widestFirst.map(move).filter((victim) => victim !== null);
+  draft.rollback(checkpoint);
+  return moved.length === victims.length ? moved : null;
+}

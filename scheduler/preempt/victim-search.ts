@@ -1,0 +1,138 @@
+import type { JobId, PoolId } from "../model/ids.ts";
+import { thousandthsEach } from "../model/job/gpu-part.ts";
+import { priorityPoints, type JobRecord } from "../model/job/job.ts";
+import type { FairRule } from "../model/job/preemption.ts";
+import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import { requestOf } from "../state/indexes/job-index.ts";
+import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
+import { backfillsFor, stopCostMs } from "../state/protection.ts";
+import { PreemptionCandidates, type Planning, type VictimChoice } from "./candidates.ts";
+import type { PendingReleases } from "./pending-releases.ts";
+import { plus } from "./shares.ts";
+import { victimRule, type SearchRule } from "./victim-rules.ts";
+
+/** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
+const CHAINS_MAX = 32;
+
+/** Finds the victims for the jobs of one plan. Jobs must ask in the order of the queue. */
+export class VictimSearch {
+  readonly #plan: Planning;
+  readonly #pendingReleases: PendingReleases;
+  readonly #candidates = new Map<string, PreemptionCandidates>();
+  /** By priority and request: the price of the jobs that such a victim would preempt in turn. */
+  readonly #chains = new Map<string, number>();
+  #hasChain = false;
+  #stopCostMsMax: number | undefined;
+  /** By pool and user, the running jobs that save their work. */
+  readonly #saving = new Map<PoolId, readonly (readonly JobRecord[])[]>();
+
+  constructor(plan: Planning, pendingReleases: PendingReleases) {
+    this.#plan = plan;
+    this.#pendingReleases = pendingReleases;
+  }
+
+  /** The cheapest victims by the rule, and the nodes that they free for the job; null if no victims are enough. */
+  find(job: JobRecord, rule: SearchRule, lenders: readonly JobId[] = []): VictimChoice | null {
+    if (!(rule === "priority" ? this.hasLowerPriority(job) : this.#mayFind(job, rule))) return null;
+    for (;;) {
+      const choice = this.#candidatesFor(job, rule, lenders).cheapest(job);
+      const isDearer = choice?.victims.some((victim) => this.#priceChain(victim.job)) === true;
+      if (!isDearer) return choice;
+      this.#candidates.clear();
+    }
+  }
+
+  /** Whether a job with a lower priority runs in the job's pool. */
+  hasLowerPriority({ spec }: JobRecord): boolean {
+    return Math.min(...this.#plan.view.pointsIn(spec.pool)) < priorityPoints(spec.priority);
+  }
+
+  /** Whether the fair rules give the job the same victims as any job of its user that asks for the same. */
+  isTypical(job: JobRecord): boolean {
+    const { preempted, state, spec } = job;
+    if (state.kind === "queued" && state.room !== undefined) return false;
+    if (preempted !== undefined && this.#plan.view.preemptionCosts.has(preempted.by)) return false;
+    if (spec.maxRunSeconds === undefined) return true;
+    this.#stopCostMsMax ??= Iterator.from(this.#plan.view.savingJobs()).reduce(
+      (most, one) => Math.max(most, stopCostMs(one)),
+      0,
+    );
+    return spec.maxRunSeconds * 1_000 >= this.#stopCostMsMax;
+  }
+
+  /** A quick test that spares most jobs the search of all nodes. */
+  #mayFind(job: JobRecord, rule: FairRule): boolean {
+    const { draft, shares, mayPreempt } = this.#plan;
+    const { pool, shape, nodeCount } = job.spec;
+    const gpus = gpusRequestedBy(job.spec);
+    if (rule === "backfill")
+      return this.#savingIn(pool).some((own) => own.some((one) => backfillsFor(one, job)));
+    const hasVictim = (own: readonly JobRecord[]): boolean => own.some((one) => mayPreempt(one, job, rule));
+    if (rule === "consolidation") {
+      const groups = [...draft.groups(job.spec)].filter(({ traits }) => traits.pool === pool);
+      const free = groups.reduce((sum, { size, traits }) => sum + size * traits.freeGpus, 0);
+      return free >= gpus && this.#savingIn(pool).some(hasVictim);
+    }
+    const slots = shape.kind === "share" ? nodeCount * shape.slots : 0;
+    const asked = { gpuThousandths: gpus * thousandthsEach(shape), slots };
+    const own = shares.partOf(pool, plus(shares.heldBy(job), asked));
+    const holdsMore = ([first]: readonly JobRecord[]): boolean =>
+      first !== undefined && shares.partOf(pool, shares.heldBy(first)) >= own;
+    return this.#savingIn(pool).filter(holdsMore).some(hasVictim);
+  }
+
+  #savingIn(pool: PoolId): readonly (readonly JobRecord[])[] {
+    const known = this.#saving.get(pool);
+    if (known !== undefined) return known;
+    const jobs = Iterator.from(this.#plan.view.savingJobs()).filter(({ spec }) => spec.pool === pool);
+    const byUser = [...Map.groupBy(jobs, ({ submittedBy }) => submittedBy).values()];
+    this.#saving.set(pool, byUser);
+    return byUser;
+  }
+
+  /** Finds out what the victim would preempt once it is requeued. Returns true if that makes it dearer than before. */
+  #priceChain(victim: JobRecord): boolean {
+    if (!this.hasLowerPriority(victim) || this.#chains.size >= CHAINS_MAX) return false;
+    const key = chainKey(victim);
+    if (this.#chains.has(key)) return false;
+    this.#chains.set(key, 0);
+    const price = this.find(victim, "priority")?.victims.reduce((sum, next) => sum + next.price, 0) ?? 0;
+    this.#chains.set(key, price);
+    this.#hasChain ||= price > 0;
+    return price > 0;
+  }
+
+  readonly #priceOf = (cost: PreemptionCost): number => {
+    const chain = this.#hasChain ? (this.#chains.get(chainKey(cost.job)) ?? 0) : 0;
+    return this.#plan.price(cost, this.#plan.now) + chain;
+  };
+
+  /**
+   * The candidates for jobs of one user and workspace. `PreemptionCandidates` relies on the order of their time in the queue. Where a
+   * newer job came first because it needs less, an older one may preempt more, and gets candidates of its own.
+   */
+  #candidatesFor(job: JobRecord, rule: SearchRule, lenders: readonly JobId[]): PreemptionCandidates {
+    const { pool, priority, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, workspace, alternatives } =
+      job.spec;
+    // How late a job stands in the queue depends on the pool that it prefers.
+    const nodes = [pool, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, alternatives?.[0]?.pool];
+    const fair =
+      rule === "priority" ? "" : [rule, lenders, job.spec.nodeCount, this.isTypical(job) || job.id];
+    const key = JSON.stringify([nodes, priority, workspace, job.submittedBy, fair]);
+    const known = this.#candidates.get(key);
+    if (known?.isFor(job) === true) return known;
+    const [plan, releases] = [this.#plan, this.#pendingReleases];
+    const made = new PreemptionCandidates(
+      job,
+      { ...victimRule(rule, plan, this.#priceOf), lenders },
+      plan,
+      releases,
+    );
+    this.#candidates.set(key, made);
+    return made;
+  }
+}
+
+function chainKey({ spec }: JobRecord): string {
+  return `${spec.priority} ${requestOf(spec)}`;
+}
