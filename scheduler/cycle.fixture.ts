@@ -53,7 +53,7 @@ export function step(cluster: TestCluster): readonly string[] {
 
 function brief(command: Command): string {
   if (command.kind === "makeRoom") {
-    const victims = command.victims.map(({ job }) => job).join(", ");
+    const victims = command.victims.map(({ job, rule }) => (rule ? `${job} (${rule})` : job)).join(", ");
     return `job ${command.job} takes the place of ${victims || "nobody"} on ${command.room.map(({ node }) => node).join(", ")}`;
   }
   return `${command.kind} ${"job" in command ? command.job : ""}`;

@@ -1,6 +1,6 @@
 import type { SetPool } from "../model/command.ts";
 import { priorityPoints } from "../model/job/job.ts";
-import type { PoolRules } from "../model/pool/pool-rules.ts";
+import { MIN_RUN_SECONDS_DEFAULT, type PoolRules } from "../model/pool/pool-rules.ts";
 import { QUEUE_ORDERS } from "../model/queueing/need.ts";
 import type { Fault } from "../model/fault.ts";
 import { durationSeconds } from "../model/text/duration.ts";
@@ -11,7 +11,7 @@ import { environmentOf } from "./normalise.ts";
 import { readDocument } from "./text/read-document.ts";
 import { environmentList, environmentMap, mountVolumes, nativeSecrets } from "./schema/resource-schema.ts";
 import { faultsOfIssues, refused } from "./schema/schema-faults.ts";
-import { filledText, list, record, resourceName, wholeNumber } from "./schema/schema-parts.ts";
+import { duration, filledText, list, record, resourceName, wholeNumber } from "./schema/schema-parts.ts";
 import { keptSecrets, secretsOf, secretValuesOf } from "./secrets.ts";
 import { volumes } from "./volumes/volume-schema.ts";
 import { faultsOfVolumes, toVolumes, volumePasswordsOf, volumesOf } from "./volumes/volumes.ts";
@@ -50,6 +50,17 @@ export const poolFile = record({
     .enum(QUEUE_ORDERS, QUEUE_ORDERS.join(" or "))
     .describe(
       "The order of queued jobs that are otherwise equal: small jobs first (need), or as submitted (arrival). Default: the pool keeps its order. See docs/operating/scheduling.md.",
+    )
+    .optional(),
+  preemption: z
+    .enum(["priority", "fair"], "priority or fair")
+    .describe(
+      "With fair, jobs of equal priority may preempt resumable jobs: for preemptible backfill, consolidation and fair share. Default: priority. See docs/jobs/preemption.md.",
+    )
+    .optional(),
+  minRunTime: duration
+    .describe(
+      "With preemption: fair, how long an attempt runs before consolidation or fair share may preempt it. Default: 30m.",
     )
     .optional(),
   defaults: jobDefaults.optional(),
@@ -206,14 +217,16 @@ function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {
   });
 }
 
-function toRules({ defaults, limits }: z.infer<typeof poolFile>): PoolRules | null {
-  if ((defaults ?? limits) === undefined) return null;
+function toRules({ defaults, limits, preemption, minRunTime }: z.infer<typeof poolFile>): PoolRules | null {
+  if ((defaults ?? limits) === undefined && preemption !== "fair") return null;
+  const minRunSeconds = given(minRunTime, durationSeconds) ?? MIN_RUN_SECONDS_DEFAULT;
   const [timeSeconds, idleSeconds] = [limits?.time, limits?.idle].map(
     (text) => given(text, durationSeconds) ?? undefined,
   );
   return {
     defaults: { ...defaults },
     limits: defined({ timeSeconds, priority: limits?.priority, idleSeconds }),
+    ...(preemption === "fair" && { preemption: { minRunSeconds } }),
   };
 }
 

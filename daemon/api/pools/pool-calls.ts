@@ -40,6 +40,8 @@ export async function setPool(
   if (settings.jobSettings?.gpuIds !== undefined) needSupport(context, "gpuNumbers", "apply a pool's gpuIds");
   if (settings.jobSettings !== undefined)
     needSupport(context, "poolSettings", `apply a pool's ${Object.keys(settings.jobSettings).join(", ")}`);
+  if (settings.rules?.preemption !== undefined)
+    needSupport(context, "fairPreemption", "apply preemption: fair");
   if (settings.rules !== undefined) needSupport(context, "poolRules", "apply a pool's defaults and limits");
   const { mesh } = storeOf(context).view();
   const hasIdentity = settings.jobSettings?.cloudIdentity === true;

@@ -16,7 +16,9 @@ const KINDS = {
 
 /** The other properties of a pool file. Jobs have some of them too, or get them by mistake, so one alone proves nothing. */
 const POOL_HINTS: ReadonlySet<string> = new Set(
-  "order defaults limits volumes mountVolumes env mounts devices gpuIds cloudIdentity".split(" "),
+  "order preemption minRunTime defaults limits volumes mountVolumes env mounts devices gpuIds cloudIdentity".split(
+    " ",
+  ),
 );
 
 type FileKind = keyof typeof KINDS;
