@@ -1,7 +1,6 @@
 import sortedBTree from "sorted-btree";
 import type { JobId, NodeId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
-import type { FairRule } from "../model/job/preemption.ts";
 import { standsSince } from "../model/queueing/queue-position.ts";
 import type { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
@@ -10,6 +9,7 @@ import { byDomain } from "../state/nodes/domains.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
+import type { Protection } from "../state/protection.ts";
 import type { PendingReleases, Victim } from "./pending-releases.ts";
 import type { Shares } from "./shares.ts";
 
@@ -39,8 +39,8 @@ export interface Planning {
   /** What it costs to end a job at `now` (Unix ms). */
   readonly price: (cost: PreemptionCost, now: number) => number;
   readonly shares: Shares;
-  /** See `whyProtected`. */
-  readonly mayPreempt: (victim: JobRecord, job: JobRecord, rule: FairRule) => boolean;
+  /** Whether a job with this protection may be preempted. The scheduler takes only null; a forecast may look ahead. */
+  readonly isOver: (protection: Protection | null) => boolean;
 }
 
 /** Says whom a job may preempt. Among the jobs that share candidates, no later one may preempt more. */
@@ -222,12 +222,11 @@ export class PreemptionCandidates {
     const { lenders } = this.#rule;
     const fitsWithout = (victims: readonly Victim[]): boolean =>
       this.#pendingReleases.makePlace(node, shape, victims.map(idOf).concat(lenders));
-    const candidates: Victim[] = [];
-    for (const holder of node.holders) {
-      const victim = this.#rule.spares(holder, this.#job) ? null : this.#victimOf(holder.job);
-      if (victim !== null) candidates.push(victim);
-    }
-    if (!fitsWithout(candidates)) return null;
+    const exposed = node.holders
+      .filter((holder) => !this.#rule.spares(holder, this.#job))
+      .map(({ job }) => job);
+    if (!this.#pendingReleases.makePlace(node, shape, exposed.concat(lenders))) return null;
+    const candidates = exposed.map((id) => this.#victimOf(id)).filter((victim) => victim !== null);
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);
     const victims: Victim[] = [];
     while (!fitsWithout(victims)) {

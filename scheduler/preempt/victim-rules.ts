@@ -1,3 +1,4 @@
+import type { JobId } from "../model/ids.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
 import type { FairRule, PreemptionRule } from "../model/job/preemption.ts";
 import { gpusNeeded } from "../model/queueing/need.ts";
@@ -7,7 +8,7 @@ import { demandOn } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import { isLessUrgent } from "../state/preemption.ts";
-import { backfillsFor } from "../state/protection.ts";
+import { backfillsFor, whyProtected } from "../state/protection.ts";
 import type { Planning, VictimRule } from "./candidates.ts";
 import type { Victim } from "./pending-releases.ts";
 import { holdingOf, plus } from "./shares.ts";
@@ -21,31 +22,35 @@ const RANK = 1e9;
 /**
  * A fair rule also takes the victims that the job may preempt anyway, by priority or as backfill on its reservation.
  *
+ * @param exposed the jobs that some fair rule may preempt now
  * @param priceOf what it costs to preempt a job
  */
 export function victimRule(
   name: SearchRule,
   plan: Planning,
+  exposed: (job: JobId) => boolean,
   priceOf: (cost: PreemptionCost) => number,
 ): Omit<VictimRule, "lenders"> {
   const byPriority: VictimRule["victim"] = (cost, job) =>
     cost.isPreemptible && isLessUrgent(cost.job, job)
       ? { job: cost.job, price: priceOf(cost), rule: "priority" }
       : null;
-  if (name === "priority")
-    return {
-      ...ANY,
-      victim: byPriority,
-      spares: ({ points }, { spec }) => points >= priorityPoints(spec.priority),
-    };
+  const isAsUrgent: VictimRule["spares"] = ({ points }, { spec }) => points >= priorityPoints(spec.priority);
+  if (name === "priority") return { ...ANY, victim: byPriority, spares: isAsUrgent };
   const { rank, permits, confirm } = FAIR[name](plan);
   const victim: VictimRule["victim"] = (cost, job) => {
     if (backfillsFor(cost.job, job)) return { job: cost.job, price: priceOf(cost), rule: "backfill" };
     const urgent = byPriority(cost, job);
-    if (urgent !== null || !plan.mayPreempt(cost.job, job, name)) return urgent;
+    if (urgent !== null || !plan.isOver(whyProtected(plan.view, cost.job, job, name, plan.now)))
+      return urgent;
     return { job: cost.job, price: priceOf(cost) + RANK * rank(cost.job), rule: name };
   };
-  return { victim, permits, confirm, spares: () => false };
+  return {
+    victim,
+    permits,
+    confirm,
+    spares: (holder, job) => isAsUrgent(holder, job) && !exposed(holder.job),
+  };
 }
 
 type Checks = Pick<VictimRule, "permits" | "confirm">;

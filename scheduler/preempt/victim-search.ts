@@ -1,11 +1,11 @@
 import type { JobId, PoolId } from "../model/ids.ts";
 import { thousandthsEach } from "../model/job/gpu-part.ts";
-import { priorityPoints, type JobRecord } from "../model/job/job.ts";
+import { activeAttempt, priorityPoints, type JobRecord } from "../model/job/job.ts";
 import type { FairRule } from "../model/job/preemption.ts";
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import { backfillsFor, stopCostMs } from "../state/protection.ts";
+import { backfillsFor, stopCostMs, whyProtected, whyProtectedFromAll } from "../state/protection.ts";
 import { PreemptionCandidates, type Planning, type VictimChoice } from "./candidates.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import { plus } from "./shares.ts";
@@ -13,6 +13,15 @@ import { victimRule, type SearchRule } from "./victim-rules.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
+
+/** The running jobs of a pool that some fair rule may preempt now. */
+interface Exposed {
+  readonly ids: ReadonlySet<JobId>;
+  /** Those that started on a reservation. */
+  readonly backfilling: readonly JobRecord[];
+  /** Those that nothing protects, in one list for each user. */
+  readonly byUser: readonly (readonly JobRecord[])[];
+}
 
 /** Finds the victims for the jobs of one plan. Jobs must ask in the order of the queue. */
 export class VictimSearch {
@@ -23,8 +32,7 @@ export class VictimSearch {
   readonly #chains = new Map<string, number>();
   #hasChain = false;
   #stopCostMsMax: number | undefined;
-  /** By pool and user, the running jobs that save their work. */
-  readonly #saving = new Map<PoolId, readonly (readonly JobRecord[])[]>();
+  readonly #exposed = new Map<PoolId, Exposed>();
 
   constructor(plan: Planning, pendingReleases: PendingReleases) {
     this.#plan = plan;
@@ -62,32 +70,37 @@ export class VictimSearch {
 
   /** A quick test that spares most jobs the search of all nodes. */
   #mayFind(job: JobRecord, rule: FairRule): boolean {
-    const { draft, shares, mayPreempt } = this.#plan;
+    const { view, now, draft, shares, isOver } = this.#plan;
     const { pool, shape, nodeCount } = job.spec;
     const gpus = gpusRequestedBy(job.spec);
-    if (rule === "backfill")
-      return this.#savingIn(pool).some((own) => own.some((one) => backfillsFor(one, job)));
-    const hasVictim = (own: readonly JobRecord[]): boolean => own.some((one) => mayPreempt(one, job, rule));
+    const { backfilling, byUser } = this.#exposedIn(pool);
+    if (rule === "backfill") return backfilling.some((one) => backfillsFor(one, job));
+    const hasVictim = (own: readonly JobRecord[]): boolean =>
+      own.some((one) => isOver(whyProtected(view, one, job, rule, now)));
     if (rule === "consolidation") {
       const groups = [...draft.groups(job.spec)].filter(({ traits }) => traits.pool === pool);
       const free = groups.reduce((sum, { size, traits }) => sum + size * traits.freeGpus, 0);
-      return free >= gpus && this.#savingIn(pool).some(hasVictim);
+      return free >= gpus && byUser.some(hasVictim);
     }
     const slots = shape.kind === "share" ? nodeCount * shape.slots : 0;
     const asked = { gpuThousandths: gpus * thousandthsEach(shape), slots };
     const own = shares.partOf(pool, plus(shares.heldBy(job), asked));
     const holdsMore = ([first]: readonly JobRecord[]): boolean =>
       first !== undefined && shares.partOf(pool, shares.heldBy(first)) >= own;
-    return this.#savingIn(pool).filter(holdsMore).some(hasVictim);
+    return byUser.filter(holdsMore).some(hasVictim);
   }
 
-  #savingIn(pool: PoolId): readonly (readonly JobRecord[])[] {
-    const known = this.#saving.get(pool);
+  #exposedIn(pool: PoolId): Exposed {
+    const known = this.#exposed.get(pool);
     if (known !== undefined) return known;
-    const jobs = Iterator.from(this.#plan.view.savingJobs()).filter(({ spec }) => spec.pool === pool);
-    const byUser = [...Map.groupBy(jobs, ({ submittedBy }) => submittedBy).values()];
-    this.#saving.set(pool, byUser);
-    return byUser;
+    const { view, now, isOver } = this.#plan;
+    const saving = [...view.savingJobs()].filter(({ spec }) => spec.pool === pool);
+    const backfilling = saving.filter((job) => activeAttempt(job)?.backfills !== undefined);
+    const unprotected = saving.filter((job) => isOver(whyProtectedFromAll(view, job, now)));
+    const ids = new Set([...backfilling, ...unprotected].map(({ id }) => id));
+    const byUser = [...Map.groupBy(unprotected, ({ submittedBy }) => submittedBy).values()];
+    this.#exposed.set(pool, { ids, backfilling, byUser });
+    return { ids, backfilling, byUser };
   }
 
   /** Finds out what the victim would preempt once it is requeued. Returns true if that makes it dearer than before. */
@@ -122,9 +135,10 @@ export class VictimSearch {
     const known = this.#candidates.get(key);
     if (known?.isFor(job) === true) return known;
     const [plan, releases] = [this.#plan, this.#pendingReleases];
+    const isExposed = (id: JobId): boolean => this.#exposedIn(pool).ids.has(id);
     const made = new PreemptionCandidates(
       job,
-      { ...victimRule(rule, plan, this.#priceOf), lenders },
+      { ...victimRule(rule, plan, isExposed, this.#priceOf), lenders },
       plan,
       releases,
     );

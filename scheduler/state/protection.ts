@@ -52,7 +52,13 @@ export function whyProtected(
     // This rule is older than the safeguards, and every pool has it for jobs without a time limit.
     if (victim.spec.maxRunSeconds === undefined) return null;
   }
-  const why = whyNeverStopped(victim, now) ?? whyNotFor(victim, job, rule);
+  const why = whyNeverPreempted(victim, now) ?? whyNotFor(victim, job, rule);
+  return why === null ? whyNotYet(view, victim, now) : { why };
+}
+
+/** The part of `whyProtected` that holds for consolidation and fair share, whichever job waits. */
+export function whyProtectedFromAll(view: View, victim: JobRecord, now: number): Protection | null {
+  const why = whyNeverPreempted(victim, now);
   return why === null ? whyNotYet(view, victim, now) : { why };
 }
 
@@ -82,7 +88,7 @@ export function backfillsFor(job: JobRecord, waiting: JobRecord): boolean {
 export function mayBackfill(view: View, job: JobRecord, now: number, freeAt = Infinity): boolean {
   return (
     fairPreemptionOf(view.mesh, job.spec.pool) !== undefined &&
-    whyNeverStopped(job, now) === null &&
+    whyNeverPreempted(job, now) === null &&
     (job.preempted?.unsavedInARow ?? 0) < UNSAVED_IN_A_ROW_MAX &&
     now + minRunMs(job, 0) <= freeAt
   );
@@ -110,7 +116,7 @@ function whyNotRestarted(spec: JobSpec): string | null {
 }
 
 /** Why the job might not resume, or must not be disturbed. */
-function whyNeverStopped(job: JobRecord, now: number): string | null {
+export function whyNeverPreempted(job: JobRecord, now: number): string | null {
   const { spec, state } = job;
   if (!declaresSaves(spec) && !savesItsWork(job)) return "has no checkpoint";
   const why = whyNotRestarted(spec);
