@@ -1,5 +1,5 @@
 import type { JobId } from "../model/ids.ts";
-import type { JobSummary } from "../model/job/job.ts";
+import { isLive, type JobSummary } from "../model/job/job.ts";
 import { span } from "../model/text/span.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
@@ -20,6 +20,7 @@ export function describeUnsavedWork(jobs: readonly JobSummary[], now: number): s
   if (first === undefined) return undefined;
   const work = `${span(running.reduce((sum, { startedAt, savedAt = startedAt }) => sum + now - savedAt, 0))} of unsaved work`;
   if (second !== undefined) return `${work} in ${running.length} jobs`;
+  if (jobs.some((job) => isLive(job) && job.spec.savesOnNotice === true)) return `${work}, saves on SIGTERM`;
   return (first.savedAt ?? first.attempt.from) === undefined ? `${work}, no checkpoint` : work;
 }
 

@@ -26,7 +26,13 @@ const schedulerLayers: readonly Layer[] = [
     "scheduler/placement",
     "scheduler/queue",
   ]),
-  pure("scheduler/explain", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+  pure("scheduler/explain", [
+    "scheduler/model",
+    "scheduler/state",
+    "scheduler/placement",
+    "scheduler/queue",
+    "scheduler/preempt",
+  ]),
   pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
   pure("scheduler/admission", [
     "scheduler/model",

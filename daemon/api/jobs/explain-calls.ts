@@ -1,5 +1,6 @@
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
+import { describeFairPreemption } from "../../../scheduler/explain/fair-preemption.ts";
 import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
 import { describeTurn } from "../../../scheduler/explain/turn.ts";
 import { describeLosses } from "../../../scheduler/explain/unsaved-work.ts";
@@ -41,10 +42,12 @@ export function explainCalls(decide: Decide) {
     const next = outcome === "queued" ? "" : `; next task: ${explainWait(view, job.id, now)?.summary}`;
     const changes = suggestChanges(new Forecast(view, now, decide), job, { view, user, now }, found.id);
     const { kind } = explainQueued(view, job, job.state, now);
-    const starts = kind === "resources" || kind === "room" ? startsOf(view, job, now) : {};
+    const lacksNodes = kind === "resources" || kind === "room";
+    const starts = lacksNodes ? startsOf(view, job, now) : {};
+    const cause = lacksNodes ? withVictims(summary + next, job, { view, user, now }) : summary + next;
     return {
       outcome: "waits",
-      summary: isDeferred(job) ? summary + next : withTurn(summary + next, view, job, now),
+      summary: isDeferred(job) ? cause : withTurn(cause, view, job, now),
       wait,
       changes,
       ...starts,
@@ -74,7 +77,7 @@ export function explainCalls(decide: Decide) {
     const changes = suggestChanges(forecast, job, { view, user, now });
     return {
       outcome: "waits",
-      summary: withTurn(summary, view, job, now),
+      summary: withTurn(withVictims(summary, job, { view, user, now }), view, job, now),
       wait: presentWait(reason),
       changes,
       ...startsOf(view, job, now),
@@ -117,6 +120,14 @@ function isAllowed({ view, user, now }: Viewpoint, job: JobRecord, change: Chang
 
 function presentLosses({ view, user, now }: Viewpoint, jobs: readonly JobId[]): Pick<Explanation, "losses"> {
   return jobs.length === 0 ? {} : { losses: describeLosses(view, jobs, Visibility.forUser(view, user), now) };
+}
+
+function withVictims(summary: string, job: JobRecord, { view, user, now }: Viewpoint): string {
+  const { state } = job;
+  const hasVictims = state.kind === "queued" && state.room !== undefined && state.roomFreeAt === undefined;
+  const visibility = Visibility.forUser(view, user);
+  const victims = hasVictims ? null : describeFairPreemption({ view, job, now, visibility });
+  return victims === null ? summary : `${summary}; ${victims}`;
 }
 
 function withTurn(summary: string, ...asked: Parameters<typeof describeTurn>): string {

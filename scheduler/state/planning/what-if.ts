@@ -1,9 +1,10 @@
-import type { JobId, NodeId } from "../../model/ids.ts";
+import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
 import { membersTogether } from "../../model/job/job-array.ts";
 import { activeAttempt, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { holderKey, holdersOf } from "../../model/queueing/account.ts";
 import { accountsAfter } from "../fair-share.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
+import type { PoolRules } from "../../model/pool/pool-rules.ts";
 import { lineOf, requestOf, type JobClass } from "../indexes/job-index.ts";
 import type { StateView } from "../state-view.ts";
 import { usageWith } from "../indexes/usage-index.ts";
@@ -53,6 +54,8 @@ export type WhatIf =
   | { readonly kind: "queued"; readonly jobs: readonly JobRecord[] }
   /** This active job has ended at that time (Unix ms), and nothing of it is left. */
   | { readonly kind: "ended"; readonly job: JobRecord; readonly at: number }
+  /** The pool has these rules. */
+  | { readonly kind: "rules"; readonly pool: PoolId; readonly rules: PoolRules }
   /** This drained node takes work again. */
   | { readonly kind: "resumed"; readonly node: NodeRecord };
 
@@ -70,6 +73,8 @@ export function overlay(view: PlanView, whatIf: WhatIf): PlanView {
       };
     case "ended":
       return withoutJob(view, whatIf.job, whatIf.at);
+    case "rules":
+      return withRules(view, whatIf.pool, whatIf.rules);
     case "resumed":
       return withResumed(view, whatIf.node);
   }
@@ -165,6 +170,13 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
       return index;
     },
   };
+}
+
+function withRules(view: PlanView, pool: PoolId, rules: PoolRules): PlanView {
+  const { mesh } = view;
+  if (mesh === null) return view;
+  const settings = { version: 0, setupTask: null, healthChecks: [], ...mesh.pools?.[pool], rules };
+  return { ...delegate(view), mesh: { ...mesh, pools: { ...mesh.pools, [pool]: settings } } };
 }
 
 function withResumed(view: PlanView, node: NodeRecord): PlanView {
