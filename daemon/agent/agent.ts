@@ -248,6 +248,7 @@ export class Agent {
       gpus: this.#gpus,
       poolHooks: this.#poolHooks,
       onReport: () => this.#report(key),
+      onSession: () => this.#link.sendNewSessions(),
     };
   }
 

@@ -21,6 +21,7 @@ import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
 import { reachesRung } from "../../scheduler/state/apply/early-stopping.ts";
 import { sumGpuTimes } from "../../scheduler/model/job/gpu-time.ts";
+import { findSessionChange, type SessionReports } from "./exec-sessions.ts";
 import { GpuMeter } from "./gpu-meter.ts";
 
 /** A connection without a hello is ended after this time. */
@@ -50,6 +51,7 @@ interface NodeConnection {
   registering: Promise<void> | null;
   /** The activities in the newest renewal. */
   activities: Readonly<Record<string, PartActivity__Output>>;
+  hasRenewed?: boolean;
   readonly gpuMeter: GpuMeter;
 }
 
@@ -74,6 +76,7 @@ export class Sessions {
 
   start(): void {
     this.#stops.push(this.#options.store.watch(() => this.#dispatchAll()));
+    this.#stops.push(this.#options.store.watch(() => this.#noteOpenExecSessions()));
     this.#stops.push(this.#deltas.start());
   }
 
@@ -151,9 +154,11 @@ export class Sessions {
       ([name, { ranksEnded }]) => ranksEnded && !hadEnded(name),
     );
     line.activities = activities;
+    line.hasRenewed = true;
     line.gpuMeter.record(this.#options.store.view(), gpuReadings);
     if (hasChanged) this.#dispatchAll();
     this.#noteRungs(line);
+    this.#noteExecSessions(line.node);
     const acknowledge = (): void =>
       this.#send(line, { renewalAccepted: { sequence, nowMs: this.#options.now() } });
     this.#options.leases.renewed(line.node, line.session, witnessGeneration, acknowledge);
@@ -182,6 +187,32 @@ export class Sessions {
         .propose(command)
         .catch((error: unknown) =>
           log(`cannot record the early-stopping metric of job ${job.id}: ${String(error)}`, "warn"),
+        );
+    }
+  }
+
+  /** A pool may just have got `preemption: fair`. Its sessions then enter the log before the scheduler plans again. */
+  #noteOpenExecSessions(): void {
+    for (const { node, activities } of this.#lines.values())
+      if (Object.values(activities).some(({ hasSession }) => hasSession)) this.#noteExecSessions(node);
+  }
+
+  /** Every renewal repeats the node's exec sessions, so a change that was not committed comes again. */
+  #noteExecSessions(reporter: NodeId): void {
+    const { store, now, log } = this.#options;
+    const view = store.view();
+    const reports: SessionReports = (node, attemptName) => {
+      const line = this.#lines.get(node);
+      return line?.hasRenewed ? line.activities[attemptName]?.hasSession === true : null;
+    };
+    for (const allocation of view.allocationsOf(reporter)) {
+      const job = view.liveJob(allocation.job);
+      const change = job && findSessionChange(view, job, reporter, reports);
+      if (!change) continue;
+      store
+        .propose({ ...change, at: now() })
+        .catch((error: unknown) =>
+          log(`cannot record an exec session of job ${change.job}: ${String(error)}`, "warn"),
         );
     }
   }

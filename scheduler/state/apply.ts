@@ -7,6 +7,7 @@ import { noteClockJump } from "./apply/clock-jump.ts";
 import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
 import { noteExport, setExport } from "./apply/export.ts";
+import { noteExecSession } from "./apply/exec-session.ts";
 import { noteIdle } from "./apply/idle-limit.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
 import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
@@ -185,6 +186,8 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return endOverdue(state, command);
     case "noteIdle":
       return noteIdle(state, command);
+    case "noteExecSession":
+      return noteExecSession(state, command);
     case "noteExport":
       return noteExport(state, command);
     case "setExport":

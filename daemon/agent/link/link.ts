@@ -75,6 +75,8 @@ interface Call {
   /** Null for a direct connection, which others use too. */
   readonly closeRelay: (() => void) | null;
   toldFacts: string;
+  /** The activities in the last renewal. */
+  told?: Readonly<Record<string, PartActivity>>;
   /** When a renewal was last accepted. At first when the call began, so that a member that never answers is left too. */
   silentSinceMs: number;
 }
@@ -146,6 +148,15 @@ export class Link {
     if (factsJson === call.toldFacts) return;
     call.toldFacts = factsJson;
     call.stream.write({ hello: { factsJson, parts: [] } });
+  }
+
+  /** Renews at once if a part has an exec session that the leader does not know, because the session protects its job. */
+  sendNewSessions(): void {
+    if (this.#state.kind !== "registered") return;
+    const { call } = this.#state;
+    const activities = Object.entries(this.#options.activities());
+    const isNew = activities.some(([name, { hasSession }]) => hasSession && !call.told?.[name]?.hasSession);
+    if (isNew) this.#sendRenewal(call);
   }
 
   #dial(): void {
@@ -255,7 +266,11 @@ export class Link {
     if (!this.#isOpen(call)) return;
     const now = this.#options.bootClockMs();
     if (this.#isSilent(call, now)) return this.#silent(call);
-    if (this.#state.kind !== "registered") return;
+    if (this.#state.kind === "registered") this.#sendRenewal(call);
+  }
+
+  #sendRenewal(call: Call): void {
+    const now = this.#options.bootClockMs();
     const { lease, witnessGeneration, activities } = this.#options;
     const renewal = {
       witnessGeneration: witnessGeneration(),
@@ -263,6 +278,7 @@ export class Link {
       activities: activities(),
       gpuReadings: this.#dueReadings(now),
     };
+    call.told = renewal.activities;
     call.stream.write({ renewal: { sequence: lease.send(now), ...renewal } });
     this.#sendReports();
   }

@@ -39,5 +39,7 @@ export interface PartContext {
   readonly storage: JobStorage;
   /** Called when the part has something new to report. */
   readonly onReport: () => void;
+  /** Called when a user's command has started in the part. */
+  readonly onSession?: () => void;
   readonly log: Logger;
 }

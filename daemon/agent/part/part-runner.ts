@@ -24,7 +24,7 @@ import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.t
 import { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";
 import type { PartExits } from "./part-exits.ts";
-import { planPart, type PartPlan, type Surroundings } from "./part-plan.ts";
+import { isUserCommand, planPart, type PartPlan, type Surroundings } from "./part-plan.ts";
 import { PartSecrets } from "./part-secrets.ts";
 import { after, stateOf, type PartEvent, type PartState } from "./part-state.ts";
 import { stoppedReport } from "./part-status.ts";
@@ -37,6 +37,7 @@ import { TcpWatch } from "../network/tcp-watch.ts";
 import type { MetricWatch } from "../metrics/metric-watch.ts";
 import { watchTrial } from "../metrics/watch-trial.ts";
 import { markIfRebooted } from "../../artifacts/results/reboot-mark.ts";
+import { hasLeftCode } from "../tunnel/kept-children.ts";
 import { readBootId } from "../../executor/boot-clock.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
@@ -150,6 +151,14 @@ export class PartRunner implements GpuHolder {
     return this.#entry.kind === "started" ? (this.#metric?.reading ?? null) : null;
   }
 
+  /**
+   * Whether a user has an ssh or exec session here. Its command also runs while its caller is away, and under the next
+   * daemon. Processes that an ended session has left behind do not count.
+   */
+  get hasSession(): boolean {
+    return this.userCommands().some((name) => !this.exits.has(name) && !hasLeftCode(this, name));
+  }
+
   /** Where remote commands have their files. */
   get remoteFolder(): string {
     return join(this.#handle.dir, REMOTE_FOLDER_NAME);
@@ -248,6 +257,7 @@ export class PartRunner implements GpuHolder {
         );
       const own = { ...(this.#commands.task(task)?.environment ?? launch.environment), ...environment };
       await this.#commands.runLine(name, commandLine, own, launch);
+      if (isUserCommand(name)) this.#context.onSession?.();
     };
     // The stop may be waiting for the caller to exit, so the answer must not wait for the stop.
     return this.isEnding ? run() : this.#operations.run(run);

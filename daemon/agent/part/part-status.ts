@@ -51,11 +51,11 @@ export function stoppedReport({
   };
 }
 
-/** By name, what attempts do that take long to start here, or that have done nothing for long, and the metrics of trials. */
+/** By name: attempts that take long to start here, have done nothing for long or have an exec session, and the metrics of trials. */
 export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartActivity> {
   return Object.fromEntries(
-    parts.flatMap(({ name, activity, reading, entry }) =>
-      activity === null && reading === null
+    parts.flatMap(({ name, activity, reading, hasSession, entry }) =>
+      activity === null && reading === null && !hasSession
         ? []
         : [
             [
@@ -63,6 +63,7 @@ export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartA
               {
                 ...activity,
                 ...(reading && { readingJson: JSON.stringify(reading) }),
+                ...(hasSession && { hasSession }),
                 hasStarted: entry.kind === "started",
               },
             ],

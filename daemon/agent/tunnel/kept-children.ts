@@ -11,12 +11,12 @@ const HANG_UP_MS_MAX = 60_000;
 
 /** The place as a command with `keepsChildren` needs it: the command has ended once it has left its exit code (user-command.sh). */
 export function keepingChildren(place: CommandSite): Pick<CommandSite, "runRemote" | "waitRemote" | "log"> {
-  let hasLeftCode = false;
+  let isOver = false;
   const leftCode = async (name: string, signal: AbortSignal): Promise<ReportedExit> => {
     for (;;) {
       const code = await readlink(join(place.remoteFolder, `${name}.code`)).catch(() => null);
-      hasLeftCode = code !== null;
-      if (hasLeftCode) return { command: name, code: Number(code) || 0, endedBy: "itself", reason: null };
+      isOver = code !== null;
+      if (isOver) return { command: name, code: Number(code) || 0, endedBy: "itself", reason: null };
       await sleep(POLL_MS, undefined, { signal });
     }
   };
@@ -31,18 +31,25 @@ export function keepingChildren(place: CommandSite): Pick<CommandSite, "runRemot
     },
     log(name) {
       const log = place.log(name);
-      return log && { ...log, ended: log.ended || hasLeftCode };
+      return log && { ...log, ended: log.ended || isOver };
     },
   };
+}
+
+/** Whether a command with `keepsChildren` has ended, whatever its children do. */
+export function hasLeftCode(place: Pick<CommandSite, "remoteFolder">, name: string): boolean {
+  return hasFile(place, `${name}.code`);
+}
+
+function hasFile({ remoteFolder }: Pick<CommandSite, "remoteFolder">, file: string): boolean {
+  return lstatSync(join(remoteFolder, file), { throwIfNoEntry: false }) !== undefined;
 }
 
 /** Ends a user's command. One that keeps its children is only hung up, with its user's rights. */
 export async function stopCommand(place: CommandSite, name: string): Promise<void> {
   const base = join(place.remoteFolder, name);
-  const has = (ending: string): boolean =>
-    lstatSync(`${base}.${ending}`, { throwIfNoEntry: false }) !== undefined;
-  if (!has("pid") || place.log(name)?.ended !== false) return stopShell(place, name);
-  if (has("code")) return;
+  if (!hasFile(place, `${name}.pid`) || place.log(name)?.ended !== false) return stopShell(place, name);
+  if (hasLeftCode(place, name)) return;
   // Nobody may read its output any more, so it must not wait for that.
   const line = `base=${quoteWord(base)}; echo ${Number.MAX_SAFE_INTEGER} 1<>"$base.read"; kill $(cat "$base.pid")`;
   await place.runRemote(`${name}-hup`, line);

@@ -182,6 +182,7 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
       return [
         gpuFailure(view, state.attempt) ?? "",
         describeReplication(checkpoint),
+        state.hasSession ? "has an open ssh or exec session" : "",
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
         up === null
           ? ""

@@ -32,8 +32,13 @@ export interface PartActivity {
    * For how long the job's command that prepares the attempt has written no output and used no CPU time.
    */
   'preparationIdleMs'?: (number | string | Long);
+  /**
+   * Whether a user has an ssh or exec session in the attempt on this node.
+   */
+  'hasSession'?: (boolean);
   '_readingJson'?: "readingJson";
   '_preparationIdleMs'?: "preparationIdleMs";
+  '_hasSession'?: "hasSession";
 }
 
 export interface PartActivity__Output {
@@ -66,6 +71,11 @@ export interface PartActivity__Output {
    * For how long the job's command that prepares the attempt has written no output and used no CPU time.
    */
   'preparationIdleMs'?: (number);
+  /**
+   * Whether a user has an ssh or exec session in the attempt on this node.
+   */
+  'hasSession'?: (boolean);
   '_readingJson'?: "readingJson";
   '_preparationIdleMs'?: "preparationIdleMs";
+  '_hasSession'?: "hasSession";
 }

@@ -14,7 +14,8 @@ export interface Renewal {
    */
   'witnessGeneration'?: (number | string | Long);
   /**
-   * By attempt (`12.1`): those that start slowly on this node, have been idle for long, or whose ranks have ended.
+   * By attempt (`12.1`): those that start slowly on this node, have been idle for long, have an exec session, or whose
+   * ranks have ended.
    */
   'activities'?: ({[key: string]: _gpumesh_v1_PartActivity});
   /**
@@ -37,7 +38,8 @@ export interface Renewal__Output {
    */
   'witnessGeneration': (number);
   /**
-   * By attempt (`12.1`): those that start slowly on this node, have been idle for long, or whose ranks have ended.
+   * By attempt (`12.1`): those that start slowly on this node, have been idle for long, have an exec session, or whose
+   * ranks have ended.
    */
   'activities': ({[key: string]: _gpumesh_v1_PartActivity__Output});
   /**

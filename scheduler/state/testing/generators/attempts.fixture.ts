@@ -53,6 +53,11 @@ export const ATTEMPT_GENERATORS = {
       };
     },
   },
+  noteExecSession: {
+    weight: 3,
+    needs: "fairPreemption",
+    make: (draw) => ({ ...someAttempt(draw), isOpen: draw.b % 2 === 0 }),
+  },
   noteRungs: {
     weight: 3,
     needs: "sweepRules",
