@@ -1,16 +1,22 @@
-import { priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
-import { gpuPartOf } from "../model/job/gpu-part.ts";
+import { priorityPoints, type JobRecord, type NodeShape, type ReservedPart } from "../model/job/job.ts";
+import type { JobId } from "../model/ids.ts";
+import { gpuPartOf, thousandthsEach } from "../model/job/gpu-part.ts";
+import type { FreePart } from "../state/capacity.ts";
+import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 
 /**
  * Takes on the draft whatever is free of the places that are kept for the job. Returns what is still missing, in the
  * same order.
+ *
+ * @param isLeaving with it, the job also takes the rest of shared GPUs that become its own once those jobs have left
  */
 export function keepFree(
   draft: Draft,
   { id: job, spec }: Pick<JobRecord, "id" | "spec">,
   parts: readonly ReservedPart[],
+  isLeaving?: (job: JobId) => boolean,
 ): readonly ReservedPart[] {
   const points = priorityPoints(spec.priority);
   const wholeNode = spec.shape.kind === "wholeNode";
@@ -22,8 +28,45 @@ export function keepFree(
     const asked = part.memoryMiB ?? 0;
     const memoryMiB = Math.min(asked, node.traits.freeMemoryMiB);
     const taken = { gpus, part: gpuPartOf(spec.shape), slots, memoryMiB, wholeNode };
-    draft.hold(part.node, { job, attempt: 0, points, ...taken, rendezvousPort: null });
+    const holder = { job, attempt: 0, points, rendezvousPort: null };
+    draft.hold(part.node, { ...holder, ...taken });
+    const shared = isLeaving === undefined ? [] : findSharedGpus(node, spec.shape, isLeaving);
+    const rests = shared.slice(0, part.gpus - gpus.length);
+    for (const rest of rests)
+      draft.hold(part.node, {
+        ...holder,
+        gpus: [rest.uuid],
+        part: rest.part,
+        slots: 0,
+        memoryMiB: 0,
+        wholeNode,
+      });
     const missing = asked > memoryMiB ? { memoryMiB: asked - memoryMiB } : {};
-    return { node: part.node, gpus: part.gpus - gpus.length, slots: part.slots - slots, ...missing };
+    return {
+      node: part.node,
+      gpus: part.gpus - gpus.length - rests.length,
+      slots: part.slots - slots,
+      ...missing,
+    };
+  });
+}
+
+/** The free rests of shared GPUs that will be enough for this shape once the leaving jobs have left. */
+function findSharedGpus(
+  { freeParts, holders }: FreeCapacity,
+  shape: NodeShape,
+  isLeaving: (job: JobId) => boolean,
+): readonly FreePart[] {
+  if (shape.kind === "wholeNode" || gpuPartOf(shape)?.kind === "mig") return [];
+  return freeParts.filter(({ uuid, part, isExclusive }) => {
+    if (part.kind !== "fraction" || isExclusive === true) return false;
+    const leaving = holders.filter(
+      ({ job, attempt, gpus }) => attempt > 0 && isLeaving(job) && gpus.includes(uuid),
+    );
+    const freed = leaving.reduce(
+      (sum, one) => sum + (one.part?.kind === "fraction" ? one.part.thousandths : 0),
+      0,
+    );
+    return part.thousandths + freed >= thousandthsEach(shape);
   });
 }

@@ -114,7 +114,7 @@ function findDestinations(
 ): readonly Victim[] | null {
   const checkpoint = draft.checkpoint();
   const taken = new Set(nodes.map(({ record }) => record.id));
-  keepFree(draft, job, partsOn(job, nodes));
+  keepFree(draft, job, partsOn(job, nodes), (id) => victims.some((victim) => victim.job.id === id));
   const move = (victim: Victim): Victim | null => {
     if (victim.rule !== "consolidation") return victim;
     const before = draft.checkpoint();

@@ -1,0 +1,35 @@
+import { describe, expect, it } from "vitest";
+import { FairPool, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
+import type { JobSpec } from "./model/job/job.ts";
+
+const THIRD_OF_A_GPU: Partial<JobSpec> = {
+  shape: { kind: "share", gpus: 1, slots: 1, part: { kind: "fraction", thousandths: 300 } },
+};
+
+describe("a shared GPU that victims free", () => {
+  it("is not given back to the victim that leaves first", () => {
+    const pool = new FairPool(1);
+    pool.runOn("dev1", "ada", 7);
+    const first = pool.runOn("dev1", "ada", 1, { ...THIRD_OF_A_GPU, priority: "low" });
+    const second = pool.runOn("dev1", "ada", 1, { ...THIRD_OF_A_GPU, priority: "low" });
+    const whole = pool.ask("bob", 1);
+    pool.after(0, "stay");
+    pool.stop(first);
+    pool.after(0, "stay");
+    pool.stop(second);
+    pool.after(0, "stay");
+    expect(pool.stops).toHaveLength(2);
+    expect(pool.where(whole)).toBe("dev1");
+  });
+
+  it("is not the destination of the job that moves from it", () => {
+    const pool = new FairPool(2, 0);
+    pool.runOn("dev1", "ada", 7);
+    pool.runOn("dev2", "ada", 4);
+    const moving = pool.runOn("dev1", "ada", 1, { ...THIRD_OF_A_GPU, ...ON_NOTICE });
+    const gang = pool.ask("ada", 1, { nodeCount: 2 });
+    pool.after(2);
+    expect(pool.job(moving).preempted?.destination).toMatchObject([{ node: "dev2" }]);
+    expect([pool.where(moving), pool.where(gang)]).toEqual(["dev2", "dev1 dev2"]);
+  });
+});
