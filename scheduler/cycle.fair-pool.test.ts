@@ -33,3 +33,18 @@ describe("a shared GPU that victims free", () => {
     expect([pool.where(moving), pool.where(gang)]).toEqual(["dev2", "dev1 dev2"]);
   });
 });
+
+describe("a job that preempts on another's reservation", () => {
+  it("keeps the free GPUs on which it counts from backfill of the same cycle", () => {
+    const pool = new FairPool(2, 0);
+    pool.runOn("dev1", "ada", 3, ON_NOTICE);
+    pool.runOn("dev2", "ada", 8);
+    pool.ask("bob", 8, { nodeCount: 2 });
+    pool.after(11);
+    const test = pool.ask("cy", 6, { maxRunSeconds: 300 });
+    const small = pool.ask("dan", 3, ON_NOTICE);
+    pool.after(2);
+    expect(pool.stops).toEqual([`1 for ${test} by fairShare`]);
+    expect([pool.where(test), pool.where(small)]).toEqual(["dev1", "queued"]);
+  });
+});
