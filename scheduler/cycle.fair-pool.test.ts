@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { FairPool, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
 import type { JobSpec } from "./model/job/job.ts";
 
+const WHOLE_NODE: Partial<JobSpec> = { shape: { kind: "wholeNode", gpusAtLeast: 1 } };
 const THIRD_OF_A_GPU: Partial<JobSpec> = {
   shape: { kind: "share", gpus: 1, slots: 1, part: { kind: "fraction", thousandths: 300 } },
 };
@@ -46,5 +47,23 @@ describe("a job that preempts on another's reservation", () => {
     pool.after(2);
     expect(pool.stops).toEqual([`1 for ${test} by fairShare`]);
     expect([pool.where(test), pool.where(small)]).toEqual(["dev1", "queued"]);
+  });
+});
+
+describe("a reservation of a job that comes first", () => {
+  it.each([
+    ["whole nodes", WHOLE_NODE, {}],
+    ["GPUs", {}, WHOLE_NODE],
+  ])("for %s does not keep a job from the node that was freed for it", (_, ofFirst, ofSecond) => {
+    const pool = new FairPool(2, 0);
+    const victim = pool.runOn("dev1", "ada", 8, ON_NOTICE);
+    pool.runOn("dev2", "ada", 8, { ...WHOLE_NODE, priority: "high" });
+    pool.ask("bob", 8, { nodeCount: 2, priority: "high", ...ofFirst });
+    const second = pool.ask("cy", 8, ofSecond);
+    pool.after(9, "stay");
+    pool.after(1, "stay");
+    pool.stop(victim);
+    pool.after(0, "stay");
+    expect(pool.where(second)).toBe("dev1");
   });
 });

@@ -19,10 +19,13 @@ export function keepFree(
   isLeaving?: (job: JobId) => boolean,
 ): readonly ReservedPart[] {
   const points = priorityPoints(spec.priority);
-  const wholeNode = spec.shape.kind === "wholeNode";
   return parts.map((part) => {
     const node = draft.node(part.node);
     if (node === undefined) return part;
+    // A job that has reserved on the node before must find its part again when it has its turn.
+    const earlier = node.holders.filter(({ attempt }) => attempt === 0);
+    if (earlier.some((holder) => holder.wholeNode)) return part;
+    const wholeNode = spec.shape.kind === "wholeNode" && earlier.length === 0;
     const gpus = chooseFor(node, spec.shape, part.gpus);
     const slots = Math.min(part.slots, node.traits.freeSlots);
     const asked = part.memoryMiB ?? 0;
