@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
+import { gpus } from "./cycle.fixture.ts";
+import { withAlternatives } from "./model/job/alternatives.ts";
 import type { JobSpec } from "./model/job/job.ts";
+import { testSpec } from "./state/testing/cluster.fixture.ts";
 
 const WHOLE_NODE: Partial<JobSpec> = { shape: { kind: "wholeNode", gpusAtLeast: 1 } };
 const THIRD_OF_A_GPU: Partial<JobSpec> = {
@@ -65,5 +68,17 @@ describe("a reservation of a job that comes first", () => {
     pool.stop(victim);
     pool.after(0, "stay");
     expect(pool.where(second)).toBe("dev1");
+  });
+});
+
+describe("a job with alternatives", () => {
+  it("moves jobs that are narrower than the alternative by which it starts", () => {
+    const pool = new FairPool(2, 0);
+    pool.runOn("dev1", "ada", 4, ON_NOTICE);
+    pool.runOn("dev2", "ada", 4);
+    const nowhere = testSpec(gpus(2, { gpu: { kind: "name", name: "V100" } }));
+    const wide = pool.submit(withAlternatives(nowhere, [testSpec(gpus(8))]), undefined, "ada");
+    pool.after(2);
+    expect(pool.stops).toEqual([`1 for ${wide} by consolidation`]);
   });
 });
