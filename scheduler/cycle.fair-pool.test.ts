@@ -82,3 +82,21 @@ describe("a job with alternatives", () => {
     expect(pool.stops).toEqual([`1 for ${wide} by consolidation`]);
   });
 });
+
+describe("a job that two others have preempted", () => {
+  it("preempts neither of them in turn", () => {
+    const pool = new FairPool(2, 0);
+    const victim = pool.runOn("dev1", "ada", 8, { ...ON_NOTICE, priority: "low" });
+    const other = pool.runOn("dev2", "ada", 8);
+    const first = pool.ask("bob", 8, ON_NOTICE);
+    pool.after(0);
+    pool.finish(other);
+    pool.after(0);
+    const second = pool.ask("bob", 8, ON_NOTICE);
+    pool.after(0);
+    const change = { kind: "update", update: { priority: "normal" } } as const;
+    pool.must({ kind: "changeJob", at: pool.now, requestId: "raise", job: victim, change, by: "ada" });
+    pool.after(2);
+    expect(pool.stops).toEqual([first, second].map((job) => `${victim} for ${job} by priority`));
+  });
+});

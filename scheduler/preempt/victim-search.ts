@@ -1,7 +1,7 @@
 import type { JobId, PoolId } from "../model/ids.ts";
 import { thousandthsEach } from "../model/job/gpu-part.ts";
 import { activeAttempt, priorityPoints, type JobRecord } from "../model/job/job.ts";
-import type { FairRule } from "../model/job/preemption.ts";
+import { listPreemptors, type FairRule } from "../model/job/preemption.ts";
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
@@ -57,9 +57,9 @@ export class VictimSearch {
 
   /** Whether the fair rules give the job the same victims as any job of its user that asks for the same. */
   isTypical(job: JobRecord): boolean {
-    const { preempted, state, spec } = job;
+    const { state, spec } = job;
     if (state.kind === "queued" && state.room !== undefined) return false;
-    if (preempted !== undefined && this.#plan.view.preemptionCosts.has(preempted.by)) return false;
+    if (listPreemptors(job).some((id) => this.#plan.view.preemptionCosts.has(id))) return false;
     if (spec.maxRunSeconds === undefined) return true;
     this.#stopCostMsMax ??= Iterator.from(this.#plan.view.savingJobs()).reduce(
       (most, one) => Math.max(most, stopCostMs(one)),

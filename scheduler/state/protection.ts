@@ -1,5 +1,5 @@
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { isDetachedShell, type PreemptionRule } from "../model/job/preemption.ts";
+import { isDetachedShell, listPreemptors, type PreemptionRule } from "../model/job/preemption.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
@@ -152,7 +152,7 @@ function hasMissedItsSave({ spec, preempted }: JobRecord): boolean {
 function whyNotFor(victim: JobRecord, job: JobRecord, rule: PreemptionRule): string | null {
   if (priorityPoints(victim.spec.priority) > priorityPoints(job.spec.priority))
     return "has a higher priority";
-  if (job.preempted?.by === victim.id) return "has preempted this job";
+  if (listPreemptors(job).includes(victim.id)) return "has preempted this job";
   if (stopCostMs(victim) > (job.spec.maxRunSeconds ?? Infinity) * 1_000)
     return "needs longer to save and restore than this job may run";
   if (rule === "fairShare" && victim.submittedBy === job.submittedBy) return "belongs to the same user";

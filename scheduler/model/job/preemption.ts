@@ -36,12 +36,19 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
   readonly at: number;
   readonly rule: PreemptionRule;
   readonly by: JobId;
+  /** The jobs that preempted it before, and had not ended at `at`. */
+  readonly earlierBy?: readonly JobId[];
   /** The run time since its last save. A save during the grace period lowers it. */
   readonly lostMs: number;
   /** How many attempts in a row were preempted before they had saved. */
   readonly unsavedInARow: number;
   /** How often a `FairRule` has preempted the job in all. */
   readonly fairCount: number;
+}
+
+/** The jobs that have preempted this one, and may still run. */
+export function listPreemptors({ preempted }: { readonly preempted?: LastPreemption }): readonly JobId[] {
+  return preempted === undefined ? [] : [...(preempted.earlierBy ?? []), preempted.by];
 }
 
 /** The command of `gpumesh shell --detach` begins so in every release. Nothing else marks such a job. */
