@@ -1,25 +1,38 @@
 import { cycle, nextDue, type CycleOptions } from "../cycle.ts";
 import type { Command, Preempt } from "../model/command.ts";
+import { defined } from "../model/defined.ts";
 import type { PartReport } from "../model/job/part-report.ts";
-import { DEFAULT_POOL, nodeId, type JobId } from "../model/ids.ts";
-import { activeAttempt, priorityPoints, type JobSpec, type JobSummary } from "../model/job/job.ts";
+import { DEFAULT_POOL, nodeId, type JobId, type NodeId } from "../model/ids.ts";
+import {
+  activeAttempt,
+  priorityPoints,
+  type Attempt,
+  type JobSpec,
+  type JobSummary,
+} from "../model/job/job.ts";
+import type { JobAttempt } from "../model/job/preemption.ts";
 import type { QueueOrder } from "../model/queueing/need.ts";
 import type { NodeFacts } from "../model/node/node.ts";
+import type { FairPreemption } from "../model/pool/pool-rules.ts";
 import { apply } from "../state/apply.ts";
 import { createState } from "../state/state.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Events } from "./events.ts";
+import { LEAVE_MS, savedOnTimer, stopAfter, type Saving } from "./saving.ts";
 
-/** One job of a workload. Durations are in ms; `submitAt` is in Unix ms. */
-export interface SimulatedJob {
+/**
+ * One job of a workload. Durations are in ms; `submitAt` is in Unix ms. A job with a checkpoint directory reports each
+ * save. With fair preemption the scheduler then decides at once.
+ */
+export interface SimulatedJob extends Saving {
   readonly submitAt: number;
   readonly spec: JobSpec;
   /** How long it runs if nothing interrupts it. */
   readonly runMs: number;
-  /** How often it saves its work. When it is preempted, it loses what it has done since the last save. */
-  readonly checkpointEveryMs: number;
   /** What each start costs before the job works; absent for nothing. */
   readonly startMs?: number;
+  /** What each start after the first costs in addition; absent for nothing. */
+  readonly restartMs?: number;
   /** Absent for one user who submits all of them. */
   readonly submittedBy?: string;
 }
@@ -32,23 +45,33 @@ export interface SimulatedEnd {
   readonly preemptions: number;
   /** Work that the job had to do again, and what its later starts cost, in GPU-seconds. */
   readonly lostGpuSeconds: number;
+  readonly attempts: readonly SimulatedAttempt[];
+}
+
+/** An attempt holds its nodes from its placement until it has left them (Unix ms). */
+export interface SimulatedAttempt {
+  readonly nodes: readonly NodeId[];
+  readonly from: number;
+  readonly until: number;
 }
 
 export interface SimulationOptions extends CycleOptions {
   /** How the default pool orders its queue; absent for its default. */
   readonly order?: QueueOrder;
+  /** Gives the default pool `preemption: fair`. */
+  readonly preemption?: FairPreemption;
+  /** While jobs wait, the scheduler also decides at each multiple of this time (ms). */
+  readonly decideEveryMs?: number;
   /** Gets each command before it is applied, with its index. */
   readonly onCommand?: (command: Command, index: number) => void;
   /** Called whenever the scheduler has nothing more to do at a time (Unix ms). */
   readonly onDecided?: (view: StateView, now: number) => void;
 }
 
-/** How long a job takes to leave its nodes. */
-const LEAVE_MS = 10_000;
-
 type Event =
   | { readonly kind: "submit"; readonly job: SimulatedJob }
-  | { readonly kind: "done" | "left"; readonly job: JobId; readonly attempt: number }
+  | { readonly kind: "done" | "save"; readonly job: JobId; readonly attempt: number }
+  | { readonly kind: "left"; readonly job: JobId; readonly attempt: number; readonly hasSaved: boolean }
   /** Time alone gives the scheduler something to do. */
   | { readonly kind: "due" };
 
@@ -60,6 +83,8 @@ interface Progress {
   firstStartedAt: number | null;
   preemptions: number;
   lostGpuSeconds: number;
+  placedAt: number;
+  readonly attempts: SimulatedAttempt[];
 }
 
 /**
@@ -79,9 +104,10 @@ class Simulation {
   readonly #state = createState();
   readonly #options: SimulationOptions;
   readonly #events = new Events<Event>();
-  /** When each running attempt saves next. The scheduler hears of it before its next decision. */
-  readonly #saves = new Events<{ readonly job: JobId; readonly attempt: number }>();
+  /** When each running attempt without a checkpoint directory saves next. The scheduler hears of it before its next decision. */
+  readonly #saves = new Events<JobAttempt>();
   readonly #progress = new Map<JobId, Progress>();
+  readonly #waiting = new Set<JobId>();
   readonly #ends: SimulatedEnd[] = [];
   readonly #expected: number;
   readonly #topPriority: number;
@@ -97,21 +123,31 @@ class Simulation {
     );
     for (const job of jobs) this.#events.plan(job.submitAt, { kind: "submit", job });
     this.#admit(nodes);
-    const { order } = options;
-    const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [] };
-    if (order !== undefined)
-      this.#apply({ kind: "setPool", at: this.#now, requestId: "order", ...settings, order });
+    const { order, preemption } = options;
+    const rules = preemption && { defaults: {}, limits: {}, preemption };
+    const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], ...defined({ order, rules }) };
+    if (order !== undefined || rules !== undefined)
+      this.#apply({ kind: "setPool", at: this.#now, requestId: "order", ...settings });
   }
 
   run(): readonly SimulatedEnd[] {
+    let mustDecide = false;
     for (let next = this.#events.next(); next !== null; next = this.#events.next()) {
       this.#now = next.at;
       this.#happen(next.event);
-      if (this.#events.nextAt !== this.#now) this.#decide();
+      mustDecide ||= this.#needsDecision(next.event);
+      if (!mustDecide || this.#events.nextAt === this.#now) continue;
+      this.#decide();
+      mustDecide = false;
     }
     if (this.#ends.length < this.#expected)
       throw new Error(`${this.#expected - this.#ends.length} jobs never end`);
     return this.#ends;
+  }
+
+  /** Most events are saves, and a decision after each would take most of the time. */
+  #needsDecision({ kind }: Event): boolean {
+    return kind !== "save" || (this.#options.preemption !== undefined && this.#waiting.size > 0);
   }
 
   #admit(nodes: readonly NodeFacts[]): void {
@@ -137,15 +173,22 @@ class Simulation {
         const result = this.#apply({ kind: "submitJob", at: this.#now, ...asked });
         if (result.kind !== "job") throw new Error(`a submission gave ${result.kind}`);
         this.#progress.set(result.job, newProgress(event.job));
+        this.#waiting.add(result.job);
         return;
       }
       case "done":
         if (!this.#isAt(event)) return;
         this.#report(event.job, { kind: "exited", exits: [GOOD] });
-        this.#report(event.job, { kind: "stopped", exits: [] });
+        this.#leave(event.job);
         return this.#end(event.job);
+      case "save":
+        if (!this.#isAt(event)) return;
+        this.#apply({ kind: "noteCheckpoint", at: this.#now, job: event.job });
+        return this.#planSave(event, this.#now);
       case "left":
-        return this.#report(event.job, { kind: "stopped", exits: [] });
+        if (event.hasSaved) this.#reportLastSave(event);
+        this.#waiting.add(event.job);
+        return this.#leave(event.job);
       case "due":
         // The same event may come twice. The second one must not reset a `#due` that is later.
         if (this.#due <= this.#now) this.#due = Infinity;
@@ -167,28 +210,43 @@ class Simulation {
         }
         if (command.kind === "moveGang") this.#evict(command);
         this.#apply(command);
-        if (command.kind === "placeGang") this.#report(command.job, { kind: "prepared" });
+        if (command.kind === "placeGang") this.#prepare(command.job);
         if (command.kind === "startGang") this.#start(command.job, command.attempt);
       }
     }
     this.#options.onDecided?.(this.#state, this.#now);
-    const due = nextDue(this.#state, this.#now);
-    if (due === null || due >= this.#due) return;
+    const due = Math.min(nextDue(this.#state, this.#now) ?? Infinity, this.#nextTick());
+    if (due >= this.#due) return;
     this.#due = due;
     this.#events.plan(due, { kind: "due" });
   }
 
+  #nextTick(): number {
+    const { decideEveryMs } = this.#options;
+    if (decideEveryMs === undefined || this.#waiting.size === 0) return Infinity;
+    return this.#now - (this.#now % decideEveryMs) + decideEveryMs;
+  }
+
+  #prepare(id: JobId): void {
+    this.#of(id).placedAt = this.#now;
+    this.#waiting.delete(id);
+    this.#report(id, { kind: "prepared" });
+  }
+
   #start(id: JobId, attempt: number): void {
     const progress = this.#of(id);
-    const { spec, runMs, checkpointEveryMs, startMs = 0 } = progress.job;
+    const { spec, runMs, checkpointEveryMs, startMs = 0, restartMs = 0 } = progress.job;
     const job = this.#state.job(id);
-    if (progress.firstStartedAt !== null && job !== undefined)
-      progress.lostGpuSeconds += (startMs / 1_000) * gpusHeldBy(job);
-    progress.startedAt = this.#now + startMs;
+    const isRestart = progress.firstStartedAt !== null;
+    const costMs = isRestart ? startMs + restartMs : startMs;
+    if (isRestart && job !== undefined) progress.lostGpuSeconds += (costMs / 1_000) * gpusHeldBy(job);
+    progress.startedAt = this.#now + costMs;
     progress.firstStartedAt ??= this.#now;
     const endsAt = progress.startedAt + runMs - progress.saved;
     this.#events.plan(endsAt, { kind: "done", job: id, attempt });
     const { startedAt } = progress;
+    if (checkpointEveryMs === Infinity) return;
+    if (spec.checkpoint !== undefined) return this.#planSave({ job: id, attempt }, startedAt);
     const yieldsAfterSaves = spec.maxRunSeconds === undefined && spec.savesOnNotice !== true;
     // The saves of other jobs change no decision, and to tell them would take most of the time.
     if (yieldsAfterSaves || spec.deadline !== undefined || priorityPoints(spec.priority) < this.#topPriority)
@@ -199,6 +257,18 @@ class Simulation {
       this.#events.plan(startedAt + ms, { kind: "due" });
   }
 
+  #planSave({ job, attempt }: JobAttempt, after: number): void {
+    this.#events.plan(after + this.#of(job).job.checkpointEveryMs, { kind: "save", job, attempt });
+  }
+
+  /** Reports the save of the grace period. Without it, fair preemption would spare the job from then on. */
+  #reportLastSave({ job, attempt }: JobAttempt): void {
+    const at = this.#now;
+    const snapshot = { generation: attempt, kind: "marked" } as const;
+    const step = { name: `attempt-${attempt}`, at, attempt, parts: [], snapshot };
+    this.#apply({ kind: "noteCheckpoint", at, job, step });
+  }
+
   /** Tells the state machine the newest checkpoint of each running job. */
   #tellCheckpoints(): void {
     while ((this.#saves.nextAt ?? Infinity) <= this.#now) {
@@ -207,7 +277,7 @@ class Simulation {
       const { job } = running;
       const { startedAt, job: simulated } = this.#of(job);
       const since = this.#state.preemptionCosts.get(job)?.since ?? Infinity;
-      const newest = startedAt + savedOf(simulated, this.#now - startedAt);
+      const newest = startedAt + savedOnTimer(this.#now - startedAt, simulated);
       // The scheduler learns from the newest two how often the job saves.
       for (const at of [newest - simulated.checkpointEveryMs, newest])
         if (at > Math.max(since, startedAt)) this.#apply({ kind: "noteCheckpoint", at, job });
@@ -218,35 +288,48 @@ class Simulation {
   #evict({ job: id, attempt }: Preempt["victims"][number]): void {
     const progress = this.#of(id);
     const job = this.#state.job(id);
-    if (job?.state.kind === "running") {
-      const ran = Math.max(0, this.#now - progress.startedAt);
-      const kept = progress.job.spec.savesOnNotice === true ? ran : savedOf(progress.job, ran);
-      progress.saved += kept;
-      progress.lostGpuSeconds += ((ran - kept) / 1_000) * gpusHeldBy(job);
-    }
-    this.#events.plan(this.#now + LEAVE_MS, { kind: "left", job: id, attempt });
+    if (job?.state.kind !== "running")
+      return this.#events.plan(this.#now + LEAVE_MS, { kind: "left", job: id, attempt, hasSaved: false });
+    const { savesOnNotice = false, checkpoint } = progress.job.spec;
+    const workedMs = Math.max(0, this.#now - progress.startedAt);
+    const { keptMs, leaveMs, savesNow } = stopAfter(workedMs, progress.job, savesOnNotice);
+    progress.saved += keptMs;
+    progress.lostGpuSeconds += ((workedMs - keptMs) / 1_000) * gpusHeldBy(job);
+    const hasSaved = savesNow && checkpoint !== undefined;
+    this.#events.plan(this.#now + leaveMs, { kind: "left", job: id, attempt, hasSaved });
+  }
+
+  #leave(id: JobId): void {
+    const { attempts, placedAt } = this.#of(id);
+    const nodes = this.#attempt(id).parts.map(({ node }) => node);
+    attempts.push({ nodes, from: placedAt, until: this.#now });
+    this.#report(id, { kind: "stopped", exits: [] });
   }
 
   #end(id: JobId): void {
-    const { job, firstStartedAt, preemptions, lostGpuSeconds } = this.#of(id);
+    const { job, firstStartedAt, preemptions, lostGpuSeconds, attempts } = this.#of(id);
     const waitMs = (firstStartedAt ?? this.#now) - job.submitAt;
-    this.#ends.push({ job, waitMs, endedAt: this.#now, preemptions, lostGpuSeconds });
+    this.#ends.push({ job, waitMs, endedAt: this.#now, preemptions, lostGpuSeconds, attempts });
   }
 
   /** False if the attempt has ended in the meantime. */
-  #isAt({ job: id, attempt }: { readonly job: JobId; readonly attempt: number }): boolean {
+  #isAt({ job: id, attempt }: JobAttempt): boolean {
     const state = this.#state.job(id)?.state;
     return state?.kind === "running" && state.attempt.number === attempt;
   }
 
   /** Reports the same for all nodes of the job. */
   #report(id: JobId, report: PartReport): void {
+    const { number, fence, parts } = this.#attempt(id);
+    for (const { node } of parts)
+      this.#apply({ kind: "reportPart", at: this.#now, job: id, attempt: number, fence, node, report });
+  }
+
+  #attempt(id: JobId): Attempt {
     const job = this.#state.job(id);
     const attempt = job === undefined ? null : activeAttempt(job);
     if (attempt === null) throw new Error(`job ${id} has no attempt to report on`);
-    const { number, fence, parts } = attempt;
-    for (const { node } of parts)
-      this.#apply({ kind: "reportPart", at: this.#now, job: id, attempt: number, fence, node, report });
+    return attempt;
   }
 
   #of(id: JobId): Progress {
@@ -271,10 +354,6 @@ function gpusHeldBy(job: JobSummary): number {
 }
 
 function newProgress(job: SimulatedJob): Progress {
-  return { job, saved: 0, startedAt: 0, firstStartedAt: null, preemptions: 0, lostGpuSeconds: 0 };
-}
-
-/** How much of the given run time (ms) the newest checkpoint saves. */
-function savedOf({ checkpointEveryMs }: SimulatedJob, ranMs: number): number {
-  return Math.floor(ranMs / checkpointEveryMs) * checkpointEveryMs;
+  const times = { startedAt: 0, firstStartedAt: null, placedAt: 0 };
+  return { job, saved: 0, ...times, preemptions: 0, lostGpuSeconds: 0, attempts: [] };
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { FAIR_PREEMPTION } from "../../scheduler/simulate/sharing/compare.ts";
 import { DEFAULT_AGEING_FACTOR } from "../../scheduler/model/queueing/need.ts";
 import type { DurationRule, QueuePolicy } from "../../scheduler/simulate/queue/choices.ts";
 import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
@@ -34,10 +35,11 @@ const RUNS: readonly (readonly [policy: QueuePolicy, durations: DurationRule])[]
  * runs, and Tiresias does not. Other traces of that format may be named instead.
  *
  * `--quick` runs each trace once. Otherwise it runs ten times, with each job up to an hour later, and again with other
- * limits on how long a job lets smaller ones go first.
+ * limits on how long a job lets smaller ones go first. `--fair` gives the pool `preemption: fair`.
  */
 export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const isQuick = flags.includes("--quick");
+  const pool = flags.includes("--fair") ? { preemption: FAIR_PREEMPTION } : {};
   const named = flags.filter((flag) => !flag.startsWith("--"));
   const raw = new RawLog(rawFile);
   for (const file of named.length > 0 ? named : givenTraces()) {
@@ -47,13 +49,18 @@ export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
       console.error(`${trace}${isQuick ? "" : `, seed ${seed}`}`);
       const moved = isQuick ? jobs : delayed(jobs, seed);
       for (const [policy, durations] of RUNS)
-        raw.add("stop", { trace, policy, durations, ...simulateQueue(moved, cluster, policy, durations) });
+        raw.add("stop", {
+          trace,
+          policy,
+          durations,
+          ...simulateQueue(moved, cluster, policy, durations, pool),
+        });
     }
     for (const ageingFactor of isQuick ? [] : AGEING_FACTORS)
       raw.add("stop", {
         trace,
         ageingFactor,
-        ...simulateQueue(jobs, cluster, "gpumesh", "limits", { ageingFactor }),
+        ...simulateQueue(jobs, cluster, "gpumesh", "limits", { ageingFactor, ...pool }),
       });
   }
   raw.close();

@@ -18,5 +18,5 @@ export type QueuePolicy = (typeof QUEUE_POLICIES)[number];
 export const DURATION_RULES = ["known", "limits", "unknown"] as const;
 export type DurationRule = (typeof DURATION_RULES)[number];
 
-export const TRACE_FORMATS = ["muri", "philly", "swf", "gpumesh"] as const;
+export const TRACE_FORMATS = ["muri", "philly", "swf", "gpumesh", "teams"] as const;
 export type TraceFormat = (typeof TRACE_FORMATS)[number];

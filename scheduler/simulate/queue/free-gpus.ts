@@ -13,6 +13,11 @@ export class FreeGpus {
     return this.#free;
   }
 
+  /** The GPUs that are free both here and there. */
+  intersect(other: FreeGpus): FreeGpus {
+    return new FreeGpus(this.#free.map((free, machine) => Math.min(free, other.#free[machine] ?? 0)));
+  }
+
   /** Takes the place if all of it is free. */
   take(machines: readonly number[], gpus: number): boolean {
     if (machines.some((machine) => (this.#free[machine] ?? 0) < gpus)) return false;

@@ -18,14 +18,16 @@ export function simulateQueue(
   cluster: Cluster,
   policy: QueuePolicy,
   durations: DurationRule,
-  options: Pick<SimulationOptions, "ageingFactor"> = {},
+  options: Pick<SimulationOptions, "ageingFactor" | "preemption"> = {},
 ): QueueMetrics {
   const tasks = tasksOf(jobs, cluster, durations);
   const possible = tasks.filter((task) => couldRun(task, cluster));
-  const ends = isReplica(policy)
-    ? replay(possible, cluster, rules[policy])
-    : runInMesh(possible, cluster, { order: policy === "gpumesh" ? "need" : "arrival", ...options });
-  return metricsOf(tasks, ends, cluster);
+  if (isReplica(policy)) return metricsOf(tasks, replay(possible, cluster, rules[policy]), cluster);
+  // Fair preemption relies on a checkpoint directory, and on a report of each save.
+  const hasCheckpoint = options.preemption !== undefined;
+  const declared = possible.map((task) => ({ ...task, hasCheckpoint }));
+  const order = policy === "gpumesh" ? "need" : "arrival";
+  return metricsOf(tasks, runInMesh(declared, cluster, { order, ...options }), cluster);
 }
 
 function isReplica(policy: QueuePolicy): policy is Replica {

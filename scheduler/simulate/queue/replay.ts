@@ -1,75 +1,13 @@
 import type { Cluster } from "../traces/cluster.ts";
-import { Beliefs, type Active, type Rule } from "./policies.ts";
 import { FreeGpus } from "./free-gpus.ts";
-import { SAVE_EVERY_MS, type Task, type TaskEnd } from "./task.ts";
-
-/** The task's present place, and since when it has it. */
-interface TaskPlacement {
-  readonly machines: readonly number[];
-  readonly since: number;
-}
-
-class Entry implements Active {
-  readonly task: Task;
-  /** Decides among entries of equal rank. */
-  turn: number;
-  expectedMs = 0;
-  rank = 0;
-  place: TaskPlacement | null = null;
-  firstStart: number | null = null;
-  /** Work that the next start can skip. */
-  savedMs = 0;
-  ranMs = 0;
-  lostGpuMs = 0;
-
-  constructor(task: Task, turn: number) {
-    this.task = task;
-    this.turn = turn;
-  }
-
-  /** When it ends if nothing interrupts it. */
-  get endsAt(): number {
-    const { startMs, runMs } = this.task.job;
-    return this.place === null ? Infinity : this.place.since + startMs + runMs - this.savedMs;
-  }
-
-  start(machines: readonly number[], now: number): void {
-    if (this.firstStart !== null) this.lostGpuMs += this.task.job.startMs * this.task.job.gpus;
-    this.firstStart ??= now;
-    this.place = { machines, since: now };
-  }
-
-  stop(now: number): void {
-    const { startMs, gpus } = this.task.job;
-    const worked = Math.max(0, now - (this.place?.since ?? now) - startMs);
-    const kept = this.task.savesOnNotice ? worked : Math.floor(worked / SAVE_EVERY_MS) * SAVE_EVERY_MS;
-    this.savedMs += kept;
-    this.lostGpuMs += (worked - kept) * gpus;
-    this.place = null;
-  }
-}
+import { Beliefs, type Rule } from "./policies.ts";
+import type { Task, TaskEnd } from "./task.ts";
+import { runPolicy, unusedGpus, type Entry } from "./timeline.ts";
 
 /** Runs the tasks by the rule of a known policy, in virtual time. All tasks must fit into the empty cluster. */
 export function replay(tasks: readonly Task[], cluster: Cluster, rule: Rule): readonly TaskEnd[] {
   const beliefs = new Beliefs();
-  const ends: TaskEnd[] = [];
-  const entries: Entry[] = [];
-  let [now, submitted] = [0, 0];
-  while (submitted < tasks.length || entries.length > 0) {
-    const next = tasks[submitted]?.job.submitMs ?? Infinity;
-    const last = now;
-    now = Math.min(next, ...entries.map((entry) => nextEvent(entry, rule, last)));
-    for (const entry of entries) if (entry.place !== null) entry.ranMs += now - last;
-    for (let at = entries.length - 1; at >= 0; at--) {
-      const entry = entries[at];
-      if (entry === undefined || entry.endsAt > now) continue;
-      entries.splice(at, 1);
-      beliefs.learn(entry.task);
-      const { task, firstStart, lostGpuMs } = entry;
-      ends.push({ task, startedAt: firstStart ?? now, endedAt: now, lostGpuMs });
-    }
-    for (let task = tasks[submitted]; task !== undefined && task.job.submitMs <= now; task = tasks[submitted])
-      entries.push(new Entry(task, submitted++));
+  const decide = (entries: Entry[], now: number): void => {
     for (const entry of entries) {
       entry.expectedMs = beliefs.expect(entry.task);
       const rank = rule.rank(entry, now);
@@ -79,19 +17,26 @@ export function replay(tasks: readonly Task[], cluster: Cluster, rule: Rule): re
     entries.sort((a, b) => a.rank - b.rank || a.turn - b.turn);
     if (rule.preempts) placeAnew(entries, cluster, now);
     else placeWaiting(entries, cluster, now, rule);
-    if (rule.keepsRunning !== true) continue;
-    const isWaiting = ({ place }: Entry): number => (place === null ? 1 : 0);
-    entries.sort((a, b) => a.rank - b.rank || isWaiting(a) - isWaiting(b) || a.turn - b.turn);
+    if (rule.keepsRunning !== true) return;
+    entries.sort((a, b) => a.rank - b.rank || waitRank(a) - waitRank(b) || a.turn - b.turn);
     entries.forEach((entry, turn) => (entry.turn = turn));
-  }
-  return ends;
+  };
+  return runPolicy(tasks, {
+    decide,
+    learn: (task) => beliefs.learn(task),
+    nextDue: (entry, now) => nextStep(entry, rule, now),
+  });
 }
 
-function nextEvent(entry: Entry, { steps = [] }: Rule, now: number): number {
+function waitRank({ place }: Entry): number {
+  return place === null ? 1 : 0;
+}
+
+function nextStep(entry: Entry, { steps = [] }: Rule, now: number): number {
   if (entry.place === null) return Infinity;
   const { gpus } = entry.task.job;
   const step = steps.find((one) => one > entry.ranMs * gpus);
-  return Math.min(entry.endsAt, step === undefined ? Infinity : now + Math.ceil(step / gpus - entry.ranMs));
+  return step === undefined ? Infinity : now + Math.ceil(step / gpus - entry.ranMs);
 }
 
 /** Gives all places out again. A task stays where it is if nobody who goes before it needs that place. */
@@ -120,14 +65,13 @@ function placeAnew(entries: readonly Entry[], cluster: Cluster, now: number): vo
     if (place !== null || machines !== null) moves.push({ entry, machines });
   }
   for (const { entry, machines } of moves) {
-    if (entry.place !== null) entry.stop(now);
+    if (entry.place !== null) entry.stopAtOnce(now);
     if (machines !== null) entry.start(machines, now);
   }
 }
 
 function placeWaiting(entries: readonly Entry[], cluster: Cluster, now: number, rule: Rule): void {
-  const capacity = new FreeGpus(cluster);
-  for (const { place, task } of entries) if (place !== null) capacity.take(place.machines, task.gpusPerNode);
+  const capacity = unusedGpus(entries, cluster);
   /** From when on the first task that waits has a place, and what is left beside it then. */
   let kept: { readonly from: number; readonly beside: FreeGpus } | null = null;
   for (const entry of entries) {

@@ -1,19 +1,24 @@
+import type { Saving } from "../saving.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { TraceJob } from "../traces/trace-job.ts";
 import type { DurationRule } from "./choices.ts";
 
 /** A job of a trace as every policy gets it. */
-export interface Task {
+export interface Task extends Saving {
   readonly job: TraceJob;
   readonly nodeCount: number;
   readonly gpusPerNode: number;
   /** What the policy may know of its run time; null for nothing. It includes the time that a start takes. */
   readonly limitMs: number | null;
   readonly savesOnNotice: boolean;
+  /** Whether its job file names a checkpoint directory. */
+  readonly hasCheckpoint: boolean;
+  /** What each start after the first costs beyond the job's `startMs`. */
+  readonly restartMs: number;
 }
 
 /** A job that does not save on notice saves its work this often. */
-export const SAVE_EVERY_MS = 3_600_000;
+const SAVE_EVERY_MS = 3_600_000;
 
 /** How a task ended. Times are in ms from the first submission. */
 export interface TaskEnd {
@@ -22,6 +27,15 @@ export interface TaskEnd {
   readonly endedAt: number;
   /** GPU time that brought the job no further: unsaved work, and starts after the first. */
   readonly lostGpuMs: number;
+  readonly attempts: readonly TaskAttempt[];
+}
+
+/** An attempt holds its GPUs from its start until it has left them. */
+export interface TaskAttempt {
+  /** Indexes into the cluster. */
+  readonly machines: readonly number[];
+  readonly from: number;
+  readonly until: number;
 }
 
 /**
@@ -42,6 +56,9 @@ export function tasksOf(
       gpusPerNode: Math.ceil(job.gpus / nodeCount),
       limitMs: limitOf(job, durations),
       savesOnNotice: index % 2 === 0,
+      hasCheckpoint: false,
+      checkpointEveryMs: SAVE_EVERY_MS,
+      restartMs: 0,
     };
   });
 }

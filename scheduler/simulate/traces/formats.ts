@@ -2,6 +2,7 @@ import { readHistory } from "./gpumesh.ts";
 import { readMuri } from "./muri.ts";
 import { readPhilly } from "./philly.ts";
 import { readSwf } from "./swf.ts";
+import { readTeams } from "./teams.ts";
 import type { TraceFormat } from "../queue/choices.ts";
 import type { Trace } from "./trace-job.ts";
 
@@ -13,4 +14,5 @@ export const readTrace: Readonly<Record<TraceFormat, Reader>> = {
   philly: readPhilly,
   swf: readSwf,
   gpumesh: readHistory,
+  teams: readTeams,
 };

@@ -11,7 +11,19 @@ export interface TraceJob {
   readonly limitMs: number | null;
   /** What each start costs before the job works. */
   readonly startMs: number;
+  /** On how many nodes it ran; absent if the trace does not say. */
+  readonly nodes?: number;
+  /** Absent if the trace does not say. */
+  readonly saves?: SaveHabit;
+  /** It was submitted before the trace began, so its delay is unknown. */
+  readonly isWarm?: boolean;
 }
+
+/** When a job saves its work. A job that has a checkpoint directory but never saved has a timer of Infinity. */
+export type SaveHabit =
+  | { readonly kind: "never" }
+  | { readonly kind: "notice" }
+  | { readonly kind: "timer"; readonly everyMs: number };
 
 /** What a start costs where the trace does not say it. */
 export const USUAL_START_MS = 10_000;

@@ -1,0 +1,84 @@
+import { describe, expect, it } from "vitest";
+import type { TraceJob } from "../traces/trace-job.ts";
+import { simulateSharing, type SharingPolicy } from "./compare.ts";
+import type { SharingMetrics } from "./metrics.ts";
+import { assumeResumable, buildWorkload } from "./workload.ts";
+
+const MINUTE = 60_000;
+const ON_NOTICE = { saves: { kind: "notice" } } as const;
+const ON_TIMER = { saves: { kind: "timer", everyMs: 60 * MINUTE } } as const;
+
+function job(
+  user: string,
+  at: number,
+  gpus: number,
+  minutes: number,
+  more: Partial<TraceJob> = {},
+): TraceJob {
+  const times = { submitMs: at * MINUTE, runMs: minutes * MINUTE, limitMs: null, startMs: 0 };
+  return { name: "train", user, gpus, ...times, ...more };
+}
+
+function run(policy: SharingPolicy, jobs: readonly TraceJob[], cluster = [8]): SharingMetrics {
+  return simulateSharing(buildWorkload(jobs, cluster), policy);
+}
+
+describe("the comparison of policies", () => {
+  const hog = (more: Partial<TraceJob>): TraceJob[] => [
+    job("ann", 0, 4, 600, more),
+    job("ann", 0, 4, 600, more),
+  ];
+
+  it("lets a colleague wait for a minute and a save with fair preemption, and for the end without", () => {
+    const jobs = [...hog(ON_NOTICE), job("bob", 100, 1, 5)];
+    expect(run("off", jobs)).toMatchObject({ short: 500, wide: null, lost: 0 });
+    expect(run("slurm", jobs)).toMatchObject({ short: 500, lost: 0 });
+    // The victim saves for a minute, waits for five, and restarts in one and a half.
+    expect(run("fair", jobs)).toMatchObject({ short: 2, all: 3.17, lost: 0.21 });
+    expect(run("srsf", jobs)).toMatchObject({ short: 1, lost: 0.21 });
+  });
+
+  it("preempts a job again, because it has reported its save on notice", () => {
+    const colleague = [100, 200, 300, 400].map((at) => job("bob", at, 1, 5));
+    expect(run("fair", [...hog(ON_NOTICE), ...colleague]).short).toBe(2);
+  });
+
+  it("preempts a job with a timer right after its next save", () => {
+    expect(run("fair", [...hog(ON_TIMER), job("bob", 100, 1, 5)]).short).toBe(20.17);
+  });
+
+  it.each(["fair", "srsf"] as const)("preempts no job without a checkpoint under %s", (policy) => {
+    expect(run(policy, [...hog({}), job("bob", 100, 1, 5)])).toMatchObject({ short: 500, lost: 0 });
+  });
+
+  it("counts GPUs as idle that a waiting job could use but for node borders", () => {
+    const jobs = [job("ann", 0, 5, 100), job("ann", 0, 5, 100), job("bob", 0, 4, 100)];
+    expect(run("slurm", jobs, [8, 8]).idle).toBe(25);
+  });
+
+  it("lets Slurm backfill only a job whose time limit ends before the reservation", () => {
+    const jobs = (limit: number): TraceJob[] => [
+      job("ann", 0, 4, 100, { limitMs: 100 * MINUTE }),
+      job("ann", 1, 8, 100),
+      job("ann", 2, 4, 10, { limitMs: limit * MINUTE }),
+    ];
+    expect(run("slurm", jobs(90)).short).toBe(0);
+    expect(run("slurm", jobs(110)).short).toBe(198);
+  });
+
+  it("lets Slurm start first the user who has used the least", () => {
+    expect(run("slurm", [job("ann", 0, 8, 100), job("ann", 1, 8, 100), job("bob", 2, 8, 10)]).short).toBe(98);
+  });
+
+  it("counts no delay of a job that came before the trace", () => {
+    expect(run("slurm", [job("ann", 0, 8, 100), job("ann", 0, 8, 10, { isWarm: true })]).all).toBe(0);
+  });
+
+  it("assumes the given share of resumable jobs", () => {
+    const jobs = Array.from({ length: 2_000 }, () => job("ann", 0, 1, 1));
+    const share = (percent: number): number =>
+      assumeResumable(jobs, percent).filter(({ saves }) => saves?.kind !== "never").length / jobs.length;
+    expect([share(0), share(100)]).toEqual([0, 1]);
+    expect(share(60)).toBeCloseTo(0.6, 1);
+  });
+});
