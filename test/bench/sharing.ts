@@ -7,14 +7,10 @@ import { Worker } from "node:worker_threads";
 import { z } from "zod";
 import { table } from "../../cli/output/table.ts";
 import { errorMessage } from "../../runtime/errors.ts";
+import { ASSUMED_RESUMABLE_PERCENT } from "../../scheduler/simulate/queue/choices.ts";
 import { SHARING_POLICIES, type SharingPolicy } from "../../scheduler/simulate/sharing/compare.ts";
 import { SHARING_ROWS, type SharingMetrics } from "../../scheduler/simulate/sharing/metrics.ts";
-import {
-  ASSUMED_RESUMABLE_PERCENT,
-  assumeResumable,
-  buildWorkload,
-  type Workload,
-} from "../../scheduler/simulate/sharing/workload.ts";
+import { assumeResumable, buildWorkload, type Workload } from "../../scheduler/simulate/sharing/workload.ts";
 import { readTeams } from "../../scheduler/simulate/traces/teams.ts";
 import { describeFault, TraceFault } from "../../scheduler/simulate/traces/trace-fault.ts";
 import { sharedData } from "../machine.ts";

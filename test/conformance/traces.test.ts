@@ -2,6 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
+import { simulateSharing } from "../../scheduler/simulate/sharing/compare.ts";
+import { assumeResumable, buildWorkload } from "../../scheduler/simulate/sharing/workload.ts";
 import { parseClusterSize, readCluster } from "../../scheduler/simulate/traces/cluster.ts";
 import { readTrace } from "../../scheduler/simulate/traces/formats.ts";
 import { sharedData } from "../machine.ts";
@@ -28,6 +30,18 @@ it("reads the public traces of Muri and of the Parallel Workloads Archive", () =
 it("reads a cluster from Muri's table", () => {
   expect(readCluster(given("muri/n8g8.csv"))).toEqual(Array(8).fill(8));
 });
+
+it.each([
+  ["slurm", { short: 245.99, wide: 650.28, all: 261.53, idle: 9.36, lost: 0 }],
+  ["srsf", { short: 6.26, wide: 235.29, all: 37.31, idle: 0.01, lost: 1.91 }],
+] as const)(
+  "gives for %s on ThetaGPU the metrics from which the goals of sharing were set",
+  (policy, expected) => {
+    const jobs = assumeResumable(readTrace.teams(given("teams/theta-a.csv")).jobs, 60);
+    const workload = buildWorkload(jobs, parseClusterSize("18x8") ?? [], 14 * 86_400_000);
+    expect(simulateSharing(workload, policy)).toEqual(expected);
+  },
+);
 
 it.each([
   ["trace1", "srsf", 980_141],

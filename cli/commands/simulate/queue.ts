@@ -1,5 +1,6 @@
-import { Option, type Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 import {
+  ASSUMED_RESUMABLE_PERCENT,
   DURATION_RULES,
   QUEUE_POLICIES,
   TRACE_FORMATS,
@@ -9,7 +10,7 @@ import {
 } from "../../../scheduler/simulate/queue/choices.ts";
 import type { QueueMetrics } from "../../../scheduler/simulate/queue/metrics.ts";
 import type { Cluster } from "../../../scheduler/simulate/traces/cluster.ts";
-import { note, present, type Bind } from "../../cli.ts";
+import { note, present, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { facts } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
@@ -19,52 +20,84 @@ interface Flags {
   readonly trace: string;
   readonly format: TraceFormat;
   readonly cluster: string;
-  readonly policy: QueuePolicy;
-  readonly durations: DurationRule;
+  readonly policy?: QueuePolicy;
+  readonly durations?: DurationRule;
+  readonly resumable?: number;
 }
 
 /** `gpumesh simulate queue` */
 export function addQueueVerb(group: Command, bind: Bind): void {
   const queue = group
     .command("queue")
-    .description("how long the jobs of a trace wait and take under a policy")
+    .description("compare a trace's delays with fair preemption, without it, and under Slurm's rules")
     .requiredOption("--trace <file>", "the recorded jobs")
     .addOption(
       new Option(
         "--format <format>",
-        "muri: a table of Muri's simulator; philly: cluster_job_log; swf: Standard Workload Format; gpumesh: what job list --output json prints",
+        "muri: a table of Muri's simulator; philly: cluster_job_log; swf: Standard Workload Format; gpumesh: what job list --output json prints; sacct: what sacct -P prints; teams: a table with submit_s, run_s, nodes, gpus_per_node and user",
       )
         .choices(TRACE_FORMATS)
         .makeOptionMandatory(),
     )
     .requiredOption("--cluster <file|NxG>", "8x4 for eight machines with four GPUs each, or a table of them")
     .addOption(
-      new Option("--policy <policy>", "gpumesh, gpumesh in the order of arrival, or a known policy")
-        .choices(QUEUE_POLICIES)
-        .default("gpumesh"),
+      new Option(
+        "--resumable <percent>",
+        `the share of jobs that resume from a checkpoint (default: as in a mesh's history, otherwise ${ASSUMED_RESUMABLE_PERCENT})`,
+      )
+        .argParser(parsePercent)
+        .conflicts(["policy", "durations"]),
+    )
+    .addOption(
+      new Option(
+        "--policy <policy>",
+        "run only this policy: gpumesh, gpumesh in the order of arrival, or a known one",
+      ).choices(QUEUE_POLICIES),
     )
     .addOption(
       new Option(
         "--durations <rule>",
-        "what the policy knows of how long a job runs: exactly that, its time limit (or twice its duration), or nothing",
-      )
-        .choices(DURATION_RULES)
-        .default("limits"),
+        "run only one policy, which knows this of how long a job runs: exactly that, its time limit (or twice its duration; the default), or nothing",
+      ).choices(DURATION_RULES),
     );
   bind<Flags>(queue, async (cli, options) => {
     const { simulateQueue } = await import("../../../scheduler/simulate/queue/queue.ts");
     const { readTrace } = await import("../../../scheduler/simulate/traces/formats.ts");
+    const { compare, describeComparison } = await import("./comparison.ts");
     const cluster = await clusterOf(options.cluster);
-    const { jobs, withoutRun } = await readInput(options.trace, readTrace[options.format]);
+    const { jobs, withoutRun, remark } = await readInput(options.trace, readTrace[options.format]);
+    if (remark !== undefined) note(cli, remark);
     if (jobs.length === 0) throw new CliError(`${options.trace} has no job that ran on GPUs`, EXIT.failed);
-    if (withoutRun > 0) note(cli, `left out: ${withoutRun} jobs that never ran on GPUs`);
-    const { policy } = options;
-    const metrics = simulateQueue(jobs, cluster, policy, options.durations);
-    if (metrics.finished < metrics.jobs)
-      note(cli, `${metrics.jobs - metrics.finished} jobs are too large for this cluster`);
-    await present(cli, options, { policy, ...metrics }, (width) => describe(policy, metrics, width));
+    if (withoutRun > 0) note(cli, `left out: ${countJobs(withoutRun)} that never ran on GPUs`);
+    const { policy = "gpumesh", durations = "limits" } = options;
+    const runPolicy = (): QueueMetrics => simulateQueue(jobs, cluster, policy, durations);
+    if (options.policy !== undefined || options.durations !== undefined) {
+      const metrics = runPolicy();
+      noteTooLarge(cli, metrics.jobs - metrics.finished);
+      await present(cli, options, { policy, ...metrics }, (width) => describe(policy, metrics, width));
+      return EXIT.ok;
+    }
+    const comparison = compare(jobs, cluster, options.resumable);
+    noteTooLarge(cli, jobs.length - comparison.jobs);
+    // Scripts read the metrics of the default policy, which only the JSON has.
+    const metrics = options.output === "json" ? runPolicy() : {};
+    await present(cli, options, { policy, ...metrics, comparison }, () => describeComparison(comparison));
     return EXIT.ok;
   });
+}
+
+function parsePercent(text: string): number {
+  const percent = /^\d+%?$/.test(text) ? Number.parseInt(text, 10) : NaN;
+  if (percent <= 100) return percent;
+  throw new InvalidArgumentError("Give a whole percentage from 0 to 100, such as 60.");
+}
+
+function noteTooLarge(cli: Cli, count: number): void {
+  if (count > 0) note(cli, `${countJobs(count)} ${count === 1 ? "is" : "are"} too large for this cluster`);
+}
+
+function countJobs(count: number): string {
+  return count === 1 ? "1 job" : `${count} jobs`;
 }
 
 async function clusterOf(text: string): Promise<Cluster> {

@@ -18,5 +18,8 @@ export type QueuePolicy = (typeof QUEUE_POLICIES)[number];
 export const DURATION_RULES = ["known", "limits", "unknown"] as const;
 export type DurationRule = (typeof DURATION_RULES)[number];
 
-export const TRACE_FORMATS = ["muri", "philly", "swf", "gpumesh", "teams"] as const;
+/** For a trace that does not say which jobs are resumable. */
+export const ASSUMED_RESUMABLE_PERCENT = 60;
+
+export const TRACE_FORMATS = ["muri", "philly", "swf", "gpumesh", "sacct", "teams"] as const;
 export type TraceFormat = (typeof TRACE_FORMATS)[number];

@@ -13,7 +13,6 @@ export interface Workload {
 
 /** The costs of a preemption, in ms. A first start costs nothing. */
 export const COSTS = { saveEveryMs: 1_800_000, saveMs: 60_000, restartMs: 90_000 } as const;
-export const ASSUMED_RESUMABLE_PERCENT = 60;
 
 /** Chooses the resumable jobs at random, and always alike. Half of them save on notice, the others on a timer. */
 export function assumeResumable(jobs: readonly TraceJob[], percent: number): readonly TraceJob[] {

@@ -58,6 +58,40 @@ describe("traces", () => {
     });
   });
 
+  it("takes from a mesh's history the kept work of all attempts, and how each job saves", () => {
+    const job = (spec: object, more: object = {}): object => {
+      const specJson = JSON.stringify({ nodeCount: 2, shape: { kind: "share", gpus: 1 }, ...spec });
+      return { submittedAtMs: 0, startedAtMs: 80, endedAtMs: 90, ranMs: 50, lostMs: 20, specJson, ...more };
+    };
+    const checkpoint = { path: "out" };
+    const jobs = [
+      job({}, { array: null, checkpoint: null }),
+      job({ checkpoint, savesOnNotice: true }),
+      job({ checkpoint }, { saveGapMs: 900_000 }),
+      job({ checkpoint }),
+      job({ savesOnNotice: true, onNodeLost: "fail" }),
+      job({}, { array: { members: 4 } }),
+    ];
+    const trace = readTrace.gpumesh(JSON.stringify({ jobs }));
+    expect(trace.jobs[0]).toMatchObject({ runMs: 30, nodes: 2, gpus: 2 });
+    expect(trace.jobs.map(({ saves }) => saves)).toEqual([
+      { kind: "never" },
+      { kind: "notice" },
+      { kind: "timer", everyMs: 900_000 },
+      { kind: "timer", everyMs: Infinity },
+      { kind: "never" },
+    ]);
+    expect(trace.remark).toContain("1 array");
+  });
+
+  it("reads a team's table", () => {
+    const text = "submit_s,run_s,nodes,gpus_per_node,user,limit_s,warm\n0,60,2,4,ann,,1\n5,10,1,1,bob,30,0\n";
+    expect(readTrace.teams(text).jobs).toMatchObject([
+      { user: "ann", nodes: 2, gpus: 8, runMs: 60_000, limitMs: null, isWarm: true },
+      { user: "bob", submitMs: 5_000, limitMs: 30_000, isWarm: false },
+    ]);
+  });
+
   it("names the line, the column and what it expected", () => {
     const header = "job_id,num_gpu,submit_time,duration";
     expect(faultOf(readTrace.muri, `${header}\n1,2,3,4\n2,two,3,4`)).toBe(

@@ -1,6 +1,7 @@
 import { readHistory } from "./gpumesh.ts";
 import { readMuri } from "./muri.ts";
 import { readPhilly } from "./philly.ts";
+import { readSacct } from "./sacct.ts";
 import { readSwf } from "./swf.ts";
 import { readTeams } from "./teams.ts";
 import type { TraceFormat } from "../queue/choices.ts";
@@ -14,5 +15,6 @@ export const readTrace: Readonly<Record<TraceFormat, Reader>> = {
   philly: readPhilly,
   swf: readSwf,
   gpumesh: readHistory,
+  sacct: readSacct,
   teams: readTeams,
 };

@@ -1,28 +1,62 @@
+import { UNSAVED_MS_MAX } from "../../state/protection.ts";
 import { JsonValue } from "./json.ts";
-import { traceOf, USUAL_START_MS, type Trace, type TraceJob } from "./trace-job.ts";
+import { traceOf, USUAL_START_MS, type SaveHabit, type Trace, type TraceJob } from "./trace-job.ts";
 
 const EXPECTED = "the output of: gpumesh job list --output json";
 
 /** The history of a mesh, as `gpumesh job list --output json` prints it. */
 export function readHistory(text: string): Trace {
   const list = JsonValue.parse(text, EXPECTED);
-  return traceOf((list.at("jobs") ?? list).list(EXPECTED).map(jobOf));
+  const rows = (list.at("jobs") ?? list).list(EXPECTED);
+  const jobs = rows.filter((row) => (row.at("array")?.value ?? null) === null);
+  const trace = traceOf(jobs.map(jobOf));
+  const arrays = rows.length - jobs.length;
+  if (arrays === 0) return trace;
+  const what = arrays === 1 ? "1 array" : `${arrays} arrays`;
+  return { ...trace, remark: `left out: ${what}, whose tasks only gpumesh job list --array ID prints` };
 }
 
 function jobOf(job: JsonValue): TraceJob {
-  const [startedAt, endedAt] = [job.at("startedAtMs")?.number() ?? 0, job.at("endedAtMs")?.number() ?? 0];
   const document = job.needed("specJson");
   const spec = JsonValue.parse(document.string() || "{}", "a job's specification");
   const shape = spec.at("shape");
-  const each = (shape?.at("gpus") ?? shape?.at("gpusAtLeast"))?.number() ?? 0;
+  const nodes = spec.at("nodeCount")?.number() ?? 1;
   const limitSeconds = spec.at("maxRunSeconds")?.number();
+  const each = shape?.at("gpus")?.number();
+  // A job with whole nodes has all their GPUs.
+  const atLeast = nodes * amountAt(shape, "gpusAtLeast");
   return {
     name: job.at("name")?.string() ?? "job",
     user: job.at("submittedBy")?.string() ?? "somebody",
-    gpus: each * (spec.at("nodeCount")?.number() ?? 1),
+    gpus: each === undefined ? Math.max(atLeast, amountAt(job, "gpus")) : each * nodes,
+    nodes,
     submitMs: job.needed("submittedAtMs").number(),
-    runMs: startedAt === 0 ? 0 : Math.max(0, endedAt - startedAt),
+    runMs: readRunMs(job),
     limitMs: limitSeconds === undefined ? null : limitSeconds * 1_000,
     startMs: USUAL_START_MS,
+    saves: readHabit(job, spec),
   };
+}
+
+/** Its attempts so far, without repeated work. Without `ranMs`, only the times of the last attempt are known. */
+function readRunMs(job: JsonValue): number {
+  const keptMs = amountAt(job, "ranMs") - amountAt(job, "lostMs");
+  if (keptMs > 0) return keptMs;
+  const startedAt = amountAt(job, "startedAtMs");
+  return startedAt === 0 ? 0 : Math.max(0, amountAt(job, "endedAtMs") - startedAt);
+}
+
+function readHabit(job: JsonValue, spec: JsonValue): SaveHabit {
+  const isProtected = spec.at("deadline") !== undefined || spec.at("onNodeLost")?.value === "fail";
+  if (isProtected) return { kind: "never" };
+  if (spec.at("savesOnNotice")?.value === true) return { kind: "notice" };
+  const gapMs = amountAt(job, "saveGapMs");
+  const hasSaved = gapMs > 0 || amountAt(job.at("checkpoint"), "savedAtMs") > 0;
+  // More frequent saves make the job no easier to preempt, and the simulation much slower.
+  if (hasSaved) return { kind: "timer", everyMs: Math.max(gapMs, UNSAVED_MS_MAX) };
+  return spec.at("checkpoint") === undefined ? { kind: "never" } : { kind: "timer", everyMs: Infinity };
+}
+
+function amountAt(object: JsonValue | undefined, name: string): number {
+  return object?.at(name)?.number() ?? 0;
 }

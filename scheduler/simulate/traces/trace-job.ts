@@ -32,6 +32,8 @@ export const USUAL_START_MS = 10_000;
 export interface Trace {
   readonly jobs: readonly TraceJob[];
   readonly withoutRun: number;
+  /** What else the user should know about jobs that are missing. */
+  readonly remark?: string;
 }
 
 /** Sorts the jobs by submission, and counts their times from the first one. Leaves out jobs that never ran. */
