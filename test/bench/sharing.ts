@@ -84,7 +84,7 @@ function readWith<T>(file: string, parse: (text: string) => T): T {
 }
 
 async function simulateInThread(workload: Workload, policy: SharingPolicy): Promise<SharingMetrics> {
-  const worker = new Worker(join(import.meta.dirname, "sharing/worker.ts"), {
+  const worker = new Worker(new URL("./sharing/worker.ts", import.meta.url), {
     workerData: { workload, policy },
   });
   const [metrics] = (await once(worker, "message")) as [SharingMetrics];
