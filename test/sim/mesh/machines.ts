@@ -3,7 +3,7 @@ import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
 import { Random } from "../random.ts";
 import { simulatorOf } from "../simulator.ts";
 import { CALLS, type Outage } from "./outages.ts";
-import { faultsOf, scenarioOf, type PlannedJob, type Scenario } from "./scenario.ts";
+import { faultsOf, PLAIN_JOB, scenarioOf, type PlannedJob, type Scenario } from "./scenario.ts";
 import { ZONES } from "./shortage.ts";
 import { simulate } from "./simulation.ts";
 import { DEFECTS } from "./cloud.ts";
@@ -88,24 +88,7 @@ function troubleOf(seed: number): Scenario {
 function evictionOf(seed: number): Scenario {
   const random = new Random(`eviction ${seed}`);
   const usual = troubleOf(seed);
-  const gang = {
-    atMs: 0,
-    priority: "normal",
-    nodes: 4,
-    gpus: null,
-    gpuThousandths: null,
-    ranks: 4,
-    runsMs: 60_000,
-    failures: 0,
-    ignoresTerm: false,
-    savesForMs: 25_000,
-    killAfterMs: null,
-    maxRetries: 0,
-    onNodeLost: null,
-    cancelAfterMs: null,
-    array: null,
-    isFollower: false,
-  } as const;
+  const gang = { ...PLAIN_JOB, nodes: 4, gpus: null, ranks: 4, savesForMs: 25_000 };
   const cloud = { failures: 0, callMs: 100, evictions: [random.between(22_000, 28_000)], isCalm: true };
   const disk = { ...usual.disk, slowFsync: 0, fsyncErrors: 0 };
   const kernel = { ...usual.kernel, lateShare: 0 };

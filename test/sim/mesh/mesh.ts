@@ -1,13 +1,23 @@
 import { simulatorOf } from "../simulator.ts";
+import { drawFairScenario, FAIR_EVERY } from "./fair-scenario.ts";
 import { scenarioOf } from "./scenario.ts";
 import { simulate } from "./simulation.ts";
+
+/** The seeds with `preemption: fair` must meet these. */
+export const FAIR_MARKS = [
+  "preempted for consolidation",
+  "preempted for fair share",
+  "preempted for preemptible backfill",
+  "start after a preemption",
+];
 
 /** Whole daemons: leaders, agents, and the ranks on their machines. */
 export const simulator = simulatorOf({
   script: "sim:mesh",
-  scenarioOf,
+  scenarioOf: (seed) => (seed % FAIR_EVERY === 0 ? drawFairScenario(seed) : scenarioOf(seed)),
   simulate,
   marks: [
+    ...FAIR_MARKS,
     "answer lost",
     "cut off from the leader only",
     "daemon killed",

@@ -104,7 +104,37 @@ export interface PlannedJob {
   readonly array: { readonly members: number; readonly atOnce: number | null } | null;
   /** The job begins after the end of the last acknowledged job. */
   readonly isFollower: boolean;
+  /** Absent for alice. */
+  readonly user?: string;
+  /** Its submit is dated back by this much, because a long wait is slow to simulate. It stays behind earlier submits. */
+  readonly waitedMs?: number;
+  /** It reports a save every few seconds. With `on notice`, it also has `savesOnNotice`. */
+  readonly saves?: "on notice" | "on a timer";
+  /** Each attempt starts from scratch, although the job saves. */
+  readonly ignoresCheckpoint?: boolean;
+  /** Its user cancels it when the first planned job has ended. */
+  readonly endsWithFirstJob?: boolean;
 }
+
+/** A job with one GPU, to which nothing happens. */
+export const PLAIN_JOB: PlannedJob = {
+  atMs: 0,
+  priority: "normal",
+  nodes: 1,
+  gpus: 1,
+  gpuThousandths: null,
+  ranks: null,
+  runsMs: 60_000,
+  failures: 0,
+  ignoresTerm: false,
+  savesForMs: 0,
+  killAfterMs: null,
+  maxRetries: 0,
+  onNodeLost: null,
+  cancelAfterMs: null,
+  array: null,
+  isFollower: false,
+};
 
 /**
  * Everything about a run that does not come from the product. It is plain data, so that some of the faults can be left
@@ -131,6 +161,8 @@ export interface Scenario {
   readonly jobs: readonly PlannedJob[];
   /** If it is there, all jobs run in a pool whose machines the mesh makes. */
   readonly cloud?: CloudRates;
+  /** If it is there, the pool has `preemption: fair`. */
+  readonly minRunSeconds?: number;
 }
 
 const FAULT_KINDS: readonly FaultKind[] = [

@@ -13,6 +13,7 @@ import { Verdict } from "../verdict.ts";
 import { Bill } from "./checks/bill.ts";
 import { Committed } from "./checks/committed.ts";
 import { checkLoss, checkPause } from "./checks/needless-loss.ts";
+import { Preemptions } from "./checks/preemptions.ts";
 import { Priorities } from "./checks/priorities.ts";
 import { Cloud, cloudPlan } from "./cloud.ts";
 import { Consensus } from "./consensus.ts";
@@ -22,6 +23,7 @@ import { GroundTruth } from "./ground-truth.ts";
 import { MeshNode } from "./mesh-node.ts";
 import { MeshNetwork } from "./network.ts";
 import { Recovery } from "./recovery.ts";
+import { Saves } from "./saves.ts";
 import type { Scenario } from "./scenario.ts";
 import { programs, Users } from "./users.ts";
 
@@ -85,6 +87,7 @@ export async function simulate(
       if (command.kind === "expireNode") checkLoss(world, command.node);
       const result = committed.check(consensus.view, command, apply);
       bill?.committed(command);
+      if (result.kind !== "refused") preemptions?.accepted(command);
       followers.committed(consensus.view);
       log(`   ${summaryOf(command)}: ${result.kind === "refused" ? result.reason : result.kind}`);
       return result;
@@ -106,7 +109,7 @@ export async function simulate(
       network,
       consensus,
       members: known,
-      programOf: programs(scenario.seed, scenario.jobs),
+      programOf: programs(scenario.seed, scenario.jobs, (job) => saves.savedMs(job)),
       rates: scenario.kernel,
       disk: scenario.disk,
       hardware: { gpus: scenario.gpus, slots: 16, format: FORMAT, ...more },
@@ -125,6 +128,7 @@ export async function simulate(
   });
   const parts = { scenario, clock, random, verdict, truth, network, consensus, nodes, log };
   const users: Users = new Users(parts);
+  const saves: Saves = new Saves(parts, users);
   const followers: Followers = new Followers(parts);
   const cloud: Cloud = new Cloud(parts, users, (name, hardware) =>
     boot(name, members, { pool: cloudPlan.pool, ...hardware }),
@@ -132,6 +136,8 @@ export async function simulate(
   const world: World = { ...parts, users, followers, cloud };
   const faults: Faults = new Faults(world);
   const bill: Bill | undefined = scenario.cloud && new Bill(world, scenario.cloud);
+  const isFair = scenario.minRunSeconds !== undefined;
+  const preemptions: Preemptions | null = isFair ? new Preemptions(parts) : null;
   const recovery = new Recovery(world, faults);
 
   const run = (): Promise<void> =>
@@ -169,7 +175,8 @@ function summaryOf(command: Command): string {
   const attempt = "attempt" in command ? `.${command.attempt}` : "";
   const node =
     kind === "registerNode" ? ` ${command.facts.id}` : "node" in command ? ` on ${command.node}` : "";
-  return `${kind}${job}${attempt}${node}${kind === "reportPart" ? ` ${command.report.kind}` : ""}`;
+  const victims = kind === "makeRoom" ? ` ${JSON.stringify(command.victims)}` : "";
+  return `${kind}${job}${attempt}${node}${victims}${kind === "reportPart" ? ` ${command.report.kind}` : ""}`;
 }
 
 /** The first commands of a mesh that has admitted all these members. */

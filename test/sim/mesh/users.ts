@@ -1,5 +1,6 @@
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { DEFAULT_POOL, nodeId } from "../../../scheduler/model/ids.ts";
 import type { JobId } from "../../../scheduler/model/ids.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 import { indexSet } from "../../../scheduler/model/index-set.ts";
 import type { Dependency, JobSpec, NodeShape } from "../../../scheduler/model/job/job.ts";
 import type { JobChange } from "../../../scheduler/model/job/job-change.ts";
@@ -54,6 +55,8 @@ export class Users {
     for (const request of this.#requests) {
       world.clock.after(request.planned.atMs, () => this.#submit(request));
     }
+    const { minRunSeconds } = world.scenario;
+    if (minRunSeconds !== undefined) this.#switchOnFairPreemption(minRunSeconds);
   }
 
   /** The number of answered requests. */
@@ -77,8 +80,24 @@ export class Users {
     return null;
   }
 
+  #switchOnFairPreemption(minRunSeconds: number): void {
+    const { clock, consensus } = this.#world;
+    if (!supports(consensus.view, "fairPreemption"))
+      return void clock.after(BACK_OFF_MS, () => this.#switchOnFairPreemption(minRunSeconds));
+    const requestId = "fair-pool";
+    const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds } };
+    const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], rules };
+    this.ask(
+      (at) => ({ kind: "setPool", at, requestId, ...settings }),
+      (result) => {
+        if (result.kind === "refused") this.#refused(requestId, result);
+      },
+    );
+  }
+
   #submit(request: Request): void {
     const { id: requestId, planned } = request;
+    const { user: submittedBy = "alice", waitedMs = 0 } = planned;
     const newest = this.#requests.findLast(({ job }) => job !== null)?.job ?? null;
     const after = planned.isFollower && newest !== null ? [{ rule: "after", job: newest } as const] : [];
     const { members, atOnce } = planned.array ?? { members: 0, atOnce: null };
@@ -88,7 +107,7 @@ export class Users {
       ...(this.#world.scenario.cloud && { pool: cloudPlan.pool }),
     };
     const command = (at: number): SubmitJob => {
-      return { kind: "submitJob", at, requestId, spec, ...array, submittedBy: "alice" };
+      return { kind: "submitJob", at: at - waitedMs, requestId, spec, ...array, submittedBy };
     };
     this.ask(command, (result) => {
       if (result.kind !== "job") return this.#refused(requestId, result);
@@ -100,12 +119,21 @@ export class Users {
       request.isAnswered = true;
       const { cancelAfterMs, killAfterMs, heldMs } = planned;
       if (heldMs !== undefined) this.#saveAndHold(result.job, heldMs);
+      if (planned.endsWithFirstJob === true) this.#cancelAfterFirstJob(result.job);
       if (cancelAfterMs === null) return;
       this.#world.clock.after(cancelAfterMs, () => this.#cancel(`cancel-${requestId}`, result.job));
       if (killAfterMs === null) return;
       const kill = (): void => this.#cancel(`kill-${requestId}`, result.job, { now: true });
       this.#world.clock.after(cancelAfterMs + killAfterMs, kill);
     });
+  }
+
+  #cancelAfterFirstJob(job: JobId): void {
+    const { clock, consensus } = this.#world;
+    const first = this.#requests[0]?.job ?? null;
+    if (first === null || endOf(consensus.view, first) === "open")
+      clock.after(LOOK_EVERY_MS, () => this.#cancelAfterFirstJob(job));
+    else this.#cancel(`cancel-${job}`, job);
   }
 
   /** Simulated ranks write no files, so this reports their checkpoint: a shard on each node, with a copy on the next. */
@@ -246,6 +274,7 @@ function specOf(name: string, planned: PlannedJob, after: readonly Dependency[])
     maxRetries,
     onNodeLost,
     ...(nodeTimeout !== undefined && { nodeTimeout }),
+    ...(planned.saves === "on notice" && { savesOnNotice: true }),
     ...(after.length === 0 ? {} : { after }),
   });
 }
@@ -256,18 +285,25 @@ function shapeOf({ gpus, gpuThousandths: thousandths }: PlannedJob): NodeShape {
   return gpus === null ? { kind: "wholeNode", gpusAtLeast: 1 } : { kind: "share", gpus, slots: 1 };
 }
 
-/** What each rank of the planned jobs does. It is the same for the same rank of the same attempt. */
+export function findPlannedJob(jobs: readonly PlannedJob[], jobName: string): PlannedJob {
+  const planned = jobs[Number(jobName.replace("request-", ""))];
+  if (planned === undefined) throw new Error(`${jobName} is not a planned job`);
+  return planned;
+}
+
+/** What each rank of the planned jobs does. It does not repeat the work that its job has saved. */
 export function programs(
   seed: number,
   jobs: readonly PlannedJob[],
+  savedMs: (job: number) => number,
 ): (rank: Rank, jobName: string) => FakeProgram {
   return ({ job, attempt, command }, jobName) => {
-    const planned = jobs[Number(jobName.replace("request-", ""))];
-    if (planned === undefined) throw new Error(`${jobName} is not a planned job`);
+    const planned = findPlannedJob(jobs, jobName);
+    const leftMs = Math.max(0, planned.runsMs - savedMs(job));
     const random = new Random(`program ${seed} ${job}.${attempt} ${command}`);
     const fails = random.chance(planned.failures);
     return {
-      runsForMs: planned.runsMs * (fails ? random.next() : random.between(0.9, 1.1)),
+      runsForMs: leftMs * (fails ? random.next() : random.between(0.9, 1.1)),
       code: fails ? 1 : 0,
       onTerm: planned.ignoresTerm ? "ignore" : planned.savesForMs === 0 ? "end" : planned,
     };

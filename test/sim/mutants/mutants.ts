@@ -5,6 +5,7 @@ import { FILE_MUTANTS } from "./file-mutants.ts";
 import { LOG_MUTANTS } from "./log-mutants.ts";
 import { MESH_MUTANTS } from "./mesh-mutants.ts";
 import type { Mutant } from "./mutant.ts";
+import { PREEMPTION_MUTANTS } from "./preemption-mutants.ts";
 import { RIGHTS_MUTANTS } from "./rights-mutants.ts";
 import { YEAR_MUTANTS } from "./year-mutants.ts";
 
@@ -169,7 +170,7 @@ export const MUTANTS: Readonly<
   replicas: [...CORE_MUTANTS, ...LOG_MUTANTS, ...DRIVER_MUTANTS].toSorted((a, b) =>
     a.bug.localeCompare(b.bug, "en", { numeric: true }),
   ),
-  mesh: [...MESH_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS],
+  mesh: [...MESH_MUTANTS, ...PREEMPTION_MUTANTS, ...FILE_MUTANTS, ...RIGHTS_MUTANTS],
   machines: BILL_MUTANTS,
   fencing: FENCING_MUTANTS,
   year: YEAR_MUTANTS,

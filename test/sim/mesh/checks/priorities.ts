@@ -1,5 +1,7 @@
 import type { Preempt, PlaceGang } from "../../../../scheduler/model/command.ts";
-import type { JobRecord } from "../../../../scheduler/model/job/job.ts";
+import type { JobId } from "../../../../scheduler/model/ids.ts";
+import type { JobRecord, ReservedPart } from "../../../../scheduler/model/job/job.ts";
+import { fairPreemptionOf } from "../../../../scheduler/model/pool/pool-rules.ts";
 import { Draft } from "../../../../scheduler/placement/draft.ts";
 import { keepFree } from "../../../../scheduler/placement/job-reservation.ts";
 import { findPlacement } from "../../../../scheduler/placement/gang.ts";
@@ -41,21 +43,54 @@ export class Priorities {
       if (spec !== undefined)
         draft.take({ job: id, attempt, spec, parts, rendezvousPort: launch.rendezvousPort });
     }
+    const waiting = [...view.queuedJobs()].filter((job) => !gangs.some((other) => other.job === job.id));
+    const ending = [...view.endingJobs()].map(({ id }) => id);
+    const leaving = new Set([
+      ...ending,
+      ...preemptions.flatMap(({ victims }) => victims.map(({ job }) => job)),
+    ]);
+    const isLeaving = (job: JobId): boolean => leaving.has(job);
+    for (const job of waiting) keepFree(draft, job, findHeld(view, job), isLeaving);
+    keepDestinations(draft, view, preemptions);
     const lagOf = lagsAt(view, gang.at);
-    for (const job of [...view.queuedJobs()].toSorted(inOrder(lagOf))) {
+    for (const job of waiting.toSorted(inOrder(lagOf))) {
       if (job.id === gang.job) break;
-      if (gangs.some((other) => other.job === job.id) || backoffUntil(job, gang.at) !== null) continue;
+      if (backoffUntil(job, gang.at) !== null) continue;
+      for (const { node } of findHeld(view, job)) draft.release(node, job.id);
       if (findPlacement(draft, job).kind === "waits") {
         // The free part of this job's reservation is not available to the jobs behind it.
         const made = preemptions.find((preemption) => preemption.job === job.id)?.room;
         const kept = made ?? (job.state.kind === "queued" ? job.state.room : undefined);
-        if (kept !== undefined) keepFree(draft, job, kept);
+        if (kept !== undefined) keepFree(draft, job, kept, isFair(view, job) ? isLeaving : undefined);
         continue;
       }
       const detail = `job ${gang.job} is placed while job ${job.id}, which comes first, would fit`;
       this.#verdict.fail("J12 the first job in the queue that fits is placed first", detail);
     }
     gangs.push(gang);
+  }
+}
+
+function isFair(view: StateView, { spec }: JobRecord): boolean {
+  return fairPreemptionOf(view.mesh, spec.pool) !== undefined;
+}
+
+/** In a fair pool, the GPUs that victims free are held for their job before the queue is served. */
+function findHeld(view: StateView, job: JobRecord): readonly ReservedPart[] {
+  if (!isFair(view, job)) return [];
+  const { state } = job;
+  return state.kind === "queued" && state.roomFreeAt === undefined ? (state.room ?? []) : [];
+}
+
+/** The destination of a job that moves is held too, from the plan that moves it until it has left its nodes. */
+function keepDestinations(draft: Draft, view: StateView, preemptions: readonly Preempt[]): void {
+  for (const job of view.endingJobs()) {
+    const { attempt, destination = [] } = job.preempted ?? {};
+    if (attempt === job.attempts) keepFree(draft, job, destination);
+  }
+  for (const { job: id, destination = [] } of preemptions.flatMap(({ victims }) => victims)) {
+    const job = view.liveJob(id);
+    if (job !== undefined) keepFree(draft, job, destination);
   }
 }
 

@@ -1,0 +1,18 @@
+import { describe, expect, it } from "vitest";
+import { FAIR_EVERY } from "./fair-scenario.ts";
+import { FAIR_MARKS, simulator } from "./mesh.ts";
+
+/** Each plot twice. */
+const SEEDS = Array.from({ length: 14 }, (_, index) => FAIR_EVERY * (index + 1));
+
+describe("a mesh with preemption: fair under faults", () => {
+  it("keeps every invariant while each rule preempts jobs", async () => {
+    const met = new Set<string>();
+    for (const seed of SEEDS) {
+      const { failure, marks } = await simulator.tryOnce(seed);
+      expect(failure && (await simulator.explain(seed, failure))).toBeNull();
+      for (const mark of marks) met.add(mark);
+    }
+    expect(FAIR_MARKS.filter((mark) => !met.has(mark))).toEqual([]);
+  });
+});

@@ -1,0 +1,36 @@
+import type { Mutant } from "./mutant.ts";
+
+const PROTECTION = "scheduler/state/protection.ts";
+const RESERVATIONS = "scheduler/preempt/job-reservations.ts";
+
+/** Bugs of pools with `preemption: fair`. */
+export const PREEMPTION_MUTANTS: readonly Mutant[] = [
+  {
+    bug: "preempted-in-turn",
+    what: "shares are compared as they are before the preemption, and a victim forgets who has preempted it",
+    edits: [
+      {
+        file: "scheduler/preempt/victim-rules.ts",
+        find: "holdingOf(one.job), -1)",
+        put: "holdingOf(one.job, []))",
+      },
+      { file: PROTECTION, find: "listPreemptors(job).includes(victim.id)", put: "false" },
+    ],
+  },
+  {
+    bug: "victim-returns",
+    what: "the GPUs that a victim frees are not held, so it takes them back",
+    edits: [
+      {
+        file: RESERVATIONS,
+        find: "  hold(job: JobRecord): void {",
+        put: "  hold(job: JobRecord): void {\n    return;",
+      },
+    ],
+  },
+  {
+    bug: "endless-restarts",
+    what: "the minimum run time does not grow with a job's preemptions",
+    edits: [{ file: PROTECTION, find: "const GROWTH_MS = ", put: "const GROWTH_MS = 0 * " }],
+  },
+];
