@@ -282,6 +282,30 @@ describe("a user's own long job with a time limit", () => {
   });
 });
 
+describe("a user's own long job in a fair pool", () => {
+  it("is preempted after each minimum run time, more than five times", () => {
+    const pool = new FairPool(1);
+    pool.runOn("dev1", "ada", 8, ON_NOTICE);
+    for (let round = 0; round <= PREEMPTIONS_MAX; round++) {
+      const test = pool.ask("ada", 1, { maxRunSeconds: 600 });
+      pool.after(25);
+      expect(pool.where(test)).toBe("queued");
+      pool.after(10);
+      pool.finish(test);
+      pool.after(0);
+    }
+    expect(pool.stops).toHaveLength(PREEMPTIONS_MAX + 1);
+  });
+
+  it("has the safeguards", () => {
+    const pool = new FairPool(1);
+    pool.runOn("dev1", "ada", 8, { ...ON_NOTICE, onNodeLost: "fail" });
+    pool.ask("ada", 1, { maxRunSeconds: 600 });
+    pool.after(600);
+    expect(pool.stops).toEqual([]);
+  });
+});
+
 describe("a chain of preemptions", () => {
   function twoLevels(lowSpec: Partial<JobSpec>): FairPool {
     const pool = new FairPool(2, null);

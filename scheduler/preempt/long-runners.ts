@@ -1,17 +1,18 @@
 import type { Preempt, PlaceGang } from "../model/command.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
 import { demandOn } from "../state/capacity.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { mayYield, UNSAVED_MS_MAX, whyProtected } from "../state/protection.ts";
+import { mayYield, protectedUntil, UNSAVED_MS_MAX, whyProtected } from "../state/protection.ts";
 import { guessedNeed } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
 const FACTOR = 4;
-/** No attempt is preempted sooner. */
+/** No attempt is preempted sooner. In a fair pool, the minimum run time replaces this and the second use of `FACTOR`. */
 const ATTEMPT_MS_MIN = 3_600_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */
 const TRIES_MAX = 4;
@@ -21,11 +22,13 @@ const TRIES_MAX = 4;
  * limits only a run shows which jobs are long, and they would keep all short ones waiting.
  *
  * @param placeQueue what the scheduler would do with the queue of a view
+ * @param awaitsMachine whether a new machine of its pool will take the job
  */
 export function preemptLongRunner(
   view: PlanView,
   now: number,
   placeQueue: (view: PlanView) => readonly (PlaceGang | Preempt)[],
+  awaitsMachine: (job: JobRecord) => boolean,
 ): readonly Preempt[] {
   const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
   const losesLittle = ({ spec, state }: JobRecord): boolean =>
@@ -48,7 +51,11 @@ export function preemptLongRunner(
     const reserved = first.parts
       .flatMap(({ node }) => view.nodes.get(node) ?? [])
       .map((node) => ({ node: node.id, ...demandOn(spec.shape, node) }));
-    const victims = [{ job: victim.id, attempt: victim.attempts }];
+    const isFair = fairPreemptionOf(view.mesh, victim.spec.pool) !== undefined;
+    if (isFair && awaitsMachine(job)) continue;
+    const victims = [
+      { job: victim.id, attempt: victim.attempts, ...(isFair && { rule: "longJob" as const }) },
+    ];
     return [
       { kind: "makeRoom", at: now, job: job.id, victims, ...choiceOf(spec), room: reserved, freeAt: null },
     ];
@@ -67,9 +74,12 @@ export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; 
     const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
     if (fitting.length === 0) continue;
     const work = Math.min(...fitting.map(([, least]) => least));
-    const inAllMs = FACTOR * Math.max(work / size, job.gaveWay?.ranMs ?? 0);
     const { startedAt } = job.state;
-    yield { job, from: startedAt + Math.max(ATTEMPT_MS_MIN, Math.ceil(inAllMs - ranUntil(job, startedAt))) };
+    const whenRun = (inAllMs: number): number => startedAt + Math.ceil(inAllMs - ranUntil(job, startedAt));
+    const earliest =
+      protectedUntil(view, job, startedAt) ??
+      Math.max(startedAt + ATTEMPT_MS_MIN, whenRun(FACTOR * (job.gaveWay?.ranMs ?? 0)));
+    yield { job, from: Math.max(earliest, whenRun(FACTOR * (work / size))) };
   }
 }
 

@@ -49,8 +49,8 @@ export function whyProtected(
   if (rule === "longJob") {
     const yields = mayYield(view, victim) && ownerOf(victim) === ownerOf(job);
     if (!yields) return { why: "is no long job of the same owner" };
-    // This rule is older than the safeguards, and every pool has it for jobs without a time limit.
-    if (victim.spec.maxRunSeconds === undefined) return null;
+    // Every pool has this rule, but only a fair one has the safeguards.
+    if (fairPreemptionOf(view.mesh, victim.spec.pool) === undefined) return null;
   }
   const why = whyNeverPreempted(victim, now) ?? whyNotFor(victim, job, rule);
   return why === null ? whyNotYet(view, victim, now) : { why };
@@ -65,8 +65,9 @@ export function whyProtectedFromAll(view: View, victim: JobRecord, now: number):
 /** Whether much smaller jobs of its owner may preempt the job: it saves its work, and may run for long. */
 export function mayYield(view: View, job: JobRecord): boolean {
   const { state, spec } = job;
-  if (state.kind !== "running" || !letsSmallerGo(view, job) || !isPreemptible(job)) return false;
-  const isCovered = spec.maxRunSeconds === undefined || fairPreemptionOf(view.mesh, spec.pool) !== undefined;
+  if (state.kind !== "running" || !letsSmallerGo(view, job)) return false;
+  const isFair = fairPreemptionOf(view.mesh, spec.pool) !== undefined;
+  const isCovered = isFair || (spec.maxRunSeconds === undefined && isPreemptible(job));
   return isCovered && (spec.savesOnNotice === true || state.savedAt !== undefined);
 }
 

@@ -24,8 +24,8 @@ export interface JobAttempt {
 
 /** An attempt that is preempted. */
 export interface PreemptedAttempt extends JobAttempt {
-  /** Absent for `priority` and `longJob`, which follow from the two jobs. */
-  readonly rule?: FairRule;
+  /** Absent for `priority`, and for `longJob` in a pool without `preemption: fair`. Those follow from the two jobs. */
+  readonly rule?: FairRule | "longJob";
   /** For `consolidation`: where it moves. */
   readonly destination?: readonly ReservedPart[];
 }
@@ -42,7 +42,7 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
   readonly lostMs: number;
   /** How many attempts in a row were preempted before they had saved. */
   readonly unsavedInARow: number;
-  /** How often a `FairRule` has preempted the job in all. */
+  /** How often the job was preempted in such a pool, other than by priority. */
   readonly fairCount: number;
 }
 
