@@ -297,6 +297,21 @@ describe("a user's own long job in a fair pool", () => {
     expect(pool.stops).toHaveLength(PREEMPTIONS_MAX + 1);
   });
 
+  it("leaves together with others for a wider job, once all have run four times as long as that needs", () => {
+    const pool = new FairPool(1);
+    for (let job = 0; job < 2; job++) pool.runOn("dev1", "ada", 4, ON_NOTICE);
+    const test = pool.ask("ada", 8, { maxRunSeconds: 3_600 });
+    pool.after(235);
+    expect(pool.stops).toEqual([]);
+    pool.skip(Number(nextDue(pool.state, pool.now)) - pool.now);
+    pool.after(0);
+    pool.skip(Number(nextDue(pool.state, pool.now)) - pool.now);
+    pool.after(0);
+    expect(pool.stops).toEqual(["1 for 3 by longJob", "2 for 3 by longJob"]);
+    expect(pool.where(test)).toBe("dev1");
+    expect(pool.job(test).submittedAt + 241 * MINUTE_MS).toBeGreaterThan(pool.now);
+  });
+
   it("has the safeguards", () => {
     const pool = new FairPool(1);
     pool.runOn("dev1", "ada", 8, { ...ON_NOTICE, onNodeLost: "fail" });

@@ -56,7 +56,7 @@ function findVictims({ view, job, now }: Question): { rule: FairRule; victims: r
     isOver: (protection) => protection === null || protection.until !== undefined,
   };
   const search = new VictimSearch(plan, new PendingReleases());
-  for (const rule of ["consolidation", "fairShare"] as const) {
+  for (const rule of ["consolidation", "fairShare", "longJob"] as const) {
     const victims = search.find(job, rule)?.victims ?? [];
     if (victims.some((victim) => victim.rule === rule)) return { rule, victims };
   }
@@ -64,8 +64,9 @@ function findVictims({ view, job, now }: Question): { rule: FairRule; victims: r
 }
 
 function describeFate(rule: FairRule): string {
-  return rule === "consolidation"
-    ? "move to other nodes for this job"
+  if (rule === "consolidation") return "move to other nodes for this job";
+  return rule === "longJob"
+    ? "be preempted for this much smaller job"
     : `be preempted for ${RULE_NAMES[rule]}`;
 }
 
@@ -104,7 +105,8 @@ function describeObstacles(question: Question): string | null {
     if (!visibility.showsWorkspace(other.spec.workspace)) return "is in another workspace";
     const own = whyNeverPreempted(other, now);
     if (own !== null) return own;
-    if (other.submittedBy === job.submittedBy) return "is of the same user, and cannot make way by moving";
+    if (other.submittedBy === job.submittedBy)
+      return "is of the same user, and neither fits elsewhere nor has run much longer than this job needs";
     const protection = whyProtected(view, other, job, "fairShare", now);
     const isPermanent = protection !== null && protection.until === undefined;
     return isPermanent

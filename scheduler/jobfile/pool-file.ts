@@ -60,7 +60,7 @@ export const poolFile = record({
     .optional(),
   minRunTime: duration
     .describe(
-      "With preemption: fair, how long an attempt runs before consolidation or fair share may preempt it. Default: 30m.",
+      "With preemption: fair, how long an attempt runs before a job of equal priority may preempt it. Default: 30m.",
     )
     .optional(),
   defaults: jobDefaults.optional(),

@@ -6,37 +6,33 @@ import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
 import { demandOn } from "../state/capacity.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { mayYield, protectedUntil, UNSAVED_MS_MAX, whyProtected } from "../state/protection.ts";
+import { mayYield, UNSAVED_MS_MAX } from "../state/protection.ts";
 import { guessedNeed } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
 const FACTOR = 4;
-/** No attempt is preempted sooner. In a fair pool, the minimum run time replaces this and the second use of `FACTOR`. */
+/** No attempt is preempted sooner. */
 const ATTEMPT_MS_MIN = 3_600_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */
 const TRIES_MAX = 4;
 
 /**
  * Ends one job that has long outrun a waiting job of its owner, if the scheduler would then place that one. Without time
- * limits only a run shows which jobs are long, and they would keep all short ones waiting.
+ * limits only a run shows which jobs are long, and they would keep all short ones waiting. A fair pool searches by `hasOutrun` instead.
  *
  * @param placeQueue what the scheduler would do with the queue of a view
- * @param awaitsMachine whether a new machine of its pool will take the job
  */
 export function preemptLongRunner(
   view: PlanView,
   now: number,
   placeQueue: (view: PlanView) => readonly (PlaceGang | Preempt)[],
-  awaitsMachine: (job: JobRecord) => boolean,
 ): readonly Preempt[] {
   const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
   const losesLittle = ({ spec, state }: JobRecord): boolean =>
     spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= UNSAVED_MS_MAX);
-  const mayStop = (victim: JobRecord, job: JobRecord): boolean =>
-    whyProtected(view, victim, job, "longJob", now) === null;
   const largest = [...yielders(view)]
-    .filter(({ job, from }) => from <= now && losesLittle(job) && mayStop(job, job))
+    .filter(({ job, from }) => from <= now && losesLittle(job) && !fairPreemptionOf(view.mesh, job.spec.pool))
     .map(({ job }) => job)
     .toSorted((a, b) => workUntilNow(b) - workUntilNow(a) || a.id - b.id);
   const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${gpusNeeded(job.spec)}`);
@@ -45,17 +41,13 @@ export function preemptLongRunner(
       (command) => command.kind === "placeGang",
     );
     const job = first === undefined ? undefined : view.liveJob(first.job);
-    if (first === undefined || job === undefined || !mayStop(victim, job)) continue;
+    if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
     if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);
     const reserved = first.parts
       .flatMap(({ node }) => view.nodes.get(node) ?? [])
       .map((node) => ({ node: node.id, ...demandOn(spec.shape, node) }));
-    const isFair = fairPreemptionOf(view.mesh, victim.spec.pool) !== undefined;
-    if (isFair && awaitsMachine(job)) continue;
-    const victims = [
-      { job: victim.id, attempt: victim.attempts, ...(isFair && { rule: "longJob" as const }) },
-    ];
+    const victims = [{ job: victim.id, attempt: victim.attempts }];
     return [
       { kind: "makeRoom", at: now, job: job.id, victims, ...choiceOf(spec), room: reserved, freeAt: null },
     ];
@@ -63,23 +55,34 @@ export function preemptLongRunner(
   return [];
 }
 
-/** The running jobs in whose place a waiting job of their owner would fit, and from when on (Unix ms) they have run long enough. */
+/** Whether the running job has used much more than the waiting one needs of as many GPUs. */
+export function hasOutrun(view: PlanView, job: JobRecord, waiting: JobRecord, now: number): boolean {
+  const need = guessedNeed(view, waiting);
+  return ranUntil(job, now) >= outrunMs(job, need.gpus, workOf(need));
+}
+
+/** How long the job must have run in all for a waiting job of this size and work (GPU-ms). */
+function outrunMs({ spec }: JobRecord, gpus: number, work: number): number {
+  return FACTOR * (work / Math.max(gpusNeeded(spec), gpus));
+}
+
+/** The running jobs that a waiting job of their owner could preempt, and from when on (Unix ms) they have run long enough. */
 export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; readonly from: number }> {
   let waiting: ReturnType<typeof leastWork> | undefined;
   for (const job of view.savingJobs()) {
     if (job.state.kind !== "running" || !mayYield(view, job)) continue;
     waiting ??= leastWork(view);
     if (waiting.size === 0) return;
-    const size = gpusNeeded(job.spec);
-    const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
-    if (fitting.length === 0) continue;
-    const work = Math.min(...fitting.map(([, least]) => least));
+    const isFair = fairPreemptionOf(view.mesh, job.spec.pool) !== undefined;
+    const served = [...(waiting.get(ownerOf(job)) ?? [])].filter(
+      ([gpus]) => isFair || gpus <= gpusNeeded(job.spec),
+    );
+    if (served.length === 0) continue;
     const { startedAt } = job.state;
     const whenRun = (inAllMs: number): number => startedAt + Math.ceil(inAllMs - ranUntil(job, startedAt));
-    const earliest =
-      protectedUntil(view, job, startedAt) ??
-      Math.max(startedAt + ATTEMPT_MS_MIN, whenRun(FACTOR * (job.gaveWay?.ranMs ?? 0)));
-    yield { job, from: Math.max(earliest, whenRun(FACTOR * (work / size))) };
+    const outrunAt = whenRun(Math.min(...served.map(([gpus, work]) => outrunMs(job, gpus, work))));
+    const againAt = Math.max(startedAt + ATTEMPT_MS_MIN, whenRun(FACTOR * (job.gaveWay?.ranMs ?? 0)));
+    yield { job, from: isFair ? outrunAt : Math.max(outrunAt, againAt) };
   }
 }
 

@@ -1,23 +1,22 @@
 import type { JobId } from "../model/ids.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
 import type { FairRule, PreemptionRule } from "../model/job/preemption.ts";
-import { gpusNeeded } from "../model/queueing/need.ts";
+import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { demandOn } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import { isLessUrgent } from "../state/preemption.ts";
+import { isLessUrgent, ranUntil } from "../state/preemption.ts";
 import { backfillsFor, whyProtected } from "../state/protection.ts";
 import type { Planning, VictimRule } from "./candidates.ts";
+import { hasOutrun } from "./long-runners.ts";
 import type { Victim } from "./pending-releases.ts";
 import { holdingOf, plus } from "./shares.ts";
 
-/** The rules that the search for victims takes. */
-export type SearchRule = Exclude<PreemptionRule, "longJob">;
-
 /** In GPU-seconds. It outweighs lost work, so that only victims of equal rank are compared by that. */
 const RANK = 1e9;
+const HOUR_MS = 3_600_000;
 
 /**
  * A fair rule also takes the victims that the job may preempt anyway, by priority or as backfill on its reservation.
@@ -26,7 +25,7 @@ const RANK = 1e9;
  * @param priceOf what it costs to preempt a job
  */
 export function victimRule(
-  name: SearchRule,
+  name: PreemptionRule,
   plan: Planning,
   exposed: (job: JobId) => boolean,
   priceOf: (cost: PreemptionCost) => number,
@@ -37,11 +36,15 @@ export function victimRule(
       : null;
   const isAsUrgent: VictimRule["spares"] = ({ points }, { spec }) => points >= priorityPoints(spec.priority);
   if (name === "priority") return { ...ANY, victim: byPriority, spares: isAsUrgent };
-  const { rank, permits, confirm } = FAIR[name](plan);
+  const { rank, permits, confirm, applies } = FAIR[name](plan);
   const victim: VictimRule["victim"] = (cost, job) => {
     if (backfillsFor(cost.job, job)) return { job: cost.job, price: priceOf(cost), rule: "backfill" };
     const urgent = byPriority(cost, job);
-    if (urgent !== null || !plan.isOver(whyProtected(plan.view, cost.job, job, name, plan.now)))
+    if (
+      urgent !== null ||
+      applies?.(cost.job, job) === false ||
+      !plan.isOver(whyProtected(plan.view, cost.job, job, name, plan.now))
+    )
       return urgent;
     return { job: cost.job, price: priceOf(cost) + RANK * rank(cost.job), rule: name };
   };
@@ -58,6 +61,8 @@ type Checks = Pick<VictimRule, "permits" | "confirm">;
 const ANY: Checks = { permits: () => true, confirm: (_, victims) => victims };
 
 interface FairChoice extends Checks {
+  /** A condition beyond `whyProtected`; absent for none. */
+  readonly applies?: (victim: JobRecord, job: JobRecord) => boolean;
   /** Victims with a lower rank go first. */
   readonly rank: (victim: JobRecord) => number;
 }
@@ -68,6 +73,11 @@ const FAIR: Readonly<Record<FairRule, (plan: Planning) => FairChoice>> = {
     ...ANY,
     rank: ({ spec }) => gpusNeeded(spec),
     confirm: (job, victims, nodes) => findDestinations(plan, job, victims, nodes),
+  }),
+  longJob: ({ view, now }) => ({
+    ...ANY,
+    applies: (victim, job) => ownerOf(victim) === ownerOf(job) && hasOutrun(view, victim, job, now),
+    rank: (victim) => HOUR_MS / (1 + ranUntil(victim, now)),
   }),
   fairShare: (plan) => ({
     ...ANY,

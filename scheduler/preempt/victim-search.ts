@@ -1,15 +1,17 @@
 import type { JobId, PoolId } from "../model/ids.ts";
 import { thousandthsEach } from "../model/job/gpu-part.ts";
 import { activeAttempt, priorityPoints, type JobRecord } from "../model/job/job.ts";
-import { listPreemptors, type FairRule } from "../model/job/preemption.ts";
+import { listPreemptors, type FairRule, type PreemptionRule } from "../model/job/preemption.ts";
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import { backfillsFor, stopCostMs, whyProtected, whyProtectedFromAll } from "../state/protection.ts";
+import { guessedNeed } from "../state/queue-order.ts";
 import { PreemptionCandidates, type Planning, type VictimChoice } from "./candidates.ts";
+import { hasOutrun } from "./long-runners.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import { plus } from "./shares.ts";
-import { victimRule, type SearchRule } from "./victim-rules.ts";
+import { victimRule } from "./victim-rules.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
@@ -40,7 +42,7 @@ export class VictimSearch {
   }
 
   /** The cheapest victims by the rule, and the nodes that they free for the job; null if no victims are enough. */
-  find(job: JobRecord, rule: SearchRule, lenders: readonly JobId[] = []): VictimChoice | null {
+  find(job: JobRecord, rule: PreemptionRule, lenders: readonly JobId[] = []): VictimChoice | null {
     if (!(rule === "priority" ? this.hasLowerPriority(job) : this.#mayFind(job, rule))) return null;
     for (;;) {
       const choice = this.#candidatesFor(job, rule, lenders).cheapest(job);
@@ -77,6 +79,10 @@ export class VictimSearch {
     if (rule === "backfill") return backfilling.some((one) => backfillsFor(one, job));
     const hasVictim = (own: readonly JobRecord[]): boolean =>
       own.some((one) => isOver(whyProtected(view, one, job, rule, now)));
+    if (rule === "longJob") {
+      const own = byUser.find(([first]) => first?.submittedBy === job.submittedBy) ?? [];
+      return hasVictim(own.filter((one) => hasOutrun(view, one, job, now)));
+    }
     if (rule === "consolidation") {
       const groups = [...draft.groups(job.spec)].filter(({ traits }) => traits.pool === pool);
       const free = groups.reduce((sum, { size, traits }) => sum + size * traits.freeGpus, 0);
@@ -124,13 +130,21 @@ export class VictimSearch {
    * The candidates for jobs of one user and workspace. `PreemptionCandidates` relies on the order of their time in the queue. Where a
    * newer job came first because it needs less, an older one may preempt more, and gets candidates of its own.
    */
-  #candidatesFor(job: JobRecord, rule: SearchRule, lenders: readonly JobId[]): PreemptionCandidates {
+  #candidatesFor(job: JobRecord, rule: PreemptionRule, lenders: readonly JobId[]): PreemptionCandidates {
     const { pool, priority, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, workspace, alternatives } =
       job.spec;
     // How late a job stands in the queue depends on the pool that it prefers.
     const nodes = [pool, shape, gpu, spot, nodeLabels, nodeNames, sameLabel, alternatives?.[0]?.pool];
     const fair =
-      rule === "priority" ? "" : [rule, lenders, job.spec.nodeCount, this.isTypical(job) || job.id];
+      rule === "priority"
+        ? ""
+        : [
+            rule,
+            lenders,
+            job.spec.nodeCount,
+            rule === "longJob" && guessedNeed(this.#plan.view, job).runMs,
+            this.isTypical(job) || job.id,
+          ];
     const key = JSON.stringify([nodes, priority, workspace, job.submittedBy, fair]);
     const known = this.#candidates.get(key);
     if (known?.isFor(job) === true) return known;

@@ -56,7 +56,7 @@ export function whyProtected(
   return why === null ? whyNotYet(view, victim, now) : { why };
 }
 
-/** The part of `whyProtected` that holds for consolidation and fair share, whichever job waits. */
+/** The part of `whyProtected` that holds for each fair rule but backfill, whichever job waits. */
 export function whyProtectedFromAll(view: View, victim: JobRecord, now: number): Protection | null {
   const why = whyNeverPreempted(victim, now);
   return why === null ? whyNotYet(view, victim, now) : { why };
@@ -71,7 +71,7 @@ export function mayYield(view: View, job: JobRecord): boolean {
   return isCovered && (spec.savesOnNotice === true || state.savedAt !== undefined);
 }
 
-/** From when (Unix ms) the queued job may preempt others for consolidation or fair share. */
+/** From when (Unix ms) the queued job may preempt its equals, other than backfill. */
 export function preemptsFrom({ queuedFrom }: JobRecord): number {
   return queuedFrom + WAIT_MS;
 }

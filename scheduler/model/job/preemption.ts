@@ -1,11 +1,13 @@
 import type { JobId } from "../ids.ts";
 import type { JobSpec, ReservedPart } from "./job.ts";
 
-/** The rules that only a pool with `preemption: fair` has. Format 7. */
-export type FairRule = "backfill" | "consolidation" | "fairShare";
+/**
+ * The rules of a pool with `preemption: fair`. Format 7. With `longJob`, a much smaller job of the same owner waits;
+ * other pools have a stricter form of that rule.
+ */
+export type FairRule = "backfill" | "consolidation" | "fairShare" | "longJob";
 
-/** `longJob`: a much smaller job of the same owner waits. */
-export type PreemptionRule = "priority" | "longJob" | FairRule;
+export type PreemptionRule = "priority" | FairRule;
 
 /** As users read them. */
 export const RULE_NAMES: Readonly<Record<PreemptionRule, string>> = {
@@ -25,7 +27,7 @@ export interface JobAttempt {
 /** An attempt that is preempted. */
 export interface PreemptedAttempt extends JobAttempt {
   /** Absent for `priority`, and for `longJob` in a pool without `preemption: fair`. Those follow from the two jobs. */
-  readonly rule?: FairRule | "longJob";
+  readonly rule?: FairRule;
   /** For `consolidation`: where it moves. */
   readonly destination?: readonly ReservedPart[];
 }
