@@ -50,6 +50,7 @@ export class GpuTimeline {
             this.#nodes.slice(0, NODES_MAX).map((node) => lanes(node, history)),
             axis,
           ),
+      marksKey(history),
       this.#nodes.length > NODES_MAX &&
         h(
           "p",
@@ -58,6 +59,13 @@ export class GpuTimeline {
         ),
     ];
   }
+}
+
+/** Explains the marks at the end of bars, if there are any. */
+function marksKey({ allocations }: GpuHistory): ComponentChild {
+  const outcomes = new Set(allocations.flatMap(({ outcome }) => outcome ?? []));
+  const entries = [...outcomes].map((outcome) => h("li", null, h("i", { class: `gpu ${outcome}` }), outcome));
+  return entries.length > 0 && h("ul", { class: "map-key" }, entries);
 }
 
 function lanes({ name, gpus }: Node, history: GpuHistory): ComponentChild {
@@ -82,10 +90,11 @@ function barsOf(
   indexes: readonly number[],
   shown: GpuHistory,
 ): readonly ComponentChild[] {
-  const { jobId, name, user, gpuIndexes, fromMs } = held;
+  const { jobId, name, user, gpuIndexes, fromMs, outcome, reason } = held;
   const untilMs = held.untilMs || shown.untilMs;
   const across = (ms: number): string => `${(100 * Math.max(0, ms)) / (shown.untilMs - shown.fromMs)}%`;
-  const title = `job ${jobId} ${name} of ${user}\nGPU ${gpuIndexes.join(", ")} for ${span(untilMs - fromMs)} from ${time(fromMs)}`;
+  const holding = `job ${jobId} ${name} of ${user}\nGPU ${gpuIndexes.join(", ")} for ${span(untilMs - fromMs)} from ${time(fromMs)}`;
+  const title = outcome ? `${holding}\n${outcome}; ${reason}` : holding;
   const isHeld = [...indexes.map((index) => gpuIndexes.includes(index)), false];
   return indexes.flatMap((_, lane) => {
     if (!isHeld[lane] || isHeld[lane - 1]) return [];
@@ -98,7 +107,7 @@ function barsOf(
     };
     return h(
       "a",
-      { class: "held", href: `#/job/${jobId}`, title, style },
+      { class: outcome ? `held ${outcome}` : "held", href: `#/job/${jobId}`, title, style },
       h("span", null, `${jobId} ${name}`),
     );
   });

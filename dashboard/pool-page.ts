@@ -143,10 +143,12 @@ function resume({ name }: Pool): Action {
 function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild {
   const { plan } = pool;
   const price = scalingPlan?.pricePerHour ?? plan?.pricePerHour ?? 0;
+  const minRunTime = span((pool.minRunSeconds ?? 0) * 1_000);
   const limits = (least = 0, most = 0): string => (most === 0 ? "" : `${least} to ${most}`);
   return facts([
     ["GPUs allocated", gpusAllocated(pool)],
     ["Queue order", pool.order === "need" ? "smaller jobs first" : "earlier jobs first"],
+    ["Preemption", pool.preemption ? `${pool.preemption}, after a run time of ${minRunTime}` : ""],
     ["Set-up task", pool.setupTask],
     ["Health checks", pool.healthChecks.join(", ")],
     ["Volumes", pool.volumes.join(", ")],

@@ -256,8 +256,8 @@ interface Attempt__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (by a user, or at its time limit) or
-   * cancelled; empty while the attempt is active.
+   * succeeded, failed, retried, moved (off a drained or reserved node, or for consolidation), preempted, requeued (by a
+   * user, or at its time limit) or cancelled; empty while the attempt is active.
    */
   'outcome': (string);
   'reason': (string);
@@ -1915,6 +1915,13 @@ interface GpuAllocation__Output {
    * 0 while it lasts.
    */
   'untilMs': (number);
+  /**
+   * `preempted` or `moved` if the attempt ended so, and the text of that event, which has the reason; else absent.
+   */
+  'outcome'?: (string);
+  'reason'?: (string);
+  '_outcome'?: "outcome";
+  '_reason'?: "reason";
 }
 interface GpuHistory__Output {
   /**
@@ -2114,9 +2121,16 @@ interface Pool__Output {
    */
   'defaultsJson'?: (string);
   'limits'?: (string);
+  /**
+   * `fair`, and the minimum run time of an attempt, if the pool file has `preemption: fair`; else absent.
+   */
+  'preemption'?: (string);
+  'minRunSeconds'?: (number);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
+  '_preemption'?: "preemption";
+  '_minRunSeconds'?: "minRunSeconds";
 }
 /**
  * See `gpumesh provider azure --help`. Empty fields have their defaults.

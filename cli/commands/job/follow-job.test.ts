@@ -232,3 +232,23 @@ describe("gpumesh job wait, run and cancel", () => {
     expect(asked).toEqual([{ jobId: 7 }, { jobId: 7, now: true }]);
   });
 });
+
+it("gpumesh run says for whom its job was preempted while the job still waits", async () => {
+  const reason = "job 8 of bob (fair share) takes its place; no work was lost";
+  const waiting = job({
+    state: "queued",
+    reason: "needs 1 GPU",
+    attempts: [attempt({ outcome: "preempted", reason })],
+  });
+  await bench.serve({
+    ...endedJob(waiting, {}),
+    SubmitJob: (_, reply) => reply(null, { jobId: 7, faults: [] }),
+    WatchJob: (call) => void call.write(waiting),
+    CancelJob: (_, reply) => reply(null, {}),
+  });
+  const run = bench.start(["run", "--no-upload", "--", "true"]);
+  await expect.poll(run.stderr).toContain(`job 7: attempt 1 was preempted: ${reason}\njob 7 waits`);
+  run.interrupt();
+  run.interrupt();
+  await run.exitCode;
+});

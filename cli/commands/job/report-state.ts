@@ -8,7 +8,7 @@ import { describeExportProblem } from "./export-status.ts";
 const WAIT_TOLD_AFTER_MS = 500;
 
 /**
- * Reports why the job waits, each time the reason changes, and once each pause, each restart and each problem with its checkpoints.
+ * Reports why the job waits, each time the reason changes, and once each pause, preemption and restart, and each problem with its checkpoints.
  * Returns the job when `isEnough` accepts it, or when it has ended.
  */
 export async function reportStateChanges(
@@ -20,6 +20,10 @@ export async function reportStateChanges(
 ): Promise<Job> {
   let told = "";
   const noted = new Set<string>();
+  const noteOnce = (text: string): void => {
+    if (!noted.has(text)) note(cli, text);
+    noted.add(text);
+  };
   let timer: NodeJS.Timeout | undefined;
   let hasToldRequest = false;
   // The GPUs of whole nodes are known once the job is placed.
@@ -49,13 +53,13 @@ export async function reportStateChanges(
         job.attempts.at(-1)?.networkWarning,
       ];
       const lines = remarks.filter(Boolean).map((text) => `job ${jobId}: ${text}`);
-      for (const text of [...lines, ...describeWarnings(job)]) {
-        if (!noted.has(text)) note(cli, text);
-        noted.add(text);
-      }
+      [...lines, ...describeWarnings(job)].forEach(noteOnce);
       if (job.state !== "queued" || job.reason === told) continue;
       timer = setTimeout(() => {
         tellRequest(job);
+        const { number, outcome, reason } = job.attempts.at(-1) ?? {};
+        if (outcome === "preempted" || outcome === "moved")
+          noteOnce(`job ${jobId}: attempt ${number} was ${outcome}: ${reason}`);
         told = job.reason;
         note(cli, `job ${jobId} waits: ${job.reason}`);
       }, WAIT_TOLD_AFTER_MS);

@@ -144,11 +144,17 @@ async function shown(cli: Cli, options: GlobalOptions, mesh: Mesh, name: string)
   return EXIT.ok;
 }
 
+function describePreemption({ preemption, minRunSeconds = 0 }: Pool__Output): string {
+  return preemption === undefined ? "" : `${preemption}, minRunTime: ${span(minRunSeconds * 1_000)}`;
+}
+
 function describePool(pool: Pool__Output): string {
   const { plan, machines } = pool;
   const own = `${pool.ready} of ${pool.nodes} ready, with ${count(pool.gpus, "GPU")}`;
   const defaults = describeProperties(JSON.parse(pool.defaultsJson ?? "{}") as JobDefaults);
-  const rules = Object.entries({ defaults, limits: pool.limits ?? "" }).filter(([, text]) => text !== "");
+  const preemption = describePreemption(pool);
+  const limits = pool.limits ?? "";
+  const rules = Object.entries({ defaults, limits, preemption }).filter(([, text]) => text !== "");
   if (plan === null) return facts([["pool", pool.name], ["nodes", own], ...rules]);
   const price = describePrices(plan);
   const choices = (plan.choices?.list ?? []).map((choice, nth) => {

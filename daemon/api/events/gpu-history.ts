@@ -35,14 +35,15 @@ function* present(view: StateView, { nodes, isSeen }: Query): Generator<GpuAlloc
 }
 
 function* past(view: StateView, events: readonly MeshEvent[], query: Query): Generator<GpuAllocation> {
-  for (const { at, job: jobId, user = "", workspace, nodes = [], released } of events.toReversed()) {
+  for (const { at, job: jobId, user = "", workspace, nodes = [], released, text } of events.toReversed()) {
     if (jobId === undefined || released === undefined || at < query.fromMs || !query.isSeen(workspace))
       continue;
     const name = view.jobs.get(jobId)?.spec.name ?? "";
+    const ending = released.outcome && { outcome: released.outcome, reason: text };
     for (const [place, node] of nodes.entries())
       if (query.nodes.has(node)) {
         const gpuIndexes = [...(released.gpus[place] ?? [])];
-        yield { jobId, name, user, node, gpuIndexes, fromMs: released.placedAt, untilMs: at };
+        yield { jobId, name, user, node, gpuIndexes, fromMs: released.placedAt, untilMs: at, ...ending };
       }
   }
 }

@@ -7,6 +7,7 @@ import { formatInstant } from "../../../scheduler/model/text/instant.ts";
 import type { NodeId } from "../../../scheduler/model/ids.ts";
 import {
   activeAttempt,
+  isLive,
   isTerminal,
   isWholeJob,
   type JobRecord,
@@ -16,6 +17,7 @@ import {
   type PastAttempt,
 } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
+import { findDisplacement } from "../../../scheduler/model/job/preemption.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
@@ -23,6 +25,7 @@ import { describeExport } from "../../../scheduler/explain/export-status.ts";
 import { goodputUntil } from "../../../scheduler/state/goodput.ts";
 import { gpuFailure } from "../../../scheduler/state/nodes/gpu-failure.ts";
 import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
+import { backfillsFor } from "../../../scheduler/state/protection.ts";
 import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
@@ -161,6 +164,14 @@ function describeReplication(checkpoint: CheckpointStatus | null): string {
   return `${subject} ${checkpoint.copies === 1 ? "has one copy" : "is replicated"}`;
 }
 
+/** Empty unless a job still waits for the reservation on which this one has started. */
+function describeBackfill(view: StateView, record: JobRecord): string {
+  const hosts = (activeAttempt(record)?.backfills ?? []).map(({ job }) => view.jobs.get(job));
+  const waiting = hosts.filter(isLive).filter((host) => host.state.kind === "queued");
+  const names = waiting.filter((host) => backfillsFor(record, host)).map(({ id }) => `job ${id}`);
+  return names.length === 0 ? "" : `preemptible backfill on the reservation of ${names.join(" and ")}`;
+}
+
 function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStatus | null): string {
   const { state } = record;
   const cure = checkpoint?.resumableUntilMs
@@ -182,6 +193,7 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
       return [
         gpuFailure(view, state.attempt) ?? "",
         describeReplication(checkpoint),
+        describeBackfill(view, record),
         state.hasSession ? "has an open ssh or exec session" : "",
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
         up === null
@@ -290,7 +302,7 @@ function outcomeWord(outcome: Outcome): string {
   if (outcome.kind !== "retry") return OUTCOME_WORDS[outcome.kind];
   const { kind } = outcome.cause;
   if (kind === "timeLimit" || kind === "requeue") return "requeued";
-  return kind === "move" ? "moved" : kind === "preemption" ? "preempted" : "retried";
+  return findDisplacement(outcome) ?? "retried";
 }
 
 const OUTCOME_WORDS: Readonly<Record<Exclude<Outcome["kind"], "retry">, string>> = {

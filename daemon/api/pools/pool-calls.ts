@@ -107,6 +107,7 @@ export async function listPools(
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, own]) => {
         const settings = mesh?.pools?.[name];
+        const fair = settings?.rules?.preemption;
         return {
           name,
           nodes: own.length,
@@ -121,6 +122,7 @@ export async function listPools(
             defaultsJson: JSON.stringify(settings.rules.defaults),
             limits: describeLimits(settings.rules.limits),
           }),
+          ...(fair && { preemption: "fair", minRunSeconds: fair.minRunSeconds }),
           ...presentPlan(cloud.plans.get(name), cloud.machines.values(), stays, context.now()),
         };
       }),

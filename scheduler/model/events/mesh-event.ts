@@ -1,3 +1,4 @@
+import type { Displacement } from "../job/preemption.ts";
 import type { JobId, NodeId, PoolId } from "../ids.ts";
 import type { MachineState } from "../pool/machine.ts";
 
@@ -19,7 +20,11 @@ export interface MeshEvent {
   /** Who submitted the job. */
   readonly user?: string;
   /** An attempt with GPUs has ended: when it was placed, and the indexes of its GPUs on each of `nodes`. */
-  readonly released?: { readonly placedAt: number; readonly gpus: readonly (readonly number[])[] };
+  readonly released?: {
+    readonly placedAt: number;
+    readonly gpus: readonly (readonly number[])[];
+    readonly outcome?: Displacement;
+  };
   /** For `pool.machine`: its state after and before the change, and whether its cloud has taken it away. */
   readonly machine?: {
     readonly is: MachineState["kind"] | "gone";

@@ -1,5 +1,5 @@
 import type { JobId } from "../ids.ts";
-import type { JobSpec, ReservedPart } from "./job.ts";
+import type { JobSpec, Outcome, ReservedPart } from "./job.ts";
 
 /**
  * The rules of a pool with `preemption: fair`. Format 7. With `longJob`, a much smaller job of the same owner waits;
@@ -51,6 +51,17 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
 /** The jobs that have preempted this one, and may still run. */
 export function listPreemptors({ preempted }: { readonly preempted?: LastPreemption }): readonly JobId[] {
   return preempted === undefined ? [] : [...(preempted.earlierBy ?? []), preempted.by];
+}
+
+/** How an attempt ends that has to leave its nodes, as users read it. */
+export type Displacement = "preempted" | "moved";
+
+/** Undefined for any other end. */
+export function findDisplacement(outcome: Outcome): Displacement | undefined {
+  if (outcome.kind !== "retry") return undefined;
+  const { cause } = outcome;
+  if (cause.kind === "preemption") return cause.rule === "consolidation" ? "moved" : "preempted";
+  return cause.kind === "move" ? "moved" : undefined;
 }
 
 /** The command of `gpumesh shell --detach` begins so in every release. Nothing else marks such a job. */

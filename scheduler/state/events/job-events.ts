@@ -1,6 +1,7 @@
 import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { activeAttempt, type Attempt, type JobSummary, type JobState } from "../../model/job/job.ts";
+import { findDisplacement } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -28,7 +29,7 @@ export function eventOfJob(
     kind,
     ...identifyJob(job),
     ...(nodes.length === 0 ? {} : { nodes }),
-    ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, attempt)),
+    ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, job, attempt)),
     text: `job ${numberOf(job)} (${job.spec.name}) ${what}`,
   };
 }
@@ -45,10 +46,14 @@ function identifyJob({ id, spec: { member, pool, workspace }, submittedBy }: Job
 
 function releasedBy(
   { nodes }: Pick<StateView, "nodes">,
+  { history }: JobSummary,
   { placedAt, parts }: Attempt,
 ): Pick<Happening, "released"> {
   const gpus = parts.slice(0, EVENT_NODES_MAX).map((part) => gpuIndexesOn(nodes.get(part.node), part.gpus));
-  return gpus.some(({ length }) => length > 0) ? { released: { placedAt, gpus } } : {};
+  if (gpus.every(({ length }) => length === 0)) return {};
+  const past = history.at(-1);
+  const outcome = past && findDisplacement(past.outcome);
+  return { released: { placedAt, gpus, ...(outcome && { outcome }) } };
 }
 
 /** As users type it: `12`, or `12_7` for task 7 of array 12. */

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import type { Page } from "playwright-core";
 import { expect, it, vi } from "vitest";
 import { cliProgram } from "../../../package/programs.fixture.ts";
-import { browser, cli, faultsOf, firstRow, link, mesh, PATIENT, tile } from "../site.ts";
+import { browser, cli, faultsOf, firstRow, link, mesh, open, PATIENT, task, tile } from "../site.ts";
 
 export function fleetCases(): void {
   it("the overview names the holder of an idle GPU, and counts as the CLI does", async () => {
@@ -36,6 +36,21 @@ export function fleetCases(): void {
     await page.getByRole("link", { name: "Usage" }).click();
     expect(cli("usage", "--by", "user").split("\n")[1]?.split(/ +/)[5]).toBe(await tile(page, "Idle"));
     await page.close();
+  });
+
+  it("the timeline marks a preemption, with its reason", async () => {
+    const low = await mesh.submit({ name: "low", priority: -1, gpusPerNode: 2, ...task("sleep 600") });
+    await mesh.inState(low, "running");
+    const urgent = await mesh.submit({ name: "urgent", gpusPerNode: 2, ...task("true") });
+    await mesh.succeeded(urgent);
+    await mesh.client.cancel(low);
+    await mesh.client.wait(low);
+    const page = await open("");
+    const title = await page.locator(".lanes .preempted").getAttribute("title");
+    expect(title).toMatch(
+      new RegExp(`^job ${low} low .*\\npreempted; .*job ${urgent} .*takes its place`, "s"),
+    );
+    await page.locator(".map-key li", { hasText: "preempted" }).waitFor();
   });
 
   it("the overview gets the findings of gpumesh doctor", async () => {

@@ -10,8 +10,8 @@ export interface Attempt {
   'startedAtMs'?: (number | string | Long);
   'endedAtMs'?: (number | string | Long);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (by a user, or at its time limit) or
-   * cancelled; empty while the attempt is active.
+   * succeeded, failed, retried, moved (off a drained or reserved node, or for consolidation), preempted, requeued (by a
+   * user, or at its time limit) or cancelled; empty while the attempt is active.
    */
   'outcome'?: (string);
   'reason'?: (string);
@@ -37,8 +37,8 @@ export interface Attempt__Output {
   'startedAtMs': (number);
   'endedAtMs': (number);
   /**
-   * succeeded, failed, retried, moved (off a drained or reserved node), preempted, requeued (by a user, or at its time limit) or
-   * cancelled; empty while the attempt is active.
+   * succeeded, failed, retried, moved (off a drained or reserved node, or for consolidation), preempted, requeued (by a
+   * user, or at its time limit) or cancelled; empty while the attempt is active.
    */
   'outcome': (string);
   'reason': (string);

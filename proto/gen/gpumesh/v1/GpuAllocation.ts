@@ -16,6 +16,13 @@ export interface GpuAllocation {
    * 0 while it lasts.
    */
   'untilMs'?: (number | string | Long);
+  /**
+   * `preempted` or `moved` if the attempt ended so, and the text of that event, which has the reason; else absent.
+   */
+  'outcome'?: (string);
+  'reason'?: (string);
+  '_outcome'?: "outcome";
+  '_reason'?: "reason";
 }
 
 /**
@@ -32,4 +39,11 @@ export interface GpuAllocation__Output {
    * 0 while it lasts.
    */
   'untilMs': (number);
+  /**
+   * `preempted` or `moved` if the attempt ended so, and the text of that event, which has the reason; else absent.
+   */
+  'outcome'?: (string);
+  'reason'?: (string);
+  '_outcome'?: "outcome";
+  '_reason'?: "reason";
 }

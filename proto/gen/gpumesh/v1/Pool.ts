@@ -49,9 +49,16 @@ export interface Pool {
    */
   'defaultsJson'?: (string);
   'limits'?: (string);
+  /**
+   * `fair`, and the minimum run time of an attempt, if the pool file has `preemption: fair`; else absent.
+   */
+  'preemption'?: (string);
+  'minRunSeconds'?: (number);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
+  '_preemption'?: "preemption";
+  '_minRunSeconds'?: "minRunSeconds";
 }
 
 export interface Pool__Output {
@@ -100,7 +107,14 @@ export interface Pool__Output {
    */
   'defaultsJson'?: (string);
   'limits'?: (string);
+  /**
+   * `fair`, and the minimum run time of an attempt, if the pool file has `preemption: fair`; else absent.
+   */
+  'preemption'?: (string);
+  'minRunSeconds'?: (number);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
+  '_preemption'?: "preemption";
+  '_minRunSeconds'?: "minRunSeconds";
 }
