@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { job } from "../../client/test-mesh.fixture.ts";
+import { attempt, job } from "../../client/test-mesh.fixture.ts";
 import { describeJob } from "./describe-job.ts";
 
 const HOUR = 3_600_000;
@@ -43,4 +43,14 @@ it.each([
   const text = describeJob(job({ ...own, saveMs: 60_000, poolEvictions: 50, poolRanMs: 100 * HOUR }));
   expect(text).toContain(`  ${evictions}; pool average: one every 2h\n`);
   expect(text).toContain(`  every ${every}, since a save takes 1m\n`);
+});
+
+it("a job with fifty attempts lists its newest ten, and says where the others are", () => {
+  const attempts = Array.from({ length: 50 }, (_, nth) => attempt({ number: nth + 1, outcome: "preempted" }));
+  const text = describeJob(job({ attempts }));
+  expect(text.match(/^\d+(?= .* preempted)/gm)?.map(Number)).toEqual([
+    41, 42, 43, 44, 45, 46, 47, 48, 49, 50,
+  ]);
+  expect(text).toContain("gpumesh job show 7 --output json");
+  expect(describeJob(job({ attempts: attempts.slice(0, 10) }))).not.toContain("--output json");
 });

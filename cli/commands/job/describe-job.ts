@@ -55,15 +55,18 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     parts.push(table(["FAILED", "EXIT CODE", "REASON"], rows, width));
   }
   if (array !== null) parts.push(`All tasks: gpumesh job list --array ${job.id}\n`);
-  if (job.attempts.length > 0)
-    parts.push(
-      table(
-        TITLES,
-        job.attempts.flatMap((attempt) => attemptRows(job, attempt)),
-        width,
-      ),
-    );
+  if (job.attempts.length > 0) parts.push(describeAttempts(job, width));
   return parts.join("\n");
+}
+
+const ATTEMPTS_SHOWN_MAX = 10;
+
+function describeAttempts(job: Job, width: number): string {
+  const shown = job.attempts.slice(-ATTEMPTS_SHOWN_MAX);
+  const rows = shown.flatMap((attempt) => attemptRows(job, attempt));
+  const text = table(TITLES, rows, width);
+  if (shown.length === job.attempts.length) return text;
+  return `${text}These are the newest ${shown.length} attempts. All of them: gpumesh job show ${jobName(job)} --output json\n`;
 }
 
 /** A row for each line of each value that is not empty. */
