@@ -9,6 +9,7 @@ import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
 import { CleanMachines, MAKE_FUSE, type CleanMachine } from "../install/clean-machines.ts";
 import { FRAMEWORKS_PREFIX, OPEN_MPI_5_PREFIX } from "../machine.ts";
+import { simulateGpus } from "./simulate-gpus.ts";
 
 const VOTERS = ["host-1", "host-2", "host-3"] as const;
 const WORKERS = ["host-4", "host-5", "host-6"];
@@ -23,6 +24,8 @@ interface LabOptions {
   readonly sshfs?: boolean;
   /** The workers are spot VMs, each with a metadata server on its own loopback. */
   readonly spot?: boolean;
+  /** How many simulated GPUs each worker has. */
+  readonly gpus?: number;
   /** All machines also have Open MPI 5. */
   readonly openMpi?: boolean;
   /** More folders that all machines can read, and packages of Debian that they have. */
@@ -46,6 +49,7 @@ export class Lab {
     emptyNodes = false,
     sshfs = false,
     spot = false,
+    gpus = 0,
     openMpi = false,
     lent = [],
     packages = sshfs ? ["sshfs"] : [],
@@ -60,6 +64,7 @@ export class Lab {
         for (const name of [...VOTERS, ...WORKERS])
           await lab.machine(name).does(`sudo umount ${FRAMEWORKS_PREFIX} && sudo rmdir ${FRAMEWORKS_PREFIX}`);
       if (sshfs) for (const worker of lab.workers) await worker.does(MAKE_FUSE);
+      if (gpus > 0) for (const worker of lab.workers) await simulateGpus(worker, gpus);
       lab.#copyArchive();
       await lab.#installMesh(spot);
       await lab.#logIn();
@@ -108,6 +113,14 @@ export class Lab {
     await machine.does(`cp -rT /srv/${project} ${folder}`);
     const activate = `eval "$(micromamba shell hook --shell bash)" && micromamba activate ${FRAMEWORKS_PREFIX}`;
     return (line, onOutput) => machine.does(`${activate} && cd ${folder} && ${line}`, onOutput);
+  }
+
+  /** Returns the shell of a further contributor, on the same laptop. */
+  async addContributor(name: string): Promise<CleanMachine["does"]> {
+    const shell: CleanMachine["does"] = (line, onOutput) =>
+      this.laptop.does(`export GPUMESH_CONTEXT=~/${name} && ${line}`, onOutput);
+    await shell(await this.#invite(name));
+    return shell;
   }
 
   async job(name: string): Promise<Job> {
@@ -210,9 +223,14 @@ export class Lab {
     });
     machine.copyIn(micromamba.trim(), "/usr/local/bin/micromamba");
     await machine.does("sudo ln -s /srv/gpumesh/bin/gpumesh /usr/local/bin");
-    const invitation = await this.owner.does("gpumesh user create researcher --role contributor");
+    await machine.does(await this.#invite("researcher"));
+  }
+
+  /** Returns the line with which the new contributor logs in. */
+  async #invite(name: string): Promise<string> {
+    const invitation = await this.owner.does(`gpumesh user create ${name} --role contributor`);
     const line = /gpumesh login \S+/.exec(invitation)?.[0];
     if (line === undefined) throw new Error(`there is no line to log in with: ${invitation}`);
-    await machine.does(line);
+    return line;
   }
 }

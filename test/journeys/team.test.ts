@@ -6,6 +6,7 @@ import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
 import { CleanMachines, MAKE_FUSE, type CleanMachine } from "../install/clean-machines.ts";
 import { repositoryRoot } from "../machine.ts";
+import { simulateGpus } from "./simulate-gpus.ts";
 
 // An owner follows docs/operating/team.md. Two contributors then work from laptops that have no Node.
 
@@ -29,10 +30,9 @@ beforeAll(async () => {
   const [head, worker, ...laptops] = all.machines as [CleanMachine, CleanMachine, ...CleanMachine[]];
   owner = head;
   for (const node of [head, worker]) {
-    node.copyIn(join(repositoryRoot, "daemon/setup/fake-nvidia-smi.sh"), "/usr/local/bin/nvidia-smi");
-    await node.does(`${MAKE_FUSE} && cd /usr/local/bin &&
-      for gpu in 1 2 3 4; do echo GPU-$(cat /proc/sys/kernel/random/uuid); done | sudo tee uuids &&
-      printf '#!/bin/sh\\ncat >>/var/log/sent\\n' | sudo tee /usr/sbin/sendmail && sudo chmod +x nvidia-smi /usr/sbin/sendmail`);
+    await simulateGpus(node, 4);
+    await node.does(`${MAKE_FUSE} &&
+      printf '#!/bin/sh\\ncat >>/var/log/sent\\n' | sudo tee /usr/sbin/sendmail && sudo chmod +x /usr/sbin/sendmail`);
   }
   const archive = makeArchive();
   head.copyIn(archive, "/srv/gpumesh");
