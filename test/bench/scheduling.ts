@@ -4,9 +4,10 @@ import { changesThatStart } from "../../scheduler/explain/changes.ts";
 import { Forecast } from "../../scheduler/explain/decision.ts";
 import { explainWait } from "../../scheduler/explain/wait.ts";
 import type { Command } from "../../scheduler/model/command.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import { DEFAULT_POOL, nodeId } from "../../scheduler/model/ids.ts";
 import { PRIORITIES } from "../../scheduler/model/job/job.ts";
 import type { JobSpec } from "../../scheduler/model/job/job.ts";
+import { MIN_RUN_SECONDS_DEFAULT } from "../../scheduler/model/pool/pool-rules.ts";
 import { apply } from "../../scheduler/state/apply.ts";
 import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
@@ -22,6 +23,7 @@ type Spec = Partial<JobSpec>;
 const NOW = 1_700_000_000_000;
 const IDLE_EVENTS = 500;
 const QUESTIONS = 200;
+const setting = { isFair: false, isTeam: false };
 
 /** GPUs per job, as often as on shared clusters: most jobs ask for one GPU. */
 const SHARES = [1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 4, 4, 8];
@@ -40,8 +42,12 @@ function gangs(count: number, nodeCount: number): Spec[] {
 /**
  * How fast the scheduler decides: its cycle on a state in memory, and the application of its decisions, on one core and
  * without log, network or disk. Nodes have 8 GPUs. In the larger rounds the queue asks for more than there is.
+ *
+ * `--fair` gives the pool `preemption: fair`. With `--team`, eleven users submit the jobs, and two of three save on notice.
  */
-export function run({ rawFile }: BenchArguments): Promise<BenchResult> {
+export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
+  setting.isFair = flags.includes("--fair");
+  setting.isTeam = flags.includes("--team");
   const raw = new RawLog(rawFile);
   // Compiles the measured code. The result is discarded.
   new Cluster(1_000).submit(Array.from({ length: 5_000 }, (_, i) => mixed(i))).place();
@@ -138,12 +144,24 @@ class Cluster {
       }
       this.#apply({ kind: "registerNode", at: NOW, facts: testFacts(name, machine) });
     });
+    if (!setting.isFair) return;
+    const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
+    const pool = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [], rules };
+    this.#apply({ kind: "setPool", at: NOW, requestId: "fair", ...pool });
   }
 
   submit(specs: readonly Spec[]): this {
     for (const spec of specs) {
       const requestId = `request-${++this.#jobs}`;
-      this.#apply({ kind: "submitJob", at: NOW, requestId, spec: testSpec(spec), submittedBy: "alice" });
+      const submittedBy = setting.isTeam ? `user${this.#jobs % 11}` : "alice";
+      const saving = setting.isTeam && this.#jobs % 3 > 0 && { savesOnNotice: true as const };
+      this.#apply({
+        kind: "submitJob",
+        at: NOW,
+        requestId,
+        spec: testSpec({ ...spec, ...saving }),
+        submittedBy,
+      });
     }
     return this;
   }
