@@ -156,9 +156,10 @@ function timesOf(record: JobRecord): { readonly startedAt: number; readonly ende
 }
 
 /** Empty if the mesh copies no checkpoints of the job. */
-function describeReplication(checkpoint: CheckpointStatus | null): string {
+function describeReplication({ spec }: JobRecord, checkpoint: CheckpointStatus | null): string {
   if (!checkpoint?.directory || checkpoint.shared) return "";
-  if (!checkpoint.savedAtMs) return `no checkpoint yet in ${checkpoint.directory}`;
+  if (!checkpoint.savedAtMs)
+    return `${spec.savesOnNotice === true ? "saves on SIGTERM" : "no checkpoint yet"} in ${checkpoint.directory}`;
   const subject = `checkpoint of ${formatInstant(checkpoint.savedAtMs)}`;
   if (checkpoint.copies === 0) return `${subject} is unavailable`;
   return `${subject} ${checkpoint.copies === 1 ? "has one copy" : "is replicated"}`;
@@ -192,7 +193,7 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
       const [until, up] = [runsUntil(record), movesUpFrom(record)];
       return [
         gpuFailure(view, state.attempt) ?? "",
-        describeReplication(checkpoint),
+        describeReplication(record, checkpoint),
         describeBackfill(view, record),
         state.hasSession ? "has an open ssh or exec session" : "",
         until === null ? "" : `until ${formatInstant(until)} at the latest`,
