@@ -220,19 +220,19 @@ export class PreemptionCandidates {
   #offerOf(node: FreeCapacity): PreemptionCandidate | null {
     const { shape } = this.#job.spec;
     const { lenders } = this.#rule;
-    const fitsWithout = (victims: readonly Victim[]): boolean =>
-      this.#pendingReleases.makePlace(node, shape, victims.map(idOf).concat(lenders));
-    const exposed = node.holders
-      .filter((holder) => !this.#rule.spares(holder, this.#job))
-      .map(({ job }) => job);
-    if (!this.#pendingReleases.makePlace(node, shape, exposed.concat(lenders))) return null;
+    const exposed = [...lenders];
+    for (const holder of node.holders) if (!this.#rule.spares(holder, this.#job)) exposed.push(holder.job);
+    if (!this.#pendingReleases.makePlace(node, shape, exposed)) return null;
     const candidates = exposed.map((id) => this.#victimOf(id)).filter((victim) => victim !== null);
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);
     const victims: Victim[] = [];
-    while (!fitsWithout(victims)) {
+    const gone = [...lenders];
+    while (!this.#pendingReleases.makePlace(node, shape, gone)) {
       const next = candidates.shift();
       if (next === undefined) return null;
-      if (next.rule === "priority" || this.#permits([...victims, next], node)) victims.push(next);
+      if (next.rule !== "priority" && !this.#permits([...victims, next], node)) continue;
+      victims.push(next);
+      gone.push(idOf(next));
     }
     const needed = this.#pendingReleases.needed([node], shape, victims, lenders);
     return { node: node.record.id, traits: node.traits, victims: needed, price: priceOfAll(needed) };

@@ -1,4 +1,5 @@
 import type { Preempt, PlaceGang } from "../model/command.ts";
+import type { PoolId } from "../model/ids.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
@@ -6,8 +7,8 @@ import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
 import { demandOn } from "../state/capacity.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { mayYield, UNSAVED_MS_MAX } from "../state/protection.ts";
-import { guessedNeed } from "../state/queue-order.ts";
+import { protectedUntil, UNSAVED_MS_MAX } from "../state/protection.ts";
+import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
@@ -32,7 +33,7 @@ export function preemptLongRunner(
   const losesLittle = ({ spec, state }: JobRecord): boolean =>
     spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= UNSAVED_MS_MAX);
   const largest = [...yielders(view)]
-    .filter(({ job, from }) => from <= now && losesLittle(job) && !fairPreemptionOf(view.mesh, job.spec.pool))
+    .filter(({ job, from }) => from <= now && losesLittle(job))
     .map(({ job }) => job)
     .toSorted((a, b) => workUntilNow(b) - workUntilNow(a) || a.id - b.id);
   const kinds = Map.groupBy(largest, (job) => `${ownerOf(job)} ${gpusNeeded(job.spec)}`);
@@ -66,23 +67,33 @@ function outrunMs({ spec }: JobRecord, gpus: number, work: number): number {
   return FACTOR * (work / Math.max(gpusNeeded(spec), gpus));
 }
 
-/** The running jobs that a waiting job of their owner could preempt, and from when on (Unix ms) they have run long enough. */
+/** The running jobs in whose place a waiting job of their owner would fit, and from when on (Unix ms) they have run long enough. */
 export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; readonly from: number }> {
   let waiting: ReturnType<typeof leastWork> | undefined;
-  for (const job of view.savingJobs()) {
-    if (job.state.kind !== "running" || !mayYield(view, job)) continue;
+  for (const job of view.yieldingJobs()) {
+    if (fairPreemptionOf(view.mesh, job.spec.pool) !== undefined) continue;
     waiting ??= leastWork(view);
     if (waiting.size === 0) return;
-    const isFair = fairPreemptionOf(view.mesh, job.spec.pool) !== undefined;
-    const served = [...(waiting.get(ownerOf(job)) ?? [])].filter(
-      ([gpus]) => isFair || gpus <= gpusNeeded(job.spec),
-    );
-    if (served.length === 0) continue;
+    if (job.state.kind !== "running" || !letsSmallerGo(view, job)) continue;
+    const size = gpusNeeded(job.spec);
+    const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
+    if (fitting.length === 0) continue;
+    const work = Math.min(...fitting.map(([, least]) => least));
+    const inAllMs = FACTOR * Math.max(work / size, job.gaveWay?.ranMs ?? 0);
     const { startedAt } = job.state;
-    const whenRun = (inAllMs: number): number => startedAt + Math.ceil(inAllMs - ranUntil(job, startedAt));
-    const outrunAt = whenRun(Math.min(...served.map(([gpus, work]) => outrunMs(job, gpus, work))));
-    const againAt = Math.max(startedAt + ATTEMPT_MS_MIN, whenRun(FACTOR * (job.gaveWay?.ranMs ?? 0)));
-    yield { job, from: isFair ? outrunAt : Math.max(outrunAt, againAt) };
+    yield { job, from: startedAt + Math.max(ATTEMPT_MS_MIN, Math.ceil(inAllMs - ranUntil(job, startedAt))) };
+  }
+}
+
+/** The times (Unix ms) at which a running job of the fair pool passes its minimum run time, or outruns a waiting one. */
+export function* exposureTimes(view: PlanView, pool: PoolId): Generator<number | null> {
+  const waiting = leastWork(view);
+  for (const job of view.saving.inPool(pool)) {
+    if (job.state.kind !== "running") continue;
+    const { startedAt } = job.state;
+    yield protectedUntil(view, job, startedAt);
+    for (const [gpus, work] of waiting.get(ownerOf(job)) ?? [])
+      yield startedAt + Math.ceil(outrunMs(job, gpus, work) - ranUntil(job, startedAt));
   }
 }
 

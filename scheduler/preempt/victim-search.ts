@@ -16,15 +16,6 @@ import { victimRule } from "./victim-rules.ts";
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
 
-/** The running jobs of a pool that some fair rule may preempt now. */
-interface Exposed {
-  readonly ids: ReadonlySet<JobId>;
-  /** Those that started on a reservation. */
-  readonly backfilling: readonly JobRecord[];
-  /** Those that nothing protects, in one list for each user. */
-  readonly byUser: readonly (readonly JobRecord[])[];
-}
-
 /** Finds the victims for the jobs of one plan. Jobs must ask in the order of the queue. */
 export class VictimSearch {
   readonly #plan: Planning;
@@ -33,8 +24,8 @@ export class VictimSearch {
   /** By priority and request: the price of the jobs that such a victim would preempt in turn. */
   readonly #chains = new Map<string, number>();
   #hasChain = false;
-  #stopCostMsMax: number | undefined;
-  readonly #exposed = new Map<PoolId, Exposed>();
+  readonly #stopCostMsMax = new Map<PoolId, number>();
+  readonly #exposed = new Map<JobId, boolean>();
 
   constructor(plan: Planning, pendingReleases: PendingReleases) {
     this.#plan = plan;
@@ -63,11 +54,10 @@ export class VictimSearch {
     if (state.kind === "queued" && state.room !== undefined) return false;
     if (listPreemptors(job).some((id) => this.#plan.view.preemptionCosts.has(id))) return false;
     if (spec.maxRunSeconds === undefined) return true;
-    this.#stopCostMsMax ??= Iterator.from(this.#plan.view.savingJobs()).reduce(
-      (most, one) => Math.max(most, stopCostMs(one)),
-      0,
-    );
-    return spec.maxRunSeconds * 1_000 >= this.#stopCostMsMax;
+    const costs = this.#plan.view.saving.inPool(spec.pool).map(stopCostMs);
+    const mostMs = this.#stopCostMsMax.get(spec.pool) ?? costs.reduce((a, b) => Math.max(a, b), 0);
+    this.#stopCostMsMax.set(spec.pool, mostMs);
+    return spec.maxRunSeconds * 1_000 >= mostMs;
   }
 
   /** A quick test that spares most jobs the search of all nodes. */
@@ -75,39 +65,41 @@ export class VictimSearch {
     const { view, now, draft, shares, isOver } = this.#plan;
     const { pool, shape, nodeCount } = job.spec;
     const gpus = gpusRequestedBy(job.spec);
-    const { backfilling, byUser } = this.#exposedIn(pool);
-    if (rule === "backfill") return backfilling.some((one) => backfillsFor(one, job));
-    const hasVictim = (own: readonly JobRecord[]): boolean =>
-      own.some((one) => isOver(whyProtected(view, one, job, rule, now)));
+    if (rule === "backfill") return view.saving.backfilling().some((one) => backfillsFor(one, job));
+    const users = view.saving.byUser(pool);
+    const isVictim = (one: JobRecord): boolean =>
+      this.#isExposed(one.id) && isOver(whyProtected(view, one, job, rule, now));
     if (rule === "longJob") {
-      const own = byUser.find(([first]) => first?.submittedBy === job.submittedBy) ?? [];
-      return hasVictim(own.filter((one) => hasOutrun(view, one, job, now)));
+      const own = users.get(job.submittedBy)?.values();
+      return own?.some((one) => isVictim(one) && hasOutrun(view, one, job, now)) ?? false;
     }
     if (rule === "consolidation") {
       const groups = [...draft.groups(job.spec)].filter(({ traits }) => traits.pool === pool);
       const free = groups.reduce((sum, { size, traits }) => sum + size * traits.freeGpus, 0);
-      return free >= gpus && byUser.some(hasVictim);
+      return free >= gpus && view.saving.inPool(pool).some(isVictim);
     }
     const slots = shape.kind === "share" ? nodeCount * shape.slots : 0;
     const asked = { gpuThousandths: gpus * thousandthsEach(shape), slots };
     const own = shares.partOf(pool, plus(shares.heldBy(job), asked));
-    const holdsMore = ([first]: readonly JobRecord[]): boolean =>
-      first !== undefined && shares.partOf(pool, shares.heldBy(first)) >= own;
-    return byUser.filter(holdsMore).some(hasVictim);
+    return users.values().some((jobs) => {
+      const [first] = jobs.values();
+      const holdsMore = first !== undefined && shares.partOf(pool, shares.heldBy(first)) >= own;
+      return holdsMore && jobs.values().some(isVictim);
+    });
   }
 
-  #exposedIn(pool: PoolId): Exposed {
-    const known = this.#exposed.get(pool);
+  /** Whether some fair rule may preempt the job now. */
+  readonly #isExposed = (id: JobId): boolean => {
+    const known = this.#exposed.get(id);
     if (known !== undefined) return known;
     const { view, now, isOver } = this.#plan;
-    const saving = [...view.savingJobs()].filter(({ spec }) => spec.pool === pool);
-    const backfilling = saving.filter((job) => activeAttempt(job)?.backfills !== undefined);
-    const unprotected = saving.filter((job) => isOver(whyProtectedFromAll(view, job, now)));
-    const ids = new Set([...backfilling, ...unprotected].map(({ id }) => id));
-    const byUser = [...Map.groupBy(unprotected, ({ submittedBy }) => submittedBy).values()];
-    this.#exposed.set(pool, { ids, backfilling, byUser });
-    return { ids, backfilling, byUser };
-  }
+    const job = view.preemptionCosts.get(id)?.job;
+    const isExposed =
+      job !== undefined &&
+      (activeAttempt(job)?.backfills !== undefined || isOver(whyProtectedFromAll(view, job, now)));
+    this.#exposed.set(id, isExposed);
+    return isExposed;
+  };
 
   /** Finds out what the victim would preempt once it is requeued. Returns true if that makes it dearer than before. */
   #priceChain(victim: JobRecord): boolean {
@@ -149,10 +141,9 @@ export class VictimSearch {
     const known = this.#candidates.get(key);
     if (known?.isFor(job) === true) return known;
     const [plan, releases] = [this.#plan, this.#pendingReleases];
-    const isExposed = (id: JobId): boolean => this.#exposedIn(pool).ids.has(id);
     const made = new PreemptionCandidates(
       job,
-      { ...victimRule(rule, plan, isExposed, this.#priceOf), lenders },
+      { ...victimRule(rule, plan, this.#isExposed, this.#priceOf), lenders },
       plan,
       releases,
     );

@@ -47,10 +47,11 @@ export function whyProtected(
   if (rule === "priority") return isPreemptibleBy(victim, job) ? null : { why: "is as urgent" };
   if (rule === "backfill") return backfillsFor(victim, job) ? null : { why: "is not on its reservation" };
   if (rule === "longJob") {
-    const yields = mayYield(view, victim) && ownerOf(victim) === ownerOf(job);
-    if (!yields) return { why: "is no long job of the same owner" };
+    if (ownerOf(victim) !== ownerOf(job) || !letsSmallerGo(view, victim))
+      return { why: "does not go behind it" };
     // Every pool has this rule, but only a fair one has the safeguards.
-    if (fairPreemptionOf(view.mesh, victim.spec.pool) === undefined) return null;
+    if (fairPreemptionOf(view.mesh, victim.spec.pool) === undefined)
+      return isLongRunner(victim) ? null : { why: "is no long job" };
   }
   const why = whyNeverPreempted(victim, now) ?? whyNotFor(victim, job, rule);
   return why === null ? whyNotYet(view, victim, now) : { why };
@@ -62,13 +63,12 @@ export function whyProtectedFromAll(view: View, victim: JobRecord, now: number):
   return why === null ? whyNotYet(view, victim, now) : { why };
 }
 
-/** Whether much smaller jobs of its owner may preempt the job: it saves its work, and may run for long. */
-export function mayYield(view: View, job: JobRecord): boolean {
+/** Whether much smaller jobs of its owner may preempt the job in any pool: it saves its work, and has no time limit. */
+export function isLongRunner(job: JobRecord): boolean {
   const { state, spec } = job;
-  if (state.kind !== "running" || !letsSmallerGo(view, job)) return false;
-  const isFair = fairPreemptionOf(view.mesh, spec.pool) !== undefined;
-  const isCovered = isFair || (spec.maxRunSeconds === undefined && isPreemptible(job));
-  return isCovered && (spec.savesOnNotice === true || state.savedAt !== undefined);
+  if (state.kind !== "running" || spec.maxRunSeconds !== undefined || spec.deadline !== undefined)
+    return false;
+  return isPreemptible(job) && (spec.savesOnNotice === true || state.savedAt !== undefined);
 }
 
 /** From when (Unix ms) the queued job may preempt its equals, other than backfill. */

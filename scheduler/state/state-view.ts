@@ -1,3 +1,4 @@
+import type { SavingIndex } from "./indexes/saving-index.ts";
 import type { ClockJump } from "../model/clock-jump.ts";
 import type { Account } from "../model/queueing/account.ts";
 import type { MeshKeys } from "../model/secrets/ca-rotation.ts";
@@ -192,8 +193,9 @@ export interface StateView {
    * from spot machines to dedicated ones (see `mayLeaveSpot`). For some of them it is too early.
    */
   risingJobs(): Iterable<JobRecord>;
-  /** See `savesItsWork`. */
-  savingJobs(): Iterable<JobRecord>;
+  /** See `isLongRunner`. */
+  yieldingJobs(): Iterable<JobRecord>;
+  readonly saving: Omit<SavingIndex, "move">;
   /** The priorities, in points, of the starting and running jobs in the pool, each once. */
   pointsIn(pool: PoolId): Iterable<number>;
   /** The preemption costs of all starting and running jobs. */

@@ -211,8 +211,11 @@ export class State implements StateView {
   endingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.ending();
   }
-  savingJobs(): Iterable<JobRecord> {
-    return this.#jobIndex.saving();
+  yieldingJobs(): Iterable<JobRecord> {
+    return this.#jobIndex.yielding();
+  }
+  get saving(): StateView["saving"] {
+    return this.#jobIndex.saving;
   }
   risingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.rising();

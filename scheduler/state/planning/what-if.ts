@@ -28,7 +28,8 @@ export interface PlanView extends Pick<
   | "preparedJobs"
   | "endingJobs"
   | "risingJobs"
-  | "savingJobs"
+  | "yieldingJobs"
+  | "saving"
   | "pointsIn"
   | "preemptionCosts"
   | "array"
@@ -102,7 +103,8 @@ function delegate(view: PlanView): PlanView {
     preparedJobs: () => view.preparedJobs(),
     endingJobs: () => view.endingJobs(),
     risingJobs: () => view.risingJobs(),
-    savingJobs: () => view.savingJobs(),
+    yieldingJobs: () => view.yieldingJobs(),
+    saving: view.saving,
     pointsIn: (pool) => view.pointsIn(pool),
     quotas: view.quotas,
     usageOf: (key) => view.usageOf(key),
@@ -159,7 +161,7 @@ function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {
     preparedJobs: () => without(view.preparedJobs()),
     endingJobs: () => without(view.endingJobs()),
     risingJobs: () => without(view.risingJobs()),
-    savingJobs: () => without(view.savingJobs()),
+    yieldingJobs: () => without(view.yieldingJobs()),
     freeCapacities: () => {
       const index = view.freeCapacities();
       for (const { node: name } of activeAttempt(gone)?.parts ?? []) {
