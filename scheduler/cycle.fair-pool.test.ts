@@ -100,3 +100,17 @@ describe("a job that two others have preempted", () => {
     expect(pool.stops).toEqual([first, second].map((job) => `${victim} for ${job} by priority`));
   });
 });
+
+it.each([1, 4])("counts the memory of running jobs under a reservation of whole nodes: %i GPUs", (count) => {
+  const withMemory = (gpus: number) =>
+    ({ shape: { kind: "share", gpus, slots: 1, memoryMiB: 48 * 1_024 } }) as const;
+  const pool = new FairPool(2);
+  pool.runOn("dev1", "ada", 1, withMemory(1));
+  pool.runOn("dev1", "ada", 4, ON_NOTICE);
+  pool.runOn("dev2", "ada", 8);
+  pool.ask("cy", 8, { shape: { kind: "wholeNode", gpusAtLeast: 1 }, nodeCount: 2 });
+  pool.after(40);
+  const job = pool.ask("bob", count, { ...withMemory(count), ...ON_NOTICE });
+  pool.after(2);
+  expect([pool.stops, pool.where(job)]).toEqual([[], "queued"]);
+});

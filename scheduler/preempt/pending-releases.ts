@@ -62,14 +62,17 @@ export class PendingReleases {
     const part = gpuPartOf(shape);
     // Parts of GPUs cannot be added up.
     const isParted = part !== null || node.holders.some((holder) => holder.part !== null);
-    const left = isParted
-      ? freeCapacityOf(
-          node.record,
-          node.holders.filter((holder) => !isGone(holder)),
-        )
-      : null;
+    // Nor can a reservation of the whole node, which lies over the memory of running jobs.
+    const hidesOthers = (holder: Allocation): boolean => holder.attempt === 0 && holder.wholeNode;
+    const left =
+      isParted || node.holders.some(hidesOthers)
+        ? freeCapacityOf(
+            node.record,
+            node.holders.filter((holder) => !isGone(holder)),
+          )
+        : null;
     let gpus = left === null ? node.traits.freeGpus : gpusFor(left, part).length;
-    let { freeSlots: slots, freeMemoryMiB: memoryMiB } = node.traits;
+    let { freeSlots: slots, freeMemoryMiB: memoryMiB } = (left ?? node).traits;
     for (const [job, owed] of this.#owed.get(node.record.id) ?? NO_PROMISES) {
       if (besides.includes(job)) continue;
       gpus -= owed.gpus;
@@ -77,11 +80,13 @@ export class PendingReleases {
       memoryMiB -= owed.memoryMiB ?? 0;
     }
     for (const holder of node.holders) {
-      if (isGone(holder)) {
-        if (left === null) gpus += gpusLeftBy(node, holder);
+      if (!isGone(holder)) {
+        if (holder.wholeNode || shape.kind === "wholeNode") return false;
+      } else if (left === null) {
+        gpus += gpusLeftBy(node, holder);
         slots += holder.slots;
         memoryMiB += memoryHeldBy(node.record, holder);
-      } else if (holder.wholeNode || shape.kind === "wholeNode") return false;
+      }
     }
     return shape.kind === "wholeNode"
       ? isLargeEnough(node.record, shape)
