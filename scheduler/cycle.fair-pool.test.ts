@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_POOL } from "./model/ids.ts";
 import { FairPool, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
 import { gpus } from "./cycle.fixture.ts";
 import { withAlternatives } from "./model/job/alternatives.ts";
@@ -113,4 +114,18 @@ it.each([1, 4])("counts the memory of running jobs under a reservation of whole 
   const job = pool.ask("bob", count, { ...withMemory(count), ...ON_NOTICE });
   pool.after(2);
   expect([pool.stops, pool.where(job)]).toEqual([[], "queued"]);
+});
+
+it("preempts backfill for the reserved job after the switch is removed", () => {
+  const pool = new FairPool(2);
+  const blocker = pool.runOn("dev1", "ada", 1);
+  const wide = pool.ask("cy", 8, { nodeCount: 2 });
+  pool.after(20);
+  pool.ask("bob", 4, ON_NOTICE);
+  pool.after(1);
+  const settings = { pool: DEFAULT_POOL, setupTask: null, healthChecks: [] };
+  pool.must({ kind: "setPool", at: pool.now, requestId: "off", ...settings });
+  pool.finish(blocker);
+  pool.after(0);
+  expect([pool.stops, pool.where(wide)]).toEqual([["3 for 2 by backfill"], "dev1 dev2"]);
 });
