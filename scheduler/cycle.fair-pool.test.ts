@@ -129,3 +129,16 @@ it("preempts backfill for the reserved job after the switch is removed", () => {
   pool.after(0);
   expect([pool.stops, pool.where(wide)]).toEqual([["3 for 2 by backfill"], "dev1 dev2"]);
 });
+
+it("starts a job whose victim has left, although an older job now waits for the same quota", () => {
+  const pool = new FairPool(2);
+  const quota = { workspace: "", user: "bob", pool: DEFAULT_POOL, gpus: 8, jobs: null };
+  pool.must({ kind: "setQuota", at: pool.now, requestId: "quota", quota });
+  for (let job = 0; job < 2; job++) pool.runOn("dev1", "ada", 4, ON_NOTICE);
+  pool.drain(["dev2"]);
+  pool.ask("bob", 4, { nodeCount: 2 });
+  pool.after(40);
+  const job = pool.ask("bob", 4);
+  pool.after(2);
+  expect([pool.stops, pool.where(job)]).toEqual([["2 for 4 by fairShare"], "dev1"]);
+});

@@ -34,7 +34,8 @@ export interface Planning {
   readonly quotaHeadroom: {
     permits(job: JobRecord, gpus: number): boolean;
     forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
-    take(job: JobRecord, gpus: number, sign?: 1 | -1): void;
+    take(job: JobRecord, gpus: number): void;
+    giveBack(job: JobRecord, gpus: number): void;
   };
   /** What it costs to end a job at `now` (Unix ms). */
   readonly price: (cost: PreemptionCost, now: number) => number;
