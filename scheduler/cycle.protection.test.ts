@@ -5,6 +5,7 @@ import { poolId } from "./model/ids.ts";
 import type { JobRecord } from "./model/job/job.ts";
 import { DETACHED_SHELL_START } from "./model/job/preemption.ts";
 import { mayBackfill, protectedUntil, whyProtected } from "./state/protection.ts";
+import { testExit } from "./state/testing/cluster.fixture.ts";
 import { testPlan } from "./state/testing/machines.fixture.ts";
 
 /** Job 2 of ada could make way for job 3 of bob. */
@@ -76,6 +77,34 @@ describe("a job is not preempted", () => {
       /did not save/,
     );
     expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(false);
+  });
+
+  it.each([
+    [ON_NOTICE, 0, /no work was lost, if its checkpoint of under 1 MB is a whole save$/, false],
+    [ON_NOTICE, 143, /of work was not saved, if/, true],
+    [{ checkpoint: undefined }, 0, /no work was lost$/, false],
+    [{ checkpoint: undefined }, 143, /of work was not saved$/, true],
+  ])(
+    "again, if its save was small or unseen and the signal killed it: %j, %i",
+    (spec, code, loss, isSpared) => {
+      const { pool, victim } = contest(spec);
+      pool.after(2, "stay");
+      if (spec.checkpoint !== undefined) pool.save(victim, { savedBytes: 100 });
+      pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(code, "stopped")] }));
+      expect(pool.job(victim).state).toMatchObject({ because: expect.stringMatching(loss) });
+      expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(!isSpared);
+    },
+  );
+
+  it("after an hour, if it saves on a timer and only small files", () => {
+    const { pool, victim, why } = contest({ savesOnNotice: undefined });
+    pool.save(victim, { savedBytes: 100 });
+    expect(why()).toBeUndefined();
+    pool.skip(61 * MINUTE_MS);
+    pool.save(victim, { savedBytes: 100 });
+    expect(why()).toMatch(/less than 1 MB/);
+    pool.save(victim, { savedBytes: 2e6 });
+    expect(why()).toBeUndefined();
   });
 
   it("once its attempts together have run for its time limit", () => {

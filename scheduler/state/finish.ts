@@ -1,4 +1,4 @@
-import { destinationOf, withLoss } from "./last-preemption.ts";
+import { concludePreemption, destinationOf, withLoss } from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
@@ -61,11 +61,11 @@ export function terminating(state: ActiveState, attempt: Attempt, outcome: Outco
  */
 export function settle(state: State, job: JobRecord, changed: ActiveState, at: number): void {
   const next = reviewAbsences(state, job, changed, at);
-  const changedJob = { ...job, state: next };
-  moveJob(state, changedJob);
+  moveJob(state, { ...job, state: next });
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 
   charge(state, job, at);
+  const ended = concludePreemption({ ...job, state: next });
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
@@ -78,7 +78,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     refusal ??
     fallback?.outcome ??
     stalledAtTimeLimit(job, next.outcome) ??
-    withLoss(changedJob, next.outcome);
+    withLoss(ended, next.outcome);
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
   const { format, from } = next.attempt;
@@ -103,10 +103,10 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     for (const node of nodes) passProbation(state, node);
   const used = usedAfter(job, past, fallback !== null && supports(state, "snapshots"));
   const spent = spentBy(job, used, outcome);
-  const goodput = goodputUntil(state, changedJob, at, unsavedFrom(job, past, spent));
-  const destination = outcome.kind === "retry" ? destinationOf(changedJob) : undefined;
+  const goodput = goodputUntil(state, ended, at, unsavedFrom(job, past, spent));
+  const destination = outcome.kind === "retry" ? destinationOf(ended) : undefined;
   moveJob(state, {
-    ...job,
+    ...ended,
     ...tally(job, outcome),
     ...items,
     ...(fallback && { steps: fallback.steps }),

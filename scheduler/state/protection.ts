@@ -1,5 +1,6 @@
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { isDetachedShell, listPreemptors, type PreemptionRule } from "../model/job/preemption.ts";
+import { classifySave } from "../model/job/saves.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
@@ -29,6 +30,8 @@ const GROWTH_MS = 60_000;
 const PREEMPTIONS_PER_DOUBLING = 3;
 /** A program may need this long until it handles SIGTERM. */
 const STARTUP_MS_MAX = 300_000;
+/** The most run time that is risked on a save which may hold only settings. */
+const DOUBTFUL_MS_MAX = 3_600_000;
 const UNSAVED_IN_A_ROW_MAX = 3;
 
 type View = Pick<StateView, "mesh">;
@@ -126,6 +129,7 @@ export function whyNeverPreempted(job: JobRecord, now: number): string | null {
   if (state.kind === "running" && state.hasSession === true) return "has an open ssh or exec session";
   if (activeAttempt(job)?.absences?.pausedAt !== undefined) return "is paused";
   if (hasWarning(job)) return "has a checkpoint warning";
+  if (mayLoseAll(job, now)) return "has saved less than 1 MB, which may be only settings";
   if (hasMissedItsSave(job)) return "did not save when it was last preempted";
   // Each attempt gets the whole time limit, so preemptions must not prolong a job without end.
   const limitMs = spec.onTimeLimit === "requeue" ? Infinity : (spec.maxRunSeconds ?? Infinity) * 1_000;
@@ -142,6 +146,13 @@ function hasWarning(job: JobRecord): boolean {
 
 /** Each cycle asks about the same records, which never change. */
 const warnings = new WeakMap<JobRecord, boolean>();
+
+/** A program may rewrite a small status file for days, and save its work only at its end. */
+function mayLoseAll({ spec, state, steps }: JobRecord, now: number): boolean {
+  if (spec.savesOnNotice === true || state.kind !== "running") return false;
+  const save = now - state.startedAt > DOUBTFUL_MS_MAX ? steps?.findLast(isSave) : undefined;
+  return save !== undefined && classifySave(save) === "small";
+}
 
 function hasMissedItsSave({ spec, preempted }: JobRecord): boolean {
   if (spec.savesOnNotice !== true || preempted === undefined) return false;

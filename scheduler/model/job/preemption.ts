@@ -40,8 +40,10 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
   readonly by: JobId;
   /** The jobs that preempted it before, and had not ended at `at`. */
   readonly earlierBy?: readonly JobId[];
-  /** The run time since its last save. A save during the grace period lowers it. */
+  /** The run time since its last save. Once the attempt has ended, a save of the grace period counts. */
   readonly lostMs: number;
+  /** A save has arrived since `at`. */
+  readonly hasSaved?: true;
   /** How many attempts in a row were preempted before they had saved. */
   readonly unsavedInARow: number;
   /** How often the job was preempted in such a pool, other than by priority. */
