@@ -68,12 +68,20 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/s3:\/\/models\/llama\S*/, () => `s3://models/llama,endpoint=${nowhere}`],
   [/https:\/\/hooks.*/, () => nowhere],
   [/\/usr\/local\/bin\/page-me/, () => "/bin/true"],
+  [/jobs\.txt/, writeEmptySacct],
   [/\/mnt\/backups/, () => join(dir, "backups")],
   [/--mail .*/, () => "--mail root@localhost"],
   [/--from \S+ --until \S+/, () => `--from ${inDays(1)} --until ${inDays(2)}`],
   [/SUBNET-ID/, () => `${subnet} --endpoint ${nowhere} --authority ${nowhere}`],
   [/(?<=--port )7070|(?<=-L )9000/, () => "0"],
 ];
+
+/** The output of the manual's `sacct` on a cluster without jobs. */
+function writeEmptySacct(): string {
+  const file = join(dir, "jobs.txt");
+  writeFileSync(file, "JobID|User|Submit|Eligible|Elapsed|Timelimit|AllocTRES\n");
+  return file;
+}
 
 /** Commands that go on until Ctrl-C, and what they have printed by then. */
 const goOn: readonly (readonly [RegExp, RegExp])[] = [

@@ -54,9 +54,12 @@ export const ATTEMPT_GENERATORS = {
     },
   },
   noteExecSession: {
-    weight: 3,
+    weight: 8,
     needs: "fairPreemption",
-    make: (draw) => ({ ...someAttempt(draw), isOpen: draw.b % 2 === 0 }),
+    make: (draw) => {
+      const running = [...draw.state.activeJobs()].filter(({ state }) => state.kind === "running");
+      return { ...someAttempt(draw, running), isOpen: draw.b % 2 === 0 };
+    },
   },
   noteRungs: {
     weight: 3,
