@@ -4,6 +4,7 @@ import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import { standsSince } from "../model/queueing/queue-position.ts";
 import type { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
+import { shape as shapeFilter } from "../placement/filters/shape.ts";
 import type { Allocation } from "../state/capacity.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
@@ -221,13 +222,15 @@ export class PreemptionCandidates {
   #offerOf(node: FreeCapacity): PreemptionCandidate | null {
     const { shape } = this.#job.spec;
     const { lenders } = this.#rule;
-    const exposed = [...lenders];
+    const exposed = lenders.slice();
     for (const holder of node.holders) if (!this.#rule.spares(holder, this.#job)) exposed.push(holder.job);
+    const isSettled = exposed.length === 0 && !this.#pendingReleases.isBeingLeft(node.record.id);
+    if (isSettled && shape.kind === "share" && !shapeFilter.check(node.traits, this.#job)) return null;
     if (!this.#pendingReleases.makePlace(node, shape, exposed)) return null;
     const candidates = exposed.map((id) => this.#victimOf(id)).filter((victim) => victim !== null);
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);
     const victims: Victim[] = [];
-    const gone = [...lenders];
+    const gone = lenders.slice();
     while (!this.#pendingReleases.makePlace(node, shape, gone)) {
       const next = candidates.shift();
       if (next === undefined) return null;

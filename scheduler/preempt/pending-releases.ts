@@ -20,13 +20,18 @@ export interface Victim {
 /** The jobs that are about to leave their nodes, and how much of what they leave is promised to other jobs. */
 export class PendingReleases {
   readonly #leaving = new Set<JobId>();
+  readonly #beingLeft = new Set<NodeId>();
   readonly #owed = new Map<NodeId, Map<JobId, ReservedPart>>();
   /** The nodes where more or less will be free than before, oldest first. A node may stand here more than once. */
   readonly changed: NodeId[] = [];
 
   leave(job: JobRecord): void {
+    if (this.#leaving.has(job.id)) return;
     this.#leaving.add(job.id);
-    for (const { node } of activeAttempt(job)?.parts ?? []) this.changed.push(node);
+    for (const { node } of activeAttempt(job)?.parts ?? []) {
+      this.#beingLeft.add(node);
+      this.changed.push(node);
+    }
   }
 
   /** Promises the job more of what becomes free. */
@@ -46,6 +51,10 @@ export class PendingReleases {
     }
   }
 
+  isBeingLeft(node: NodeId): boolean {
+    return this.#beingLeft.has(node);
+  }
+
   isLeaving(job: JobId): boolean {
     return this.#leaving.has(job);
   }
@@ -60,12 +69,8 @@ export class PendingReleases {
     const isGone = ({ job, attempt }: Allocation): boolean =>
       (attempt > 0 && this.#leaving.has(job)) || besides.includes(job);
     const part = gpuPartOf(shape);
-    // Parts of GPUs cannot be added up.
-    const isParted = part !== null || node.holders.some((holder) => holder.part !== null);
-    // Nor can a reservation of the whole node, which lies over the memory of running jobs.
-    const hidesOthers = (holder: Allocation): boolean => holder.attempt === 0 && holder.wholeNode;
     const left =
-      isParted || node.holders.some(hidesOthers)
+      part !== null || node.holders.some(isUncountable)
         ? freeCapacityOf(
             node.record,
             node.holders.filter((holder) => !isGone(holder)),
@@ -111,4 +116,9 @@ export class PendingReleases {
     }
     return needed;
   }
+}
+
+/** Parts of GPUs cannot be added up. Nor can a reservation of the whole node, which lies over the memory of running jobs. */
+function isUncountable({ part, attempt, wholeNode }: Allocation): boolean {
+  return part !== null || (attempt === 0 && wholeNode);
 }

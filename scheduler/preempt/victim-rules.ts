@@ -2,12 +2,13 @@ import type { JobId } from "../model/ids.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
 import type { FairRule, PreemptionRule } from "../model/job/preemption.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
+import { standsSince } from "../model/queueing/queue-position.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { demandOn } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import { isLessUrgent, ranUntil } from "../state/preemption.ts";
+import { ranUntil } from "../state/preemption.ts";
 import { backfillsFor, whyProtected } from "../state/protection.ts";
 import type { Planning, VictimRule } from "./candidates.ts";
 import { hasOutrun } from "./long-runners.ts";
@@ -30,11 +31,20 @@ export function victimRule(
   exposed: (job: JobId) => boolean,
   priceOf: (cost: PreemptionCost) => number,
 ): Omit<VictimRule, "lenders"> {
-  const byPriority: VictimRule["victim"] = (cost, job) =>
-    cost.isPreemptible && isLessUrgent(cost.job, job)
+  // As `isPreemptibleBy`, but without a look at the records: the search asks for each job on each node.
+  let asker = { job: null as JobRecord | null, points: 0, since: 0 };
+  const urgencyOf = (job: JobRecord): typeof asker =>
+    asker.job === job
+      ? asker
+      : (asker = { job, points: priorityPoints(job.spec.priority), since: standsSince(job) });
+  const byPriority: VictimRule["victim"] = (cost, job) => {
+    const { points, since } = urgencyOf(job);
+    const isLessUrgent = cost.points < points && cost.standsSince > since;
+    return cost.isPreemptible && isLessUrgent
       ? { job: cost.job, price: priceOf(cost), rule: "priority" }
       : null;
-  const isAsUrgent: VictimRule["spares"] = ({ points }, { spec }) => points >= priorityPoints(spec.priority);
+  };
+  const isAsUrgent: VictimRule["spares"] = ({ points }, job) => points >= urgencyOf(job).points;
   if (name === "priority") return { ...ANY, victim: byPriority, spares: isAsUrgent };
   const { rank, permits, confirm, applies } = FAIR[name](plan);
   const victim: VictimRule["victim"] = (cost, job) => {

@@ -23,7 +23,8 @@ export class VictimSearch {
   readonly #candidates = new Map<string, PreemptionCandidates>();
   /** By priority and request: the price of the jobs that such a victim would preempt in turn. */
   readonly #chains = new Map<string, number>();
-  #hasChain = false;
+  /** The priorities, in points, of the victims whose chain has a price. */
+  readonly #chainPoints = new Set<number>();
   readonly #stopCostMsMax = new Map<PoolId, number>();
   readonly #exposed = new Map<JobId, boolean>();
 
@@ -109,12 +110,12 @@ export class VictimSearch {
     this.#chains.set(key, 0);
     const price = this.find(victim, "priority")?.victims.reduce((sum, next) => sum + next.price, 0) ?? 0;
     this.#chains.set(key, price);
-    this.#hasChain ||= price > 0;
+    if (price > 0) this.#chainPoints.add(priorityPoints(victim.spec.priority));
     return price > 0;
   }
 
   readonly #priceOf = (cost: PreemptionCost): number => {
-    const chain = this.#hasChain ? (this.#chains.get(chainKey(cost.job)) ?? 0) : 0;
+    const chain = this.#chainPoints.has(cost.points) ? (this.#chains.get(chainKey(cost.job)) ?? 0) : 0;
     return this.#plan.price(cost, this.#plan.now) + chain;
   };
 

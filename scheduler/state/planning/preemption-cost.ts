@@ -1,5 +1,5 @@
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import { queuePositionOf, type QueuePosition } from "../../model/queueing/queue-position.ts";
 import { stopGraceMs } from "../../model/job/time-limits.ts";
 import { isPreemptible } from "../preemption.ts";
@@ -16,6 +16,8 @@ export interface PreemptionCost extends QueuePosition {
   readonly since: number | null;
   /** When (Unix ms) it should have saved its work again, if it goes on saving as before; null if that is unknown. */
   readonly savesNext: number | null;
+  /** Its priority, in points. */
+  readonly points: number;
   readonly isPreemptible: boolean;
   /** The most run time (ms) that it can lose: its grace period, if it saves on notice. */
   readonly lostMsMax: number;
@@ -46,6 +48,7 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
     held,
     since,
     savesNext,
+    points: priorityPoints(job.spec.priority),
     isPreemptible: isPreemptible(job),
     lostMsMax,
   };
