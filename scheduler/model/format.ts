@@ -98,6 +98,7 @@ const FEATURES = {
   volumeVariables: 6,
   checkpointReports: 7,
   fairPreemption: 7,
+  finalSaves: 7,
   forcedExports: 7,
   localImages: 7,
 } as const;

@@ -21,7 +21,7 @@ import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
 import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
-import { isProgress, withChange, withCheckpoint, withForcedSince } from "../checkpoints.ts";
+import { isProgress, isSave, withChange, withCheckpoint, withForcedSince } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { takeFolderWarning } from "./folder-warning.ts";
@@ -137,11 +137,21 @@ function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: num
     steps: withCheckpoint(job, record, lastReplicated(state, job, step)),
   };
   const savedAt = Math.min(step.at, at);
-  moveJob(
-    state,
-    current.kind === "running" && isProgress(step) ? saved(state, next, current, savedAt) : next,
-  );
+  if (current.kind === "running" && isProgress(step)) moveJob(state, saved(state, next, current, savedAt));
+  else moveJob(state, isSave(step) ? { ...next, ...creditFinalSave(state, job, savedAt) } : next);
   return APPLIED;
+}
+
+/** The next attempt resumes from a save of the grace period, so the work up to it is not lost. */
+function creditFinalSave(view: State, job: JobRecord, savedAt: number): Partial<JobRecord> {
+  const { state, steps, savedRunMs = 0, savingAttempts = 0 } = job;
+  if (!supports(view, "finalSaves") || state.kind !== "terminating") return {};
+  if (state.outcome.kind !== "retry" || state.startedAt === null) return {};
+  const before = steps?.findLast((step) => step.attempt === state.attempt.number && isProgress(step));
+  return {
+    savedRunMs: savedRunMs + Math.max(0, savedAt - (before?.at ?? state.startedAt)),
+    savingAttempts: savingAttempts + (before === undefined ? 1 : 0),
+  };
 }
 
 /** The newest save with two copies of each part. It stays while newer ones have only one. */
