@@ -96,6 +96,11 @@ export class TransferStream {
     return reply.promise;
   }
 
+  /** Grows while the node answers, also within a block. */
+  get bytesReceived(): number {
+    return this.#socket.bytesRead;
+  }
+
   close(why = "the transfer was cancelled"): void {
     this.#fault ??= new Interrupted(`node ${this.node}: ${why}`);
     this.#socket.destroy();

@@ -34,6 +34,27 @@ export async function forEachBlock<T>(
   );
 }
 
+/** A holder that sends nothing for so long may be gone, so the next one is asked too. */
+const SILENCE_MS = 2_000;
+
+async function unlessSilent<T>(holder: TransferStream, answer: Promise<T>): Promise<T | "silent"> {
+  const silence = Promise.withResolvers<"silent">();
+  let received = holder.bytesReceived;
+  const timer = setInterval(() => {
+    if (holder.bytesReceived === received) silence.resolve("silent");
+    received = holder.bytesReceived;
+  }, SILENCE_MS);
+  return Promise.race([answer, silence.promise]).finally(() => clearInterval(timer));
+}
+
+/** Null once all answers are null. */
+function firstBlock(answers: readonly Promise<Buffer | null>[]): Promise<Buffer | null> {
+  const never = new Promise<never>(() => undefined);
+  const blocks = answers.map(async (answer) => (await answer) ?? never);
+  const all = Promise.all(answers).then((settled) => settled.find((block) => block !== null) ?? null);
+  return Promise.race([...blocks, all]);
+}
+
 /** The nodes from which a transfer gets its blocks. */
 export class BlockSources {
   readonly #upstream: TransferStream | undefined;
@@ -54,14 +75,16 @@ export class BlockSources {
   async get(digest: string, slot: { turn: number }, isForGang = true): Promise<Buffer> {
     const passedOn = isForGang && this.#upstream && (await this.#ask(this.#upstream, "await", digest));
     if (passedOn) return passedOn;
+    const overdue: Promise<Buffer | null>[] = [];
     for (let asked = 0; asked < this.#holders.length; asked++, slot.turn++) {
-      const block = await this.#ask(
-        this.#holders[slot.turn % this.#holders.length] as TransferStream,
-        "get",
-        digest,
-      );
-      if (block !== null) return block;
+      const holder = this.#holders[slot.turn % this.#holders.length] as TransferStream;
+      const answer = this.#ask(holder, "get", digest);
+      const block = await (this.#holders.length > 1 ? unlessSilent(holder, answer) : answer);
+      if (block === "silent") overdue.push(answer);
+      else if (block !== null) return block;
     }
+    const late = await firstBlock(overdue);
+    if (late !== null) return late;
     if (this.#faults.size > 0) throw new Interrupted([...this.#faults.values()].join("; "));
     const nodes = this.#holders.map(({ node }) => node).join(", ") || "this node";
     throw new DamagedBlock(`block ${digest.slice(0, 12)} is damaged or missing on ${nodes}`);
