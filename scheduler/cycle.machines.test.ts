@@ -109,6 +109,23 @@ describe("a pool", () => {
     expect(cloud.machines.map(({ name }) => name)).toEqual(["gpus-mesh-4"]);
   });
 
+  it("orders the next machine while a job that has to move still saves, and only that one", () => {
+    const cloud = new Cloud();
+    const job = cloud.gang(2);
+    cloud.settle();
+    cloud.provide();
+    cloud.prepare(job);
+    cloud.settle();
+    cloud.drain(["gpus-mesh-1"], { forMs: 0 });
+    cloud.settle();
+    expect([cloud.job(job).state.kind, cloud.machines.length]).toEqual(["terminating", 3]);
+    cloud.stop(job);
+    cloud.settle();
+    cloud.provide();
+    expect(cloud.machines).toHaveLength(3);
+    expect(cloud.attempt(job).parts.map(({ node }) => node)).toEqual(["gpus-mesh-2", "gpus-mesh-3"]);
+  });
+
   it("makes nothing for a gang that is too large for it, and puts small jobs together", () => {
     const cloud = new Cloud();
     const large = cloud.gang(4);

@@ -11,11 +11,12 @@ import {
 import type { Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
-import type { JobRecord, JobSpec, ReservedPart } from "../model/job/job.ts";
+import { activeAttempt, type JobRecord, type JobSpec, type ReservedPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { countNodes, findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
+import { movingJobs } from "../preempt/move-up.ts";
 import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
 import { Queue } from "../queue/order.ts";
 import { expectedNode, isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
@@ -78,6 +79,15 @@ export function demandOf(view: PlanView, now: number): Demand {
     if (placement.parts.some(({ node }) => isExpected(node))) awaiting.add(job.id);
     return true;
   };
+
+  // A gang that leaves its nodes needs others in a moment, so their boot overlaps its grace period.
+  for (const job of movingJobs(view)) {
+    if (job.held !== undefined) continue;
+    const parts = activeAttempt(job)?.parts ?? [];
+    for (const { node } of parts) draft.release(node, job.id);
+    quotaHeadroom.giveBack(job, parts.flatMap(({ gpus }) => gpus).length);
+    place(job);
+  }
 
   const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {

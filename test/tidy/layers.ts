@@ -25,6 +25,7 @@ const schedulerLayers: readonly Layer[] = [
     "scheduler/state",
     "scheduler/placement",
     "scheduler/queue",
+    "scheduler/preempt",
   ]),
   pure("scheduler/explain", [
     "scheduler/model",
