@@ -11,7 +11,7 @@ import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 import { firstObjection } from "./filters.ts";
-import { nodesWithFiles, orderGang } from "./near-checkpoint.ts";
+import { nodesWithFiles, orderGang, spotLast, wholeHolders } from "./near-checkpoint.ts";
 import { rendezvousPort } from "./rendezvous-port.ts";
 import { orderFor, type GroupOrder } from "./scores.ts";
 
@@ -44,13 +44,21 @@ export function findPlacement(
   const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };
 
-  const wanted = nodesWithFiles(draft, job).filter(({ record }) => !blamedNodes(job).has(record.id));
-  return placeOn(
-    draft,
-    job,
-    attempt,
-    nearest(allowed, job, { order: orderFor(draft, spec), mayTake, wanted }),
-  );
+  const isTrusted = ({ record }: FreeCapacity): boolean => !blamedNodes(job).has(record.id);
+  const wanted = nodesWithFiles(draft, job).filter(isTrusted);
+  const nodes = nearest(allowed, job, { order: orderFor(draft, spec), mayTake, wanted });
+  const [first] = nodes;
+  const holders = wholeHolders(draft, job).filter(isTrusted);
+  if (first === undefined || holders.length === 0 || wanted.includes(first))
+    return placeOn(draft, job, attempt, nodes);
+  // A holder needs no network for the restore. It is taken only where that costs no packing.
+  const packing = orderFor(draft, spec, { breaksTies: false });
+  const isAsGood = (node: FreeCapacity): boolean =>
+    packing(node, first) <= 0 &&
+    spotLast(node, first) <= 0 &&
+    (spec.shape.kind === "share" || mayTake(spec, node.freeGpus.length));
+  const holder = findIn(allowed.flat(), holders, holders.length).find(isAsGood);
+  return placeOn(draft, job, attempt, [holder ?? first]);
 }
 
 /**

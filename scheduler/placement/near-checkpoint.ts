@@ -23,6 +23,13 @@ export function nodesWithFiles(draft: Draft, job: JobRecord): readonly FreeCapac
   return lastGang(job).flatMap((name) => draft.node(name) ?? []);
 }
 
+/** For a job of one node: the nodes that have all of its newest checkpoint, those that are not spot first. */
+export function wholeHolders(draft: Draft, { spec, steps }: JobRecord): readonly FreeCapacity[] {
+  const parts = spec.nodeCount === 1 ? (steps?.at(-1)?.parts ?? []) : [];
+  const names = parts[0]?.nodes.filter((name) => parts.every(({ nodes }) => nodes.includes(name))) ?? [];
+  return names.flatMap((name) => draft.node(nodeId(name)) ?? []).toSorted(spotLast);
+}
+
 /** Survivors keep their index. But the first node serves a shared folder: a holder of the checkpoint, or else one that is not spot. */
 export function orderGang(
   draft: Draft,
@@ -47,6 +54,6 @@ export function orderGang(
   return kept.flatMap((node) => node ?? others.next().value ?? []);
 }
 
-function spotLast(a: FreeCapacity, b: FreeCapacity): number {
+export function spotLast(a: FreeCapacity, b: FreeCapacity): number {
   return Number(a.traits.kind?.spot === true) - Number(b.traits.kind?.spot === true);
 }
