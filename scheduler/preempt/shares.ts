@@ -12,7 +12,7 @@ export interface Holding {
 
 const NOTHING: Holding = { gpuThousandths: 0, slots: 0 };
 
-/** What each user holds of each pool while a plan is made. */
+/** Each user's share of each pool while a plan is made. */
 export class Shares {
   readonly #view: Pick<PlanView, "usageOf" | "poolSize">;
   readonly #held = new Map<string, Holding>();
@@ -21,7 +21,7 @@ export class Shares {
     this.#view = view;
   }
 
-  /** What the job's user holds of the job's pool. */
+  /** The holding of the job's user in the job's pool. */
   heldBy(job: JobRecord): Holding {
     const key = keyOf(job);
     return this.#held.get(key) ?? this.#view.usageOf(key);
@@ -44,7 +44,7 @@ export function plus(a: Holding, b: Holding, sign: 1 | -1 = 1): Holding {
   return { gpuThousandths: a.gpuThousandths + sign * b.gpuThousandths, slots: a.slots + sign * b.slots };
 }
 
-/** What the job takes on these nodes; by default, what its attempt holds. */
+/** The job's holding on these nodes; by default, that of its attempt. */
 export function holdingOf(
   job: JobRecord,
   parts: readonly (Pick<ReservedPart, "slots"> & {

@@ -96,7 +96,7 @@ const FAIR: Readonly<Record<FairRule, (plan: Planning) => FairChoice>> = {
   }),
 };
 
-/** What the job takes of these nodes. */
+/** The job's reservation on these nodes. */
 export function partsOn(job: JobRecord, nodes: readonly FreeCapacity[]): readonly ReservedPart[] {
   return nodes.map(({ record }) => ({ node: record.id, ...demandOn(job.spec.shape, record) }));
 }

@@ -9,7 +9,7 @@ export interface Saving {
 /** How long a job takes to leave its nodes. */
 export const LEAVE_MS = 10_000;
 
-/** What a preemption does to an attempt. Durations are in ms. */
+/** The effect of a preemption on an attempt. Durations are in ms. */
 export interface Stop {
   /** The work that the next attempt can skip. */
   readonly keptMs: number;

@@ -31,7 +31,7 @@ export interface SimulatedJob extends Saving {
   readonly runMs: number;
   /** What each start costs before the job works; absent for nothing. */
   readonly startMs?: number;
-  /** What each start after the first costs in addition; absent for nothing. */
+  /** The added cost of each start after the first; absent for nothing. */
   readonly restartMs?: number;
   /** Absent for one user who submits all of them. */
   readonly submittedBy?: string;

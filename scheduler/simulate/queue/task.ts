@@ -13,7 +13,7 @@ export interface Task extends Saving {
   readonly savesOnNotice: boolean;
   /** Whether its job file names a checkpoint directory. */
   readonly hasCheckpoint: boolean;
-  /** What each start after the first costs beyond the job's `startMs`. */
+  /** The cost of each start after the first, beyond the job's `startMs`. */
   readonly restartMs: number;
 }
 

@@ -2,7 +2,7 @@ import { couldRun, type Task } from "../queue/task.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { SaveHabit, TraceJob } from "../traces/trace-job.ts";
 
-/** What all policies of a comparison run. */
+/** The workload that all policies of a comparison run. */
 export interface Workload {
   /** Those that fit into the empty cluster, by submission. */
   readonly tasks: readonly Task[];
