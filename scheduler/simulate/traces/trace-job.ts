@@ -32,7 +32,7 @@ export const USUAL_START_MS = 10_000;
 export interface Trace {
   readonly jobs: readonly TraceJob[];
   readonly withoutRun: number;
-  /** What else the user should know about jobs that are missing. */
+  /** A note for the user about jobs that are missing. */
   readonly remark?: string;
 }
 

@@ -291,7 +291,7 @@ export function findPlannedJob(jobs: readonly PlannedJob[], jobName: string): Pl
   return planned;
 }
 
-/** What each rank of the planned jobs does. It does not repeat the work that its job has saved. */
+/** The program of each rank of the planned jobs. It does not repeat the work that its job has saved. */
 export function programs(
   seed: number,
   jobs: readonly PlannedJob[],
