@@ -107,6 +107,17 @@ describe("a job is not preempted", () => {
     expect(why()).toBeUndefined();
   });
 
+  it.each([
+    [100, false],
+    [2e6, true],
+  ])("on reserved GPUs, if its save on a timer was small: %i bytes", (savedBytes, mayStart) => {
+    const { pool, victim } = contest({ savesOnNotice: undefined });
+    pool.save(victim, { savedBytes });
+    pool.after(2);
+    expect(pool.where(victim)).toBe("queued");
+    expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(mayStart);
+  });
+
   it("once its attempts together have run for its time limit", () => {
     const { pool, job } = contest({ maxRunSeconds: 3_600 });
     pool.after(50);

@@ -149,8 +149,11 @@ const warnings = new WeakMap<JobRecord, boolean>();
 
 /** A program may rewrite a small status file for days, and save its work only at its end. */
 function mayLoseAll({ spec, state, steps }: JobRecord, now: number): boolean {
-  if (spec.savesOnNotice === true || state.kind !== "running") return false;
-  const save = now - state.startedAt > DOUBTFUL_MS_MAX ? steps?.findLast(isSave) : undefined;
+  if (spec.savesOnNotice === true) return false;
+  // A queued job asks to start on reserved GPUs, where it may be preempted after any time.
+  const risksMuch =
+    state.kind === "running" ? now - state.startedAt > DOUBTFUL_MS_MAX : state.kind === "queued";
+  const save = risksMuch ? steps?.findLast(isSave) : undefined;
   return save !== undefined && classifySave(save) === "small";
 }
 
