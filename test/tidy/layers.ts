@@ -27,6 +27,14 @@ const schedulerLayers: readonly Layer[] = [
     "scheduler/queue",
     "scheduler/preempt",
   ]),
+  pure("scheduler/prefetch", [
+    "scheduler/model",
+    "scheduler/state",
+    "scheduler/placement",
+    "scheduler/queue",
+    "scheduler/preempt",
+    "scheduler/autoscale",
+  ]),
   pure("scheduler/explain", [
     "scheduler/model",
     "scheduler/state",
