@@ -104,6 +104,13 @@ export class Hosts {
     run("tc", "-n", this.#host(number), "qdisc", "replace", "dev", "eth0", "root", ...bucket);
   }
 
+  /** Limits the host's link in both directions. A full link delays each packet by 50 ms. */
+  limitLink(number: number, megabitsPerSecond: number): void {
+    const bucket = ["root", "tbf", "rate", `${megabitsPerSecond}mbit`, "burst", "512kb", "latency", "50ms"];
+    run("tc", "-n", this.#host(number), "qdisc", "replace", "dev", "eth0", ...bucket);
+    run("tc", "-n", `${this.#prefix}-br`, "qdisc", "replace", "dev", `br0-${number}`, ...bucket);
+  }
+
   /** Removes all cuts. */
   heal(): void {
     const numbers = [...this.#names.keys()].slice(1);
