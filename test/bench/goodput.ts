@@ -1,37 +1,40 @@
-import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs, promisify } from "node:util";
+import { parseArgs } from "node:util";
 import { table } from "../../cli/output/table.ts";
 import { whyNot } from "../machine.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
+import { between, haveEqualWeights, reached, type Records } from "./goodput/records.ts";
 import {
+  countSteps,
   FAULT_KINDS,
+  LONG_SCHEDULE,
   SAVE_EVERY_STEPS,
   scheduleFaults,
-  STEPS,
   type ScheduledFault,
 } from "./goodput/schedule.ts";
-import type { TrainingRecord } from "./goodput/training-run.ts";
+import { compareOnSlowLinks } from "./goodput/slow-links.ts";
+import { train } from "./goodput/training-run.ts";
 
 /** So the runs do not start and save at the same time. */
 const STAGGER_MS = 36_000;
 const COMPARED = ["gpumesh", "tuned slurm", "slurm"] as const;
-
-type Records = readonly TrainingRecord[];
+const STEPS = countSteps(LONG_SCHEDULE);
+const SAVE_MEGABYTES = 200;
 
 /**
  * One two-node torch training under a seeded schedule of faults: in gpumesh, and in Debian's Slurm with short and default timeouts. Two
  * undisturbed runs give the cost of snapshots, since Slurm takes none. The five runs go side by side, and mostly sleep.
  *
- *   --seed N   of the schedule (1)
+ *   --seed N       of the schedule (1)
+ *   --slow-links   runs the comparison of goodput/slow-links.ts instead, which has further options
  */
 export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResult> {
-  const { values } = parseArgs({ args: [...flags], options: { seed: { type: "string", default: "1" } } });
   const lack = (["root", "network namespaces", "frameworks", "slurm"] as const).map(whyNot).find(Boolean);
   if (lack !== undefined) throw new Error(lack);
-  const faults = scheduleFaults(Number(values.seed));
+  if (flags.includes("--slow-links")) return compareOnSlowLinks({ flags, rawFile });
+  const { values } = parseArgs({ args: [...flags], options: { seed: { type: "string", default: "1" } } });
+  const faults = scheduleFaults(Number(values.seed), LONG_SCHEDULE);
   const runs = [
     ["gpumesh", faults],
     ["tuned slurm", faults],
@@ -40,7 +43,11 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
     ["slurm", []],
   ] as const;
   const all = await Promise.all(
-    runs.map(async ([system, some], nth) => (await sleep(nth * STAGGER_MS), train(system, some))),
+    runs.map(async ([system, some], nth) => {
+      await sleep(nth * STAGGER_MS);
+      const { records } = await train({ system, faults: some, steps: STEPS, saveMegabytes: SAVE_MEGABYTES });
+      return records;
+    }),
   );
   writeFileSync(rawFile, JSON.stringify(all));
   const [gpumesh = [], tuned = [], slurm = [], undisturbed = [], plain = []] = all;
@@ -56,7 +63,7 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
     });
   const goodput = [gpumesh, tuned, slurm].map((records) => useful / between(records, 1, STEPS));
   const heldUpPercent = 100 * (between(undisturbed, 1, STEPS) / useful - 1);
-  const areEqual = new Set(all.map((records) => records.at(-1)?.value)).size === 1;
+  const areEqual = haveEqualWeights(all);
   const rows = [
     ...FAULT_KINDS.map((kind) => [`each ${kind}`, ...cells(kind)]),
     ["all faults", ...cells()],
@@ -71,20 +78,6 @@ export async function run({ flags, rawFile }: BenchArguments): Promise<BenchResu
     result: { faults, systems: COMPARED, losses, goodput, heldUpPercent, areEqual },
     failed: !areEqual,
   };
-}
-
-async function train(system: string, faults: readonly ScheduledFault[]): Promise<Records> {
-  const words = [join(import.meta.dirname, "goodput/training-run.ts"), system, JSON.stringify(faults)];
-  return JSON.parse((await promisify(execFile)(process.execPath, words)).stdout) as Records;
-}
-
-/** The index of the record with which the training first reached a step. */
-function reached(records: Records, step: number): number {
-  return records.findIndex(({ kind, value }) => kind === "step" && value >= step);
-}
-
-function between(records: Records, from: number, to: number): number {
-  return (records[reached(records, to)]?.seconds ?? NaN) - (records[reached(records, from)]?.seconds ?? NaN);
 }
 
 /** The least possible is the outage itself, or else the work since the last save and the program's own start. */

@@ -4,10 +4,22 @@ import { hash } from "node:crypto";
 export const SAVE_EVERY_STEPS = 240;
 export const NOTICE_SECONDS = 30;
 export const FAULT_KINDS = ["outage", "eviction", "death"] as const;
-const FAULTS = ["outage", "outage", "outage", "eviction", "eviction", "death"] as const;
-/** The faults are further apart than a notice lasts. */
-const STEPS_PER_FAULT = 300;
-export const STEPS = (FAULTS.length + 1) * STEPS_PER_FAULT;
+
+export interface ScheduleShape {
+  readonly kinds: readonly ScheduledFault["kind"][];
+  /** Two faults are at least half as far apart, which must be longer than a notice. */
+  readonly stepsPerFault: number;
+}
+
+export const LONG_SCHEDULE: ScheduleShape = {
+  kinds: ["outage", "outage", "outage", "eviction", "eviction", "death"],
+  stepsPerFault: 300,
+};
+export const SHORT_SCHEDULE: ScheduleShape = { kinds: FAULT_KINDS, stepsPerFault: 260 };
+
+export function countSteps({ kinds, stepsPerFault }: ScheduleShape): number {
+  return (kinds.length + 1) * stepsPerFault;
+}
 
 export interface ScheduledFault {
   readonly kind: (typeof FAULT_KINDS)[number];
@@ -19,14 +31,18 @@ export interface ScheduledFault {
   readonly seconds: number;
 }
 
-export function scheduleFaults(seed: number): readonly ScheduledFault[] {
+export function scheduleFaults(
+  seed: number,
+  { kinds, stepsPerFault }: ScheduleShape,
+): readonly ScheduledFault[] {
   const draw = (...key: readonly unknown[]): number =>
     hash("sha256", JSON.stringify([seed, ...key]), "buffer").readUInt32BE();
-  return FAULTS.map((kind, nth) => ({ kind, order: draw("order", nth) }))
+  return kinds
+    .map((kind, nth) => ({ kind, order: draw("order", nth) }))
     .toSorted((a, b) => a.order - b.order)
     .map(({ kind }, nth) => ({
       kind,
-      step: (nth + 1) * STEPS_PER_FAULT + (draw("step", nth) % (STEPS_PER_FAULT / 2)),
+      step: (nth + 1) * stepsPerFault + (draw("step", nth) % (stepsPerFault / 2)),
       rank: draw("rank", nth) % 2,
       seconds: 10 + (draw("seconds", nth) % 21),
     }));

@@ -1,4 +1,4 @@
-"""train.py STEPS SAVE_EVERY RECORDS: data-parallel training that saves 200 MB into out, and resumes from there.
+"""train.py STEPS SAVE_EVERY SAVE_MB RECORDS: data-parallel training that saves into out, and resumes from there.
 
 A sleep stands for the time on a GPU. The times in RECORDS are seconds of the boot clock.
 """
@@ -13,7 +13,8 @@ from pathlib import Path
 import torch
 import torch.distributed as dist
 
-steps, save_every, records = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
+steps, save_every, save_mb = map(int, sys.argv[1:4])
+records = sys.argv[4]
 out = Path("out")
 
 
@@ -28,7 +29,8 @@ launched = int(Path(f"/proc/{os.getppid()}/stat").read_text().split()[21]) / os.
 append(records, f"host{rank}", socket.gethostname().split("-")[1], launched)
 torch.manual_seed(0)
 last = out / "last.pt"
-state = torch.load(last) if last.exists() else {"step": 0, "weights": torch.zeros(64), "table": torch.rand(50, 10**6)}
+rows = save_mb // 4
+state = torch.load(last) if last.exists() else {"step": 0, "weights": torch.zeros(64), "table": torch.rand(rows, 10**6)}
 out.mkdir(exist_ok=True)
 
 for step in range(state["step"] + 1, steps + 1):

@@ -1,27 +1,43 @@
+import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import { sendSignal } from "../../../daemon/executor/processes/processes.ts";
 import { untilOrThrow } from "../../harness/test-daemon.ts";
 import { Hosts } from "../../hosts/hosts.ts";
-import { NOTICE_SECONDS, SAVE_EVERY_STEPS, STEPS, type ScheduledFault } from "./schedule.ts";
+import type { TrainingRecord } from "./records.ts";
+import { NOTICE_SECONDS, SAVE_EVERY_STEPS, type ScheduledFault } from "./schedule.ts";
 import { HEADS, SYSTEMS } from "./systems.ts";
 
 const STALL_MS_MAX = 900_000;
 
-/** A line of the training's records. */
-export interface TrainingRecord {
-  readonly kind: string;
-  readonly value: number;
-  readonly seconds: number;
+export interface Training {
+  readonly system: keyof typeof SYSTEMS;
+  readonly faults: readonly ScheduledFault[];
+  readonly steps: number;
+  readonly saveMegabytes: number;
+  /** Of each host's link, in both directions. By default there is no limit. */
+  readonly megabitsPerSecond?: number;
 }
 
-/** Runs the training under one system and these faults, on hosts of its own. */
-async function runTraining(
-  system: keyof typeof SYSTEMS,
-  faults: readonly ScheduledFault[],
-): Promise<readonly TrainingRecord[]> {
+export interface TrainingResult {
+  readonly records: readonly TrainingRecord[];
+  /** The faults, and a mesh's view of the job, on the clock of the records. */
+  readonly events: readonly { readonly seconds: number; readonly text: string }[];
+}
+
+/** Runs the training in a process of its own. */
+export async function train(training: Training): Promise<TrainingResult> {
+  const words = [import.meta.filename, JSON.stringify(training)];
+  const { stdout } = await promisify(execFile)(process.execPath, words);
+  return JSON.parse(stdout) as TrainingResult;
+}
+
+/** Runs the training on hosts of its own. */
+async function runTraining(training: Training): Promise<TrainingResult> {
+  const { system, faults, steps, saveMegabytes, megabitsPerSecond } = training;
   await using cleanUp = new AsyncDisposableStack();
   const folder = cleanUp.adopt(mkdtempSync(join(tmpdir(), "gm-goodput-")), (path) =>
     rmSync(path, { recursive: true }),
@@ -29,6 +45,9 @@ async function runTraining(
   const count = HEADS + 2 + faults.filter(({ kind }) => kind !== "outage").length;
   const all = Array.from({ length: count }, (_, index) => index + 1);
   const hosts = cleanUp.adopt(Hosts.make(count), (made) => made.remove());
+  if (megabitsPerSecond !== undefined) for (const number of all) hosts.limitLink(number, megabitsPerSecond);
+  const events: TrainingResult["events"][number][] = [];
+  const note = (text: string): void => void events.push({ seconds: uptime(), text });
   const path = join(folder, "records");
   writeFileSync(path, "");
   const read = (): TrainingRecord[] =>
@@ -44,24 +63,30 @@ async function runTraining(
       () => `${system} to reach ${kind} ${value}`,
     );
 
-  const script = `${import.meta.dirname}/train.py ${STEPS} ${SAVE_EVERY_STEPS} ${path}`;
-  const giveNotice = await SYSTEMS[system]({ hosts, workers: all.slice(HEADS), folder, script, cleanUp });
+  const script = `${import.meta.dirname}/train.py ${steps} ${SAVE_EVERY_STEPS} ${saveMegabytes} ${path}`;
+  const giveNotice = await SYSTEMS[system]({
+    hosts,
+    workers: all.slice(HEADS),
+    folder,
+    script,
+    note,
+    cleanUp,
+  });
   for (const { kind, step, rank, seconds } of faults) {
     await reach("step", step);
     const host = newest(`host${rank}`);
+    note(`${kind} of host ${host}, which has rank ${rank}`);
     if (kind === "eviction") await Promise.all([giveNotice(host), sleep(NOTICE_SECONDS * 1_000)]);
     hosts.plug(host, false);
     if (kind === "outage") await sleep(seconds * 1_000).then(() => hosts.plug(host, true));
     else for (const pid of hosts.processes(host)) sendSignal(pid, "SIGKILL");
   }
   await reach("weights", 1);
-  return read();
+  return { records: read(), events };
 }
 
 if (import.meta.main) {
-  const records = await runTraining(
-    process.argv[2] as keyof typeof SYSTEMS,
-    JSON.parse(process.argv[3] ?? "") as ScheduledFault[],
-  );
-  process.stdout.write(JSON.stringify(records));
+  const training = JSON.parse(process.argv[2] ?? "") as Training;
+  const result = await runTraining(training);
+  process.stdout.write(JSON.stringify(result));
 }
