@@ -8,8 +8,8 @@ import { nodeToLeave } from "../state/nodes/drain.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 
-/** A job counts as leaving from this long before its time limit, or before the deadline of a drain. */
-export const SOON_MS = 5 * 60_000;
+/** A time limit, or the deadline of a drain, counts from this long before. Chosen with `bench prefetch`. */
+const SOON_MS = 10 * 60_000;
 /** Of each kind, further jobs count as staying. */
 const LEAVING_JOBS_MAX = 64;
 
@@ -20,7 +20,7 @@ export interface LeavingJob {
   readonly requeued: JobRecord | null;
 }
 
-/** The jobs that are paused and will restart, are ending, or must leave their nodes soon. */
+/** The jobs that are paused and will restart, are ending, or must leave a drained node soon. */
 export function findLeavingJobs(view: PlanView, draft: Draft, now: number): readonly LeavingJob[] {
   const soon = now + SOON_MS;
   const drained = Iterator.from(view.drainedNodes()).flatMap(({ id }) => toList(draft.node(id)));
@@ -28,10 +28,19 @@ export function findLeavingJobs(view: PlanView, draft: Draft, now: number): read
     jobsOn(view, busyUnreadyNodes(draft)).filter(restartsAfterPause),
     Iterator.from(view.endingJobs()),
     jobsOn(view, drained).filter((job) => nodeToLeave(view, job, soon) !== null),
-    jobsAtLimit(view, soon),
   ];
   const jobs = new Set(kinds.flatMap((kind) => kind.take(LEAVING_JOBS_MAX).toArray()));
-  return [...jobs].map((job) => ({ job, requeued: runsAgain(view, job, soon) ? requeue(job, now) : null }));
+  return [...jobs].map((job) => ({ job, requeued: runsAgain(job) ? requeue(job, now) : null }));
+}
+
+/** The jobs that reach their time limit soon, the earliest first. One that is requeued then may take its nodes again. */
+export function findJobsNearLimit(view: PlanView, now: number): readonly JobRecord[] {
+  const jobs: JobRecord[] = [];
+  for (const job of Iterator.from(view.limitedJobs()).take(LEAVING_JOBS_MAX)) {
+    if ((runsUntil(job) ?? Infinity) > now + SOON_MS) break;
+    if (job.spec.onTimeLimit !== "requeue") jobs.push(job);
+  }
+  return jobs;
 }
 
 function toList(node: FreeCapacity | undefined): readonly FreeCapacity[] {
@@ -54,23 +63,12 @@ function* jobsOn(view: PlanView, nodes: Iterable<FreeCapacity>): Generator<JobRe
   }
 }
 
-function* jobsAtLimit(view: PlanView, by: number): Generator<JobRecord> {
-  for (const job of view.limitedJobs()) {
-    if ((runsUntil(job) ?? Infinity) > by) return;
-    yield job;
-  }
-}
-
 function restartsAfterPause({ state, spec }: JobRecord): boolean {
   return state.kind === "running" && spec.onNodeLost === "restart" && pausedParts(state.attempt).length > 0;
 }
 
-function runsAgain(view: PlanView, job: JobRecord, soon: number): boolean {
-  const { state, spec, held } = job;
-  if (held !== undefined) return false;
-  if (state.kind === "terminating") return state.outcome.kind === "retry";
-  if ((spec.deadline ?? Infinity) <= soon) return false;
-  return restartsAfterPause(job) || nodeToLeave(view, job, soon) !== null || spec.onTimeLimit === "requeue";
+function runsAgain({ state, held }: JobRecord): boolean {
+  return held === undefined && (state.kind !== "terminating" || state.outcome.kind === "retry");
 }
 
 /** Placement reads the ended attempt: survivors keep their index, and a node that has failed comes last. */

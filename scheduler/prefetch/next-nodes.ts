@@ -19,7 +19,7 @@ import { areTogether } from "../state/nodes/domains.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { accessIn } from "../state/reservation.ts";
-import { findLeavingJobs, type LeavingJob } from "./leaving-jobs.ts";
+import { findJobsNearLimit, findLeavingJobs, type LeavingJob } from "./leaving-jobs.ts";
 
 /** The nodes on which a job's next attempt will probably start. */
 export interface NextNodes {
@@ -33,10 +33,13 @@ export interface NextNodes {
 
 /** At most this many queued jobs of a pool are tried, besides those that have a reservation or leave their nodes. */
 export const TURNS_PER_POOL_MAX = 16;
+/** A guess counts on the time limits of at most this many further jobs. */
+const LIMITS_PER_TURN_MAX = 8;
 
 /**
- * Places the head of the queue as if the jobs that are about to leave their nodes had left. A job that still does not
- * fit gets the free nodes of its reservation, or the only nodes that could ever take it. The most urgent first.
+ * Places the head of the queue as if the jobs that are paused, ending or being drained had left. A job that does not
+ * fit may also count on time limits that are near. Failing that, it gets the free nodes of its reservation, or the only
+ * nodes that could ever take it. The most urgent first.
  *
  * @param now Unix ms
  */
@@ -56,6 +59,8 @@ class Guesses {
   readonly #guesses = new Map<JobId, NextNodes>();
   /** The nodes of all guesses. */
   readonly #claimed = new Set<NodeId>();
+  /** The jobs near their time limit that still hold their nodes on the draft, the earliest first. */
+  readonly #nearLimit: Set<JobRecord>;
   #demand: Demand | undefined;
 
   constructor(view: PlanView, draft: Draft, now: number) {
@@ -63,11 +68,11 @@ class Guesses {
     this.#draft = draft;
     this.#now = now;
     this.#quotaHeadroom = new QuotaHeadroom(view);
+    this.#nearLimit = new Set(findJobsNearLimit(view, now));
   }
 
   make(leaving: readonly LeavingJob[]): readonly NextNodes[] {
-    for (const { job } of leaving)
-      for (const { node } of activeAttempt(job)?.parts ?? []) this.#draft.release(node, job.id);
+    for (const { job } of leaving) this.#release(job);
     const requeued = leaving.flatMap((one) => one.requeued ?? []);
     // Victims leave for these jobs, wherever they stand in the queue.
     const coming = [...representatives(this.#view.indexedQueue()), ...requeued].filter(isComing);
@@ -82,23 +87,59 @@ class Guesses {
     const view = this.#view;
     const branches = [...allBranches(view.indexedQueue()), ...requeued.map(classOfRequeued)];
     const queue = new Queue(branches, lagsAt(view, this.#now), accessIn(view));
-    const turns = new Map<PoolId, number>();
+    const queued = representatives(view.indexedQueue());
+    const turnsLeft = new Map<PoolId, number>(queued.map(({ spec }) => [spec.pool, TURNS_PER_POOL_MAX]));
+    // These jobs have a turn wherever they stand.
+    const reserving = queued.filter((job) => reservationOf(job).length > 0 && !isComing(job));
+    const owed = new Set([...requeued, ...reserving].map(({ id }) => id));
     const waiting: JobRecord[] = [];
-    for (let job = queue.next(); job !== null; job = queue.next()) {
+    while (turnsLeft.size > 0 || owed.size > 0) {
+      const job = queue.next();
+      if (job === null) break;
+      const isOwed = owed.delete(job.id);
       if (isComing(job) || backoffUntil(job, this.#now) !== null) continue;
       const ways = alternativesOf(job).filter((by) => this.#isAllowed(by));
       if (ways.length === 0) {
         queue.pass();
         continue;
       }
-      const turn = turns.get(job.spec.pool) ?? 0;
-      const hasTurn = turn < TURNS_PER_POOL_MAX || requeued.includes(job) || reservationOf(job).length > 0;
-      turns.set(job.spec.pool, turn + 1);
+      const hasTurn = takeTurn(turnsLeft, job.spec.pool) || isOwed;
       if (hasTurn && ways.some((by) => this.#place(by))) continue;
+      if (hasTurn && this.#placeAfterLimits(ways)) continue;
       if (hasTurn && !this.#keepReservation(job)) waiting.push(job);
       queue.refuse();
     }
     return waiting;
+  }
+
+  /** Lets jobs reach their time limit, one after another, until one of the alternatives fits. */
+  #placeAfterLimits(ways: readonly JobRecord[]): boolean {
+    const checkpoint = this.#draft.checkpoint();
+    const pools = new Set(ways.map(({ spec }) => spec.pool));
+    const ended: JobRecord[] = [];
+    const candidates = this.#nearLimit.values().filter(({ spec }) => pools.has(spec.pool));
+    for (const job of candidates.take(LIMITS_PER_TURN_MAX)) {
+      this.#release(job);
+      ended.push(job);
+      if (!ways.some((by) => this.#place(by))) continue;
+      for (const one of ended) this.#nearLimit.delete(one);
+      return true;
+    }
+    this.#draft.rollback(checkpoint);
+    return false;
+  }
+
+  /** Otherwise a later job would count on their time limits, although the nodes are reserved. */
+  #releaseNearLimitOn(nodes: ReadonlySet<NodeId>): void {
+    for (const job of this.#nearLimit) {
+      if (activeAttempt(job)?.parts.some(({ node }) => nodes.has(node)) !== true) continue;
+      this.#release(job);
+      this.#nearLimit.delete(job);
+    }
+  }
+
+  #release(job: JobRecord): void {
+    for (const { node } of activeAttempt(job)?.parts ?? []) this.#draft.release(node, job.id);
   }
 
   /** A job that leaves its nodes has its quota already. */
@@ -127,6 +168,7 @@ class Guesses {
    */
   #keepReservation(job: JobRecord): boolean {
     const parts = reservationOf(job);
+    this.#releaseNearLimitOn(new Set(parts.map(({ node }) => node)));
     const reserved = parts.flatMap(({ node }) => this.#draft.node(node) ?? []);
     const gang = orderGang(this.#draft, job, reserved);
     const nodes = gang.map(({ record, traits }) => (firstObjection(traits, job) === null ? record.id : null));
@@ -173,6 +215,14 @@ class Guesses {
     this.#guesses.set(id, { ...guess, job });
     for (const node of guess.nodes) if (node !== null) this.#claimed.add(node);
   }
+}
+
+/** False if the pool has no turn left. A pool leaves the map with its last turn. */
+function takeTurn(turnsLeft: Map<PoolId, number>, pool: PoolId): boolean {
+  const left = turnsLeft.get(pool) ?? 0;
+  if (left > 1) turnsLeft.set(pool, left - 1);
+  else turnsLeft.delete(pool);
+  return left > 0;
 }
 
 function reservationOf({ state }: JobRecord): readonly ReservedPart[] {
