@@ -18,9 +18,13 @@ export const FAIR_PREEMPTION: FairPreemption = { minRunSeconds: MIN_RUN_SECONDS_
 /** A busy mesh decides at each report. This is often enough to find every job while its save is fresh. */
 const OFTEN = { decideEveryMs: UNSAVED_MS_MAX };
 
+/** The policies that the mesh's scheduler runs. */
+export const MESH_OPTIONS = { off: OFTEN, fair: { ...OFTEN, preemption: FAIR_PREEMPTION } } as const;
+export type MeshPolicy = keyof typeof MESH_OPTIONS;
+
 const RUNS: Readonly<Record<SharingPolicy, (workload: Workload) => readonly TaskEnd[]>> = {
-  off: ({ tasks, cluster }) => runInMesh(tasks, cluster, OFTEN),
-  fair: ({ tasks, cluster }) => runInMesh(tasks, cluster, { ...OFTEN, preemption: FAIR_PREEMPTION }),
+  off: ({ tasks, cluster }) => runInMesh(tasks, cluster, MESH_OPTIONS.off),
+  fair: ({ tasks, cluster }) => runInMesh(tasks, cluster, MESH_OPTIONS.fair),
   slurm: (workload) => runPolicy(workload.tasks, slurmPolicy(workload)),
   srsf: (workload) => runPolicy(workload.tasks, srsfPolicy(workload)),
 };
