@@ -158,6 +158,11 @@ import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryRe
 import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from './gpumesh/v1/PlaceArtifactReply.ts';
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from './gpumesh/v1/PlaceArtifactRequest.ts';
 import type { PoolOrder as _gpumesh_v1_PoolOrder, PoolOrder__Output as _gpumesh_v1_PoolOrder__Output } from './gpumesh/v1/PoolOrder.ts';
+import type { PrefetchProgress as _gpumesh_v1_PrefetchProgress, PrefetchProgress__Output as _gpumesh_v1_PrefetchProgress__Output } from './gpumesh/v1/PrefetchProgress.ts';
+import type { PrefetchRequest as _gpumesh_v1_PrefetchRequest, PrefetchRequest__Output as _gpumesh_v1_PrefetchRequest__Output } from './gpumesh/v1/PrefetchRequest.ts';
+import type { PrefetchedFolder as _gpumesh_v1_PrefetchedFolder, PrefetchedFolder__Output as _gpumesh_v1_PrefetchedFolder__Output } from './gpumesh/v1/PrefetchedFolder.ts';
+import type { PrefetchedImage as _gpumesh_v1_PrefetchedImage, PrefetchedImage__Output as _gpumesh_v1_PrefetchedImage__Output } from './gpumesh/v1/PrefetchedImage.ts';
+import type { PrefetchedTree as _gpumesh_v1_PrefetchedTree, PrefetchedTree__Output as _gpumesh_v1_PrefetchedTree__Output } from './gpumesh/v1/PrefetchedTree.ts';
 import type { PrepareOrder as _gpumesh_v1_PrepareOrder, PrepareOrder__Output as _gpumesh_v1_PrepareOrder__Output } from './gpumesh/v1/PrepareOrder.ts';
 import type { ProbeCall as _gpumesh_v1_ProbeCall, ProbeCall__Output as _gpumesh_v1_ProbeCall__Output } from './gpumesh/v1/ProbeCall.ts';
 import type { ProbeListener as _gpumesh_v1_ProbeListener, ProbeListener__Output as _gpumesh_v1_ProbeListener__Output } from './gpumesh/v1/ProbeListener.ts';
@@ -431,6 +436,11 @@ export interface ProtoGrpcType {
       PlaceArtifactReply: MessageTypeDefinition<_gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactReply__Output>
       PlaceArtifactRequest: MessageTypeDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactRequest__Output>
       PoolOrder: MessageTypeDefinition<_gpumesh_v1_PoolOrder, _gpumesh_v1_PoolOrder__Output>
+      PrefetchProgress: MessageTypeDefinition<_gpumesh_v1_PrefetchProgress, _gpumesh_v1_PrefetchProgress__Output>
+      PrefetchRequest: MessageTypeDefinition<_gpumesh_v1_PrefetchRequest, _gpumesh_v1_PrefetchRequest__Output>
+      PrefetchedFolder: MessageTypeDefinition<_gpumesh_v1_PrefetchedFolder, _gpumesh_v1_PrefetchedFolder__Output>
+      PrefetchedImage: MessageTypeDefinition<_gpumesh_v1_PrefetchedImage, _gpumesh_v1_PrefetchedImage__Output>
+      PrefetchedTree: MessageTypeDefinition<_gpumesh_v1_PrefetchedTree, _gpumesh_v1_PrefetchedTree__Output>
       PrepareOrder: MessageTypeDefinition<_gpumesh_v1_PrepareOrder, _gpumesh_v1_PrepareOrder__Output>
       ProbeCall: MessageTypeDefinition<_gpumesh_v1_ProbeCall, _gpumesh_v1_ProbeCall__Output>
       ProbeListener: MessageTypeDefinition<_gpumesh_v1_ProbeListener, _gpumesh_v1_ProbeListener__Output>

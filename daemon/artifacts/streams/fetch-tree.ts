@@ -13,6 +13,8 @@ export interface Fetch {
   readonly id: string;
   /** Leaves out the blocks of the files. */
   readonly manifestOnly?: boolean;
+  /** Its sources give way to other transfers. The newest files come first, because the next save may delete the oldest. */
+  readonly isPrefetch?: boolean;
   /** As for `BlockSources`. */
   readonly upstream?: string | undefined;
   readonly lane?: Lane;
@@ -29,7 +31,7 @@ const inFlight = new Map<string, Promise<unknown>>();
  */
 export async function fetchTree(
   tree: StoredTree,
-  { id, manifestOnly, upstream, lane }: Fetch,
+  { id, manifestOnly, isPrefetch, upstream, lane }: Fetch,
   streams: readonly TransferStream[],
   onBytes: (bytes: number) => void,
 ): Promise<void> {
@@ -48,8 +50,16 @@ export async function fetchTree(
   const { manifest } = tree.root(id);
   await fetchAll(manifest.filter(isLacking));
   if (manifestOnly === true) return;
-  await fetchAll(tree.fileBlocks(id).filter((digest) => isInLane(digest, lane)));
+  const blocks = isPrefetch === true ? newestFirst(tree, id) : tree.fileBlocks(id);
+  await fetchAll(blocks.filter((digest) => isInLane(digest, lane)));
+  if (isPrefetch === true) return;
   await tree.sync((digest) => isInLane(digest, lane) || digest === id || manifest.includes(digest));
+}
+
+function* newestFirst(tree: StoredTree, id: string): Generator<string, void> {
+  if (tree.root(id).isIndex) return;
+  const files = [...tree.entries(id).filter((entry) => entry.kind === "file")];
+  for (const { blocks } of files.toSorted((a, b) => b.mtimeMs - a.mtimeMs)) yield* blocks;
 }
 
 /** Gets the blocks that a snapshot on the source stores, while it does so. It stops if this node turns out to store the same. */

@@ -4,6 +4,8 @@ import { readFile, stat, utimes } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
+import type { GrantTransferRequest__Output } from "../../../proto/gen/gpumesh/v1/GrantTransferRequest.ts";
+import { LinkDirection } from "./link-direction.ts";
 import type { GrantFilesRequest } from "../../../proto/gen/gpumesh/v1/GrantFilesRequest.ts";
 import { writeDurably, readDisposable } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
@@ -56,7 +58,7 @@ export interface TransfersOptions {
   readonly transferLanes?: number | undefined;
 }
 
-export interface WantedTree extends Pick<Fetch, "id" | "manifestOnly"> {
+export interface WantedTree extends Pick<Fetch, "id" | "manifestOnly" | "isPrefetch"> {
   /** Roughly; it decides the number of lanes. */
   readonly bytes?: number;
   readonly from: readonly string[];
@@ -76,6 +78,8 @@ type Progress = Pick<CallContext, "signal"> & Partial<CallContext>;
 export class Transfers {
   readonly #options: TransfersOptions;
   readonly lanes: Lanes;
+  readonly incoming = new LinkDirection();
+  readonly #outgoing = new LinkDirection();
   readonly #worker: WorkerProcess<typeof calls>;
   readonly #inUse = new Set<{ readonly name: string }>();
   /** The open ones, each with its lane. */
@@ -92,16 +96,22 @@ export class Transfers {
     return this.#options.store;
   }
 
+  get isLimited(): boolean {
+    return this.#options.transferLimit !== undefined;
+  }
+
   /** Lets the holder of this key read the blocks of a tree. */
-  grantBlocks(
-    name: string,
+  async grantBlocks(
+    { tree: name, lane, isPrefetch }: GrantTransferRequest__Output,
     publicKey: Uint8Array,
-    lane: number,
     onBytes: (bytes: number) => void,
   ): Promise<Grant> {
     const tree = { store: this.store, name, publicKey };
-    const offer = (grant: string) =>
-      this.lanes.worker(lane).call("offerBlocks", { ...tree, grant }, { onBytes });
+    const context = isPrefetch
+      ? { signal: this.#outgoing.whileIdle() }
+      : { onBytes: (bytes: number) => (this.#outgoing.count(bytes), onBytes(bytes)) };
+    context.signal?.throwIfAborted();
+    const offer = (grant: string) => this.lanes.worker(lane).call("offerBlocks", { ...tree, grant }, context);
     return this.#offer((grant) => this.#using(name, offer(grant)), lane % this.lanes.count).grant;
   }
 
@@ -113,7 +123,10 @@ export class Transfers {
 
   /** The same for the files in a job's folders. */
   grantResults(results: Results, publicKey: Uint8Array): Promise<Grant> {
-    return this.#offer((grant) => this.#worker.call("offerResults", { ...results, publicKey, grant })).grant;
+    const context = { onBytes: this.#outgoing.count };
+    const offer = (grant: string) =>
+      this.#worker.call("offerResults", { ...results, publicKey, grant }, context);
+    return this.#offer(offer).grant;
   }
 
   /** Lets the holder of the key upload a tree, and resolves once it is on the disk. */
@@ -193,6 +206,7 @@ export class Transfers {
       nameThere = name,
       part = 0,
       isCached = false,
+      isPrefetch = false,
     }: WantedTree & Pick<Fill, "part">,
     progress: Progress,
     call: (worker: WorkerProcess<typeof calls>, pull: Pull, context: Progress) => Promise<void>,
@@ -203,6 +217,7 @@ export class Transfers {
     const failed = new AbortController();
     const signal = AbortSignal.any([progress.signal, failed.signal]);
     setMaxListeners(0, signal);
+    const counted = isPrefetch ? progress : this.#countIncoming(progress);
     const runLane = (_: unknown, index: number): Promise<void> => {
       const lane = count === 1 ? 0 : index + part * count;
       const pullFrom = (sources: readonly Grant[], context: Progress): Promise<void> =>
@@ -212,9 +227,9 @@ export class Transfers {
           context,
         );
       const ask = (node: string): Promise<Grant> =>
-        this.askForBlocks(node, node === upstream ? name : nameThere, lane);
+        this.askForBlocks(node, node === upstream ? name : nameThere, lane, isPrefetch);
       let tries = 0;
-      return resume({ ...progress, signal }, async (context) => {
+      return resume({ ...counted, signal }, async (context) => {
         // A holder needs the others only for a damaged block.
         if (
           (isCached || from.includes(self)) &&
@@ -235,9 +250,13 @@ export class Transfers {
     );
   }
 
+  #countIncoming({ signal, onBytes }: Progress): Progress {
+    return { signal, onBytes: (bytes) => (this.incoming.count(bytes), onBytes?.(bytes)) };
+  }
+
   /** Copies a job's folders from a node that has them. If it grants nothing, throws its gRPC error. */
   async copy(from: string, part: GrantFilesRequest, copy: Copy, progress: Progress): Promise<void> {
-    await resume(progress, async (context) => {
+    await resume(this.#countIncoming(progress), async (context) => {
       const source = await this.askForFiles(from, { ...part, names: [...copy.names] });
       await this.#worker.call("copy", { ...copy, ...this.network(), source }, context);
     });
@@ -397,10 +416,12 @@ export class Transfers {
     return this.#locate(grant);
   }
 
-  async askForBlocks(node: string, tree: string, lane: number): Promise<Grant> {
+  async askForBlocks(node: string, tree: string, lane: number, isPrefetch = false): Promise<Grant> {
     const signal = AbortSignal.timeout(GRANT_MS_MAX);
     const { peers } = this.#options;
-    return this.#locate(await callPeer(peers, node, signal, "peer.grantTransfer", { tree, lane }));
+    return this.#locate(
+      await callPeer(peers, node, signal, "peer.grantTransfer", { tree, lane, isPrefetch }),
+    );
   }
 
   #locate({ node, grant }: Omit<Grant, "address">): Grant {

@@ -34,8 +34,8 @@ export function checkpointPeerCalls({
 > {
   return {
     GrantTransfer: unary((call) => {
-      const { tree, lane } = call.request;
-      return transfers.grantBlocks(tree, peerKey(call), lane, (bytes) => checkpoints.noteSent(tree, bytes));
+      const onBytes = (bytes: number): void => checkpoints.noteSent(call.request.tree, bytes);
+      return transfers.grantBlocks(call.request, peerKey(call), onBytes);
     }),
     KeepTree: unary(
       async ({ request: { id, from, bytes, labelJson, nameThere, incoming, journal, isUrgent } }, signal) => {

@@ -10,6 +10,10 @@ export interface GrantTransferRequest {
    * Asks for this one of the transfer processes.
    */
   'lane'?: (number);
+  /**
+   * The called node refuses or ends the stream while it sends for other transfers.
+   */
+  'isPrefetch'?: (boolean);
 }
 
 export interface GrantTransferRequest__Output {
@@ -21,4 +25,8 @@ export interface GrantTransferRequest__Output {
    * Asks for this one of the transfer processes.
    */
   'lane': (number);
+  /**
+   * The called node refuses or ends the stream while it sends for other transfers.
+   */
+  'isPrefetch': (boolean);
 }

@@ -61,6 +61,8 @@ import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForF
 import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from '../../gpumesh/v1/PinDirectoryReply.ts';
 import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from '../../gpumesh/v1/PlaceArtifactReply.ts';
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from '../../gpumesh/v1/PlaceArtifactRequest.ts';
+import type { PrefetchProgress as _gpumesh_v1_PrefetchProgress, PrefetchProgress__Output as _gpumesh_v1_PrefetchProgress__Output } from '../../gpumesh/v1/PrefetchProgress.ts';
+import type { PrefetchRequest as _gpumesh_v1_PrefetchRequest, PrefetchRequest__Output as _gpumesh_v1_PrefetchRequest__Output } from '../../gpumesh/v1/PrefetchRequest.ts';
 import type { ProbeReply as _gpumesh_v1_ProbeReply, ProbeReply__Output as _gpumesh_v1_ProbeReply__Output } from '../../gpumesh/v1/ProbeReply.ts';
 import type { ProbeRequest as _gpumesh_v1_ProbeRequest, ProbeRequest__Output as _gpumesh_v1_ProbeRequest__Output } from '../../gpumesh/v1/ProbeRequest.ts';
 import type { PruneDirectoryRequest as _gpumesh_v1_PruneDirectoryRequest, PruneDirectoryRequest__Output as _gpumesh_v1_PruneDirectoryRequest__Output } from '../../gpumesh/v1/PruneDirectoryRequest.ts';
@@ -485,6 +487,17 @@ export interface PeerClient extends grpc.Client {
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Ends once the called node has it. UNAVAILABLE means that it has given way to other transfers. From 0.6.0 on.
+   */
+  Prefetch(argument: _gpumesh_v1_PrefetchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
+  Prefetch(argument: _gpumesh_v1_PrefetchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
+  /**
+   * Ends once the called node has it. UNAVAILABLE means that it has given way to other transfers. From 0.6.0 on.
+   */
+  prefetch(argument: _gpumesh_v1_PrefetchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
+  prefetch(argument: _gpumesh_v1_PrefetchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
+  
+  /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
    * the addresses in the requests.
    */
@@ -837,6 +850,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   PlaceArtifact: grpc.handleUnaryCall<_gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply>;
   
   /**
+   * Ends once the called node has it. UNAVAILABLE means that it has given way to other transfers. From 0.6.0 on.
+   */
+  Prefetch: grpc.handleServerStreamingCall<_gpumesh_v1_PrefetchRequest__Output, _gpumesh_v1_PrefetchProgress>;
+  
+  /**
    * Finds out which nodes of a gang can reach each other. During the call, this node listens for the others, and calls
    * the addresses in the requests.
    */
@@ -952,6 +970,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ObserveDirectory: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_DirectoryObservation, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_DirectoryObservation__Output>
   PinDirectory: MethodDefinition<_gpumesh_v1_CaptureDirectoryRequest, _gpumesh_v1_PinDirectoryReply, _gpumesh_v1_CaptureDirectoryRequest__Output, _gpumesh_v1_PinDirectoryReply__Output>
   PlaceArtifact: MethodDefinition<_gpumesh_v1_PlaceArtifactRequest, _gpumesh_v1_PlaceArtifactReply, _gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply__Output>
+  Prefetch: MethodDefinition<_gpumesh_v1_PrefetchRequest, _gpumesh_v1_PrefetchProgress, _gpumesh_v1_PrefetchRequest__Output, _gpumesh_v1_PrefetchProgress__Output>
   Probe: MethodDefinition<_gpumesh_v1_ProbeRequest, _gpumesh_v1_ProbeReply, _gpumesh_v1_ProbeRequest__Output, _gpumesh_v1_ProbeReply__Output>
   PruneDirectory: MethodDefinition<_gpumesh_v1_PruneDirectoryRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_PruneDirectoryRequest__Output, _gpumesh_v1_TreeReply__Output>
   ReadContent: MethodDefinition<_gpumesh_v1_ReadContentRequest, _gpumesh_v1_ContentPiece, _gpumesh_v1_ReadContentRequest__Output, _gpumesh_v1_ContentPiece__Output>
