@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import type { PrefetchStatus } from "../orders/prefetch-status.ts";
 import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
 import { supports, type Feature } from "../../scheduler/model/format.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
@@ -30,6 +31,8 @@ export interface ApiContext {
    * if this daemon does not lead.
    */
   readonly activityOf: (node: NodeId, job: JobId, attempt: number) => PartActivity | null;
+  /** The prefetches for the job's next attempt; empty while this daemon does not lead. */
+  readonly prefetchOf: (job: JobId) => readonly PrefetchStatus[];
   /** The readings of the node's GPUs, and their sums for its attempts. Only the leader has them. */
   readonly gpuMeterOf: (node: NodeId) => {
     readingOf(uuid: string): GpuReading | undefined;

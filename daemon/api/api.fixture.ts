@@ -118,6 +118,7 @@ export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> =
     silentMs: () => null,
     gpuMeterOf: () => null,
     activityOf: () => null,
+    prefetchOf: () => [],
     version: "0.0.0",
     joinToken: ({ id, secret }) => `token/${id}/${secret}`,
     installer: () => null,

@@ -16,3 +16,12 @@ export interface Cache {
 
 /** The parts of a submission are uploaded in turn, and the job names them only after the last. */
 export const UPLOAD_GRACE_MS = 24 * 3_600_000;
+
+/** How long a node keeps what it has prefetched, after the leader last asked for it. */
+export const PREFETCHED_MS = 15 * 60_000;
+
+/** Caches are evicted while less of the disk is free. The kubelet has the same default (nodefs.available). */
+export const FREE_SHARE_MIN = 0.1;
+
+/** The working tree `prefetch.12` has the blocks that were prefetched for job 12. With such a name it is no copy of anything. */
+export const PREFETCHED = "prefetch.";

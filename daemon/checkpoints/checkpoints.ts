@@ -13,7 +13,7 @@ import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import { findResumeBucket } from "../agent/part/hooks/checkpoint.ts";
 import { READY, readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
-import type { Cache } from "../artifacts/cache.ts";
+import { PREFETCHED, type Cache } from "../artifacts/cache.ts";
 import type { Coverage, CoverageRecords } from "../artifacts/results/coverage.ts";
 import { PLACED } from "../artifacts/trees/placed-blocks.ts";
 import { toFailure } from "../buckets/bucket-client.ts";
@@ -51,6 +51,7 @@ interface CheckpointsOptions extends MeshAccess {
 interface Watch {
   readonly directory: WatchedDirectory;
   readonly over: AbortController;
+  hasBegun?: true;
   /** On the first node, from the start of the ranks until the last snapshot. */
   gang: { readonly snapshots: GangSnapshots; readonly done: Promise<void> } | null;
 }
@@ -207,8 +208,10 @@ export class Checkpoints implements JobCheckpoints {
     if (!hasSnapshots(place.entry)) return this.#options.steps.copy(place);
     const watch = this.#watch(place);
     // All nodes have restored by now. `finish` deletes it in any case.
-    if (place.entry.attempt.from)
-      this.#options.transfers.discard([entryKey(place.entry) + PLACED]).catch(() => undefined);
+    const restoredFrom = [entryKey(place.entry) + PLACED, `${PREFETCHED}${place.entry.job}`];
+    if (place.entry.attempt.from && !watch.hasBegun)
+      this.#options.transfers.discard(restoredFrom).catch(() => undefined);
+    watch.hasBegun = true;
     if (place.entry.partIndex > 0 || watch.gang !== null) return;
     const snapshots = new GangSnapshots(this.#options, watch.directory, watch.over.signal);
     watch.gang = { snapshots, done: snapshots.run() };
@@ -327,6 +330,7 @@ export class Checkpoints implements JobCheckpoints {
 
   #isPinned(tree: string): boolean {
     return (
+      tree.startsWith(PREFETCHED) ||
       this.downloads.needs(tree) ||
       this.#options.isUnpacked(tree) ||
       [...this.#watches].some(

@@ -8,7 +8,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
-import type { Cache } from "../artifacts/cache.ts";
+import { FREE_SHARE_MIN, type Cache } from "../artifacts/cache.ts";
 import type { Coverage } from "../artifacts/results/coverage.ts";
 import type { calls } from "../checkpoints/checkpoint-worker.ts";
 import { runAs } from "../executor/run-as.ts";
@@ -25,14 +25,14 @@ const RETRY = { firstMs: 5_000, maxMs: PASS_EVERY_MS.max };
 /** From an attempt's end on, its node asks ever more seldom whether the next one has saved. */
 const SUPERSEDED = { firstMs: TICK_MS, maxMs: PASS_EVERY_MS.max };
 const PRESSURE_EVERY_MS = 30_000;
-/** Caches are evicted while less of the disk is free. The kubelet has the same default (nodefs.available). */
-const FREE_SHARE_MIN = 0.1;
 
 export interface CollectorOptions extends CopyStores {
   readonly retention: Retention;
   readonly trees: Cache;
   /** With `trees`. */
   readonly caches: readonly Cache[];
+  /** Deletes prefetched blocks. They go before all else. */
+  readonly collectPrefetched: (isUrgent: boolean) => Promise<void>;
   /** Passes over files that no user has stored, such as setups. */
   readonly housekeeping: readonly ((isUrgent: boolean) => Promise<void>)[];
   /** Some of these files of the results with this id have been deleted. */
@@ -121,11 +121,12 @@ export class Collector {
   /** A step that fails does not hold up the others. */
   readonly #passIfDue = async (): Promise<void> => {
     if (performance.now() < this.#dueAtMs.pass) return;
-    const { retention, caches, housekeeping, policy } = this.#options;
+    const { retention, caches, collectPrefetched, housekeeping, policy } = this.#options;
     const steps = [
       () => retention.tidy(),
       () => collectCopies(this.#options),
       ...caches.map((cache) => () => this.#eviction.evictOld(cache)),
+      collectPrefetched,
       ...housekeeping,
     ];
     const faults: unknown[] = [];
@@ -142,12 +143,13 @@ export class Collector {
   };
 
   readonly #relieveIfShort = async (): Promise<void> => {
-    const { scratch, results, housekeeping } = this.#options;
+    const { scratch, results, collectPrefetched, housekeeping } = this.#options;
     const { wantedBytes } = results;
     const isShort = async (): Promise<boolean> => {
       const { bavail, blocks, bsize } = await statfs(scratch);
       return bavail < FREE_SHARE_MIN * blocks || bavail * bsize < wantedBytes;
     };
+    if (await isShort()) await collectPrefetched(true);
     if (performance.now() < this.#dueAtMs.pressure) return;
     results.wantedBytes = 0;
     if (!(await isShort())) return;

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { Prefetching, prefetchThrough } from "./prefetch.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
@@ -62,6 +63,7 @@ export class Leader {
     readonly number: number;
     readonly sessions: Sessions;
     readonly leases: Leases;
+    readonly prefetching: Prefetching | undefined;
     readonly stops: readonly (() => void)[];
   } | null = null;
 
@@ -100,6 +102,11 @@ export class Leader {
     return this.#term?.sessions.activityOf(node, job, attempt) ?? null;
   }
 
+  /** Empty while this daemon does not lead. */
+  prefetchOf(job: JobId): ReturnType<Prefetching["statusOf"]> {
+    return this.#term?.prefetching?.statusOf(job) ?? [];
+  }
+
   #follow(leadership: Leadership): void {
     if (this.#term !== null && (!leadership.leads || leadership.term !== this.#term.number)) this.#end();
     if (leadership.leads && this.#term === null) this.#begin(leadership.term);
@@ -116,7 +123,9 @@ export class Leader {
     leases.start();
     sessions.start();
     const token = (): string => randomBytes(TOKEN_BYTES).toString("base64url");
+    const prefetching = peers && new Prefetching({ store, prefetch: prefetchThrough(peers), now, log });
     const stops = [
+      () => prefetching?.stop(),
       () => leases.stop(),
       () => sessions.stop(),
       startMembership(store, directory),
@@ -141,7 +150,7 @@ export class Leader {
       startWitnesses({ store, leases, now, log }),
       startBootstrap({ store, commands: meshBootstrap ?? [], log }),
     ];
-    this.#term = { number: term, sessions, leases, stops };
+    this.#term = { number: term, sessions, leases, prefetching, stops };
   }
 
   #end(): void {

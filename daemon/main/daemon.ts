@@ -63,7 +63,7 @@ import { explainStays } from "../leader/scheduling.ts";
 import { checkWith, machineMaker, ownProviders } from "./machine-maker.ts";
 import { VERSION } from "../setup/version.ts";
 import { processesOf } from "../node/processes-of.ts";
-import { maintainStorage, openCollector } from "./maintain-storage.ts";
+import { maintainStorage, openCollector, openPrefetcher } from "./maintain-storage.ts";
 import { NodeRefused } from "./refusal.ts";
 import { RaftMember } from "./raft-member.ts";
 import { jobPaths } from "../node/job-paths.ts";
@@ -273,10 +273,12 @@ export class Daemon {
     if (this.#raft.replica !== null) await this.#certificate.check();
     const http = this.#createHttpService(stores);
     const jobFiles = new JobFilesService(agent, execution.jobs, stores.logShipper);
-    const deleting = openCollector(stores, { folder, agent, jobFiles }, retentionPolicyOf(this.#config));
+    const maintained = { folder, agent, jobFiles };
+    const prefetcher = openPrefetcher(stores, maintained, execution.jobs.paths);
+    const deleting = openCollector(stores, maintained, retentionPolicyOf(this.#config), prefetcher);
     const servers = this.#createServers(
       execution,
-      { ...stores, ...deleting, jobFiles, scratchProblem: scratch.problem },
+      { ...stores, ...deleting, prefetcher, jobFiles, scratchProblem: scratch.problem },
       agent,
       http,
     );
@@ -288,7 +290,7 @@ export class Daemon {
     agent.start();
     this.#restartOnChanges(scratch);
     if (scratch.problem === null) {
-      maintainStorage(stores, { folder, agent, jobFiles }, this.#options.lease, this.#ending.signal);
+      maintainStorage(stores, maintained, this.#options.lease, this.#ending.signal);
       deleting.collector.runUntil(this.#ending.signal);
     }
     await this.#facts.watch(() => agent.factsChanged());
@@ -422,7 +424,8 @@ export class Daemon {
 
   #createServers(
     { processes }: Execution,
-    stores: NodeStorage & Pick<ServersOptions, "scratchProblem" | "collector" | "retention" | "jobFiles">,
+    stores: NodeStorage &
+      Pick<ServersOptions, "scratchProblem" | "prefetcher" | "collector" | "retention" | "jobFiles">,
     agent: Agent,
     http: HttpService,
   ): Servers {
@@ -532,6 +535,7 @@ export class Daemon {
       now: this.#clock.now,
       silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
       gpuMeterOf: (node) => this.#raft.replica?.leader.gpuMeterOf(node) ?? null,
+      prefetchOf: (job) => this.#raft.replica?.leader.prefetchOf(job) ?? [],
       activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,
       version: VERSION,
       joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest: digest(), ...parts }),

@@ -77,6 +77,7 @@ beforeEach(async () => {
     silentMs: unknown,
     gpuMeterOf: unknown,
     activityOf: unknown,
+    prefetchOf: () => [],
     version: "0",
     joinToken,
     installer: () => null,

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { Prefetcher } from "../node/artifact-services/prefetcher.ts";
 import { listNames } from "../../runtime/list-names.ts";
 import { parseLogsKey } from "../../scheduler/model/copies.ts";
 import { parseResultsKey } from "../../scheduler/model/job/results.ts";
@@ -70,6 +71,7 @@ export function openCollector(
   stores: NodeStorage,
   { folder, agent, jobFiles }: Maintained,
   policy: RetentionPolicy,
+  prefetcher: Prefetcher,
 ): { readonly collector: Collector; readonly retention: Retention } {
   const { mesh, blobStore, results, transfers, checkpoints, dataSets, logCopies, receiptsRoot } = stores;
   const { chunks } = blobStore;
@@ -88,6 +90,7 @@ export function openCollector(
     isMember: (node) => mesh.directory.byName(node) !== undefined,
     trees: checkpoints.trees,
     caches: [dataSets, chunks, checkpoints.trees, new PulledImages(folder.executor)],
+    collectPrefetched: prefetcher.collect,
     onPruned: (id, coverage) => new HeldResults(stores, jobFiles).forgetSuperseded(id, coverage),
     housekeeping: [
       () => chunks.removeStrays(Date.now() - CACHE_MS),
@@ -97,4 +100,19 @@ export function openCollector(
     ],
   });
   return { collector, retention };
+}
+
+export function openPrefetcher(
+  { transfers, dataSets }: NodeStorage,
+  { folder, agent }: Maintained,
+  { dataMounts }: { readonly dataMounts?: string | undefined },
+): Prefetcher {
+  return new Prefetcher({
+    transfers,
+    dataSets,
+    images: new PulledImages(folder.executor),
+    scratch: folder.scratch,
+    hasDataMounts: dataMounts !== undefined,
+    isPreparing: (job) => agent.parts().some(({ entry }) => entry.job === job && entry.kind === "assigned"),
+  });
 }

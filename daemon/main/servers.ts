@@ -1,5 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import { status } from "@grpc/grpc-js";
+import { prefetchCall, type Prefetcher } from "../node/artifact-services/prefetcher.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { loadApi, loadMesh } from "../../proto/load.ts";
 import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
@@ -54,7 +55,7 @@ import { checkpointPeerCalls } from "../node/artifact-services/checkpoint-calls.
 
 /** These read or write the scratch disk. While it is not mounted, a missing file must not count as lost. */
 const NEEDS_SCRATCH =
-  /^(?:Put|Keep|Grant|Copy|Fetch|Append|WorkOnBucket|HasContent|ReadContent|(?:Read|List)(?:Kept|Held(?!Audit)))/;
+  /^(?:Put|Prefetch|Keep|Grant|Copy|Fetch|Append|WorkOnBucket|HasContent|ReadContent|(?:Read|List)(?:Kept|Held(?!Audit)))/;
 
 export interface ServersOptions extends NodeStorage {
   readonly scratchProblem: string | null;
@@ -69,6 +70,7 @@ export interface ServersOptions extends NodeStorage {
   readonly retention: Retention;
   readonly exporter: Exporter;
   readonly collector: Collector;
+  readonly prefetcher: Prefetcher;
   readonly trail: AuditTrail;
   /** The user for jobs that name none; undefined for the daemon's own. */
   readonly runAs: string | undefined;
@@ -186,6 +188,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ShareFolder: (call) => options.folders.serve(call),
     ...contentPeerCalls(options, options.runAs),
     ...checkpointPeerCalls(options),
+    Prefetch: prefetchCall(options.prefetcher),
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
     ...holderCalls({ ...options, peers: context.peers }),
     ...holderReportCalls(context),

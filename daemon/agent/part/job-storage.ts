@@ -38,6 +38,8 @@ export interface WantedData extends Wanted {
   readonly owner?: string;
   /** For a data set: it is unpacked in that folder too. */
   readonly isPrivate?: boolean;
+  /** No job needs it yet. */
+  readonly isPrefetch?: boolean;
 }
 
 /** The folder in which an attempt saves steps of its work. */

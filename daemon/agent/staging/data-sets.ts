@@ -1,10 +1,10 @@
-import { existsSync, utimesSync } from "node:fs";
+import { existsSync, statSync, utimesSync } from "node:fs";
 import { mkdir, rename } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { PRIVATE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import { CACHE_MS, type Cache } from "../../artifacts/cache.ts";
+import { CACHE_MS, PREFETCHED_MS, type Cache } from "../../artifacts/cache.ts";
 import { readLastUses } from "../../artifacts/last-uses.ts";
 import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import type { WantedData } from "../part/job-storage.ts";
@@ -35,6 +35,8 @@ export class DataSets implements Cache {
   /** Of the private trees that were checked since the daemon started. */
   readonly #owners = new Map<string, string>();
   readonly #coming = new Map<string, Coming>();
+  /** Those that are being prefetched, and that no job has asked for meanwhile. */
+  readonly #unused = new Set<string>();
   /** By folder. */
   readonly #verifiedAtMs = new Map<string, number>();
 
@@ -54,6 +56,7 @@ export class DataSets implements Cache {
     const { content, owner, isPrivate = owner !== undefined, onBytes } = wanted;
     const unpacked = this.#locate(content.id, isPrivate);
     const place = unpacked.folder;
+    if (wanted.isPrefetch !== true) this.#unused.delete(content.id);
     try {
       await mkdir(this.#folder, { recursive: true, mode: 0o711 });
       await mkdir(dirname(place), { recursive: true, mode: 0o700 });
@@ -74,7 +77,7 @@ export class DataSets implements Cache {
     }
     if (existsSync(place)) {
       // No other caller may begin a repair between the look at `#coming` and this one's entry there.
-      utimesSync(place, new Date(), new Date());
+      if (wanted.isPrefetch !== true) utimesSync(place, new Date(), new Date());
       if (owner === this.#owners.get(content.id) && !this.#isDamaged(unpacked)) return READY;
     }
     const listeners = new Set([onBytes]);
@@ -86,6 +89,19 @@ export class DataSets implements Cache {
         : bringTarData(this.#contents, shared, place, signal);
     this.#coming.set(content.id, { end, listeners });
     return end.finally(() => this.#coming.delete(content.id));
+  }
+
+  /** The same before a job needs it. Until one does, it counts as the least recently used, and soon expires. */
+  async prefetch(wanted: WantedData, signal: AbortSignal): Promise<Readiness> {
+    const { content, owner, isPrivate = owner !== undefined } = wanted;
+    const { folder } = this.#locate(content.id, isPrivate);
+    const lastUse = new Date(Date.now() - CACHE_MS + PREFETCHED_MS);
+    const usedAtMs = statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (usedAtMs < lastUse.getTime() && !this.#coming.has(content.id)) this.#unused.add(content.id);
+    const readiness = await this.bring({ ...wanted, isPrefetch: true }, signal);
+    if (this.#unused.delete(content.id))
+      for (const path of [folder, `${folder}.new`]) if (existsSync(path)) utimesSync(path, lastUse, lastUse);
+    return readiness;
   }
 
   /** Reads the versions that are new or were not read for a week, the last used first. The next job has damaged files fetched again. */
@@ -140,7 +156,7 @@ export class DataSets implements Cache {
   }
 
   async #bringTree(
-    { name, content, owner, gang, onBytes }: WantedData,
+    { name, content, owner, gang, isPrefetch = false, onBytes }: WantedData,
     unpacked: Unpacked,
     signal: AbortSignal,
   ): Promise<Readiness> {
@@ -149,12 +165,14 @@ export class DataSets implements Cache {
     const target = { ...unpacked, owner, mayLink: canMount() };
     let fault: unknown = null;
     const fromAnyNode = (fetch: (from: readonly string[]) => Promise<void>): Promise<void> =>
-      fetchFromAnyNode(this.#others, content, signal, fetch).catch((error: unknown) =>
-        Promise.reject((fault = error)),
+      (isPrefetch ? fetch(content.nodes) : fetchFromAnyNode(this.#others, content, signal, fetch)).catch(
+        (error: unknown) => Promise.reject((fault = error)),
       );
     try {
-      await fromAnyNode((from) => this.#transfers.fetch({ id, from, gang, manifestOnly: true }, { signal }));
-      const wanted = { id, gang, name: target.name, bytes: content.bytes, isCache: true };
+      await fromAnyNode((from) =>
+        this.#transfers.fetch({ id, from, gang, isPrefetch, manifestOnly: true }, { signal }),
+      );
+      const wanted = { id, gang, name: target.name, bytes: content.bytes, isCache: true, isPrefetch };
       const fill = () =>
         fromAnyNode((from) => this.#transfers.fillFiles({ ...wanted, from }, { signal, onBytes }));
       await this.#transfers.unpack(target, fill, { signal });

@@ -88,7 +88,9 @@ export function makeContainer(
             `this node cannot give GPUs to containers: ${TOOLKIT_CURE}`,
           );
         const before = await findImage(engine, reference);
-        await pull(engine, reference, plan.login, onPull, signal);
+        const onProgress = (progress: PullProgress): void =>
+          onPull(`is pulling ${reference}${progress.text()}`);
+        await pull(engine, reference, plan.login, onProgress, signal);
         const { Id } = await engine.getImage(reference).inspect();
         if (Id !== before?.Id) await pulled?.add(Id);
       });
@@ -98,6 +100,57 @@ export function makeContainer(
       await unless(409, engine.createContainer({ name, ...containerOptions(plan, devices), Image }));
     }
   }, signal);
+}
+
+export interface PrefetchedImage {
+  readonly name: string;
+  /** Undefined for the one that the name has now. */
+  readonly digest: string | undefined;
+  readonly alwaysPulls: boolean;
+  readonly login: RegistryLogin | undefined;
+}
+
+interface PrefetchHooks {
+  /** Throws if the disk of this folder is too small for so many bytes. */
+  readonly mustHaveSpace: (folder: string, bytes: number) => Promise<void>;
+  readonly onPull: (progress: string) => void;
+  /** The engine did not have the image with this id before. */
+  readonly onPulled: (id: string) => Promise<void>;
+}
+
+/** Pulls the layers that `makeContainer` would pull. It sets no tag, so it changes no job's image. */
+export function prefetchImage(
+  image: PrefetchedImage,
+  hooks: PrefetchHooks,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, login } = image;
+  const over = new AbortController();
+  return withEngine(async (engine) => {
+    if (image.digest === undefined && !image.alwaysPulls && (await findImage(engine, name)) !== null) return;
+    const { DockerRootDir: root } = (await engine.info()) as { readonly DockerRootDir: string };
+    await hooks.mustHaveSpace(root, 0);
+    const digest = image.digest ?? name.split("@")[1] ?? (await askForDigest(engine, name, login));
+    const exact = `${repositoryOf(name)}@${digest}`;
+    if ((await findImage(engine, exact)) !== null) return;
+    const before = new Set((await engine.listImages({ all: true })).map(({ Id }) => Id));
+    let checkedBytes = 0;
+    const onProgress = async (progress: PullProgress): Promise<void> => {
+      hooks.onPull(progress.text().replace(/^: /, ""));
+      if (progress.totalBytes > checkedBytes)
+        await hooks.mustHaveSpace(root, (checkedBytes = progress.totalBytes));
+    };
+    await pull(engine, exact, login, onProgress, AbortSignal.any([signal, over.signal])).finally(() =>
+      over.abort(),
+    );
+    const { Id } = await engine.getImage(exact).inspect();
+    if (!before.has(Id)) await hooks.onPulled(Id);
+  }, signal);
+}
+
+async function askForDigest(engine: Docker, name: string, login: RegistryLogin | undefined): Promise<string> {
+  const authconfig = login ?? (await registryCredentials(name));
+  return (await engine.getImage(name).distribution({ authconfig })).Descriptor.digest;
 }
 
 /** Returns the name or id of the image to use, which the engine then has. */
@@ -343,7 +396,7 @@ async function pull(
   engine: Docker,
   image: string,
   login: RegistryLogin | undefined,
-  onPull: (progress: string) => void,
+  onProgress: (progress: PullProgress) => Promise<void> | void,
   abortSignal?: AbortSignal,
 ): Promise<void> {
   const authconfig = login ?? (await registryCredentials(image));
@@ -361,7 +414,7 @@ async function pull(
     const failure = failureOf(step);
     if (failure !== null) throw failed(failure, null);
     progress.take(step);
-    onPull(`is pulling ${image}${progress.text()}`);
+    await onProgress(progress);
   }
 }
 

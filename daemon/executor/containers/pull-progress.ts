@@ -44,10 +44,15 @@ export class PullProgress {
     }
   }
 
+  /** Of the layers whose size is known so far. */
+  get totalBytes(): number {
+    return this.#layers.values().reduce((sum, layer) => sum + (layer.total ?? layer.bytes), 0);
+  }
+
   /** `: 1.2 of 4.0 GB`; empty while no size is known. */
   text(): string {
     const layers = [...this.#layers.values()];
-    const total = layers.reduce((sum, layer) => sum + (layer.total ?? layer.bytes), 0);
+    const total = this.totalBytes;
     if (total === 0) return "";
     const bytes = layers.reduce((sum, layer) => sum + layer.bytes, 0);
     const [unit, name] = total >= GB ? [GB, "GB"] : [MB, "MB"];

@@ -20,6 +20,13 @@ export class PulledImages {
     writeMark(join(this.#folder, id));
   }
 
+  /** Until a job uses it, it counts as the least recently used, and expires after this time. */
+  async addPrefetched(id: string, keptMs: number): Promise<void> {
+    await this.add(id);
+    const lastUse = new Date(Date.now() - this.unusedMsMax + keptMs);
+    await utimes(join(this.#folder, id), lastUse, lastUse);
+  }
+
   async touch(id: string): Promise<void> {
     await ifExists(utimes(join(this.#folder, id), new Date(), new Date()));
   }

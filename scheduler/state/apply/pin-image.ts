@@ -7,13 +7,14 @@ import type { JobArray } from "../../model/job/job-array.ts";
 import type { JobRecord, Part } from "../../model/job/job.ts";
 import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
+import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 
 const NODES_NAMED_MAX = 5;
 const PULL_ALWAYS = "submit with --pull always (in a job file: pull: always)";
 
 /** The image that the job's next attempt must use; undefined while its nodes may choose. */
-export function findPinnedImage(state: State, job: JobRecord): ResolvedImage | undefined {
+export function findPinnedImage(state: Groups, job: JobRecord): ResolvedImage | undefined {
   const pins = [job.image, ...(findGroup(state, job)?.images ?? [])];
   return pins.find((one) => one?.name === job.spec.container?.image);
 }
@@ -88,8 +89,9 @@ function findNewest(reported: readonly ResolvedImage[]): ResolvedImage {
 
 /** The image fields of an array or a sweep. */
 type Group = Pick<JobArray, "images" | "imageWarning">;
+type Groups = Pick<StateView, "array" | "sweeps">;
 
-function findGroup(state: State, { spec }: JobRecord): Group | undefined {
+function findGroup(state: Groups, { spec }: JobRecord): Group | undefined {
   return spec.member ? state.array(spec.member.array) : spec.trial && state.sweeps.get(spec.trial.sweep);
 }
 
