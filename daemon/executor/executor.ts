@@ -24,10 +24,16 @@ export interface Executor {
    * Makes the container of a part that has one, so that its commands start at once: the image is pulled unless this node
    * has it, which may take many minutes. Without this call the first start does it.
    * @param login for the image's registry, in place of the one that this node has
+   * @param mountsAreThere only the pull begins before it resolves
    * @returns null for a part without a container
    * @throws ExecutorError `no-container` with what the engine or the registry said; the signal's reason when aborted.
    */
-  openContainer(part: PartHandle, signal?: AbortSignal, login?: RegistryLogin): Promise<ImageConfig | null>;
+  openContainer(
+    part: PartHandle,
+    signal?: AbortSignal,
+    login?: RegistryLogin,
+    mountsAreThere?: Promise<void>,
+  ): Promise<ImageConfig | null>;
 
   /** Progress of the image that is being pulled for this part: `is pulling IMAGE: 1.2 of 4.0 GB`; null if none is. */
   pullOf(part: PartHandle): string | null;

@@ -129,8 +129,9 @@ export class ProcessExecutor implements Executor {
     part: PartHandle,
     signal?: AbortSignal,
     login?: RegistryLogin,
+    mountsAreThere?: Promise<void>,
   ): Promise<ImageConfig | null> {
-    return this.#containers.enter(this.#openRecord(part), signal, login);
+    return this.#containers.enter(this.#openRecord(part), signal, { login, mountsAreThere });
   }
 
   pullOf({ id }: PartHandle): string | null {

@@ -4,7 +4,13 @@ import { COMPILE_CACHE_NAME } from "../../../scheduler/launch/environment.ts";
 import { gangHosts, mergeHosts } from "../../../scheduler/launch/gang-hosts.ts";
 import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
-import { dataFolderOf, PRIVATE_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import {
+  CODE_FOLDER_NAME,
+  isWithin,
+  dataFolderOf,
+  PRIVATE_FOLDER_NAME,
+  REMOTE_FOLDER_NAME,
+} from "../../../scheduler/launch/layout.ts";
 import {
   isFolderOfFirstNode,
   SHARED_FOLDER_NAME,
@@ -132,6 +138,10 @@ export function planPart(
   const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot, firstDir);
   const { readable, grafts, links } = planReadOnlyMounts(spec, paths);
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
+  // The code arrives while the container is made, and is inside the attempt's folder, which the container has.
+  const isInCode = (path: string): boolean =>
+    [dir, shortAttemptDir].some((folder) => isWithin(path, join(folder, CODE_FOLDER_NAME)));
+  const needsMount = (path: string): boolean => !isInVolume(path) && !isInCode(path);
   const ownGpus = attempt.parts[partIndex]?.gpus ?? [];
   const setup = {
     user,
@@ -155,7 +165,7 @@ export function planPart(
         dir,
         shortAttemptDir,
         ...((spec.setup ?? spec.checkpoint) === undefined ? [] : [setups]),
-        ...(launch.kind === "launch" ? launch.folders.filter((path) => !isInVolume(path)) : []),
+        ...(launch.kind === "launch" ? launch.folders.filter(needsMount) : []),
       ],
       ...(volumes.length > 0 && { mountRoot }),
       files: launch.kind === "launch" ? ncclFiles(launch.environment) : [],

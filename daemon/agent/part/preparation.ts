@@ -11,6 +11,7 @@ import type { PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
 import { checkpointOf } from "./hooks/checkpoint.ts";
 import { codeOf } from "./hooks/code.ts";
+import { containerOf } from "./hooks/container.ts";
 import { dataOf } from "./hooks/data.ts";
 import { bringEnvironment } from "./hooks/environment.ts";
 import { filesOf } from "./hooks/files.ts";
@@ -21,7 +22,17 @@ import { linkCode, offerCode, reportOnCode } from "./hooks/shared-code.ts";
 import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
 import { resultsOf } from "./hooks/results.ts";
-import { beginAll, readyUnless, type Readiness, type PreparationHook } from "./hooks/hook.ts";
+import {
+  beginAll,
+  inTurn,
+  listHooks,
+  READY,
+  readyUnless,
+  together,
+  type Readiness,
+  type PreparationHook,
+  type Step,
+} from "./hooks/hook.ts";
 import { copyData } from "./hooks/own-copy.ts";
 import { applyPool } from "./hooks/pool.ts";
 import { bringItems } from "./hooks/items.ts";
@@ -35,8 +46,9 @@ export class Preparation {
   /** Null for a part that this node refuses at once. */
   readonly #commands: JobCommands | null = null;
   readonly #volumes: VolumesHook;
-  /** The steps of a group run side by side, and the groups one after the other. */
-  readonly #groups: readonly (readonly PreparationHook[])[] = [];
+  readonly #steps: Step = inTurn();
+  /** The same, flat. They are undone in the opposite order. */
+  readonly #hooks: readonly PreparationHook[] = [];
 
   constructor(context: PartContext, plan: PartPlan, secrets: PartSecrets, holder: GpuHolder) {
     this.#context = context;
@@ -55,35 +67,55 @@ export class Preparation {
         ),
     };
     const network: PreparationHook = { begin: context.findNetwork };
-    const rest = [freePorts(launch.ports), filesOf(context, plan, launch, () => secrets.login), network];
-    this.#groups = [
+    const own = [freePorts(launch.ports), filesOf(context, plan, launch), network];
+    const dataIsThere = Promise.withResolvers<void>();
+    const noteData: PreparationHook = { begin: async () => (dataIsThere.resolve(), READY) };
+    // Each of these lays its files over those before it.
+    const workingDirectory = inTurn(
+      linkCode(plan, this.#volumes, "before setup"),
+      codeOf(context, plan),
+      resultsOf(context),
+      inputsOf(context, plan),
+      linkProjectData(plan),
+      trackTree(plan),
+      together(checkpointOf(context, plan, secrets), linkCompileCache(plan)),
+    );
+    this.#steps = inTurn(
       // It saves last, so that its fault keeps nothing else from being saved.
-      [reportOnCode(context, plan)],
+      reportOnCode(context, plan),
+      offerFolder(context, plan),
       // Folders of the job may be on a volume.
-      [this.#volumes, offerFolder(context, plan)],
-      // A container is made with them.
-      [dataOf(context), linkFolder(context, plan)],
-      // A prolog needs free GPUs, and may make files that the container mounts.
-      ...(plan.hasPoolSettings ? [[freeGpus], [applyPool(context, plan)], rest] : [[freeGpus, ...rest]]),
-      [linkCode(plan, this.#volumes, "before setup")],
-      [codeOf(context, plan), bringEnvironment(context), resultsOf(context)],
-      [inputsOf(context, plan), linkFolders(context, plan), copyData(plan)],
-      [linkProjectData(plan)],
-      [trackTree(plan)],
-      [checkpointOf(context, plan, secrets), linkCompileCache(plan)],
-      [commands.setup],
-      [linkCode(plan, this.#volumes, "after setup")],
-      [commands],
+      this.#volumes,
+      linkFolder(context, plan),
+      together(
+        inTurn(dataOf(context), noteData),
+        bringEnvironment(context),
+        inTurn(
+          // A prolog needs free GPUs, and may make files that the container mounts.
+          plan.hasPoolSettings
+            ? inTurn(freeGpus, applyPool(context, plan), together(...own))
+            : together(freeGpus, ...own),
+          together(
+            containerOf(context, plan, () => secrets.login, dataIsThere.promise),
+            workingDirectory,
+          ),
+        ),
+      ),
+      together(linkFolders(context, plan), copyData(plan)),
+      commands.setup,
+      linkCode(plan, this.#volumes, "after setup"),
+      commands,
       // The cache of a setup must not take up the files that other nodes write.
-      [offerCode(context, plan)],
+      offerCode(context, plan),
       // A setup that saw the files of a batch would run again for each task.
-      [bringItems(context, plan)],
-    ];
+      bringItems(context, plan),
+    );
+    this.#hooks = listHooks(this.#steps);
   }
 
   /** The current slow activity, such as `is pulling IMAGE`; null for none. */
   get activity(): string | null {
-    for (const step of this.#groups.flat()) {
+    for (const step of this.#hooks) {
       const activity = step.activity?.() ?? null;
       if (activity !== null) return activity;
     }
@@ -116,7 +148,7 @@ export class Preparation {
     )
       return readyUnless("the job uses the machine's cloud identity, which its pool no longer allows");
     if (paths.short !== undefined) restoreShortPath(dirname(paths.short.jobsDir), dirname(jobsDir));
-    return beginAll(this.#groups, entry, signal);
+    return beginAll(this.#steps, entry, signal);
   }
 
   /** Looks after the volumes that an earlier daemon has mounted. */
@@ -141,12 +173,12 @@ export class Preparation {
 
   /** As `PreparationHook.release`. */
   async release(entry: AssignedEntry): Promise<void> {
-    for (const step of this.#groups.flat().toReversed()) await step.release?.(entry);
+    for (const step of this.#hooks.toReversed()) await step.release?.(entry);
   }
 
   /** Brings to safety what the job has written. Returns why that failed, or null. */
   async save(entry: AssignedEntry): Promise<string | null> {
-    for (const step of this.#groups.flat().toReversed()) {
+    for (const step of this.#hooks.toReversed()) {
       const fault = (await step.save?.(entry)) ?? null;
       if (fault !== null) return fault;
     }
@@ -155,6 +187,6 @@ export class Preparation {
 
   /** Removes what nobody needs of an attempt that has ended. */
   async end(entry: AssignedEntry): Promise<void> {
-    for (const step of this.#groups.flat().toReversed()) await step.end?.(entry);
+    for (const step of this.#hooks.toReversed()) await step.end?.(entry);
   }
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
-import { ExecutorError, type ContainerSetup, type ImageConfig, type RegistryLogin } from "../executor.ts";
+import type { ContainerPlan } from "./engine.ts";
+import { ExecutorError, type ContainerSetup, type ImageConfig } from "../executor.ts";
 import { PartFolder, tokenEntry, type PartRecord } from "../part-folder.ts";
 import { findTaggedProcesses } from "../processes/tagged-processes.ts";
 import { isAlive, liveProcess } from "../processes/processes.ts";
@@ -29,6 +30,7 @@ const CLEAR_RETRY_MS = 5_000;
 /** An empty folder, which says that this node has made containers. */
 const USED_MARK = "has-containers";
 
+type Making = Pick<ContainerPlan, "login" | "mountsAreThere">;
 type Entered = Inside & { readonly startTime: number };
 
 /**
@@ -58,7 +60,7 @@ export class Containers {
    * Makes the part's container if there is none. Null for a part without a container.
    * @throws ExecutorError `no-container`; the signal's reason when aborted.
    */
-  async enter(record: PartRecord, signal?: AbortSignal, login?: RegistryLogin): Promise<Inside | null> {
+  async enter(record: PartRecord, signal?: AbortSignal, making: Making = {}): Promise<Inside | null> {
     const as = runAs(record.setup.user);
     if (record.setup.container === undefined || as.kind === "refused") return null;
     for (let known; (known = this.#entered.get(record.id)) !== undefined;) {
@@ -67,7 +69,7 @@ export class Containers {
       if (this.#entered.get(record.id) === known) this.#entered.delete(record.id);
     }
     const user = as.kind === "user" ? as.user : null;
-    const entering = unlessAborted(this.#open(record, record.setup.container, user, signal, login), signal);
+    const entering = unlessAborted(this.#open(record, record.setup.container, user, making, signal), signal);
     this.#entered.set(record.id, entering);
     return entering;
   }
@@ -99,8 +101,8 @@ export class Containers {
     part: PartRecord,
     setup: ContainerSetup,
     user: User | null,
+    making: Making,
     signal?: AbortSignal,
-    login?: RegistryLogin,
   ): Promise<Entered> {
     if (process.getuid?.() !== 0)
       throw new ExecutorError(
@@ -119,7 +121,7 @@ export class Containers {
       part,
       setup: { ...setup, folders, mounts: [...hosts, ...(setup.mounts ?? [])] },
       user,
-      login,
+      ...making,
     };
     // A part that is opened again after it was forgotten uses the same name for its container.
     await this.#clearing;

@@ -45,6 +45,8 @@ export interface ContainerPlan {
   readonly user: User | null;
   /** Login for the image's registry; by default the one that this node has. */
   readonly login?: RegistryLogin | undefined;
+  /** The folders that it mounts exist once this resolves. */
+  readonly mountsAreThere?: Promise<void> | undefined;
 }
 
 /**
@@ -94,6 +96,8 @@ export function makeContainer(
         const { Id } = await engine.getImage(reference).inspect();
         if (Id !== before?.Id) await pulled?.add(Id);
       });
+      await plan.mountsAreThere;
+      signal?.throwIfAborted();
       // A file system that hangs would block the engine, and this process too when it checks the paths.
       for (const path of [...setup.folders, ...(setup.files ?? [])]) await files.mustAnswer(path);
       // Conflict: another run of this daemon is just making a container with this name.

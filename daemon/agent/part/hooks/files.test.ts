@@ -28,7 +28,7 @@ it.skipIf(process.getuid?.() !== 0)(
     const plan = planPart(context, entry);
     if (plan.launch.kind === "refused") throw new Error(plan.launch.reason);
     const { executor } = fakeMachine();
-    const step = filesOf({ executor, log: () => undefined }, plan, plan.launch, () => undefined);
+    const step = filesOf({ executor, log: () => undefined }, plan, plan.launch);
     const reason = `user nobody cannot create the job's folders: no permission to enter ${closed}. Run: chmod o+x ${closed}`;
     expect(await step.begin(entry, AbortSignal.timeout(HANG_MS))).toEqual({ kind: "refused", reason });
   },

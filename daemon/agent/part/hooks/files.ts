@@ -6,8 +6,6 @@ import { promisify } from "node:util";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
-import { OutageError } from "../../../executor/containers/outage.ts";
-import type { RegistryLogin } from "../../../executor/executor.ts";
 import { asUser, runAs, type User } from "../../../executor/run-as.ts";
 import { FileSystemHangs } from "../../../guarded-fs/file-child.ts";
 import { files } from "../../../guarded-fs/files.ts";
@@ -18,20 +16,18 @@ import { makeSetupsFolder } from "../code-setup/setups-folder.ts";
 import { cleanUp } from "./clean-up.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { whyUnusable } from "../../../executor/mesh-account.ts";
-import { supports } from "../../../../scheduler/model/format.ts";
 
-/** The executor's records, the job's folders and files, and its container. The image may have to be pulled. */
+/** The executor's records, and the job's folders and files. */
 export function filesOf(
   { executor, log }: Pick<PartContext, "executor" | "log">,
   { handle, setup, owner, jobFolder }: PartPlan,
   launch: PartLaunch,
-  login: () => RegistryLogin | undefined,
 ): PreparationHook {
   const moveBack = (): void => {
     if (jobFolder !== undefined) moveFromJobFolder(handle.dir, jobFolder);
   };
   return {
-    begin: async ({ spec, job, attempt }, signal) => {
+    begin: async ({ spec, job }) => {
       try {
         const as = runAs(setup.user);
         const unusable = as.kind === "user" && as.user.isOfMesh ? await whyUnusable(as.user) : null;
@@ -48,15 +44,11 @@ export function filesOf(
           await makeCommonFolders(as.user, launch, `/${spec.workspace}/${spec.experiment}`, job);
         if (as.kind === "user") await makeFor(as.user, launch);
         else await make(launch);
-        const container = setup.container && (await executor.openContainer(handle, signal, login()));
-        const image = container?.resolved;
-        return image && supports(attempt, "imageDigests") ? { kind: "prepared", image } : READY;
+        return READY;
       } catch (error) {
-        const reason = errorMessage(error);
-        return { kind: "refused", reason, ...(error instanceof OutageError && { outage: error.outage }) };
+        return readyUnless(errorMessage(error));
       }
     },
-    activity: () => executor.pullOf(handle),
     // The next attempt may need the name as soon as this one has reported its end.
     save: async () => {
       moveBack();

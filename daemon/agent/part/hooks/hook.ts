@@ -28,18 +28,54 @@ export function readyUnless(reason: string | null): Readiness {
   return reason === null ? READY : { kind: "refused", reason };
 }
 
-/** Begins the steps of a group side by side, and the next group when all are done. The first refusal in the list counts. */
-export async function beginAll(
-  groups: readonly (readonly PreparationHook[])[],
+/** A hook, or several of them in an order. */
+export type Step =
+  PreparationHook | { readonly order: "inTurn" | "together"; readonly steps: readonly Step[] };
+
+/** Each begins when the one before is done. */
+export function inTurn(...steps: readonly Step[]): Step {
+  return { order: "inTurn", steps };
+}
+
+/** They run side by side. The first that fails stops the others. */
+export function together(...steps: readonly Step[]): Step {
+  return { order: "together", steps };
+}
+
+export function listHooks(step: Step): readonly PreparationHook[] {
+  return "steps" in step ? step.steps.flatMap(listHooks) : [step];
+}
+
+/** Returns the first refusal, or all that the hooks report. None of them runs any more then. */
+export async function beginAll(step: Step, entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> {
+  if (!("steps" in step)) return step.begin(entry, signal);
+  if (step.order === "together") return beginTogether(step.steps, entry, signal);
+  let all = READY;
+  for (const next of step.steps) {
+    const result = await beginAll(next, entry, signal);
+    if (result.kind === "refused") return result;
+    all = { ...all, ...result };
+  }
+  return all;
+}
+
+async function beginTogether(
+  steps: readonly Step[],
   entry: AssignedEntry,
   signal: AbortSignal,
 ): Promise<Readiness> {
+  const failed = new AbortController();
+  const stopped = AbortSignal.any([signal, failed.signal]);
+  const failures: Promise<Readiness>[] = [];
   let all = READY;
-  for (const group of groups) {
-    const results = await Promise.all(group.map((step) => step.begin(entry, signal)));
-    const refusal = results.find(({ kind }) => kind === "refused");
-    if (refusal !== undefined) return refusal;
-    all = Object.assign({}, all, ...results) as Readiness;
-  }
-  return all;
+  await Promise.all(
+    steps.map(async (step) => {
+      const outcome = beginAll(step, entry, stopped);
+      const result = await outcome.catch(() => null);
+      if (result?.kind === "prepared") return void (all = { ...all, ...result });
+      failures.push(outcome);
+      failed.abort();
+    }),
+  );
+  return failures[0] ?? all;
 }

@@ -1,0 +1,34 @@
+import { errorMessage } from "../../../../runtime/errors.ts";
+import { OutageError } from "../../../executor/containers/outage.ts";
+import type { RegistryLogin } from "../../../executor/executor.ts";
+import { supports } from "../../../../scheduler/model/format.ts";
+import type { PartContext } from "../part-context.ts";
+import type { PartPlan } from "../part-plan.ts";
+import { READY, type PreparationHook } from "./hook.ts";
+
+/**
+ * Makes the job's container. The image may have to be pulled.
+ *
+ * @param mountsAreThere the pull does not wait for it
+ */
+export function containerOf(
+  { executor }: Pick<PartContext, "executor">,
+  { handle, setup }: PartPlan,
+  login: () => RegistryLogin | undefined,
+  mountsAreThere: Promise<void>,
+): PreparationHook {
+  return {
+    begin: async ({ attempt }, signal) => {
+      if (setup.container === undefined) return READY;
+      try {
+        const container = await executor.openContainer(handle, signal, login(), mountsAreThere);
+        const image = container?.resolved;
+        return image && supports(attempt, "imageDigests") ? { kind: "prepared", image } : READY;
+      } catch (error) {
+        const reason = errorMessage(error);
+        return { kind: "refused", reason, ...(error instanceof OutageError && { outage: error.outage }) };
+      }
+    },
+    activity: () => executor.pullOf(handle),
+  };
+}
