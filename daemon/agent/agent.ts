@@ -402,6 +402,7 @@ export class Agent {
       if (!order.isCurrent && this.#deadlines.deadlineMs(part.name) === 0 && !part.isNeverFenced)
         return this.#discard(part);
       if (!part.secrets.areKnown) part.secrets.tell(order.secrets);
+      part.mayRelease = order.mayRelease;
       if (part.isEnding) this.#background(part.stop(order.graceMs, order.ranksEnded));
       else if (order.runOnPreempt) this.#background(this.#preempt(part, order.graceMs));
       else this.#endPart(part, order.graceMs);

@@ -40,6 +40,8 @@ export interface AssignedEntry {
   readonly bootId?: string;
   /** The end of a grace period that has begun with `onPreempt` (Unix ms). */
   readonly killAt?: number;
+  /** Its GPUs may belong to another attempt by now. */
+  readonly isReleased?: true;
   /** As in the report that the attempt has stopped. */
   readonly noRankBegan?: true;
   readonly noResults?: true;
@@ -224,6 +226,7 @@ const envelope = z.discriminatedUnion("kind", [
     exits: z.unknown(),
     bootId: z.string().exactOptional(),
     killAt: z.number().exactOptional(),
+    isReleased: z.literal(true).exactOptional(),
     noRankBegan: z.literal(true).exactOptional(),
     noResults: z.literal(true).exactOptional(),
     reading: metricReading.exactOptional(),
@@ -268,6 +271,7 @@ function parseEntry(text: string): LedgerEntry {
     exits: report.value.exits,
     ...(entry.bootId !== undefined && { bootId: entry.bootId }),
     ...(entry.killAt !== undefined && { killAt: entry.killAt }),
+    ...(entry.isReleased && { isReleased: true }),
     ...(entry.noRankBegan && { noRankBegan: true }),
     ...(entry.noResults && { noResults: true }),
     ...(entry.reading && { reading: entry.reading }),

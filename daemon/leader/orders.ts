@@ -1,5 +1,13 @@
+import { mayReleaseEarly } from "../../scheduler/state/early-release.ts";
 import { supports } from "../../scheduler/model/format.ts";
-import type { Attempt, JobRecord, JobState, Outcome, PartProgress } from "../../scheduler/model/job/job.ts";
+import type {
+  Attempt,
+  JobRecord,
+  JobState,
+  Outcome,
+  Part,
+  PartProgress,
+} from "../../scheduler/model/job/job.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import { hasFailedSince, type PartReport } from "../../scheduler/model/job/part-report.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
@@ -60,7 +68,7 @@ export function ordersFor(
     const attempt = job === undefined ? null : activeAttempt(job);
     const part = attempt?.parts.find((candidate) => candidate.node === node && candidate.session === session);
     if (job === undefined || attempt === null || part === undefined) continue;
-    const order = orderFor(view, job, attempt, part.progress, context);
+    const order = orderFor(view, job, attempt, part, context);
     if (order !== null) orders.push(order);
   }
   return orders;
@@ -70,7 +78,7 @@ function orderFor(
   view: StateView,
   job: JobRecord,
   attempt: Attempt,
-  progress: PartProgress,
+  { node: self, progress }: Part,
   { term, now, haveRanksEnded = () => false }: OrderContext,
 ): KeyedOrder | null {
   const name = `${job.id}.${attempt.number}`;
@@ -108,26 +116,30 @@ function orderFor(
         : null;
     case "terminating": {
       const { state } = job;
-      const stop = { ...address, isCurrent: true };
+      const stop = () => ({
+        ...address,
+        isCurrent: true,
+        ...(mayReleaseEarly(view, job, self) && { mayRelease: true }),
+      });
       const graceMs = graceMsOf(view, job, state, now);
       const left = attempt.parts.filter((other) => !isGone(other));
       if (graceMs > 0 && left.every(({ node }) => haveRanksEnded(node, job.id, attempt.number)))
         return {
           key: `end ${name}`,
           message: () => ({
-            stop: { ...stop, graceMs: Math.min(graceMs, STOP_GRACE_MS), ranksEnded: true },
+            stop: { ...stop(), graceMs: Math.min(graceMs, STOP_GRACE_MS), ranksEnded: true },
           }),
         };
       if (graceMs > 0 && job.spec.onPreempt !== undefined && isEvicted(state))
         return {
           key: `preempt ${name}`,
           message: () => ({
-            stop: { ...stop, graceMs, runOnPreempt: true, secrets: secretsOfJob(view, ofNodes) },
+            stop: { ...stop(), graceMs, runOnPreempt: true, secrets: secretsOfJob(view, ofNodes) },
           }),
         };
       return {
         key: `${graceMs === 0 ? "kill" : "stop"} ${name}`,
-        message: () => ({ stop: { ...stop, graceMs } }),
+        message: () => ({ stop: { ...stop(), graceMs } }),
       };
     }
     case "queued":
@@ -199,6 +211,8 @@ export function advancesPart(
     const { savedAt, startedAt } = job.state;
     return report.at > (savedAt ?? startedAt) || (report.tookMs ?? job.saveMs) !== job.saveMs;
   }
+  if (report.kind === "released")
+    return job?.state.kind === "terminating" && progress.kind !== "stopped" && progress.kind !== "lost";
   if (report.kind === "exited" && progress.kind === "exited")
     return hasFailedSince(progress.exits, report.exits);
   return REPORT_RANK[report.kind] > PROGRESS_ORDER.indexOf(progress.kind);

@@ -97,6 +97,7 @@ const FEATURES = {
   syncedResults: 6,
   volumeVariables: 6,
   checkpointReports: 7,
+  earlyRelease: 7,
   fairPreemption: 7,
   finalSaves: 7,
   forcedExports: 7,

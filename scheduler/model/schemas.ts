@@ -273,6 +273,8 @@ export const partReport = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("saved"), at: time, tookMs: count.exactOptional() }),
   /** All tasks of the part ended by themselves; its processes may not all be gone yet. */
   z.object({ kind: z.literal("exited"), exits }),
+  /** No process of the part is left, its GPUs were checked, and its files are on the node's disk. Format 7. */
+  z.object({ kind: z.literal("released") }),
   /** The reading comes from the first node of a trial that has a metric. */
   stopped.extend({ reading: metricReading.exactOptional() }),
 ]);

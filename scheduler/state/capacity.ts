@@ -21,6 +21,8 @@ export interface Allocation {
   readonly wholeNode: boolean;
   /** The port where the attempt's ranks meet, on its head; null on its other nodes. */
   readonly rendezvousPort: number | null;
+  /** It holds nothing any more, but the node still works for the attempt. */
+  readonly isReleased?: true;
 }
 
 /** An attempt, and what it takes of each of its nodes. The first part is the head. */
@@ -32,9 +34,20 @@ export interface PlacedGang {
     readonly node: NodeId;
     readonly gpus: readonly string[];
     readonly slots: number;
+    readonly releasedAt?: number;
   }[];
   readonly rendezvousPort: number;
 }
+
+const RELEASED = {
+  gpus: [],
+  part: null,
+  slots: 0,
+  memoryMiB: 0,
+  wholeNode: false,
+  rendezvousPort: null,
+  isReleased: true,
+} as const;
 
 /** What the gang holds on each of its nodes. */
 export function allocationsBy(gang: PlacedGang): readonly (readonly [NodeId, Allocation])[] {
@@ -42,7 +55,8 @@ export function allocationsBy(gang: PlacedGang): readonly (readonly [NodeId, All
   const points = priorityPoints(spec.priority);
   const memoryMiB = memoryRequestedBy(spec.shape);
   const part = gpuPartOf(spec.shape);
-  return gang.parts.map(({ node, gpus, slots }, index) => {
+  return gang.parts.map(({ node, gpus, slots, releasedAt }, index) => {
+    if (releasedAt !== undefined) return [node, { job, attempt, points, ...RELEASED }];
     const wholeNode = spec.shape.kind === "wholeNode";
     const rendezvousPort = index === 0 ? gang.rendezvousPort : null;
     return [node, { job, attempt, points, gpus, part, slots, memoryMiB, wholeNode, rendezvousPort }];

@@ -10,6 +10,7 @@ import {
   type JobRecord,
   type JobSummary,
   type Submission,
+  type Attempt,
 } from "../model/job/job.ts";
 import type { JoinToken } from "../model/tokens/join-token.ts";
 import { contains, without } from "../model/index-set.ts";
@@ -403,9 +404,11 @@ export class State implements StateView {
     this.files.index(before, job);
     if (job.state.kind === "queued") this.#noteDependencies(job.id, job.state.waitsFor);
     const attempt = activeAttempt(job);
-    // Only the start of an attempt, its end and a new priority change the allocations.
+    // Only the start of an attempt, an early release, its end and a new priority change the allocations.
     const held = before === undefined ? null : activeAttempt(before);
-    if (held?.number === attempt?.number && before?.spec.priority === job.spec.priority) return;
+    const isSame = held?.number === attempt?.number && before?.spec.priority === job.spec.priority;
+    if (isSame && (job.state.kind !== "terminating" || countReleased(held) === countReleased(attempt)))
+      return;
     for (const part of held?.parts ?? []) this.#release(part.node, job.id);
     if (attempt === null || !isLive(job)) return;
     const { number, parts } = attempt;
@@ -470,4 +473,8 @@ export class State implements StateView {
 /** Where an answer is kept: its sequence modulo `ANSWERS_MAX`. */
 export function placeOf({ sequence }: Answer): number {
   return sequence % ANSWERS_MAX;
+}
+
+function countReleased(attempt: Attempt | null): number {
+  return attempt?.parts.filter(({ releasedAt }) => releasedAt !== undefined).length ?? 0;
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hasSpaceForSnapshot } from "./snapshot-space.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
@@ -53,6 +54,8 @@ export class PartRunner implements GpuHolder {
   /** The uid of its user; null for the daemon's own. */
   readonly owner: number | null;
   readonly secrets: PartSecrets;
+  /** As in the newest order to stop. */
+  mayRelease = false;
   readonly #context: PartContext;
   readonly #plan: PartPlan;
   readonly #handle: PartHandle;
@@ -67,6 +70,8 @@ export class PartRunner implements GpuHolder {
   #state: PartState;
   /** As in the entry, but set before that is written; Infinity for none. */
   #killAt: number;
+  /** The kernel reports a failed write to one sync only. */
+  #unsynced: string | null = null;
   readonly #ending = new AbortController();
   readonly #operations = new SerialQueue();
 
@@ -75,7 +80,7 @@ export class PartRunner implements GpuHolder {
     this.#entry = entry;
     this.#state = stateOf(entry);
     this.#killAt = entry.killAt ?? Infinity;
-    this.gpus = entry.attempt.parts[entry.partIndex]?.gpus ?? [];
+    this.gpus = entry.isReleased ? [] : (entry.attempt.parts[entry.partIndex]?.gpus ?? []);
     this.gpuPart = gpuPartOf(entry.spec.shape);
     const plan = planPart(context, entry);
     this.#plan = plan;
@@ -83,7 +88,7 @@ export class PartRunner implements GpuHolder {
     this.owner = plan.owner;
     const secrets = new PartSecrets(entry.spec);
     this.secrets = secrets;
-    this.#preparation = new Preparation(context, plan, secrets, this);
+    this.#preparation = new Preparation(context, plan, secrets, this, (folder) => this.#releaseEarly(folder));
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
     this.#checkpoints = new CheckpointWatch(plan.handle.dir, (saved) => this.#move(saved));
@@ -339,10 +344,11 @@ export class PartRunner implements GpuHolder {
       const hasFailed = ended.some(({ code, endedBy }) => code !== 0 && endedBy === "itself");
       const isWhole = ended.every(({ code, endedBy }) => code === 0 && endedBy === "itself");
       const reading = this.#entry.kind === "started" ? await this.#metric?.finish(isWhole) : undefined;
-      await this.#preparation.release(this.#entry);
+      if (this.#entry.isReleased) this.#move({ kind: "released" });
+      else await this.#preparation.release(this.#entry);
       await gpus.release(this, hasFailed);
       const unsaved = await this.#preparation.save({ ...this.#entry, exits: ended });
-      const unsynced = await syncResults(this.#context, this.#entry);
+      const unsynced = (await syncResults(this.#context, this.#entry)) ?? this.#unsynced;
       const fault = unsaved ?? unsynced;
       const exits = fault === null ? ended : [...ended, notSaved(fault)];
       const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
@@ -406,6 +412,20 @@ export class PartRunner implements GpuHolder {
   /** The names of all that users have run here. */
   userCommands(): readonly string[] {
     return this.#commands.ofUsers();
+  }
+
+  /** Lets the leader give the GPUs away while the checkpoint directory is replicated. After any fault they stay until the end. */
+  async #releaseEarly(folder: string): Promise<void> {
+    if (!this.mayRelease || this.#entry.kind !== "started" || this.#entry.isReleased) return;
+    try {
+      const synced = syncResults(this.#context, this.#entry).then((fault) => (this.#unsynced ??= fault));
+      const [hasSpace, fault] = await Promise.all([hasSpaceForSnapshot(folder), synced]);
+      if (!hasSpace || fault !== null) return;
+      await this.#write({ ...this.#entry, isReleased: true });
+      this.#move({ kind: "released" });
+    } catch (error) {
+      this.#context.log(`attempt ${this.name} keeps its GPUs until its end: ${String(error)}`, "warn");
+    }
   }
 
   /** True when the node is ready for the start. */

@@ -48,6 +48,8 @@ export function after(state: PartState, event: PartEvent): PartState {
       return state.kind === "running" || state.kind === "exited" ? { kind: "exited", report: event } : state;
     case "stopping":
       return state.kind === "stopped" ? state : { kind: "stopping", report: state.report };
+    case "released":
+      return state.kind === "stopping" ? { kind: "stopping", report: event } : state;
     case "stopped":
       return { kind: "stopped", report: event };
   }

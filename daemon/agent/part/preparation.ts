@@ -50,7 +50,14 @@ export class Preparation {
   /** The same, flat. They are undone in the opposite order. */
   readonly #hooks: readonly PreparationHook[] = [];
 
-  constructor(context: PartContext, plan: PartPlan, secrets: PartSecrets, holder: GpuHolder) {
+  /** @param onReplicating as for `checkpointOf` */
+  constructor(
+    context: PartContext,
+    plan: PartPlan,
+    secrets: PartSecrets,
+    holder: GpuHolder,
+    onReplicating: (folder: string) => Promise<void>,
+  ) {
     this.#context = context;
     this.#plan = plan;
     this.#secrets = secrets;
@@ -78,7 +85,7 @@ export class Preparation {
       inputsOf(context, plan),
       linkProjectData(plan),
       trackTree(plan),
-      together(checkpointOf(context, plan, secrets), linkCompileCache(plan)),
+      together(checkpointOf(context, plan, secrets, onReplicating), linkCompileCache(plan)),
     );
     this.#steps = inTurn(
       // It saves last, so that its fault keeps nothing else from being saved.

@@ -1,3 +1,4 @@
+import { isAboutToGo } from "../early-release.ts";
 import { withLastSave } from "../last-preemption.ts";
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
@@ -16,7 +17,15 @@ import {
   type ReportedExit,
 } from "../../model/job/job.ts";
 import { located } from "../artifacts/holders.ts";
-import { isGone, settle, terminating, withAttempt, withProgress, type ActiveState } from "../finish.ts";
+import {
+  isGone,
+  settle,
+  terminating,
+  withAttempt,
+  withPart,
+  withProgress,
+  type ActiveState,
+} from "../finish.ts";
 import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
 import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
@@ -79,6 +88,8 @@ function take(context: Context, report: PartReport): ApplyResult {
       return takeSaved(context, report);
     case "exited":
       return takeExited(context, report.exits);
+    case "released":
+      return takeReleased(context);
     case "stopped": {
       const { reading, ...stopped } = report;
       const { state, job, current } = context;
@@ -254,6 +265,17 @@ function takeExited(context: Context, exits: readonly ReportedExit[]): ApplyResu
   } else if (allTasksDone(job, attempt))
     settle(state, job, terminating(current, attempt, { kind: "succeed" }), at);
   else settle(state, job, withAttempt(current, attempt), at);
+  return APPLIED;
+}
+
+/** The leader has allowed it with its order to stop, but the node may have got a notice since. */
+function takeReleased({ state, job, current, part, at }: Context): ApplyResult {
+  const isHeld = current.kind === "terminating" && !isGone(part) && part.releasedAt === undefined;
+  if (!isHeld || !supports(current.attempt, "earlyRelease") || isAboutToGo(state, part.node)) return APPLIED;
+  moveJob(state, {
+    ...job,
+    state: withAttempt(current, withPart(current.attempt, { ...part, releasedAt: at })),
+  });
   return APPLIED;
 }
 

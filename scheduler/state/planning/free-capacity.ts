@@ -50,7 +50,8 @@ export interface Traits {
   readonly canBeHead: boolean;
 }
 
-export function freeCapacityOf(record: NodeRecord, holders: readonly Allocation[]): FreeCapacity {
+export function freeCapacityOf(record: NodeRecord, allocations: readonly Allocation[]): FreeCapacity {
+  const holders = allocations.filter(({ isReleased }) => isReleased !== true);
   const { gpus, parts, slots, memoryMiB } = freeCapacity(record, holders);
   const isIntact = offersAllGpus(record);
   return describe({ record, holders, freeGpus: gpus, freeParts: parts, isIntact }, slots, memoryMiB);
@@ -61,6 +62,7 @@ export function freeCapacityOf(record: NodeRecord, holders: readonly Allocation[
  * before.
  */
 export function afterGiving(node: FreeCapacity, allocation: Allocation): FreeCapacity {
+  if (allocation.isReleased) return node;
   const { record, isIntact, freeGpus, freeParts, traits } = node;
   const holders = withAllocation(node.holders, allocation);
   if (allocation.part !== null) return freeCapacityOf(record, holders);

@@ -243,7 +243,8 @@ function checkAllocations(view: StateView): void {
     const most = Math.max(0, ...held.values());
     ensure(most <= WHOLE_GPU, "J5 no more of a GPU is held than there is", `node ${id}`);
     const whole = allocations.some((allocation) => allocation.wholeNode);
-    ensure(!whole || allocations.length === 1, "J5 a whole node is shared with nothing", `node ${id}`);
+    const holders = allocations.filter(({ isReleased }) => isReleased !== true);
+    ensure(!whole || holders.length === 1, "J5 a whole node is shared with nothing", `node ${id}`);
   }
 }
 
@@ -312,7 +313,22 @@ function checkIndexes(view: StateView): void {
         wholeNode,
         rendezvousPort: port,
       };
-      expected.set(part.node, [...(expected.get(part.node) ?? []), allocation]);
+      const nothing = {
+        gpus: [],
+        part: null,
+        slots: 0,
+        memoryMiB: 0,
+        wholeNode: false,
+        rendezvousPort: null,
+      };
+      const isReleased = part.releasedAt !== undefined;
+      ensure(
+        !isReleased || job.state.kind === "terminating",
+        "J5 only an ending job releases",
+        `job ${job.id}`,
+      );
+      const held = isReleased ? { ...allocation, ...nothing, isReleased } : allocation;
+      expected.set(part.node, [...(expected.get(part.node) ?? []), held]);
     }
   }
   for (const id of new Set([...view.nodes.keys(), ...expected.keys()])) {

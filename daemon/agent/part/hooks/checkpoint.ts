@@ -52,11 +52,16 @@ export function findResumeBucket({ entry, isStandIn }: CheckpointLocation) {
   return entry.attempt.from === undefined && !isStandIn ? entry.spec.resumeBucket : undefined;
 }
 
-/** Restores the checkpoint with which the attempt begins, and replicates the last one when it ends. */
+/**
+ * Restores the checkpoint with which the attempt begins, and replicates the last one when it ends.
+ *
+ * @param onReplicating runs beside that, when nothing writes to the directory any more
+ */
 export function checkpointOf(
   context: Pick<PartContext, "storage" | "runningMs" | "executor">,
   plan: PartPlan,
   secrets: PartSecrets,
+  onReplicating: (folder: string) => Promise<void>,
 ): PreparationHook {
   const { checkpoints } = context.storage;
   let activity: string | null = null;
@@ -84,7 +89,8 @@ export function checkpointOf(
       const place = checkpointLocation(entry, plan, context);
       if (place === null) return null;
       if (!place.isShared) activity = "is replicating the last checkpoint";
-      await checkpoints.finish(place).finally(() => (activity = null));
+      const beside = place.isShared ? undefined : onReplicating(place.folder);
+      await checkpoints.finish(place).finally(() => ((activity = null), beside));
       return null;
     },
   };

@@ -235,6 +235,7 @@ function reportOf(state: JobState["kind"] | undefined, c: number, d: number): Pa
     case "running":
       return { kind: "exited", exits };
     default:
+      if (d % 5 === 0) return { kind: "released" };
       return { kind: "stopped", exits: [], ...(c % 2 === 0 ? { noRankBegan: true } : {}) };
   }
 }
