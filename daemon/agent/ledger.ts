@@ -46,6 +46,7 @@ export interface AssignedEntry {
   readonly noRankBegan?: true;
   readonly noResults?: true;
   readonly reading?: MetricReading;
+  readonly copyMs?: number;
 }
 
 /** Written when the leader stops an attempt that this node had never heard of. */
@@ -230,6 +231,7 @@ const envelope = z.discriminatedUnion("kind", [
     noRankBegan: z.literal(true).exactOptional(),
     noResults: z.literal(true).exactOptional(),
     reading: metricReading.exactOptional(),
+    copyMs: z.int().exactOptional(),
   }),
 ]);
 
@@ -274,6 +276,7 @@ function parseEntry(text: string): LedgerEntry {
     ...(entry.isReleased && { isReleased: true }),
     ...(entry.noRankBegan && { noRankBegan: true }),
     ...(entry.noResults && { noResults: true }),
+    ...(entry.copyMs !== undefined && { copyMs: entry.copyMs }),
     ...(entry.reading && { reading: entry.reading }),
   };
 }

@@ -26,6 +26,7 @@ import { classifySnapshot, type Decision, type NodeObservation } from "./snapsho
 import { findStraySave } from "./stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
 
+const OLD_SAVES_FACTOR = 2.5;
 const RELEASE_MS_MAX = 60_000;
 const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
@@ -327,6 +328,7 @@ export class GangSnapshots {
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
       ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
+      ...(this.#format.recordsOneSave && hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
       ...(this.#format.recordsGangWrites && tree.gang.writers > 1 && { gang: tree.gang }),
     };
   }
@@ -435,6 +437,11 @@ export class GangSnapshots {
 /** The first node makes at most 25 calls a second. Where a save would then wait for over 2 s, it makes up to 100. */
 export function lookEveryMs(nodes: number): number {
   return Math.max(300, Math.min(2_000, nodes * 40), nodes * 10);
+}
+
+/** Two saves are the least that a careful program keeps. */
+function hasOldSaves({ savedBytes, oneSaveBytes }: MergedTree): boolean {
+  return oneSaveBytes >= LARGE_SAVE_BYTES && savedBytes >= OLD_SAVES_FACTOR * oneSaveBytes;
 }
 
 function isSave({ snapshot }: Description): boolean {

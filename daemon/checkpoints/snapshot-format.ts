@@ -9,6 +9,7 @@ export interface SnapshotFormat {
   /** Repair adds the second copy. Otherwise a checkpoint with one copy could push the replicated ones out. */
   readonly acceptsOneCopy: boolean;
   readonly recordsSavedBytes: boolean;
+  readonly recordsOneSave: boolean;
   readonly recordsGangWrites: boolean;
 }
 
@@ -18,6 +19,7 @@ export function snapshotFormat(attempt: { readonly format?: number | undefined }
     hasParts: supports(attempt, "checkpointParts"),
     acceptsOneCopy: supports(attempt, "deletionGate"),
     recordsSavedBytes: supports(attempt, "savedBytes"),
+    recordsOneSave: supports(attempt, "idleTimes"),
     recordsGangWrites: supports(attempt, "sharedFolder"),
   };
 }

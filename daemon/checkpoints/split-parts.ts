@@ -1,6 +1,6 @@
 import { ManifestWriter, type FileEntry } from "../../transfer/manifest.ts";
 import type { StoredTree } from "../artifacts/trees/block-store.ts";
-import { mergeNodes, type MergedEntry, type NodeEntry } from "./merge.ts";
+import { mergeNodes, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
 import { isKnownLog } from "./save-detector.ts";
 
 /** The files of a checkpoint that one node holds. */
@@ -16,6 +16,7 @@ export interface Split {
   readonly bytes: number;
   /** As in `CheckpointRecord`. */
   readonly savedBytes: number;
+  readonly oneSaveBytes: number;
 }
 
 /**
@@ -33,7 +34,10 @@ export function splitIntoParts(
   for (const [node, entries] of [...nodes.entries()].toReversed())
     for (const entry of entries)
       if (entry.kind === "file" && !entry.foreign) firstWith.set(contentKey(entry), hasParts ? node : 0);
-  const [sizes, sums] = [new Map<number, number>(), { bytes: 0, savedBytes: 0 }];
+  const [sizes, sums] = [
+    new Map<number, number>(),
+    { bytes: 0, savedBytes: 0, oneSaveBytes: measureOneSave(nodes) },
+  ];
   // Twice, because the merged entries would take as much memory again.
   for (const entry of mergeNodes(nodes)) {
     if (entry.kind !== "file" || entry.size === 0) continue;
@@ -76,4 +80,14 @@ export function splitIntoParts(
 
 function contentKey({ blocks }: FileEntry): string {
   return blocks.join();
+}
+
+/** The most that the gang has written between two snapshots, of the files that are still there. */
+function measureOneSave(nodes: readonly (readonly NodeEntry[])[]): number {
+  const byGeneration = new Map<number, number>();
+  for (const entries of nodes)
+    for (const entry of entries)
+      if (entry.kind === "file" && entry.generation > RESTORED && !entry.shipped && !isKnownLog(entry.path))
+        byGeneration.set(entry.generation, (byGeneration.get(entry.generation) ?? 0) + entry.size);
+  return byGeneration.values().reduce((most, bytes) => Math.max(most, bytes), 0);
 }

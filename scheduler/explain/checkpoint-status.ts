@@ -21,6 +21,7 @@ export interface CheckpointStatus {
   readonly whyNone?: string;
   readonly savedAtMs?: number;
   readonly bytes?: number;
+  readonly saveBytes?: number;
   readonly copyMs?: number;
   readonly copiedBytes?: number;
   readonly nodes?: string[];
@@ -64,6 +65,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     ...common,
     savedAtMs: newest.at,
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
+    ...(newest.oneSaveBytes !== undefined && { saveBytes: newest.oneSaveBytes }),
     ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),
     nodes,
     lostNodes: nodes.filter((name) => !isReachable(name)),

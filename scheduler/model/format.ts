@@ -101,6 +101,7 @@ const FEATURES = {
   fairPreemption: 7,
   finalSaves: 7,
   forcedExports: 7,
+  idleTimes: 7,
   localImages: 7,
 } as const;
 

@@ -260,6 +260,8 @@ export const partReport = z.discriminatedUnion("kind", [
     survey,
     image: resolvedImage.exactOptional(),
     restoreMs: count.exactOptional(),
+    /** For how long it waited for code, data, inputs, environment and image, beside the restore. Format 7. */
+    fetchMs: count.exactOptional(),
     interfaces: interfaces.exactOptional(),
   }),
   /** Nothing was started here. With a survey, the reason is that no network connects the nodes. */
@@ -276,7 +278,11 @@ export const partReport = z.discriminatedUnion("kind", [
   /** No process of the part is left, its GPUs were checked, and its files are on the node's disk. Format 7. */
   z.object({ kind: z.literal("released") }),
   /** The reading comes from the first node of a trial that has a metric. */
-  stopped.extend({ reading: metricReading.exactOptional() }),
+  stopped.extend({
+    reading: metricReading.exactOptional(),
+    /** From the end of its last process until its files were safe. Format 7. */
+    copyMs: count.exactOptional(),
+  }),
 ]);
 
 const progress = z.discriminatedUnion("kind", [

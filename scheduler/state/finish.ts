@@ -1,3 +1,4 @@
+import { idleTimesOf } from "../model/job/idle-times.ts";
 import { concludePreemption, destinationOf, withLoss } from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
@@ -95,6 +96,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     ...(refusal && { refusedDirectory: true }),
     ...(supports(state, "deletionGate") && describeFiles(job, next.attempt)),
+    ...idleTimesOf(next.attempt, next.startedAt, at),
     outcome,
   };
   noteResultsAtRisk(state, job, past, next.attempt);
@@ -140,7 +142,7 @@ function withPastAttempt(
 }
 
 function withoutReason(attempt: PastAttempt): PastAttempt {
-  const { survey: _, outcome, ...past } = attempt;
+  const { survey: _, idle: _idle, outcome, ...past } = attempt;
   return { ...past, outcome: "reason" in outcome ? { ...outcome, reason: "" } : outcome };
 }
 

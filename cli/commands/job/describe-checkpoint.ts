@@ -15,6 +15,7 @@ export function checkpointFacts(job: Job, now: number): Readonly<Record<string, 
     replication: copyMs
       ? `${span(copyMs)} for up to ${formatBytes(copiedBytes)} from each node (${formatBytes(Math.round((1_000 * copiedBytes) / copyMs))}/s)`
       : "",
+    "old saves": describeOldSaves(checkpoint),
     warning: problem,
     continues: resumesJobId === 0 ? "" : `job ${resumesJobId}`,
     restart: describeRestart(job),
@@ -31,6 +32,11 @@ function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number)
   if (shared) return `${saved}, on shared storage, so not replicated`;
   const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
   return `${saved}, ${formatBytes(bytes)}, ${describeCopies(copies)} on ${listNodes(nodes)}${lost}`;
+}
+
+function describeOldSaves({ bytes, saveBytes }: NonNullable<Job["checkpoint"]>): string {
+  if (!saveBytes) return "";
+  return `each restore moves ${formatBytes(bytes)}, and one save has ${formatBytes(saveBytes)}: have the program keep fewer`;
 }
 
 /** A leader before 0.5.0 does not count them. */

@@ -64,9 +64,25 @@ const ATTEMPTS_SHOWN_MAX = 10;
 function describeAttempts(job: Job, width: number): string {
   const shown = job.attempts.slice(-ATTEMPTS_SHOWN_MAX);
   const rows = shown.flatMap((attempt) => attemptRows(job, attempt));
-  const text = table(TITLES, rows, width);
+  const text = table(TITLES, rows, width) + shown.map(describeIdle).join("");
   if (shown.length === job.attempts.length) return text;
   return `${text}These are the newest ${shown.length} attempts. All of them: gpumesh job show ${jobName(job)} --output json\n`;
+}
+
+/** A line such as `Attempt 2 was idle for 14s: 9s fetching, 5s restoring.` Leaves out what took less than a second. */
+function describeIdle({ number, idle }: Attempt): string {
+  if (!idle) return "";
+  const causes = Object.entries({
+    fetching: idle.fetchMs,
+    restoring: idle.restoreMs,
+    preparing: idle.preparationMs,
+    paused: idle.pausedMs,
+    "copying at its end": idle.copyMs,
+  }).filter(([, ms]) => ms >= 1_000);
+  if (causes.length === 0) return "";
+  const allMs = causes.reduce((sum, [, ms]) => sum + ms, 0);
+  const list = causes.map(([cause, ms]) => `${span(ms)} ${cause}`).join(", ");
+  return `Attempt ${number} was idle for ${span(allMs)}: ${list}.\n`;
 }
 
 /** A row for each line of each value that is not empty. */

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isWorthReporting } from "../../../scheduler/model/job/idle-times.ts";
 import { hasSpaceForSnapshot } from "./snapshot-space.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
@@ -347,8 +348,10 @@ export class PartRunner implements GpuHolder {
       if (this.#entry.isReleased) this.#move({ kind: "released" });
       else await this.#preparation.release(this.#entry);
       await gpus.release(this, hasFailed);
+      const copyBeganMs = performance.now();
       const unsaved = await this.#preparation.save({ ...this.#entry, exits: ended });
       const unsynced = (await syncResults(this.#context, this.#entry)) ?? this.#unsynced;
+      const copyMs = Math.round(performance.now() - copyBeganMs);
       const fault = unsaved ?? unsynced;
       const exits = fault === null ? ended : [...ended, notSaved(fault)];
       const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
@@ -359,6 +362,7 @@ export class PartRunner implements GpuHolder {
         ...(noRankBegan && { noRankBegan }),
         ...((await hasNoResults(this.#context, this.#entry)) && { noResults: true }),
         ...(reading && { reading }),
+        ...(isWorthReporting(this.#entry.attempt, copyMs) && { copyMs }),
       });
       this.#move(stoppedReport(this.#entry));
       await this.#preparation.end(this.#entry);

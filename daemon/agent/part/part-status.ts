@@ -41,6 +41,7 @@ export function stoppedReport({
   noRankBegan,
   noResults,
   reading,
+  copyMs,
 }: AssignedEntry): Extract<PartReport, { readonly kind: "stopped" }> {
   return {
     kind: "stopped",
@@ -48,6 +49,7 @@ export function stoppedReport({
     ...(noRankBegan && { noRankBegan }),
     ...(noResults && { noResults }),
     ...(reading && { reading }),
+    ...(copyMs !== undefined && { copyMs }),
   };
 }
 

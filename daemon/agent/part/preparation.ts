@@ -1,4 +1,6 @@
 import { dirname } from "node:path";
+import { isWorthReporting } from "../../../scheduler/model/job/idle-times.ts";
+import { FetchTime } from "./fetch-time.ts";
 import { listStorage } from "../../../scheduler/model/secrets/secret.ts";
 import { restoreShortPath } from "../../executor/short-path.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
@@ -46,6 +48,7 @@ export class Preparation {
   /** Null for a part that this node refuses at once. */
   readonly #commands: JobCommands | null = null;
   readonly #volumes: VolumesHook;
+  readonly #fetchTime = new FetchTime();
   readonly #steps: Step = inTurn();
   /** The same, flat. They are undone in the opposite order. */
   readonly #hooks: readonly PreparationHook[] = [];
@@ -75,17 +78,19 @@ export class Preparation {
     };
     const network: PreparationHook = { begin: context.findNetwork };
     const own = [freePorts(launch.ports), filesOf(context, plan, launch), network];
+    const fetching = (hook: PreparationHook): PreparationHook => this.#fetchTime.of("fetch", hook);
+    const checkpoint = this.#fetchTime.of("restore", checkpointOf(context, plan, secrets, onReplicating));
     const dataIsThere = Promise.withResolvers<void>();
     const noteData: PreparationHook = { begin: async () => (dataIsThere.resolve(), READY) };
     // Each of these lays its files over those before it.
     const workingDirectory = inTurn(
       linkCode(plan, this.#volumes, "before setup"),
-      codeOf(context, plan),
+      fetching(codeOf(context, plan)),
       resultsOf(context),
-      inputsOf(context, plan),
+      fetching(inputsOf(context, plan)),
       linkProjectData(plan),
       trackTree(plan),
-      together(checkpointOf(context, plan, secrets, onReplicating), linkCompileCache(plan)),
+      together(checkpoint, linkCompileCache(plan)),
     );
     this.#steps = inTurn(
       // It saves last, so that its fault keeps nothing else from being saved.
@@ -95,15 +100,15 @@ export class Preparation {
       this.#volumes,
       linkFolder(context, plan),
       together(
-        inTurn(dataOf(context), noteData),
-        bringEnvironment(context),
+        inTurn(fetching(dataOf(context)), noteData),
+        fetching(bringEnvironment(context)),
         inTurn(
           // A prolog needs free GPUs, and may make files that the container mounts.
           plan.hasPoolSettings
             ? inTurn(freeGpus, applyPool(context, plan), together(...own))
             : together(freeGpus, ...own),
           together(
-            containerOf(context, plan, () => secrets.login, dataIsThere.promise),
+            fetching(containerOf(context, plan, () => secrets.login, dataIsThere.promise)),
             workingDirectory,
           ),
         ),
@@ -115,7 +120,7 @@ export class Preparation {
       // The cache of a setup must not take up the files that other nodes write.
       offerCode(context, plan),
       // A setup that saw the files of a batch would run again for each task.
-      bringItems(context, plan),
+      fetching(bringItems(context, plan)),
     );
     this.#hooks = listHooks(this.#steps);
   }
@@ -155,7 +160,11 @@ export class Preparation {
     )
       return readyUnless("the job uses the machine's cloud identity, which its pool no longer allows");
     if (paths.short !== undefined) restoreShortPath(dirname(paths.short.jobsDir), dirname(jobsDir));
-    return beginAll(this.#steps, entry, signal);
+    const readiness = await beginAll(this.#steps, entry, signal);
+    const { ms: fetchMs } = this.#fetchTime;
+    return readiness.kind === "prepared" && isWorthReporting(entry.attempt, fetchMs)
+      ? { ...readiness, fetchMs }
+      : readiness;
   }
 
   /** Looks after the volumes that an earlier daemon has mounted. */

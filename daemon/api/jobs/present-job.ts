@@ -1,3 +1,4 @@
+import { idleTimesOf } from "../../../scheduler/model/job/idle-times.ts";
 import { networkWarning } from "../../../scheduler/explain/network-warning.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { setupCommand } from "../../../scheduler/model/job/setup-command.ts";
@@ -71,7 +72,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     exitCode: state.kind === "failed" ? state.exitCode : 0,
     reason: waits === null ? reasonOf(view, record, checkpoint) : waits.summary,
     wait: waits?.kind === "resources" ? presentWait(waits) : null,
-    attempts: attemptsOf(view, record),
+    attempts: attemptsOf(view, record, now),
     specJson: JSON.stringify(withoutSealed(spec)),
     toolkit: record.removed === undefined ? spec.toolkit.kind : "",
     invocation: presentInvocation(record),
@@ -217,7 +218,7 @@ function describeFullDisk({ folderWarnings }: JobRecord, attempt: number): strin
   return warning?.attempt === attempt ? `; ${warning.text}` : "";
 }
 
-function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
+function attemptsOf(view: StateView, record: JobRecord, now: number): Attempt[] {
   const past = [...(record.older ?? []), ...record.history].map((attempt) => pastAttempt(record, attempt));
   const active = activeAttempt(record);
   if (active === null) return past;
@@ -226,15 +227,18 @@ function attemptsOf(view: StateView, record: JobRecord): Attempt[] {
   const gpuPart = part === null ? "" : describeGpuPart(part);
   const nodes = active.parts.map(({ node }) => node);
   const ownTopology = record.spec.environment.find(({ name }) => name === "NCCL_TOPO_FILE")?.value;
+  const startedAt = state.kind === "running" || state.kind === "terminating" ? state.startedAt : null;
   const current: Attempt = {
     number: active.number,
     placedAtMs: active.placedAt,
-    startedAtMs: state.kind === "running" || state.kind === "terminating" ? (state.startedAt ?? 0) : 0,
+    startedAtMs: startedAt ?? 0,
     endedAtMs: 0,
     outcome: "",
     reason: "",
     resumedFromMs: active.from?.at ?? 0,
     networks: networksOf(active.survey, nodes),
+    // The causes are known once the nodes are prepared.
+    ...(startedAt !== null && idleTimesOf(active, startedAt, now)),
     ...defined({ networkWarning: networkWarning(view, active) }),
     parts: active.parts.map(({ node, network, gpus, slots, progress }, index) => ({
       node,
@@ -262,6 +266,7 @@ function pastAttempt(record: JobRecord, attempt: PastAttempt): Attempt {
       "reason" in attempt.outcome ? attempt.outcome.reason + describeFullDisk(record, attempt.number) : "",
     resumedFromMs: attempt.resumedFromAt ?? 0,
     networks: networksOf(attempt.survey, attempt.nodes),
+    ...defined({ idle: attempt.idle }),
     parts: attempt.nodes.map((node, index) => ({
       node,
       gpus: [],

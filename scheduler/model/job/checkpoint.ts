@@ -48,6 +48,8 @@ export interface CheckpointRecord {
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
+  /** Format 7. The size of one save, if older saves make the checkpoint much larger. */
+  readonly oneSaveBytes?: number;
   /** Format 5. Of the newest large save: the most that one node had saved, and the time until all was replicated. */
   readonly copy?: { readonly bytes: number; readonly ms: number };
   /** Format 6, for a forced snapshot: the time (Unix ms) of the first one since the job's last finished save. */
@@ -88,6 +90,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     .max(GANG_NODES_MAX + 1),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   savedBytes: count.exactOptional(),
+  oneSaveBytes: count.exactOptional(),
   copy: z.object({ bytes: count, ms: count }).exactOptional(),
   gang: gangWrites.exactOptional(),
 });

@@ -91,25 +91,24 @@ function take(context: Context, report: PartReport): ApplyResult {
     case "released":
       return takeReleased(context);
     case "stopped": {
-      const { reading, ...stopped } = report;
+      const { reading, copyMs = 0, ...stopped } = report;
       const { state, job, current } = context;
-      return takeStopped(
-        reading ? { ...context, job: withFinalReading(state, job, current, reading) } : context,
-        stopped,
-      );
+      const measured = reading ? withFinalReading(state, job, current, reading) : job;
+      return takeStopped({ ...context, job: measured, current: withCopyTime(context, copyMs) }, stopped);
     }
   }
 }
 
 function takePrepared(
   { state, job, current, part, at }: Context,
-  { kind, restoreMs = 0, image, ...network }: Report<"prepared">,
+  { kind, restoreMs = 0, fetchMs = 0, image, ...network }: Report<"prepared">,
 ): ApplyResult {
   if (part.progress.kind !== "assigned") return APPLIED;
   const attempt = {
     ...withProgress(current.attempt, { ...part, ...(image && { image }) }, { kind }),
     ...network,
     ...(restoreMs > (current.attempt.restoreMs ?? 0) && { restoreMs }),
+    ...(fetchMs > (current.attempt.fetchMs ?? 0) && { fetchMs }),
   };
   const { state: next, ...pinned } = pinImage(state, job, withAttempt(current, attempt));
   settle(state, { ...pinned, state: job.state }, next, at);
@@ -277,6 +276,13 @@ function takeReleased({ state, job, current, part, at }: Context): ApplyResult {
     state: withAttempt(current, withPart(current.attempt, { ...part, releasedAt: at })),
   });
   return APPLIED;
+}
+
+/** Only the time before an early release counts. */
+function withCopyTime({ current, part, at }: Context, reportedMs: number): ActiveState {
+  const copyMs = reportedMs - Math.max(0, at - (part.releasedAt ?? at));
+  const isLongest = reportedMs > 0 && copyMs > (current.attempt.copyMs ?? 0);
+  return isLongest ? withAttempt(current, { ...current.attempt, copyMs }) : current;
 }
 
 function takeStopped(context: Context, report: Report<"stopped">): ApplyResult {
