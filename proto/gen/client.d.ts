@@ -185,7 +185,12 @@ interface Explanation__Output {
    * The users of the jobs in `preempts`, and their unsaved work, in words.
    */
   'losses'?: (string);
+  /**
+   * For the nodes on which it will probably start: each thing that they fetch beforehand, on a line. Absent for none.
+   */
+  'prefetch'?: (string);
   '_losses'?: "losses";
+  '_prefetch'?: "prefetch";
 }
 interface AttemptPart__Output {
   'node': (string);
@@ -250,6 +255,25 @@ interface AttemptNetwork__Output {
   'reason': (string);
   'cuts': (NetworkCut__Output)[];
 }
+/**
+ * Why an attempt held its nodes without running. Each time is that of its slowest node.
+ */
+interface IdleTimes__Output {
+  /**
+   * Waiting for code, data sets, inputs, the environment and the image.
+   */
+  'fetchMs': (number);
+  'restoreMs': (number);
+  /**
+   * The rest from placement to start: mounts, prolog, setup and the job's preparation.
+   */
+  'preparationMs': (number);
+  'pausedMs': (number);
+  /**
+   * After the last process, while its checkpoint and results were brought to safety.
+   */
+  'copyMs': (number);
+}
 interface Attempt__Output {
   'number': (number);
   'placedAtMs': (number);
@@ -274,7 +298,12 @@ interface Attempt__Output {
    * Why its ranks may be slow to reach each other, or fail to; only while it runs.
    */
   'networkWarning'?: (string);
+  /**
+   * Absent if its GPUs were hardly idle, for an attempt before 0.6.0, and for all but the newest 20.
+   */
+  'idle'?: (IdleTimes__Output | null);
   '_networkWarning'?: "networkWarning";
+  '_idle'?: "idle";
 }
 /**
  * The items of a map. Those of a task count once it has ended.
@@ -485,10 +514,15 @@ interface CheckpointStatus__Output {
    * The exported checkpoint from which the job starts, until it has one of its own.
    */
   'resumesUrl'?: (string);
+  /**
+   * The size of one save. Only set if old saves make the checkpoint much larger.
+   */
+  'saveBytes'?: (number);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
+  '_saveBytes'?: "saveBytes";
 }
 /**
  * The ranks on a lost node are frozen, and the mesh waits for that node.

@@ -89,6 +89,7 @@ import type { HoldAnswer as _gpumesh_v1_HoldAnswer, HoldAnswer__Output as _gpume
 import type { HoldPing as _gpumesh_v1_HoldPing, HoldPing__Output as _gpumesh_v1_HoldPing__Output } from './gpumesh/v1/HoldPing.ts';
 import type { HttpPiece as _gpumesh_v1_HttpPiece, HttpPiece__Output as _gpumesh_v1_HttpPiece__Output } from './gpumesh/v1/HttpPiece.ts';
 import type { HttpRequest as _gpumesh_v1_HttpRequest, HttpRequest__Output as _gpumesh_v1_HttpRequest__Output } from './gpumesh/v1/HttpRequest.ts';
+import type { IdleTimes as _gpumesh_v1_IdleTimes, IdleTimes__Output as _gpumesh_v1_IdleTimes__Output } from './gpumesh/v1/IdleTimes.ts';
 import type { IndexRun as _gpumesh_v1_IndexRun, IndexRun__Output as _gpumesh_v1_IndexRun__Output } from './gpumesh/v1/IndexRun.ts';
 import type { InstallCertificateReply as _gpumesh_v1_InstallCertificateReply, InstallCertificateReply__Output as _gpumesh_v1_InstallCertificateReply__Output } from './gpumesh/v1/InstallCertificateReply.ts';
 import type { InstallCertificateRequest as _gpumesh_v1_InstallCertificateRequest, InstallCertificateRequest__Output as _gpumesh_v1_InstallCertificateRequest__Output } from './gpumesh/v1/InstallCertificateRequest.ts';
@@ -363,6 +364,7 @@ export interface ProtoGrpcType {
       HoldPing: MessageTypeDefinition<_gpumesh_v1_HoldPing, _gpumesh_v1_HoldPing__Output>
       HttpPiece: MessageTypeDefinition<_gpumesh_v1_HttpPiece, _gpumesh_v1_HttpPiece__Output>
       HttpRequest: MessageTypeDefinition<_gpumesh_v1_HttpRequest, _gpumesh_v1_HttpRequest__Output>
+      IdleTimes: MessageTypeDefinition<_gpumesh_v1_IdleTimes, _gpumesh_v1_IdleTimes__Output>
       IndexRun: MessageTypeDefinition<_gpumesh_v1_IndexRun, _gpumesh_v1_IndexRun__Output>
       InstallCertificateReply: MessageTypeDefinition<_gpumesh_v1_InstallCertificateReply, _gpumesh_v1_InstallCertificateReply__Output>
       InstallCertificateRequest: MessageTypeDefinition<_gpumesh_v1_InstallCertificateRequest, _gpumesh_v1_InstallCertificateRequest__Output>

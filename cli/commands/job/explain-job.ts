@@ -37,7 +37,9 @@ export function addWhyCommand(group: Command, bind: Bind): void {
         return {
           document: explanation,
           text: (width) =>
-            describeExplanation(`job ${name}`, explanation, width) + suggestNext(name, explanation),
+            describeExplanation(`job ${name}`, explanation, width) +
+            describePrefetch(explanation) +
+            suggestNext(name, explanation),
         };
       },
     }),
@@ -139,6 +141,12 @@ const OUTCOMES = new Map([
 function withoutNodes(summary: string, wait: Explanation["wait"]): string {
   const [short] = /^.*? fits? now(?=: \S+: )/.exec(wait?.summary ?? "") ?? [];
   return wait?.nodes.length && short ? summary.replace(wait.summary, () => short) : summary;
+}
+
+function describePrefetch({ prefetch }: Explanation): string {
+  if (!prefetch) return "";
+  const lines = prefetch.split("\n").map((line) => `  ${visible(line)}\n`);
+  return `\nPrefetched to where it will probably start:\n${lines.join("")}`;
 }
 
 /** A job that does not wait has its explanation elsewhere. */

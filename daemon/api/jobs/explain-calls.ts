@@ -1,3 +1,5 @@
+import { defined } from "../../../scheduler/model/defined.ts";
+import { describePrefetch } from "./present-prefetch.ts";
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
 import { describeFairPreemption } from "../../../scheduler/explain/fair-preemption.ts";
@@ -37,7 +39,8 @@ export function explainCalls(decide: Decide) {
     const now = context.now();
     const { state: outcome = "", reason: summary = "", wait = null } = presentAny(view, found, context);
     const job = "together" in found ? nextOf(view, found) : found;
-    if (!isLive(job) || job.state.kind !== "queued") return { outcome, summary };
+    const prefetch = defined({ prefetch: job ? describePrefetch(context.prefetchOf(job.id)) : undefined });
+    if (!isLive(job) || job.state.kind !== "queued") return { outcome, summary, ...prefetch };
     // The summary of a running array does not mention the members that wait.
     const next = outcome === "queued" ? "" : `; next task: ${explainWait(view, job.id, now)?.summary}`;
     const changes = suggestChanges(new Forecast(view, now, decide), job, { view, user, now }, found.id);
@@ -51,6 +54,7 @@ export function explainCalls(decide: Decide) {
       wait,
       changes,
       ...starts,
+      ...prefetch,
     };
   };
 

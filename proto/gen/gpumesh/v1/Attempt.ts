@@ -2,6 +2,7 @@
 
 import type { AttemptPart as _gpumesh_v1_AttemptPart, AttemptPart__Output as _gpumesh_v1_AttemptPart__Output } from '../../gpumesh/v1/AttemptPart.ts';
 import type { AttemptNetwork as _gpumesh_v1_AttemptNetwork, AttemptNetwork__Output as _gpumesh_v1_AttemptNetwork__Output } from '../../gpumesh/v1/AttemptNetwork.ts';
+import type { IdleTimes as _gpumesh_v1_IdleTimes, IdleTimes__Output as _gpumesh_v1_IdleTimes__Output } from '../../gpumesh/v1/IdleTimes.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Attempt {
@@ -28,7 +29,12 @@ export interface Attempt {
    * Why its ranks may be slow to reach each other, or fail to; only while it runs.
    */
   'networkWarning'?: (string);
+  /**
+   * Absent if its GPUs were hardly idle, for an attempt before 0.6.0, and for all but the newest 20.
+   */
+  'idle'?: (_gpumesh_v1_IdleTimes | null);
   '_networkWarning'?: "networkWarning";
+  '_idle'?: "idle";
 }
 
 export interface Attempt__Output {
@@ -55,5 +61,10 @@ export interface Attempt__Output {
    * Why its ranks may be slow to reach each other, or fail to; only while it runs.
    */
   'networkWarning'?: (string);
+  /**
+   * Absent if its GPUs were hardly idle, for an attempt before 0.6.0, and for all but the newest 20.
+   */
+  'idle'?: (_gpumesh_v1_IdleTimes__Output | null);
   '_networkWarning'?: "networkWarning";
+  '_idle'?: "idle";
 }

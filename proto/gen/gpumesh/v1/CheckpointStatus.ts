@@ -50,10 +50,15 @@ export interface CheckpointStatus {
    * The exported checkpoint from which the job starts, until it has one of its own.
    */
   'resumesUrl'?: (string);
+  /**
+   * The size of one save. Only set if old saves make the checkpoint much larger.
+   */
+  'saveBytes'?: (number | string | Long);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
+  '_saveBytes'?: "saveBytes";
 }
 
 /**
@@ -104,8 +109,13 @@ export interface CheckpointStatus__Output {
    * The exported checkpoint from which the job starts, until it has one of its own.
    */
   'resumesUrl'?: (string);
+  /**
+   * The size of one save. Only set if old saves make the checkpoint much larger.
+   */
+  'saveBytes'?: (number);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
+  '_saveBytes'?: "saveBytes";
 }

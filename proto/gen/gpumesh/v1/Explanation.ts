@@ -45,7 +45,12 @@ export interface Explanation {
    * The users of the jobs in `preempts`, and their unsaved work, in words.
    */
   'losses'?: (string);
+  /**
+   * For the nodes on which it will probably start: each thing that they fetch beforehand, on a line. Absent for none.
+   */
+  'prefetch'?: (string);
   '_losses'?: "losses";
+  '_prefetch'?: "prefetch";
 }
 
 export interface Explanation__Output {
@@ -87,5 +92,10 @@ export interface Explanation__Output {
    * The users of the jobs in `preempts`, and their unsaved work, in words.
    */
   'losses'?: (string);
+  /**
+   * For the nodes on which it will probably start: each thing that they fetch beforehand, on a line. Absent for none.
+   */
+  'prefetch'?: (string);
   '_losses'?: "losses";
+  '_prefetch'?: "prefetch";
 }

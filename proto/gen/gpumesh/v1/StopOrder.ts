@@ -30,6 +30,10 @@ export interface StopOrder {
    * The mesh still waits for this part, so a paused one resumes for its grace period. Otherwise it never runs again.
    */
   'isCurrent'?: (boolean);
+  /**
+   * The node may report that the part has released its GPUs, before its last checkpoint is replicated. Format 7.
+   */
+  'mayRelease'?: (boolean);
 }
 
 /**
@@ -58,4 +62,8 @@ export interface StopOrder__Output {
    * The mesh still waits for this part, so a paused one resumes for its grace period. Otherwise it never runs again.
    */
   'isCurrent': (boolean);
+  /**
+   * The node may report that the part has released its GPUs, before its last checkpoint is replicated. Format 7.
+   */
+  'mayRelease': (boolean);
 }

@@ -1,0 +1,19 @@
+import type { PrefetchStatus } from "../../orders/prefetch-status.ts";
+
+const NODES_NAMED_MAX = 3;
+
+/** A line for each thing that is prefetched, and for each outcome of it. The detail is that of the first node. */
+export function describePrefetch(statuses: readonly PrefetchStatus[]): string | undefined {
+  const groups = Map.groupBy(statuses, ({ title, outcome }) => `${title} ${outcome}`);
+  const lines = [...groups.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const { title, outcome, detail } = first;
+    const nodes = [first, ...others].map(({ node }) => node);
+    const more = nodes.length - NODES_NAMED_MAX;
+    const where = nodes.slice(0, NODES_NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
+    return `${title} on ${where}: ${WORDS[outcome]}${detail === "" ? "" : `, ${detail}`}`;
+  });
+  return lines.length === 0 ? undefined : lines.join("\n");
+}
+
+const WORDS = { waiting: "waiting", fetching: "fetching", done: "done", failed: "not fetched" } as const;
