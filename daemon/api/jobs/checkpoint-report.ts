@@ -40,8 +40,11 @@ export async function takeCheckpointReport(
   }
   const view = store.view();
   const stepsJson = JSON.stringify(view.job(job.id)?.steps ?? []);
+  const prefetched = context
+    .prefetchOf(job.id)
+    .flatMap(({ node, isCheckpoint, outcome }) => (isCheckpoint && outcome === "done" ? node : []));
   const partnersJson = JSON.stringify(
-    request.savedBytes.length === 0 ? [] : choosePartners(view, job, request.savedBytes),
+    request.savedBytes.length === 0 ? [] : choosePartners(view, job, request.savedBytes, prefetched),
   );
   const candidates = [...replicaCandidates(view, job, [caller])];
   return { stepsJson, candidates, partnersJson, hasAllNodes: !attempt.parts.some(isGone) };

@@ -13,18 +13,20 @@ import { CANDIDATES_MAX, canHold, replicaCandidates } from "./placement.ts";
  * Under a notice, a large save is sent only from the doomed nodes, to any that will survive. Repair does the rest afterwards.
  *
  * @param savedBytes by each of these nodes, since the last snapshot
+ * @param prefetched the nodes on which the job will probably start next, if they have its newest checkpoint
  */
 export function choosePartners(
   view: StateView,
   job: JobRecord,
   savedBytes: readonly number[],
+  prefetched: readonly NodeId[] = [],
 ): readonly (readonly NodeId[])[] {
   const gang =
     activeAttempt(job)
       ?.parts.slice(0, savedBytes.length)
       .map(({ node }) => node) ?? [];
   if (gang.length === 1 || job.spec.shared === true || job.spec.sharedWorkingDirectory === true)
-    return gang.map((node) => replicaCandidates(view, job, [node]));
+    return gang.map((node) => candidatesForWhole(view, job, node, prefetched));
   const isDoomed = (node: NodeId): boolean => hasNotice(view.nodes.get(node));
   const isUrgent =
     job.state.kind === "terminating" &&
@@ -62,4 +64,22 @@ export function choosePartners(
     if (best !== undefined) partner.set(self, best.id);
     return costs.slice(0, CANDIDATES_MAX).map(({ id }) => id);
   });
+}
+
+/** The last save goes straight to the job's next node, so it crosses one link and not two. It never goes to a spot node for that. */
+function candidatesForWhole(
+  view: StateView,
+  job: JobRecord,
+  self: NodeId,
+  prefetched: readonly NodeId[],
+): readonly NodeId[] {
+  const candidates = replicaCandidates(view, job, [self]);
+  const isSpot = (node: NodeId): boolean => view.nodes.get(node)?.facts?.spot === true;
+  const isAsSafe = (node: NodeId): boolean =>
+    node !== self &&
+    canHold(view, node) &&
+    !hasNotice(view.nodes.get(node)) &&
+    (!isSpot(node) || candidates.every(isSpot));
+  const next = job.state.kind === "terminating" ? prefetched.find(isAsSafe) : undefined;
+  return next === undefined ? candidates : [...new Set([next, ...candidates])];
 }
