@@ -19,6 +19,7 @@ export class Replication {
   readonly #options: CopyOptions & { readonly log: Logger };
   readonly #over = new AbortController();
   readonly #queue = new RepairQueue();
+  readonly #running = new Map<PlannedCopy, AbortController>();
   /** The earliest time (`performance.now`) for the next scan. */
   #backOffUntilMs = 0;
   #isCommitting = false;
@@ -54,6 +55,8 @@ export class Replication {
     const mustWait = performance.now() < this.#backOffUntilMs || this.#isCommitting;
     if (needsScan && !mustWait) this.#scan(view, now);
     this.#queue.update(view, now);
+    for (const [copy, yielding] of this.#running)
+      if (this.#queue.mustYield(view, copy, now)) yielding.abort();
     this.#fill();
     clearTimeout(this.#later);
     const waitMs = needsScan && mustWait ? 0 : Math.min(Math.max(this.#queue.nextAt - now, 0), WAIT_MS_MAX);
@@ -88,17 +91,21 @@ export class Replication {
   async #copy(copy: PlannedCopy): Promise<void> {
     const { store, now, log } = this.#options;
     const { due, to, failures } = copy;
+    const yielding = new AbortController();
+    const signal = AbortSignal.any([this.#over.signal, yielding.signal]);
+    this.#running.set(copy, yielding);
     let hasSucceeded = false;
     try {
-      const command = await copyArtifact(this.#options, { ...copy, signal: this.#over.signal });
+      const command = await copyArtifact(this.#options, { ...copy, signal });
       hasSucceeded = (await store.propose(command)).kind === "applied";
       log(`${due.artifact.title}: ${describeOutcome(command, to)}`);
     } catch (error) {
       // A disk may be full for days, so only tries 1, 2, 4, 8, ... are logged.
-      if (!this.#over.signal.aborted && Number.isInteger(Math.log2(failures + 1)))
+      if (!signal.aborted && Number.isInteger(Math.log2(failures + 1)))
         log(`${due.artifact.title}: not copied to ${to}: ${String(error)}`, "warn");
     }
-    this.#queue.finish(copy, hasSucceeded, now());
+    this.#running.delete(copy);
+    this.#queue.finish(copy, hasSucceeded || yielding.signal.aborted, now());
     this.#fill();
     this.#checkSoon();
   }

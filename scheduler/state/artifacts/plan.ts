@@ -1,6 +1,6 @@
 import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
-import { activeAttempt, isTerminal } from "../../model/job/job.ts";
+import { activeAttempt, isTerminal, type Attempt, type JobSummary } from "../../model/job/job.ts";
 import { nodeTimeoutMs } from "../../model/job/pause.ts";
 import type { StateView } from "../state-view.ts";
 import { COPIES, holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
@@ -120,7 +120,8 @@ function dueCopy(view: StateView, offer: Offer, artifact: Artifact): DueCopy | n
   const isExposed =
     copies > 1 && bestOf(view, holders) < Math.min(offer.best, durabilityNeeded(view, artifact, holders));
   if (!(lacksCopy || isExposed) || !canRepair(view, artifact, holders)) return null;
-  return { artifact, why: "repair", notBefore: waitsUntil(view, artifact, holders), safe };
+  const notBefore = Math.max(waitsUntil(view, artifact, holders), safe > 0 ? restoredBy(view, artifact) : 0);
+  return { artifact, why: "repair", notBefore, safe };
 }
 
 /** No pool deletes the machines of a running gang, so these may hold its checkpoint among themselves. */
@@ -179,6 +180,24 @@ function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId
   if (sourcesOf(view, artifact).length > 0) return true;
   // `outputs.keep` makes copies of which the mesh learns only by asking.
   return encoding.kind === "folders" && copies > 1 && !encoding.part.lost && !view.files.copies.has(id);
+}
+
+/**
+ * A restore reads from the same holders as a repair would, and GPUs wait for it. So a checkpoint's repair waits until its job has
+ * restored, but no longer than this time (Unix ms). 0 if it need not wait.
+ */
+export function restoredBy(view: StateView, { kind, job: id }: Artifact): number {
+  const attempt = kind === "checkpoint" && id !== undefined ? findRestoring(view.jobs.get(id)) : null;
+  if (attempt === null) return 0;
+  const bytes = attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
+  return attempt.placedAt + bytes / WAIT_BYTES_PER_MS;
+}
+
+/** The job's attempt, while a node may be restoring its checkpoint. */
+function findRestoring(job: JobSummary | undefined): Attempt | null {
+  if (job?.state.kind !== "starting") return null;
+  const { attempt } = job.state;
+  return attempt.from && attempt.parts.some(({ progress }) => progress.kind === "assigned") ? attempt : null;
 }
 
 /** Until when it pays to wait for a lost holder. */

@@ -6,7 +6,7 @@ import { catalogue, recentArtifacts, type Artifact } from "./catalogue.ts";
 import { isToBeEmptied } from "./clean-up.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold, durability, isPermanent } from "./placement.ts";
-import { dueCopies, targetsOf, type DueCopy } from "./plan.ts";
+import { dueCopies, restoredBy, targetsOf, type DueCopy } from "./plan.ts";
 import { supports } from "../../model/format.ts";
 
 const BACKOFF = { firstMs: 1_000, maxMs: 120_000 };
@@ -104,6 +104,10 @@ export class RepairQueue {
       const artifact = lookup.find(id);
       const [due] = dueCopies(view, artifact ? [artifact] : []);
       if (due === undefined) continue;
+      if (due.notBefore > now) {
+        this.#waiting.set(id, due.notBefore);
+        continue;
+      }
       const [targets, failures] = [targetsOf(view, due), this.#failures.get(id)?.count ?? 0];
       // Each try goes to the next target, since the last one may be full.
       const to = targets[failures % targets.length];
@@ -112,6 +116,11 @@ export class RepairQueue {
       return { due, to, failures };
     }
     return null;
+  }
+
+  /** Whether a copy that has begun should stop, because its job has begun to restore since. Its blocks stay for the next try. */
+  mustYield(view: StateView, { due }: PlannedCopy, now: number): boolean {
+    return due.safe > 0 && due.why === "repair" && restoredBy(view, due.artifact) > now;
   }
 
   /** The artifact is looked at again in any case, because it may lack a further copy. */
