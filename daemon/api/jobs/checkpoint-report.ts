@@ -40,11 +40,12 @@ export async function takeCheckpointReport(
   }
   const view = store.view();
   const stepsJson = JSON.stringify(view.job(job.id)?.steps ?? []);
-  const prefetched = context
+  const nextNodes = context
     .prefetchOf(job.id)
-    .flatMap(({ node, isCheckpoint, outcome }) => (isCheckpoint && outcome === "done" ? node : []));
+    .filter(({ isCheckpoint, outcome }) => isCheckpoint && outcome !== "failed")
+    .map(({ node, outcome }) => ({ node, hasCheckpoint: outcome === "done" }));
   const partnersJson = JSON.stringify(
-    request.savedBytes.length === 0 ? [] : choosePartners(view, job, request.savedBytes, prefetched),
+    request.savedBytes.length === 0 ? [] : choosePartners(view, job, request.savedBytes, nextNodes),
   );
   const candidates = [...replicaCandidates(view, job, [caller])];
   return { stepsJson, candidates, partnersJson, hasAllNodes: !attempt.parts.some(isGone) };

@@ -5,6 +5,12 @@ import { hasNotice, isReady } from "../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 import { CANDIDATES_MAX, canHold, replicaCandidates } from "./placement.ts";
 
+interface NextNode {
+  readonly node: NodeId;
+  /** It has prefetched all of the job's newest checkpoint. */
+  readonly hasCheckpoint: boolean;
+}
+
 /**
  * For each saving node of a gang, the candidates for the second copy of its part, the best first. Parts are spread evenly over the
  * nodes that are not spot, so a dedicated gang copies in pairs. Two random losses hit both of a pair half as often as two neighbours
@@ -13,20 +19,20 @@ import { CANDIDATES_MAX, canHold, replicaCandidates } from "./placement.ts";
  * Under a notice, a large save is sent only from the doomed nodes, to any that will survive. Repair does the rest afterwards.
  *
  * @param savedBytes by each of these nodes, since the last snapshot
- * @param prefetched the nodes on which the job will probably start next, if they have its newest checkpoint
+ * @param nextNodes those on which the job will probably start next
  */
 export function choosePartners(
   view: StateView,
   job: JobRecord,
   savedBytes: readonly number[],
-  prefetched: readonly NodeId[] = [],
+  nextNodes: readonly NextNode[] = [],
 ): readonly (readonly NodeId[])[] {
   const gang =
     activeAttempt(job)
       ?.parts.slice(0, savedBytes.length)
       .map(({ node }) => node) ?? [];
   if (gang.length === 1 || job.spec.shared === true || job.spec.sharedWorkingDirectory === true)
-    return gang.map((node) => candidatesForWhole(view, job, node, prefetched));
+    return gang.map((node) => candidatesForWhole(view, job, node, nextNodes));
   const isDoomed = (node: NodeId): boolean => hasNotice(view.nodes.get(node));
   const isUrgent =
     job.state.kind === "terminating" &&
@@ -66,20 +72,24 @@ export function choosePartners(
   });
 }
 
-/** The last save goes straight to the job's next node, so it crosses one link and not two. It never goes to a spot node for that. */
+/**
+ * The last save goes straight to the job's next node, so it crosses one link and not two. It never goes to a spot node for that.
+ * And from a node that may be taken away it goes there only if nothing else has to go with it.
+ */
 function candidatesForWhole(
   view: StateView,
   job: JobRecord,
   self: NodeId,
-  prefetched: readonly NodeId[],
+  nextNodes: readonly NextNode[],
 ): readonly NodeId[] {
   const candidates = replicaCandidates(view, job, [self]);
+  if (job.state.kind !== "terminating") return candidates;
   const isSpot = (node: NodeId): boolean => view.nodes.get(node)?.facts?.spot === true;
+  const isUrgent = isSpot(self) || hasNotice(view.nodes.get(self));
   const isAsSafe = (node: NodeId): boolean =>
-    node !== self &&
-    canHold(view, node) &&
-    !hasNotice(view.nodes.get(node)) &&
-    (!isSpot(node) || candidates.every(isSpot));
-  const next = job.state.kind === "terminating" ? prefetched.find(isAsSafe) : undefined;
-  return next === undefined ? candidates : [...new Set([next, ...candidates])];
+    canHold(view, node) && !hasNotice(view.nodes.get(node)) && (!isSpot(node) || candidates.every(isSpot));
+  const next = nextNodes.find(
+    ({ node, hasCheckpoint }) => node !== self && isAsSafe(node) && (hasCheckpoint || !isUrgent),
+  );
+  return next === undefined ? candidates : [...new Set([next.node, ...candidates])];
 }
