@@ -23,3 +23,18 @@ function minutesLost(format: number, savesAtSignal: boolean): number {
 it("counts a save at SIGTERM as saved work, from format 7 on", () => {
   expect([minutesLost(7, true), minutesLost(7, false), minutesLost(6, true)]).toEqual([0, 20, 20]);
 });
+
+it("does not count the copy of that save as lost work", () => {
+  const cluster = new TestCluster();
+  for (const name of ["dev1", "dev2"]) cluster.register(name, { format: 7 });
+  const job = cluster.submit({ checkpoint: { path: "out", savedBy: "everyNode", automatic: true } });
+  cluster.run(job, "dev1");
+  cluster.skip(600_000);
+  cluster.drain(["dev1"], { forMs: 0 });
+  cluster.must({ kind: "moveGang", at: cluster.now, job, attempt: 1 });
+  saveCheckpoint(cluster, job);
+  cluster.skip(120_000);
+  cluster.must(cluster.report(job, "dev1", { kind: "stopped", exits: [], copyMs: 120_000 }));
+  expect(cluster.job(job).lostRunMs).toBeLessThan(1_000);
+  expect(cluster.job(job).history).toMatchObject([{ idle: { copyMs: 120_000 } }]);
+});

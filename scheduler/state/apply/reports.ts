@@ -94,7 +94,8 @@ function take(context: Context, report: PartReport): ApplyResult {
       const { reading, copyMs = 0, ...stopped } = report;
       const { state, job, current } = context;
       const measured = reading ? withFinalReading(state, job, current, reading) : job;
-      return takeStopped({ ...context, job: measured, current: withCopyTime(context, copyMs) }, stopped);
+      const credited = { ...measured, ...creditLastCopy(context, copyMs) };
+      return takeStopped({ ...context, job: credited, current: withCopyTime(context, copyMs) }, stopped);
     }
   }
 }
@@ -277,6 +278,18 @@ function takeReleased({ state, job, current, part, at }: Context): ApplyResult {
   });
   return APPLIED;
 }
+
+/** The time in which the first node replicates a save of the grace period is no lost work. */
+function creditLastCopy({ job, current, part, at }: Context, copyMs: number): Partial<JobRecord> {
+  const last = job.steps?.at(-1);
+  const isRetried = current.kind === "terminating" && current.outcome.kind === "retry";
+  if (!isRetried || part !== current.attempt.parts[0] || last?.attempt !== current.attempt.number) return {};
+  const isTakenAtExit = copyMs > 0 && isSave(last) && last.at >= at - copyMs - SNAPSHOT_LEAD_MS;
+  return isTakenAtExit ? { savedRunMs: (job.savedRunMs ?? 0) + Math.max(0, at - last.at) } : {};
+}
+
+/** The last snapshot may begin before the node has proven that no process is left. */
+const SNAPSHOT_LEAD_MS = 2_000;
 
 /** Only the time before an early release counts. */
 function withCopyTime({ current, part, at }: Context, reportedMs: number): ActiveState {
