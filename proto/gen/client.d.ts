@@ -231,7 +231,12 @@ interface AttemptPart__Output {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number);
+  /**
+   * The node may give its GPUs and slots to other jobs, and still replicates the attempt's last checkpoint.
+   */
+  'isReleased'?: (boolean);
   '_exactSlots'?: "exactSlots";
+  '_isReleased'?: "isReleased";
 }
 /**
  * The node `from` cannot reach the node `to`.

@@ -177,7 +177,7 @@ function attemptRows(
     part.node,
     (attempt.outcome && had) || describeGpus(part.gpus.length, part.gpuPart),
     part.slots === 0 ? "" : String(part.exactSlots ?? part.slots),
-    attempt.outcome === "" ? part.progress : attempt.outcome,
+    attempt.outcome || (part.isReleased ? "released" : part.progress),
     ...(index === 0 ? whole : whole.map(() => " ")),
     (index === 0 ? attempt.reason : "") || part.activity || (index === 0 ? "" : " "),
   ]);

@@ -1,6 +1,6 @@
 import { Option, type Command } from "commander";
 import { note, present, requireOwnProcess, withMesh, type Bind, type Cli } from "../../cli.ts";
-import type { FreedRoom, Mesh } from "../../client/client.ts";
+import type { FreedRoom, Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { confirm } from "../confirm.ts";
@@ -51,7 +51,11 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       const ids: number[] = [];
       for (const word of named) ids.push(await jobNamed(mesh, word));
       const endedBeforeMs = endedBefore === undefined ? 0 : Date.now() - ago;
-      const found = await mesh.endedJobsByUser({ ids, endedBeforeMs, states });
+      const findEnded = (): Promise<EndedJobs> => mesh.endedJobsByUser({ ids, endedBeforeMs, states });
+      const found = await findEnded().catch(async (error: unknown) => {
+        if (!(await awaitLastCopies(cli, mesh, ids))) throw error;
+        return findEnded();
+      });
       const user =
         options.user ?? (ids.length === 0 && (await startsWithOwn(cli, options, mesh, found)) ? "me" : "all");
       const chosen = user === "all" ? found : ofUser(found, user === "me" ? mesh.user : user);
@@ -77,6 +81,24 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
       return EXIT.ok;
     });
   });
+}
+
+/** A job that has released its nodes may end after the next job there. Waits for those, and returns whether there were any. */
+async function awaitLastCopies(cli: Cli, mesh: Mesh, ids: readonly number[]): Promise<boolean> {
+  let hasWaited = false;
+  for (const id of ids) {
+    // A sweep is no job.
+    const job = await mesh.job(id).catch(() => null);
+    if (job === null || !isReleased(job)) continue;
+    note(cli, `job ${id} is still replicating its last checkpoint; waiting for its end`);
+    for await (const later of mesh.watch(id)) if (later.state !== "terminating") break;
+    hasWaited = true;
+  }
+  return hasWaited;
+}
+
+function isReleased({ state, attempts }: Job): boolean {
+  return state === "terminating" && attempts.at(-1)?.parts.some((part) => part.isReleased) === true;
 }
 
 /** Throws unless the user agrees. Does not ask for jobs that have left no files. */

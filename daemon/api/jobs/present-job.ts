@@ -240,7 +240,7 @@ function attemptsOf(view: StateView, record: JobRecord, now: number): Attempt[] 
     // The causes are known once the nodes are prepared.
     ...(startedAt !== null && idleTimesOf(active, startedAt, now)),
     ...defined({ networkWarning: networkWarning(view, active) }),
-    parts: active.parts.map(({ node, network, gpus, slots, progress }, index) => ({
+    parts: active.parts.map(({ node, network, gpus, slots, progress, releasedAt }, index) => ({
       node,
       ...presentInterface(active.interfaces?.[index] ?? network),
       topologyFile: gpus.length === 0 ? "" : (ownTopology ?? topologyOf(view, node)),
@@ -248,6 +248,7 @@ function attemptsOf(view: StateView, record: JobRecord, now: number): Attempt[] 
       gpuPart,
       ...presentSlots(slots),
       progress: progress.kind,
+      ...(releasedAt !== undefined && { isReleased: true }),
       commands: [...tasksOfPart(record.spec, index)],
     })),
   };

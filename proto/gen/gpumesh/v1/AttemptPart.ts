@@ -40,7 +40,12 @@ export interface AttemptPart {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number | string);
+  /**
+   * The node may give its GPUs and slots to other jobs, and still replicates the attempt's last checkpoint.
+   */
+  'isReleased'?: (boolean);
   '_exactSlots'?: "exactSlots";
+  '_isReleased'?: "isReleased";
 }
 
 export interface AttemptPart__Output {
@@ -82,5 +87,10 @@ export interface AttemptPart__Output {
    * Set if `slots` is rounded up, because jobs have parts of slots.
    */
   'exactSlots'?: (number);
+  /**
+   * The node may give its GPUs and slots to other jobs, and still replicates the attempt's last checkpoint.
+   */
+  'isReleased'?: (boolean);
   '_exactSlots'?: "exactSlots";
+  '_isReleased'?: "isReleased";
 }
