@@ -1,9 +1,11 @@
+import Docker from "dockerode";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { HANG_MS } from "../../runtime/testing/hang.ts";
 import { PrivateEngine } from "./testing/engine.fixture.ts";
-import { makeContainer, removeContainers } from "./containers/engine.ts";
+import { makeContainer, prefetchImage, removeContainers } from "./containers/engine.ts";
 import { openRegistry, type TestRegistry } from "./testing/registry.fixture.ts";
 
 const part = { id: "12.1", dir: "/", token: "token-of-an-attempt" };
@@ -47,6 +49,27 @@ describe("an image of a registry that wants credentials", () => {
     logIn(login);
     expect(await make("a/b:1")).toMatchObject({ environment: { FROM_IMAGE: "yes" } });
     await removeContainers("made", () => true);
+  });
+
+  it("is prefetched by its digest, which sets no tag", async () => {
+    const docker = new Docker();
+    const name = `${registry.host}/next/job:1`;
+    const hooks = {
+      mustHaveSpace: async () => undefined,
+      onPull: () => undefined,
+      onPulled: async () => undefined,
+    };
+    const ann = { username: "ann", password: "se:cret" };
+    await prefetchImage(
+      { name, digest: undefined, alwaysPulls: false, login: ann },
+      hooks,
+      AbortSignal.timeout(HANG_MS),
+    );
+    const images = await docker.listImages();
+    expect(images.flatMap(({ RepoDigests }) => RepoDigests ?? []).join()).toContain(
+      `${registry.host}/next/job@sha256:`,
+    );
+    expect(images.flatMap(({ RepoTags }) => RepoTags ?? [])).not.toContain(name);
   });
 
   it("is not waited for when its job is cancelled", async () => {

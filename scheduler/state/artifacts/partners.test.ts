@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { nodeId } from "../../model/ids.ts";
 import { TestCluster, testFacts } from "../testing/cluster.fixture.ts";
 import { choosePartners } from "./partners.ts";
 
@@ -48,3 +49,26 @@ it("sends only from the doomed nodes under a notice, each to another survivor", 
   cluster.cancel(job);
   expect(partners()).toBe("a g2 - -");
 });
+
+it.each([
+  ["a drained node, even before its prefetch is done", false, false, false, "next"],
+  ["a spot node, once the next node has the rest", true, false, true, "next"],
+  ["no spot node while the next node lacks the rest", true, false, false, "a"],
+  ["no node if the next one is spot", true, true, true, "a"],
+])(
+  "sends a last save straight to the next node from %s",
+  (_, isSpot, isNextSpot, hasCheckpoint, expected) => {
+    const { cluster, job } = gangOf(1, isSpot, ["a"]);
+    cluster.register("next", { format: 5, spot: isNextSpot });
+    // So that it is never the best candidate by itself.
+    cluster.drain(["next"]);
+    cluster.cancel(job);
+    const [partners] = choosePartners(
+      cluster.state,
+      cluster.job(job),
+      [1e9],
+      [{ node: nodeId("next"), hasCheckpoint }],
+    );
+    expect(partners?.[0]).toBe(expected);
+  },
+);

@@ -51,3 +51,30 @@ it("keeps a gang's last save while the daemon of its first node restarts, and th
   // Each of two ranks prints two shards.
   expect(await mesh.log(id)).toBe("1\n2\n".repeat(4));
 });
+
+it("starts the next job while the last save is copied, and ends the first only with two copies, across a restart", async () => {
+  const mesh = await TestMesh.start({
+    daemons: 3,
+    slots: 1,
+    pool: (number) => (number === 3 ? "default" : "store"),
+  });
+  onTestFinished(() => mesh.stop());
+  const [worker, go] = [mesh.daemon("n3"), join(mesh.dir, "go")];
+  await worker.stop();
+  worker.configure({ transferLimit: 2 });
+  await worker.start();
+  const first = await mesh.submit({ checkpoint: "out", command: "head -c 40000000 /dev/urandom >out/model" });
+  const next = await mesh.submit({ command: `until [ -e ${go} ]; do sleep 0.1; done` });
+  await mesh.inState(next, "running");
+  expect(await mesh.client.job(first)).toMatchObject({
+    state: "terminating",
+    attempts: [{ parts: [{ isReleased: true }] }],
+  });
+
+  await worker.kill();
+  worker.configure({ transferLimit: 100 });
+  await worker.start();
+  expect((await mesh.succeeded(first)).checkpoint).toMatchObject({ bytes: 40_000_000, copies: 2 });
+  writeFileSync(go, "");
+  expect((await mesh.succeeded(next)).attempts).toHaveLength(1);
+});
