@@ -27,3 +27,10 @@ it("a failing run ends with the output of the failed suites, their failures and 
   });
   expect(summary).toBe("Output of unit:\n- 1\n+ 2\n\nunit failed: a works\n\n3 passed, 1 failed");
 });
+
+it("names each failure again at the end if some have long output", () => {
+  const faults = ["a works\nError: no leader\n== n1\nits log", "b works"];
+  expect(summarize({ unit: { ...EMPTY_OUTCOME, failed: 2, faults } })).toMatch(
+    /\n\nFailed:\n {2}unit: a works\n {4}Error: no leader\n {2}unit: b works\n\n0 passed, 2 failed$/,
+  );
+});

@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { Outcome } from "./outcome.ts";
 
+const INDEX_LINE_MAX = 240;
+
 /** The outcomes of a run, by the name of the suite. */
 export const Tally = z.record(z.string(), Outcome);
 export type Tally = z.infer<typeof Tally>;
@@ -18,6 +20,7 @@ export function summarize(tally: Tally): string {
     skipLines(tally),
     ...failing.map(([name, { output }]) => (output ? [`Output of ${name}:`, output] : [])),
     failing.flatMap(([name, { faults }]) => faults.map((fault) => `${name} failed: ${fault}`)),
+    indexLines(tally),
     [...sampleLines(outcomes), formatCounts(total)],
   ]
     .filter((lines) => lines.length > 0)
@@ -27,6 +30,21 @@ export function summarize(tally: Tally): string {
 
 export function formatCounts({ passed, failed }: Pick<Outcome, "passed" | "failed">): string {
   return `${passed} passed, ${failed} failed`;
+}
+
+/** A log that is cut short keeps its end, and one failure with its output can fill that. */
+function indexLines(tally: Tally): readonly string[] {
+  const faults = Object.entries(tally).flatMap(([name, outcome]) =>
+    outcome.faults.map((fault) => `${name}: ${fault}`),
+  );
+  if (!faults.some((fault) => fault.includes("\n"))) return [];
+  const lines = faults.map((fault) =>
+    fault
+      .split("\n", 2)
+      .map((line) => line.slice(0, INDEX_LINE_MAX))
+      .join("\n    "),
+  );
+  return ["Failed:", ...lines.map((line) => `  ${line}`)];
 }
 
 function skipLines(tally: Tally): readonly string[] {
