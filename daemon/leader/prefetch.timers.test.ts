@@ -90,7 +90,7 @@ it("drops a wrong guess at once, and follows the new one after a pause", async (
   expect(calls.map(({ node }) => node)).toEqual(["dev1", "dev2"]);
 });
 
-it("soon asks a node again that has given way, but not one whose disk is short", async () => {
+it("soon asks a node again that has yielded, but not one whose disk is short", async () => {
   const { job, calls, prefetching } = queueJob({ code: tree("c") });
   await vi.advanceTimersByTimeAsync(1_000);
   calls[0]?.reject(new CallError(status.UNAVAILABLE, "other transfers use the link"));

@@ -20,7 +20,7 @@ const GUESS_SHARE = 50;
 export const CHANGED_GUESS_MS = 5_000;
 /** After so long without a guess, the next one counts as a job's first. */
 const FORGOTTEN_MS = 60_000;
-/** After a node has given way to other transfers. */
+/** After a node has yielded to other transfers. */
 const RETRY_MS = 1_000;
 /** After a failure. Fetched trees are asked for again as often, so that their node keeps them. */
 export const REPEAT_MS = 5 * 60_000;
@@ -65,7 +65,7 @@ export class Prefetching {
   readonly #running = new Map<NodeId, { readonly task: Task; readonly over: AbortController }>();
   /** The most urgent first. */
   #tasks: ReadonlyMap<string, Task> = new Map();
-  #restsUntilMs = 0;
+  #backOffUntilMs = 0;
 
   constructor(options: PrefetchOptions) {
     this.#options = options;
@@ -81,7 +81,7 @@ export class Prefetching {
   }
 
   statusOf(job: JobId): readonly PrefetchStatus[] {
-    const tasks = [...this.#tasks.values().filter(({ next }) => next.job.id === job)];
+    const tasks = [...this.#tasks.values()].filter(({ next }) => next.job.id === job);
     return tasks.map(({ node, item: { kind, title }, outcome, detail }) => ({
       node,
       title,
@@ -93,7 +93,7 @@ export class Prefetching {
 
   #look(): void {
     const beganMs = performance.now();
-    if (beganMs < this.#restsUntilMs) return;
+    if (beganMs < this.#backOffUntilMs) return;
     const view = this.#options.store.view();
     this.#tasks = new Map(
       guessNextNodes(view, this.#options.now()).flatMap((next) => this.#plan(view, next)),
@@ -104,7 +104,7 @@ export class Prefetching {
       else if (guesses && lastAtMs < beganMs) this.#guesses.set(job, { ...guesses, sinceMs: new Map() });
     }
     this.#dispatch();
-    this.#restsUntilMs = beganMs + GUESS_SHARE * (performance.now() - beganMs);
+    this.#backOffUntilMs = beganMs + GUESS_SHARE * (performance.now() - beganMs);
   }
 
   #plan(view: StateView, next: NextNodes): readonly (readonly [string, Task])[] {

@@ -19,9 +19,9 @@ function runJob(spec: Partial<JobSpec> = {}, machine: TestMachine = {}) {
 function preempt(cluster: TestCluster, victim: JobId): void {
   const job = cluster.submit({ shape });
   const { gpus, slots } = cluster.attempt(victim).parts[0] ?? expect.unreachable();
-  const room = [{ node: nodeId("dev1"), gpus: gpus.length, slots }];
+  const parts = [{ node: nodeId("dev1"), gpus: gpus.length, slots }];
   const victims = [{ job: victim, attempt: 1 }];
-  cluster.must({ kind: "makeRoom", at: cluster.now, job, victims, room, freeAt: null });
+  cluster.must({ kind: "makeRoom", at: cluster.now, job, victims, room: parts, freeAt: null });
 }
 
 it("gives a whole node to the next job, while the first one ends only after its copy", () => {

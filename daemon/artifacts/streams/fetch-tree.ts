@@ -13,7 +13,7 @@ export interface Fetch {
   readonly id: string;
   /** Leaves out the blocks of the files. */
   readonly manifestOnly?: boolean;
-  /** Its sources give way to other transfers. The newest files come first, because the next save may delete the oldest. */
+  /** Its sources yield to other transfers. The newest files come first, because the next save may delete the oldest. */
   readonly isPrefetch?: boolean;
   /** As for `BlockSources`. */
   readonly upstream?: string | undefined;
@@ -58,7 +58,7 @@ export async function fetchTree(
 
 function* newestFirst(tree: StoredTree, id: string): Generator<string, void> {
   if (tree.root(id).isIndex) return;
-  const files = [...tree.entries(id).filter((entry) => entry.kind === "file")];
+  const files = [...tree.entries(id)].filter((entry) => entry.kind === "file");
   for (const { blocks } of files.toSorted((a, b) => b.mtimeMs - a.mtimeMs)) yield* blocks;
 }
 

@@ -61,9 +61,9 @@ export class Prefetcher {
       else for (const tree of trees) await this.#unpack(tree, folder, { ...progress, signal });
     } catch (error) {
       if (error instanceof CallError) throw error;
-      const isLasting = image !== null || diskIsShort.aborted || isDiskFull(error);
+      const isPermanent = image !== null || diskIsShort.aborted || isDiskFull(error);
       const why = errorMessage(signal.aborted ? signal.reason : error);
-      throw new CallError(isLasting ? status.FAILED_PRECONDITION : status.UNAVAILABLE, why);
+      throw new CallError(isPermanent ? status.FAILED_PRECONDITION : status.UNAVAILABLE, why);
     }
   }
 
@@ -142,10 +142,10 @@ export class Prefetcher {
   ): Promise<void> {
     const { images, transfers, isPreparing } = this.#options;
     if (transfers.isLimited) throw new Error("the container engine would not keep to its --transfer-limit");
-    const givesWay = new AbortController();
+    const yielding = new AbortController();
     // The job itself is about to join the pull.
-    const giveWay = (): void => void (isPreparing(job) || givesWay.abort(linkIsBusy.reason));
-    linkIsBusy.addEventListener("abort", giveWay);
+    const yieldLink = (): void => void (isPreparing(job) || yielding.abort(linkIsBusy.reason));
+    linkIsBusy.addEventListener("abort", yieldLink);
     const { name, digest, alwaysPulls, username, password } = image;
     const { prefetchImage } = await import("../../executor/containers/engine.ts");
     await prefetchImage(
@@ -160,8 +160,8 @@ export class Prefetcher {
         onPull: progress.onText,
         onPulled: (id) => images.addPrefetched(id, PREFETCHED_IMAGE_MS),
       },
-      AbortSignal.any([progress.signal, givesWay.signal]),
-    ).finally(() => linkIsBusy.removeEventListener("abort", giveWay));
+      AbortSignal.any([progress.signal, yielding.signal]),
+    ).finally(() => linkIsBusy.removeEventListener("abort", yieldLink));
   }
 }
 

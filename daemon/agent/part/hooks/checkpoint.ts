@@ -90,7 +90,12 @@ export function checkpointOf(
       if (place === null) return null;
       if (!place.isShared) activity = "is replicating the last checkpoint";
       const beside = place.isShared ? undefined : onReplicating(place.folder);
-      await checkpoints.finish(place).finally(() => ((activity = null), beside));
+      try {
+        await checkpoints.finish(place);
+      } finally {
+        activity = null;
+        await beside;
+      }
       return null;
     },
   };

@@ -487,12 +487,12 @@ export interface PeerClient extends grpc.Client {
   placeArtifact(argument: _gpumesh_v1_PlaceArtifactRequest, callback: grpc.requestCallback<_gpumesh_v1_PlaceArtifactReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Ends once the called node has it. UNAVAILABLE means that it has given way to other transfers. From 0.6.0 on.
+   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers. From 0.6.0 on.
    */
   Prefetch(argument: _gpumesh_v1_PrefetchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
   Prefetch(argument: _gpumesh_v1_PrefetchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
   /**
-   * Ends once the called node has it. UNAVAILABLE means that it has given way to other transfers. From 0.6.0 on.
+   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers. From 0.6.0 on.
    */
   prefetch(argument: _gpumesh_v1_PrefetchRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
   prefetch(argument: _gpumesh_v1_PrefetchRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_PrefetchProgress__Output>;
@@ -850,7 +850,7 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   PlaceArtifact: grpc.handleUnaryCall<_gpumesh_v1_PlaceArtifactRequest__Output, _gpumesh_v1_PlaceArtifactReply>;
   
   /**
-   * Ends once the called node has it. UNAVAILABLE means that it has given way to other transfers. From 0.6.0 on.
+   * Ends once the called node has it. UNAVAILABLE means that it has yielded to other transfers. From 0.6.0 on.
    */
   Prefetch: grpc.handleServerStreamingCall<_gpumesh_v1_PrefetchRequest__Output, _gpumesh_v1_PrefetchProgress>;
   
