@@ -36,11 +36,14 @@ describe("a job that leaves its nodes", () => {
     return pool;
   }
 
-  test("gets a spare while it is paused, and its survivor keeps its index", () => {
-    const pool = pausedGang();
-    expect(pool.job(1).state.kind).toBe("running");
-    expect(guesses(pool)).toEqual(["1 on dev2, dev1"]);
-  });
+  test.each(["restart", null] as const)(
+    "gets a spare while it is paused, and its survivor keeps its index (onNodeLost: %s)",
+    (onNodeLost) => {
+      const pool = pausedGang({ onNodeLost });
+      expect(pool.job(1).state.kind).toBe("running");
+      expect(guesses(pool)).toEqual(["1 on dev2, dev1"]);
+    },
+  );
 
   test.each(["fail", "wait"] as const)("gets nothing with onNodeLost: %s", (onNodeLost) => {
     expect(guesses(pausedGang({ onNodeLost }))).toEqual([]);

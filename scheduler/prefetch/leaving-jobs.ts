@@ -63,8 +63,12 @@ function* jobsOn(view: PlanView, nodes: Iterable<FreeCapacity>): Generator<JobRe
   }
 }
 
-function restartsAfterPause({ state, spec }: JobRecord): boolean {
-  return state.kind === "running" && spec.onNodeLost === "restart" && pausedParts(state.attempt).length > 0;
+function restartsAfterPause({ state }: JobRecord): boolean {
+  return (
+    state.kind === "running" &&
+    state.attempt.onNodeLost === "restart" &&
+    pausedParts(state.attempt).length > 0
+  );
 }
 
 function runsAgain({ state, held }: JobRecord): boolean {
