@@ -302,7 +302,7 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
   const attempts = [...view.jobs.values()].flatMap(
     (job) => activeAttempt(job)?.parts.map((part) => ({ job, part })) ?? [],
   );
-  const here = attempts.filter(({ part }) => part.node === node.id);
+  const here = attempts.filter(({ part }) => part.node === node.id && part.releasedAt === undefined);
   if (here.some(({ job }) => job.spec.shape.kind === "wholeNode")) return false;
   const { inventory, labels = [] } = node.facts;
   if (gpu?.kind === "name" && !inventory.gpus.every(({ name }) => name.includes(gpu.name))) return false;

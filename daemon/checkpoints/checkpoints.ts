@@ -235,7 +235,7 @@ export class Checkpoints implements JobCheckpoints {
     await this.#watches.get(entryKey(entry))?.directory.settle();
   }
 
-  async finish(place: CheckpointLocation): Promise<void> {
+  async finish(place: CheckpointLocation, onStored: () => void = () => undefined): Promise<void> {
     const { entry } = place;
     const { steps, transfers, log } = this.#options;
     const attempt = entryKey(entry);
@@ -245,7 +245,7 @@ export class Checkpoints implements JobCheckpoints {
       if (!hasSnapshots(entry)) return await steps.finish(entry, hasSucceeded);
       // Ranks that were killed during a pause may have a successor, which has chosen its checkpoint.
       const isGivenUp = entry.exits.some(({ endedBy }) => endedBy === "deadline");
-      if (entry.kind === "started" && !isGivenUp) await this.#awaitLastSnapshot(place);
+      if (entry.kind === "started" && !isGivenUp) await this.#awaitLastSnapshot(place, onStored);
       const trees = (await transfers.trees()).filter((name) => name.startsWith(`${attempt}.`));
       if (trees.length > 0 && supports(entry.attempt, "deletionGate")) await this.#recordCoverage(place);
       this.#close(attempt);
@@ -268,12 +268,16 @@ export class Checkpoints implements JobCheckpoints {
   }
 
   /** The first node needs all others until then. If one has gone, it stops trying, unless it has their blocks. */
-  async #awaitLastSnapshot(place: CheckpointLocation): Promise<void> {
+  async #awaitLastSnapshot(place: CheckpointLocation, onStored: () => void): Promise<void> {
     const { entry } = place;
     this.watch(place);
     const { directory, gang, over } = this.#watch(place);
     await directory.ended(entry.exits);
-    if (gang !== null) return gang.done;
+    if (gang !== null) {
+      const isStored = gang.snapshots.lastSaveIsStored.then(() => true);
+      if (await Promise.race([gang.done.then(() => false), isStored])) onStored();
+      return gang.done;
+    }
     const first = entry.attempt.parts[0]?.node ?? "";
     const [silence, endsAt] = [new GangSilence(this.#options, entry), directory.endsAt ?? 0];
     while (!over.signal.aborted) {
@@ -288,6 +292,7 @@ export class Checkpoints implements JobCheckpoints {
         if (!(await silence.mayAnswerAgain(endsAt))) return;
       } else {
         if (!status.isActive || (!status.isCopying && performance.now() > endsAt)) return;
+        if (status.isStored) onStored();
         silence.answered();
       }
       await sleep(lookEveryMs(entry.attempt.parts.length) / STATUS_CALLS_A_LOOK);
@@ -306,6 +311,7 @@ export class Checkpoints implements JobCheckpoints {
     return {
       isActive: gang !== null || this.#adopted.has(attempt),
       isCopying: gang?.snapshots.isCopying === true,
+      isStored: gang?.snapshots.isLastSaveStored === true,
     };
   }
 

@@ -22,7 +22,7 @@ import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { isLeaderless, reportCheckpoint } from "./report-checkpoint.ts";
 import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
-import { classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
+import { hasChanged, classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
 import { findStraySave } from "./stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
 
@@ -84,6 +84,8 @@ export class GangSnapshots {
   /** As from `findStraySave`. */
   #straySave = "";
   #isCopying = false;
+  readonly #stored = Promise.withResolvers<void>();
+  #isLastSaveStored = false;
   /** Each node's `savedBytes` at the last snapshot. */
   #savedBytes: readonly number[] = [];
 
@@ -100,6 +102,16 @@ export class GangSnapshots {
 
   get isCopying(): boolean {
     return this.#isCopying;
+  }
+
+  /** All ranks have ended, and each node has its part of their last save in its store. Only the copies are missing. */
+  get isLastSaveStored(): boolean {
+    return this.#isLastSaveStored;
+  }
+
+  /** Resolves then; it may never. */
+  get lastSaveIsStored(): Promise<void> {
+    return this.#stored.promise;
   }
 
   needs(tree: string): boolean {
@@ -193,7 +205,11 @@ export class GangSnapshots {
     this.#saves = [...this.#saves, description].filter(isSave);
     if (isSave(description)) this.#straySave = "";
 
-    const parts = await this.#replicate(replication, tree, description);
+    await replication.store(tree.parts, this.#manifests);
+    const copied = new AbortController();
+    // Without this news, the nodes only keep their GPUs until the copies are made.
+    this.#noteIfLast(plan, copied.signal).catch(() => undefined);
+    const parts = await this.#replicate(replication, tree, description).finally(() => copied.abort());
     const fault = plan.isRunning ? describeFaults(replication) : "";
     if (fault !== "" && !this.#format.acceptsOneCopy) throw new Error(fault);
 
@@ -204,6 +220,19 @@ export class GangSnapshots {
 
     if (this.#mayPrune(plan, step, tree)) await this.#prune(plan.generation, tree.leftovers);
     return true;
+  }
+
+  /** A stored snapshot has the last save if it was taken after the ranks' end, or if they end without a further change. */
+  async #noteIfLast({ seen, isRunning }: SnapshotPlan, copied: AbortSignal): Promise<void> {
+    for (let hasRanks = isRunning; hasRanks;) {
+      await sleep(lookEveryMs(this.#nodes.length), undefined, { signal: copied });
+      if (this.#own.endsAt === null) continue;
+      const nodes = await Promise.all(this.#nodes.map((node) => this.#observe(node)));
+      if (hasChanged({ nodes, taken: seen })) return;
+      hasRanks = nodes.some(({ ranks }) => ranks === "running");
+    }
+    this.#isLastSaveStored = true;
+    this.#stored.resolve();
   }
 
   /** Asks the leader for the job's checkpoints, and for partners. */
@@ -340,7 +369,7 @@ export class GangSnapshots {
     description: Description,
   ): Promise<CheckpointRecord["parts"]> {
     const { job } = this.#own.entry;
-    return replication.replicate(tree.parts, this.#manifests, (parts) =>
+    return replication.replicate(tree.parts, (parts) =>
       JSON.stringify({ job, step: { ...description, parts } }),
     );
   }

@@ -65,45 +65,45 @@ export class PartReplication implements Disposable {
   }
 
   /**
-   * Returns the parts with their holders. The first part is stored last, and gets the label: so a label means a whole checkpoint.
+   * Makes each part a whole tree on its own node. After that, the snapshot needs no further space there.
    *
    * @param manifests the tree on this node that has those of all parts
    */
+  async store(parts: readonly CheckpointPart[], manifests: string): Promise<void> {
+    const { self, nodes } = this.#plan;
+    const request = { from: [self], nameThere: manifests };
+    await Promise.all(parts.map(({ id, node }) => this.#keep(nodes[node] ?? self, { id, ...request })));
+  }
+
+  /** Returns the stored parts with their holders. The first part is copied last, and gets the label: so a label means a whole checkpoint. */
   async replicate(
     [first, ...others]: readonly CheckpointPart[],
-    manifests: string,
     label: (parts: readonly Code[]) => string,
   ): Promise<readonly Code[]> {
     if (first === undefined) return [];
-    const held = await Promise.all(others.map((part) => this.#replicate(part, manifests, "")));
+    const held = await Promise.all(others.map((part) => this.#replicate(part, "")));
     const labelJson = label([
       { id: first.id, bytes: first.bytes, nodes: [this.#plan.nodes[first.node] ?? ""] },
       ...held,
     ]);
-    return [await this.#replicate(first, manifests, labelJson), ...held];
+    return [await this.#replicate(first, labelJson), ...held];
   }
 
   [Symbol.dispose](): void {
     this.#over.abort();
   }
 
-  async #replicate(
-    { id, bytes, node: index }: CheckpointPart,
-    manifests: string,
-    labelJson: string,
-  ): Promise<Code> {
+  async #replicate({ id, bytes, node: index }: CheckpointPart, labelJson: string): Promise<Code> {
     const { self, nodes, partners } = this.#plan;
     const own = nodes[index] ?? self;
-    const keep = (node: string, request: TreeRequest): Promise<unknown> => {
-      this.copies.push({ id, node });
-      return this.#ask(node, { id, labelJson, ...request });
-    };
-    await keep(own, { from: [self], nameThere: manifests });
+    if (labelJson !== "") await this.#ask(own, { id, labelJson });
     await this.#followers.get(index);
     const faults: string[] = [];
     for (const partner of partners[index] ?? [])
       try {
-        await keep(partner, {
+        await this.#keep(partner, {
+          id,
+          labelJson,
           from: [own],
           bytes,
           incoming: this.#followers.has(index) ? this.#incoming(index) : "",
@@ -114,6 +114,11 @@ export class PartReplication implements Disposable {
       }
     this.faults.push(...faults);
     return { id, bytes, nodes: [own] };
+  }
+
+  #keep(node: string, request: TreeRequest & { readonly id: string }): Promise<unknown> {
+    this.copies.push({ id: request.id, node });
+    return this.#ask(node, request);
   }
 
   /** Not named like the attempt's own trees, so that the collector finds it after a failed snapshot. */

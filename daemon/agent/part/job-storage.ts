@@ -130,6 +130,10 @@ export interface JobCheckpoints {
   settle(entry: AssignedEntry): Promise<void>;
   /** To be awaited before the ranks get SIGTERM. */
   stopping(entry: AssignedEntry): Promise<void>;
-  /** Nothing of the attempt runs here any more. Resolves once its last save is replicated, or cannot be. */
-  finish(place: CheckpointLocation): Promise<void>;
+  /**
+   * Nothing of the attempt runs here any more. Resolves once its last save is replicated, or cannot be.
+   *
+   * @param onStored may be called before, once that save needs no further space on the gang's disks
+   */
+  finish(place: CheckpointLocation, onStored?: () => void): Promise<void>;
 }

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isWorthReporting } from "../../../scheduler/model/job/idle-times.ts";
-import { hasSpaceForSnapshot } from "./snapshot-space.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
@@ -89,7 +88,7 @@ export class PartRunner implements GpuHolder {
     this.owner = plan.owner;
     const secrets = new PartSecrets(entry.spec);
     this.secrets = secrets;
-    this.#preparation = new Preparation(context, plan, secrets, this, (folder) => this.#releaseEarly(folder));
+    this.#preparation = new Preparation(context, plan, secrets, this, () => this.#releaseEarly());
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
     this.#checkpoints = new CheckpointWatch(plan.handle.dir, (saved) => this.#move(saved));
@@ -418,13 +417,12 @@ export class PartRunner implements GpuHolder {
     return this.#commands.ofUsers();
   }
 
-  /** Lets the leader give the GPUs away while the checkpoint directory is replicated. After any fault they stay until the end. */
-  async #releaseEarly(folder: string): Promise<void> {
+  /** Lets the leader give the GPUs away while the last checkpoint is replicated. After any fault they stay until the end. */
+  async #releaseEarly(): Promise<void> {
     if (!this.mayRelease || this.#entry.kind !== "started" || this.#entry.isReleased) return;
     try {
-      const synced = syncResults(this.#context, this.#entry).then((fault) => (this.#unsynced ??= fault));
-      const [hasSpace, fault] = await Promise.all([hasSpaceForSnapshot(folder), synced]);
-      if (!hasSpace || fault !== null) return;
+      this.#unsynced ??= await syncResults(this.#context, this.#entry);
+      if (this.#unsynced !== null) return;
       await this.#write({ ...this.#entry, isReleased: true });
       this.#move({ kind: "released" });
     } catch (error) {

@@ -53,13 +53,13 @@ export class Preparation {
   /** The same, flat. They are undone in the opposite order. */
   readonly #hooks: readonly PreparationHook[] = [];
 
-  /** @param onReplicating as for `checkpointOf` */
+  /** @param onStored as for `checkpointOf` */
   constructor(
     context: PartContext,
     plan: PartPlan,
     secrets: PartSecrets,
     holder: GpuHolder,
-    onReplicating: (folder: string) => Promise<void>,
+    onStored: () => Promise<void>,
   ) {
     this.#context = context;
     this.#plan = plan;
@@ -79,7 +79,7 @@ export class Preparation {
     const network: PreparationHook = { begin: context.findNetwork };
     const own = [freePorts(launch.ports), filesOf(context, plan, launch), network];
     const fetching = (hook: PreparationHook): PreparationHook => this.#fetchTime.of("fetch", hook);
-    const checkpoint = this.#fetchTime.of("restore", checkpointOf(context, plan, secrets, onReplicating));
+    const checkpoint = this.#fetchTime.of("restore", checkpointOf(context, plan, secrets, onStored));
     const dataIsThere = Promise.withResolvers<void>();
     const noteData: PreparationHook = { begin: async () => (dataIsThere.resolve(), READY) };
     // Each of these lays its files over those before it.

@@ -51,7 +51,8 @@ export function checkpointPeerCalls({
           return {};
         }
         try {
-          await transfers.fetch(wanted, { signal });
+          // Without a source, the call only labels a tree that an earlier one has stored.
+          if (from.length > 0 || labelJson === "") await transfers.fetch(wanted, { signal });
         } catch (error) {
           // After any other failure the blocks stay for the next try.
           if (isDiskFull(error)) await collector.release(id).catch(() => undefined);

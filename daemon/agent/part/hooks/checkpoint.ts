@@ -55,13 +55,13 @@ export function findResumeBucket({ entry, isStandIn }: CheckpointLocation) {
 /**
  * Restores the checkpoint with which the attempt begins, and replicates the last one when it ends.
  *
- * @param onReplicating runs beside that, when nothing writes to the directory any more
+ * @param onStored as for `JobCheckpoints.finish`; the hook ends only after it
  */
 export function checkpointOf(
   context: Pick<PartContext, "storage" | "runningMs" | "executor">,
   plan: PartPlan,
   secrets: PartSecrets,
-  onReplicating: (folder: string) => Promise<void>,
+  onStored: () => Promise<void>,
 ): PreparationHook {
   const { checkpoints } = context.storage;
   let activity: string | null = null;
@@ -89,9 +89,9 @@ export function checkpointOf(
       const place = checkpointLocation(entry, plan, context);
       if (place === null) return null;
       if (!place.isShared) activity = "is replicating the last checkpoint";
-      const beside = place.isShared ? undefined : onReplicating(place.folder);
+      let beside: Promise<void> | undefined;
       try {
-        await checkpoints.finish(place);
+        await checkpoints.finish(place, () => void (beside ??= onStored()));
       } finally {
         activity = null;
         await beside;

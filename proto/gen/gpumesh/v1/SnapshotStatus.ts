@@ -7,6 +7,10 @@ export interface SnapshotStatus {
    */
   'isActive'?: (boolean);
   'isCopying'?: (boolean);
+  /**
+   * All ranks have ended, and each node has its part of their last save in its block store.
+   */
+  'isStored'?: (boolean);
 }
 
 export interface SnapshotStatus__Output {
@@ -15,4 +19,8 @@ export interface SnapshotStatus__Output {
    */
   'isActive': (boolean);
   'isCopying': (boolean);
+  /**
+   * All ranks have ended, and each node has its part of their last save in its block store.
+   */
+  'isStored': (boolean);
 }
