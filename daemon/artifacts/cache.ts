@@ -7,6 +7,8 @@ export interface Cache {
   readonly kind: "content" | "unpacked" | null;
   /** Unneeded ones stay for so long after their last use, while the disk has space. */
   readonly unusedMsMax: number;
+  /** A prefetched one has a last use that expires within this time, until a job uses it. Absent if none is prefetched. */
+  readonly prefetchedMs?: number;
   /** The last use of each (Unix ms), without those in use now. */
   lastUses(): Promise<ReadonlyMap<string, number>>;
   /** How long after its last use it may still be waiting for the command that names it. */

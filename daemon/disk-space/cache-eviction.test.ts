@@ -49,3 +49,24 @@ it("keeps what was used again while the leader answered", async () => {
   await passAt(0);
   expect(await passAt(101)).toEqual(["older"]);
 });
+
+it("deletes all that is prefetched at once, but not what a job on the node uses", async () => {
+  const uses = new Map(
+    Object.entries({ first: 5, second: 14, needed: 5, used: 50 }).map(([id, at]) => [id, at * MINUTE_MS]),
+  );
+  const cache: Cache = {
+    kind: "unpacked",
+    unusedMsMax: 100 * MINUTE_MS,
+    prefetchedMs: 15 * MINUTE_MS,
+    lastUses: async () => new Map(uses),
+    deleteStored: async (ids) => ids.forEach((id) => uses.delete(id)),
+  };
+  const decide = async (files: readonly { readonly id: string }[]) =>
+    new Map(files.filter(({ id }) => id !== "needed").map(({ id }) => [id, { kind: "delete" } as const]));
+  await new CacheEviction(
+    [cache],
+    { decide },
+    { wallMs: () => 100 * MINUTE_MS, monotonicMs: () => 0 },
+  ).evictPrefetched();
+  expect([...uses.keys()]).toEqual(["needed", "used"]);
+});

@@ -46,6 +46,16 @@ export class CacheEviction {
     );
   }
 
+  /** Deletes all that is prefetched and unused, even if a job waits for it. */
+  async evictPrefetched(): Promise<void> {
+    for (const cache of this.#caches) {
+      if (cache.prefetchedMs === undefined) continue;
+      const newestMs = this.#clocks.wallMs() - cache.unusedMsMax + cache.prefetchedMs;
+      const entries = (await this.#list(cache)).filter(({ usedAtMs }) => usedAtMs <= newestMs);
+      await this.#delete(cache, entries, true);
+    }
+  }
+
   async evictWhile(isShort: () => Promise<boolean>): Promise<void> {
     // An unpacked data set keeps its blocks, so these are free only in the second round.
     for (let round = 0; round < 2; round++) {

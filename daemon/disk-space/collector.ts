@@ -31,7 +31,7 @@ export interface CollectorOptions extends CopyStores {
   readonly trees: Cache;
   /** With `trees`. */
   readonly caches: readonly Cache[];
-  /** Deletes prefetched blocks. They go before all else. */
+  /** Deletes prefetched blocks. If it is urgent, it also stops the prefetch. */
   readonly collectPrefetched: (isUrgent: boolean) => Promise<void>;
   /** Passes over files that no user has stored, such as setups. */
   readonly housekeeping: readonly ((isUrgent: boolean) => Promise<void>)[];
@@ -149,7 +149,10 @@ export class Collector {
       const { bavail, blocks, bsize } = await statfs(scratch);
       return bavail < FREE_SHARE_MIN * blocks || bavail * bsize < wantedBytes;
     };
-    if (await isShort()) await collectPrefetched(true);
+    if (await isShort()) {
+      await collectPrefetched(true);
+      await this.#eviction.evictPrefetched().catch(this.#report);
+    }
     if (performance.now() < this.#dueAtMs.pressure) return;
     results.wantedBytes = 0;
     if (!(await isShort())) return;

@@ -27,6 +27,7 @@ interface Coming {
 /** The data sets and environments that jobs of this node read. Each version is unpacked once, for all of them. */
 export class DataSets implements Cache {
   readonly unusedMsMax = CACHE_MS;
+  readonly prefetchedMs = PREFETCHED_MS;
   readonly kind = "unpacked";
   readonly #folder: string;
   readonly #contents: BlobStore;

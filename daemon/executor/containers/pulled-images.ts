@@ -8,6 +8,8 @@ import { listNames } from "../../../runtime/list-names.ts";
 export class PulledImages {
   readonly kind = null;
   readonly unusedMsMax = 14 * 86_400_000;
+  /** The leader asks for an image only once, and a job may be next in the queue for long. */
+  readonly prefetchedMs = 86_400_000;
   /** Has a file for each, named by its id, with the time of its last use. */
   readonly #folder: string;
 
@@ -20,10 +22,10 @@ export class PulledImages {
     writeMark(join(this.#folder, id));
   }
 
-  /** Until a job uses it, it counts as the least recently used, and expires after this time. */
-  async addPrefetched(id: string, keptMs: number): Promise<void> {
+  /** Until a job uses it, it counts as the least recently used, and soon expires. */
+  async addPrefetched(id: string): Promise<void> {
     await this.add(id);
-    const lastUse = new Date(Date.now() - this.unusedMsMax + keptMs);
+    const lastUse = new Date(Date.now() - this.unusedMsMax + this.prefetchedMs);
     await utimes(join(this.#folder, id), lastUse, lastUse);
   }
 

@@ -15,8 +15,6 @@ import type { PulledImages } from "../../executor/containers/pulled-images.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { abortedBy } from "../../mesh/server-streams.ts";
 
-/** The leader asks for an image only once, and a job may be next in the queue for long. */
-const PREFETCHED_IMAGE_MS = 24 * 3_600_000;
 const PROGRESS_EVERY_MS = 500;
 
 export interface PrefetcherOptions {
@@ -158,7 +156,7 @@ export class Prefetcher {
       {
         mustHaveSpace,
         onPull: progress.onText,
-        onPulled: (id) => images.addPrefetched(id, PREFETCHED_IMAGE_MS),
+        onPulled: (id) => images.addPrefetched(id),
       },
       AbortSignal.any([progress.signal, yielding.signal]),
     ).finally(() => linkIsBusy.removeEventListener("abort", yieldLink));
