@@ -73,7 +73,7 @@ export function choosePartners(
 }
 
 /**
- * The last save goes straight to the job's next node, so it crosses one link and not two. It never goes to a spot node for that.
+ * The last save goes straight to the job's next node, so it crosses one link and not two. It never goes to a spot node or into the same failure domain for that.
  * And from a node that may be taken away it goes there only if nothing else has to go with it.
  */
 function candidatesForWhole(
@@ -86,8 +86,14 @@ function candidatesForWhole(
   if (job.state.kind !== "terminating") return candidates;
   const isSpot = (node: NodeId): boolean => view.nodes.get(node)?.facts?.spot === true;
   const isUrgent = isSpot(self) || hasNotice(view.nodes.get(self));
+  const domainOf = (node: NodeId): string | undefined =>
+    view.nodes.get(node)?.facts?.failureDomain ?? undefined;
+  const isBeside = (node: NodeId): boolean =>
+    domainOf(self) !== undefined && domainOf(node) === domainOf(self);
   const isAsSafe = (node: NodeId): boolean =>
-    canHold(view, node) && !hasNotice(view.nodes.get(node)) && (!isSpot(node) || candidates.every(isSpot));
+    canHold(view, node) &&
+    !hasNotice(view.nodes.get(node)) &&
+    [isSpot, isBeside].every((isWorse) => !isWorse(node) || candidates.every(isWorse));
   const next = nextNodes.find(
     ({ node, hasCheckpoint }) => node !== self && isAsSafe(node) && (hasCheckpoint || !isUrgent),
   );

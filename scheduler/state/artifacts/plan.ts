@@ -1,3 +1,4 @@
+import { hasNotice } from "../../model/node/node.ts";
 import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { activeAttempt, isTerminal, type Attempt, type JobSummary } from "../../model/job/job.ts";
@@ -120,7 +121,7 @@ function dueCopy(view: StateView, offer: Offer, artifact: Artifact): DueCopy | n
   const isExposed =
     copies > 1 && bestOf(view, holders) < Math.min(offer.best, durabilityNeeded(view, artifact, holders));
   if (!(lacksCopy || isExposed) || !canRepair(view, artifact, holders)) return null;
-  const notBefore = Math.max(waitsUntil(view, artifact, holders), safe > 0 ? restoredBy(view, artifact) : 0);
+  const notBefore = Math.max(waitsUntil(view, artifact, holders), restoredBy(view, artifact));
   return { artifact, why: "repair", notBefore, safe };
 }
 
@@ -184,13 +185,18 @@ function canRepair(view: StateView, artifact: Artifact, holders: readonly NodeId
 
 /**
  * A restore reads from the same holders as a repair would, and GPUs wait for it. So a checkpoint's repair waits until its job has
- * restored, but no longer than this time (Unix ms). 0 if it need not wait.
+ * restored, but no longer than this time (Unix ms): later, the nodes are busy with other steps. 0 if it must not wait.
  */
-export function restoredBy(view: StateView, { kind, job: id }: Artifact): number {
-  const attempt = kind === "checkpoint" && id !== undefined ? findRestoring(view.jobs.get(id)) : null;
-  if (attempt === null) return 0;
-  const bytes = attempt.from?.parts.reduce((sum, part) => sum + part.bytes, 0) ?? 0;
-  return attempt.placedAt + bytes / WAIT_BYTES_PER_MS;
+export function restoredBy(view: StateView, artifact: Artifact): number {
+  const job =
+    artifact.kind === "checkpoint" && artifact.job !== undefined ? view.jobs.get(artifact.job) : undefined;
+  const attempt = findRestoring(job);
+  const isStaying = (node: NodeId): boolean => canHold(view, node) && !hasNotice(view.nodes.get(node));
+  if (attempt?.from === undefined || !holdersOf(view, artifact).some(isStaying)) return 0;
+  const bytes = attempt.from.parts.reduce((sum, part) => sum + part.bytes, 0);
+  const copy = job?.steps?.at(-1)?.copy;
+  const measuredBytesPerMs = copy === undefined ? 0 : copy.bytes / Math.max(1, copy.ms);
+  return attempt.placedAt + bytes / Math.max(WAIT_BYTES_PER_MS, measuredBytesPerMs / 2);
 }
 
 /** The job's attempt, while a node may be restoring its checkpoint. */

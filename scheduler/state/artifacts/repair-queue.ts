@@ -120,7 +120,7 @@ export class RepairQueue {
 
   /** Whether a copy that has begun should stop, because its job has begun to restore since. Its blocks stay for the next try. */
   mustYield(view: StateView, { due }: PlannedCopy, now: number): boolean {
-    return due.safe > 0 && due.why === "repair" && restoredBy(view, due.artifact) > now;
+    return due.why === "repair" && restoredBy(view, due.artifact) > now;
   }
 
   /** The artifact is looked at again in any case, because it may lack a further copy. */
