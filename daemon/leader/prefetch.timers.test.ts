@@ -117,3 +117,17 @@ it("does not use a job's registry login on a node that is not reserved for it", 
   await vi.advanceTimersByTimeAsync(10_000);
   expect(calls).toEqual([]);
 });
+
+it("yields to a job that its node is preparing", async () => {
+  const { cluster, blocker, calls } = queueJob({ code: tree("c") });
+  await vi.advanceTimersByTimeAsync(1_000);
+  const urgent = cluster.submit({ shape, priority: "high" });
+  cluster.exit(blocker, "dev1");
+  cluster.stop(blocker);
+  cluster.place(urgent, "dev1");
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(calls.map(({ signal }) => signal.aborted)).toEqual([true]);
+  cluster.prepare(urgent, "dev1");
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(calls.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+});

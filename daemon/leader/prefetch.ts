@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { backoffMs } from "../../runtime/backoff.ts";
 import type { PrefetchProgress__Output } from "../../proto/gen/gpumesh/v1/PrefetchProgress.ts";
 import type { PrefetchRequest } from "../../proto/gen/gpumesh/v1/PrefetchRequest.ts";
 import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
@@ -25,6 +26,11 @@ const RETRY_MS = 1_000;
 /** After a failure. Fetched trees are asked for again as often, so that their node keeps them. */
 export const REPEAT_MS = 5 * 60_000;
 
+/** An engine drops the layers of a pull that is interrupted, so such a pull is tried ever more seldom. */
+const PULL_BACKOFF = { firstMs: 30_000, maxMs: 3_600_000 };
+/** A start that takes longer probably waits for bytes, such as those of an image or a setup. */
+const QUICK_START_MS = 1_000;
+
 /** Has the node fetch one item. Rejects with the error of the call. */
 export type Prefetch = (
   node: NodeId,
@@ -46,6 +52,7 @@ interface Task {
   next: NextNodes;
   item: PrefetchItem;
   dueAtMs: number;
+  tries: number;
   outcome: PrefetchStatus["outcome"];
   detail: string;
 }
@@ -120,6 +127,7 @@ export class Prefetching {
           next,
           item,
           dueAtMs,
+          tries: 0,
           outcome: "waiting",
           detail: "",
         };
@@ -142,9 +150,19 @@ export class Prefetching {
     const chosen = new Map<NodeId, Task>();
     for (const task of this.#tasks.values())
       if (task.dueAtMs <= performance.now() && !chosen.has(task.node)) chosen.set(task.node, task);
+    for (const node of chosen.keys()) if (this.#isPreparing(node)) chosen.delete(node);
     for (const [node, { task, over }] of this.#running)
       if (!this.#goesOn(task, chosen.get(node))) over.abort();
     for (const [node, task] of chosen) if (!this.#running.has(node)) void this.#run(task);
+  }
+
+  #isPreparing(node: NodeId): boolean {
+    const [view, now] = [this.#options.store.view(), this.#options.now()];
+    return view.allocationsOf(node).some(({ job }) => {
+      const state = view.jobs.get(job)?.state;
+      if (state?.kind !== "starting" || now - state.attempt.placedAt < QUICK_START_MS) return false;
+      return state.attempt.parts.some((part) => part.node === node && part.progress.kind === "assigned");
+    });
   }
 
   #goesOn(task: Task, chosen: Task | undefined): boolean {
@@ -171,11 +189,14 @@ export class Prefetching {
       end("done", item.kind === "image" ? Infinity : REPEAT_MS);
     } catch (error) {
       const why = reasonOf(error);
-      if (over.signal.aborted) end("waiting", 0);
+      const pullAgainMs = item.kind === "image" ? backoffMs(PULL_BACKOFF, task.tries + 1) : undefined;
+      if (!hasErrorCode(error, status.UNAVAILABLE)) task.tries += 1;
+      if (over.signal.aborted) end("waiting", pullAgainMs ?? 0);
+      else if (hasErrorCode(error, status.ABORTED)) end("waiting", pullAgainMs ?? RETRY_MS, why);
       else if (hasErrorCode(error, status.UNAVAILABLE)) end("waiting", RETRY_MS, why);
       else {
         log(`job ${next.job.id}: node ${node} does not prefetch its ${item.title}: ${why}`);
-        end("failed", REPEAT_MS, why);
+        end("failed", Math.max(REPEAT_MS, pullAgainMs ?? 0), why);
       }
     }
     this.#running.delete(node);

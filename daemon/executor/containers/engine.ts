@@ -45,7 +45,7 @@ export interface ContainerPlan {
   readonly user: User | null;
   /** Login for the image's registry; by default the one that this node has. */
   readonly login?: RegistryLogin | undefined;
-  /** The folders that it mounts exist once this resolves. */
+  /** The folders that it mounts exist once this resolves, unless the signal has aborted. */
   readonly mountsAreThere?: Promise<void> | undefined;
 }
 

@@ -45,7 +45,7 @@ export class Prefetcher {
     this.#options = options;
   }
 
-  /** @throws CallError UNAVAILABLE if another try may soon do better */
+  /** @throws CallError UNAVAILABLE if another try may soon do better, ABORTED if a pull has begun and yielded */
   async fetch({ jobId, trees, folder, image }: PrefetchRequest__Output, progress: Progress): Promise<void> {
     const [linkIsBusy, diskIsShort] = [
       this.#options.transfers.incoming.whileIdle(),
@@ -59,6 +59,8 @@ export class Prefetcher {
       else for (const tree of trees) await this.#unpack(tree, folder, { ...progress, signal });
     } catch (error) {
       if (error instanceof CallError) throw error;
+      if (image !== null && error === linkIsBusy.reason)
+        throw new CallError(status.ABORTED, errorMessage(error));
       const isPermanent = image !== null || diskIsShort.aborted || isDiskFull(error);
       const why = errorMessage(signal.aborted ? signal.reason : error);
       throw new CallError(isPermanent ? status.FAILED_PRECONDITION : status.UNAVAILABLE, why);
@@ -101,9 +103,11 @@ export class Prefetcher {
     progress: Progress,
   ): Promise<void> {
     const { dataSets, hasDataMounts } = this.#options;
-    const { name, owner, gang } = folder;
+    const { name, owner, gang, isPrivate } = folder;
+    if (isPrivate && !hasDataMounts)
+      throw new CallError(status.FAILED_PRECONDITION, "it cannot close a private data set to other jobs");
     const { signal, onBytes } = await this.#begin(dataSets.has(tree.id) ? [] : [tree], progress);
-    const access = owner === "" ? { isPrivate: folder.isPrivate && hasDataMounts } : { owner };
+    const access = owner === "" ? { isPrivate } : { owner };
     const readiness = await dataSets.prefetch(
       { name, content: { ...tree, tree: true }, gang, onBytes, ...access },
       signal,

@@ -20,8 +20,15 @@ export function containerOf(
   return {
     begin: async ({ attempt }, signal) => {
       if (setup.container === undefined) return READY;
+      const aborted = Promise.withResolvers<void>();
+      signal.addEventListener("abort", () => aborted.resolve(), { once: true });
       try {
-        const container = await executor.openContainer(handle, signal, login(), mountsAreThere);
+        const container = await executor.openContainer(
+          handle,
+          signal,
+          login(),
+          Promise.race([mountsAreThere, aborted.promise]),
+        );
         const image = container?.resolved;
         return image && supports(attempt, "imageDigests") ? { kind: "prepared", image } : READY;
       } catch (error) {
