@@ -154,6 +154,16 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 28,
   },
   {
+    name: "raft cores",
+    stage: "ci",
+    include: ["test/raft/**/*.test.ts"],
+    needs: ["release"],
+    workers: 1,
+    cores: 1,
+    testTimeoutMs: 120_000,
+    limitMinutes: 5,
+  },
+  {
     name: "release",
     stage: "ci",
     include: ["test/release/**/*.test.ts"],
