@@ -207,7 +207,7 @@ export class GangSnapshots {
 
     await replication.store(tree.parts, this.#manifests);
     const copied = new AbortController();
-    // Without this news, the nodes only keep their GPUs until the copies are made.
+    // If this fails, the nodes only keep their GPUs until the copies are made.
     this.#noteIfLast(plan, copied.signal).catch(() => undefined);
     const parts = await this.#replicate(replication, tree, description).finally(() => copied.abort());
     const fault = plan.isRunning ? describeFaults(replication) : "";
