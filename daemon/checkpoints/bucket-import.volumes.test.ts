@@ -117,6 +117,8 @@ it("restoring through a bucket equals restoring directly", async () => {
         gang.awaitTick();
         fs.mkdirSync(join(folder, dirname(step.path)), { recursive: true });
         await fs.promises.rm(path, { force: true, recursive: true });
+        // Removing a hard link changes the other name's ctime. Files with equal time stamps have no order to keep.
+        gang.awaitTick();
         if (step.kind === "link") fs.symlinkSync(step.target, path);
         else if (step.kind === "hard link") fs.linkSync(join(folder, "state"), path);
         else if (step.kind === "folder") fs.mkdirSync(path, step.mode | 0o700);
