@@ -1,6 +1,14 @@
 import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
@@ -131,13 +139,19 @@ it("is the first to go when the disk fills, and does not begin on a disk without
   expect(listCached()).toHaveLength(2);
 
   const { folder } = mesh.daemon("n4");
-  const { bavail, blocks, bsize } = statfsSync(folder);
   const filling = join(folder, "filling");
-  writeFileSync(filling, Buffer.alloc(Math.floor(bavail - 0.08 * blocks) * bsize));
-  await mesh.until(() => listCached().length === 1, "the eviction");
+  const leaveFree = (share: number): void => {
+    const { bavail, blocks, bsize } = statfsSync(folder);
+    appendFileSync(filling, Buffer.alloc(Math.floor(bavail - share * blocks) * bsize));
+  };
+  leaveFree(0.08);
+  const freeShare = (): number => statfsSync(folder).bavail / statfsSync(folder).blocks;
+  await mesh.until(() => listCached().length === 1 && freeShare() > 0.17, "the eviction");
   expect(listCached()).toEqual(used);
 
   await mesh.client.cancel(next);
+  // The eviction has also freed what the cancelled prefetch had left.
+  leaveFree(0.15);
   const again = await mesh.submit({ data: [{ name: "third" }], command: "true" });
   await expect
     .poll(async () => (await mesh.client.why(again)).prefetch, { timeout: 60_000 })
