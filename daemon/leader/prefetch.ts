@@ -105,11 +105,9 @@ export class Prefetching {
     this.#tasks = new Map(
       guessNextNodes(view, this.#options.now()).flatMap((next) => this.#plan(view, next)),
     );
-    for (const [job, { lastAtMs }] of this.#guesses) {
-      const guesses = this.#guesses.get(job);
-      if (beganMs - lastAtMs > FORGOTTEN_MS) this.#guesses.delete(job);
-      else if (guesses && lastAtMs < beganMs) this.#guesses.set(job, { ...guesses, sinceMs: new Map() });
-    }
+    for (const [job, guesses] of this.#guesses)
+      if (beganMs - guesses.lastAtMs > FORGOTTEN_MS) this.#guesses.delete(job);
+      else if (guesses.lastAtMs < beganMs) this.#guesses.set(job, { ...guesses, sinceMs: new Map() });
     this.#dispatch();
     this.#backOffUntilMs = beganMs + GUESS_SHARE * (performance.now() - beganMs);
   }
@@ -151,8 +149,13 @@ export class Prefetching {
     for (const task of this.#tasks.values())
       if (task.dueAtMs <= performance.now() && !chosen.has(task.node)) chosen.set(task.node, task);
     for (const node of chosen.keys()) if (this.#isPreparing(node)) chosen.delete(node);
-    for (const [node, { task, over }] of this.#running)
-      if (!this.#goesOn(task, chosen.get(node))) over.abort();
+    const wanted = new Set(this.#tasks.values());
+    for (const [node, { task, over }] of this.#running) {
+      const goesOn = wanted.has(task)
+        ? chosen.get(node)?.next.job.id === task.next.job.id
+        : this.#isAwaitedPull(task);
+      if (!goesOn) over.abort();
+    }
     for (const [node, task] of chosen) if (!this.#running.has(node)) void this.#run(task);
   }
 
@@ -165,10 +168,8 @@ export class Prefetching {
     });
   }
 
-  #goesOn(task: Task, chosen: Task | undefined): boolean {
-    const isWanted = this.#tasks.values().some((one) => one === task);
-    if (isWanted) return chosen?.next.job.id === task.next.job.id;
-    // An engine drops the layers of a cancelled pull, unless the job's own pull has joined it.
+  /** An engine drops the layers of a cancelled pull, unless the job's own pull has joined it. */
+  #isAwaitedPull(task: Task): boolean {
     const state = this.#options.store.view().jobs.get(task.next.job.id)?.state;
     const isStartingThere =
       state?.kind === "starting" && state.attempt.parts.some(({ node }) => node === task.node);
