@@ -57,7 +57,8 @@ describe("a node with one GPU, and one whose GPU is split by MIG", () => {
 
   async function finish(name: string, id: number): Promise<string> {
     writeFileSync(join(folder, name), "");
-    expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
+    const { attempts } = await mesh.succeeded(id);
+    expect(attempts, attempts[0]?.reason).toHaveLength(1);
     return (await mesh.log(id)).trimEnd();
   }
 

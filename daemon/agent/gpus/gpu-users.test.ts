@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { afterEach, expect, it } from "vitest";
+import { liveProcess } from "../../executor/processes/processes.ts";
 import { until } from "../../executor/testing/process-executor-harness.ts";
 import type { GpuProcesses } from "../../hardware/compute-processes.ts";
 import { afterwards, cleanUp, gpu } from "../testing/agent.fixture.ts";
@@ -96,6 +97,18 @@ it.each([
     occupancy: async () => [{ uuid: "GPU-0", memoryUsedMiB: null, processes }],
   };
   expect(await kinds(driver, tolerance)).toBe(`${kind},${kind}`);
+});
+
+it.each([
+  ["computes", (pid: number) => ({ computeProcesses: async () => computing([0, pid]) }), "unseen"],
+  ["holds a device file", (pid: number) => ({ deviceHolders: async () => [{ pid, minorNumbers: [0] }] }), ""],
+])("a process that %s, and exits while its attempt is looked up, is not foreign", async (_, uses, kind) => {
+  const child = await sleeper();
+  const partOf = (pid: number): null => {
+    while (liveProcess(pid) !== undefined) child.kill("SIGKILL");
+    return null;
+  };
+  expect(await kinds({ ...uses(child.pid), partOf })).toBe(kind);
 });
 
 it("tolerates a process that a pool's prolog has left running", async () => {

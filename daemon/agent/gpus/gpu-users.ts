@@ -111,10 +111,12 @@ async function classify(listed: readonly Listed[], reading: Reading): Promise<re
   let foreignMiB = 0;
   for (const each of listed) {
     const { gpuUuid, pid, name } = each;
+    const attempt = reading.sources.partOf(pid);
+    // In this order: a process that has just exited has no attempt either, and must not count as foreign.
     const isSeen = liveProcess(pid) !== undefined;
     const who = isSeen ? describe(pid) : `${name || "?"} (pid ${pid})`;
-    const attempt = isSeen ? reading.sources.partOf(pid) : null;
-    if (attempt !== null) users.push({ gpuUuid, kind: "part", attempt, who: `${who} of attempt ${attempt}` });
+    if (isSeen && attempt !== null)
+      users.push({ gpuUuid, kind: "part", attempt, who: `${who} of attempt ${attempt}` });
     else if (await isBackground(each, reading)) users.push({ gpuUuid, kind: "tolerated", who });
     else {
       users.push({ gpuUuid, kind: isSeen ? "other" : "unseen", who });
@@ -173,6 +175,8 @@ function asStray(
   const isOwnChild = liveProcess(stat.session)?.parent === process.pid;
   const isIgnored = runsAny(pid, [...SERVICES, ...reading.ignoredGpuPrograms]) || isFromPoolHook(pid);
   if (isOwnChild || isIgnored || reading.sources.partOf(pid) !== null) return [];
+  // It may have exited before its attempt was looked up.
+  if (liveProcess(pid) === undefined) return [];
   const startedAtMs = performance.now() - (bootClockMs() - stat.startTime * TICK_MS);
   return gpus
     .filter((gpu) => minorNumbers.includes(gpu.minorNumber ?? gpu.index))
