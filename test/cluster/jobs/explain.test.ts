@@ -10,8 +10,12 @@ beforeAll(async () => {
 afterAll(() => mesh?.stop());
 
 const command = (commandLine: string): { readonly commandLine: string } => ({ commandLine });
-/** The times in a summary count from the submit, which comes later than the plan. */
-const timeless = (summary: string): string => summary.replaceAll(/\d{4}-\d\d-\d\dT[\d:]+Z/g, "TIME");
+
+/** Start times and unsaved work change with the clock, and the submit comes later than the plan. */
+function timeless(explanation: object) {
+  const clock = /\d{4}-\d\d-\d\dT[\d:]+Z|\w+(?= of unsaved work)/g;
+  return JSON.parse(JSON.stringify(explanation).replaceAll(clock, "TIME")) as { changes: object[] };
+}
 
 it("names a change that would start a waiting job, and the change does start it", async () => {
   const sleeper = { slotsPerNode: 3, customToolkitSettings: command("exec sleep 86400") };
@@ -19,12 +23,11 @@ it("names a change that would start a waiting job, and the change does start it"
   await mesh.inState(holder, "running");
   const asked = { name: "asked", slotsPerNode: 2, customToolkitSettings: command("true") };
 
-  const planned = await mesh.client.plan(JSON.stringify(asked));
+  const planned = timeless(await mesh.client.plan(JSON.stringify(asked)));
   const job = await mesh.submit(asked);
   const why = await mesh.client.why(job);
-  expect({ ...why, summary: timeless(why.summary) }).toEqual({
+  expect(timeless(why)).toEqual({
     ...planned,
-    summary: timeless(planned.summary),
     changes: planned.changes.map((change) => expect.objectContaining(change) as unknown),
   });
   expect(why).toMatchObject({
