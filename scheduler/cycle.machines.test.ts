@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { explainStays } from "./autoscale/stays.ts";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
@@ -369,36 +370,91 @@ describe("a pool whose machines fail", () => {
     expect(ordered(new Cloud({ dedicated: { least: 1, most: 1 } }, 3), boot)).toBe(3);
   });
 
-  it.each([15, 300, 600])(
-    "stops after three machines whose container engine does not answer, with %i s of idle time",
-    (idleSeconds) => {
-      const cloud = new Cloud({ idleSeconds }, 7);
-      const job = cloud.submit({ pool: gpus, container: { image: "train" } });
-      const names = new Set<NodeId>();
-      for (let step = 0; step < 1_000; step++) {
+  describe("because their container engine does not answer", () => {
+    const shape = { kind: "share", gpus: 8, slots: 0 } as const;
+    const submit = (cloud: Cloud, nodeCount = 1) =>
+      cloud.submit({ pool: gpus, nodeCount, shape, container: { image: "train" } });
+    const refusal = { kind: "refused", reason: "no answer", outage: "engine" } as const;
+
+    /** One node refuses each attempt. Returns how many machines were ordered. */
+    function refuseFor(cloud: Cloud, jobs: readonly JobId[], seconds: number): number {
+      let count = 0;
+      for (let step = 0; step < seconds / 10; step++) {
         cloud.settle();
         for (const { name, state } of cloud.machines) {
           if (state.kind !== "asked") continue;
-          names.add(name);
+          count += 1;
           cloud.must({ kind: "noteMachine", at: cloud.now, machine: name, is: "made" });
           cloud.register(name, { pool: "gpus", format: 7 });
         }
         cloud.settle();
-        if (cloud.job(job).state.kind === "starting")
-          cloud.must(
-            cloud.report(job, cloud.attempt(job).parts[0]!.node, {
-              kind: "refused",
-              reason: "no answer",
-              outage: "engine",
-            }),
-          );
+        for (const job of jobs) {
+          if (cloud.job(job).state.kind !== "starting") continue;
+          cloud.must(cloud.report(job, cloud.attempt(job).parts[0]!.node, refusal));
+          if (cloud.job(job).state.kind === "terminating") cloud.stop(job);
+        }
         cloud.takeAway();
         cloud.skip(10_000);
       }
-      expect(names.size).toBe(3);
+      return count;
+    }
+
+    it.each([15, 300, 600])("stops after three machines, with %i s of idle time", (idleSeconds) => {
+      const cloud = new Cloud({ idleSeconds }, 7);
+      expect(refuseFor(cloud, [submit(cloud)], 10_000)).toBe(3);
       expect(cloud.machines).toEqual([]);
-    },
-  );
+    });
+
+    it.each([[[1, 1]], [[1, 1, 1, 1]], [[2]], [[4]], [[1, 3]]])(
+      "keeps none for jobs of %j nodes",
+      (sizes) => {
+        const cloud = new Cloud({ idleSeconds: 300 }, 7);
+        const jobs = sizes.map((nodeCount) => submit(cloud, nodeCount));
+        expect(refuseFor(cloud, jobs, 10_000)).toBeLessThanOrEqual(12);
+        expect(cloud.machines).toEqual([]);
+      },
+    );
+
+    it("keeps none that was ordered for a cancelled job", () => {
+      const cloud = new Cloud({ idleSeconds: 300 }, 7);
+      const first = submit(cloud);
+      refuseFor(cloud, [first], 60);
+      cloud.cancel(first);
+      expect(refuseFor(cloud, [submit(cloud)], 10_000)).toBe(2);
+      expect(cloud.machines).toEqual([]);
+    });
+
+    it("keeps none that was ordered for its minimum", () => {
+      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
+      refuseFor(cloud, [], 60);
+      expect(refuseFor(cloud, [submit(cloud)], 10_000)).toBe(2);
+      expect(cloud.machines).toEqual([]);
+    });
+
+    it("proves one whose engine only starts late", () => {
+      const cloud = new Cloud({ idleSeconds: 300 }, 7);
+      const job = submit(cloud);
+      refuseFor(cloud, [job], 120);
+      refuseFor(cloud, [], 120);
+      cloud.prepare(job);
+      expect(refuseFor(cloud, [], 600)).toBe(0);
+      expect(cloud.machines.map(({ probation }) => probation)).toEqual([undefined]);
+    });
+
+    it("keeps a proven one, and warns until a job starts there", () => {
+      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
+      const warnings = () => [...explainStays(cloud.state, cloud.now).values()];
+      refuseFor(cloud, [], 700);
+      const job = submit(cloud);
+      expect(refuseFor(cloud, [job], 1_000)).toBe(0);
+      expect(warnings()).toMatchObject([
+        { grade: "warning", what: expect.stringContaining("no answer") as string },
+      ]);
+      refuseFor(cloud, [], 400);
+      cloud.prepare(job);
+      expect(warnings()).toEqual([]);
+    });
+  });
 
   describe.each([
     ["shared", "apt-get install sshfs", { shared: true, sharedWorkingDirectory: true }],

@@ -82,7 +82,7 @@ function decideFate(view: PlanView, plan: PoolPlan, machine: Machine, left: numb
   if (isBusy) return { kind: "works" };
   if (reader !== undefined) return { kind: "holds", job: reader };
   // The job's retries would keep such a machine from ever being idle.
-  const deadEngine = findDeadEngine(view, machine);
+  const deadEngine = findDeadEngine(machine);
   if (deadEngine !== null) return retire(claims, machine, { reason: deadEngine, failed: true });
   if (waiter !== undefined) return { kind: "awaited", job: waiter };
   return decideUnneeded(view, plan, machine, left, claims);

@@ -29,8 +29,10 @@ interface Wording {
 export function explainStays(view: PlanView, now: number, namesFiles = false): ReadonlyMap<NodeId, Finding> {
   const { plans, machines } = view.cloud;
   const lookup = new CatalogueLookup(view.committed, now);
-  const isOverdue = ({ pool, unusedSince = now, deleteRefusal }: Machine): boolean =>
-    deleteRefusal !== undefined || now - unusedSince > (plans.get(pool)?.idleSeconds ?? 0) * 1_000;
+  const isOverdue = ({ pool, unusedSince = now, deleteRefusal, engineOutage }: Machine): boolean =>
+    deleteRefusal !== undefined ||
+    engineOutage !== undefined ||
+    now - unusedSince > (plans.get(pool)?.idleSeconds ?? 0) * 1_000;
   const due = new Set(
     machines.values().filter((one) => isOverdue(one) || describeStuckFiles(lookup, one) !== null),
   );
@@ -72,6 +74,13 @@ export function describeFate(
   const { pool } = plan;
   const stuck = describeStuckFiles(lookup, machine, namesFiles);
   if (stuck !== null && fate.kind !== "goes") return stuck;
+  // A job's retries keep such a machine from reaching its idle time.
+  if (machine.engineOutage !== undefined && ["awaited", "idles", "minimum"].includes(fate.kind))
+    return {
+      reason: `it refused its last container (${machine.engineOutage.reason})`,
+      cure: `start its container engine; or, to replace it: gpumesh node remove ${machine.name}`,
+      grade: "warning",
+    };
   switch (fate.kind) {
     case "works": {
       const [first] = lookup.view.allocationsOf(machine.name);

@@ -31,8 +31,8 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
       const isOfImage = supports(view, "missingTools") && isCommonLack(view, machine, missingTools);
       yield { ...note, is: "failed", cause: lack, ...(isOfImage && { missingTools }) };
     } else if (state.kind === "joined" && now - state.since >= PROBATION_MS) {
-      if (node !== undefined && isReady(node) && unservedJob(view, machine) === null)
-        yield { ...note, is: "proven" };
+      const isHealthy = node !== undefined && isReady(node) && !isEngineInDoubt(view, machine);
+      if (isHealthy && unservedJob(view, machine) === null) yield { ...note, is: "proven" };
     }
   }
 }
@@ -80,12 +80,17 @@ function isCommonLack({ cloud, nodes }: PlanView, machine: Machine, tools: reado
 }
 
 /** The refusal of a new machine whose container engine has had time to start, and still does not answer; else null. */
-export function findDeadEngine({ jobs }: PlanView, { name, probation, state }: Machine): string | null {
+export function findDeadEngine({ probation, engineOutage, state }: Machine): string | null {
+  if (probation === undefined || engineOutage === undefined) return null;
+  return engineOutage.at - state.since >= ENGINE_START_MS ? engineOutage.reason : null;
+}
+
+/** Whether its container engine may be down. The first refusal ends a gang's attempt, so its other nodes may not have said so. */
+function isEngineInDoubt({ jobs }: PlanView, { probation, engineOutage }: Machine): boolean {
   const job = given(probation?.job, (id) => jobs.get(id));
-  const last = job?.history.at(-1);
-  if (last?.outcome.kind !== "retry" || last.outcome.node !== name || outageOf(last)?.of !== "engine")
-    return null;
-  return last.endedAt - state.since >= ENGINE_START_MS ? last.outcome.reason : null;
+  const isRetrying =
+    isLive(job) && job.state.kind !== "running" && outageOf(job.history.at(-1))?.of === "engine";
+  return engineOutage !== undefined || isRetrying;
 }
 
 /** The job for which a machine on probation was ordered, if it has not been placed since and the provider is not the cause. */

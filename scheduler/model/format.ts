@@ -100,6 +100,7 @@ const FEATURES = {
   cachedUploads: 7,
   checkpointReports: 7,
   earlyRelease: 7,
+  engineOutages: 7,
   fairPreemption: 7,
   finalSaves: 7,
   forcedExports: 7,
