@@ -23,6 +23,7 @@ interface Held {
   readonly content?: string;
   readonly link?: string;
   readonly changedAtMs?: number;
+  readonly mode?: number;
 }
 
 /** Serves these files, and notes from where each one is read. */
@@ -33,7 +34,8 @@ async function serve(held: readonly Held[], breaks = new Map<string, number>()):
       for (const node of new Set(held.map((one) => one.node))) {
         const files = held
           .filter((one) => one.node === node)
-          .map(({ path, content = "", link = "", changedAtMs = 1_700_000_000_123 }) => ({
+          .map(({ path, content = "", link = "", changedAtMs = 1_700_000_000_123, mode }) => ({
+            ...(mode !== undefined && { mode }),
             path,
             link,
             size: content.length,
@@ -192,6 +194,7 @@ it("fetches the other files, and names each one that cannot be written", async (
   const long = "x".repeat(300);
   const reads = await serve([
     ...["taken/below", "folder", long, "model.pt"].map((name) => ({
+      mode: 0o444,
       node: "n1",
       path: `code/${name}`,
       content: "1",

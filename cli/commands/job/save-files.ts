@@ -251,7 +251,8 @@ async function fetchRelayed(
   { mesh, id, attempt, progress, ending: { signal } }: Fetching,
   { file, jobId = id, path, to: draft }: Draft,
 ): Promise<string | null> {
-  const offset = look(draft)?.size ?? 0;
+  const earlier = look(draft);
+  const offset = earlier?.size ?? 0;
   let left = file.size - offset;
   let refusal = "";
   async function* pieces(): AsyncGenerator<Uint8Array, void> {
@@ -272,7 +273,9 @@ async function fetchRelayed(
       refusal = error.message;
     }
   }
-  await pipeline(Readable.from(pieces()), createWriteStream(draft, { flags: "a" }));
+  // A complete draft may be read-only already.
+  if (earlier?.size !== file.size)
+    await pipeline(Readable.from(pieces()), createWriteStream(draft, { flags: "a" }));
   if (refusal !== "") return refusal;
   if (left !== 0) {
     await rm(draft, { force: true });
