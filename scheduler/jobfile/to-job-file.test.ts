@@ -219,3 +219,16 @@ it("prints an array's indexes, and the defaults of its pool that a job has decli
   expect(parse(printed, poolDefaults)).toEqual(spec);
   expect(parseJobFile(printed)).toMatchObject({ job: { array: "0-3%2" } });
 });
+
+it.each([
+  ["gpu: any", { gpu: "a100" }],
+  ["gpus: 0", { gpu: "a100" }],
+  ["sharedWorkingDirectory: false", { shared: true }],
+  ["sharedWorkingDirectory: true", { shared: true }],
+  ["shared: false", { shared: true }],
+  ["priority: 0", { priority: "low" }],
+  ["schedulingPriority: high", { priority: 5 }],
+])("prints a job with %s so that it stays the same under the defaults %j", (own, poolDefaults) => {
+  const spec = parse(`{command: ls, nodes: 2, ${own}}`, poolDefaults);
+  expect(parse(formatJobFile(spec, { poolDefaults }), poolDefaults)).toEqual(spec);
+});

@@ -5,7 +5,7 @@ import { formatInstant } from "../text/instant.ts";
 import { describeGpuKind } from "./gpu-kind.ts";
 import type { Dependency, JobSpec } from "./job.ts";
 import { locatePath } from "./locate-path.ts";
-import { PROPERTY_ROWS, type PropertyWith } from "./job-properties.ts";
+import { PROPERTY_ROWS, type PoolDefault, type PropertyWith } from "./job-properties.ts";
 import type { PythonScript, Toolkit } from "./toolkit.ts";
 
 type Properties = Readonly<Record<string, unknown>>;
@@ -73,16 +73,29 @@ const TRANSLATIONS: {
 /** These lists are empty by default. Any other empty list is the user's choice. */
 const EMPTY_BY_DEFAULT = new Set(["environmentVariables", "inputDirectories", "outputDirectories"]);
 
-/** How a job declines a default of its pool. Its spec then looks as if it had said nothing. */
-const DECLINED: Properties = {
-  time: "none",
-  schedulingPriority: "normal",
-  spread: false,
-  export: false,
-  maxRetries: 0,
-  onTimeLimit: "fail",
-  onHang: "report",
-};
+type Declining = ((file: Properties) => Properties) | null;
+
+/** How a job file declines a default of its pool. Null if the spec shows the job's own choice anyway. */
+const DECLINED: Readonly<Record<string, Declining>> = {
+  time: () => ({ time: "none" }),
+  priority: () => ({ schedulingPriority: "normal" }),
+  gpus: null,
+  gpu: ({ gpus }) => (gpus ? { gpu: "any" } : {}),
+  slotsPerNode: null,
+  resources: null,
+  spot: null,
+  spread: () => ({ spread: false }),
+  shared: () => ({ sharedWorkingDirectory: false }),
+  outputs: null,
+  export: () => ({ export: false }),
+  maxRetries: () => ({ maxRetries: 0 }),
+  stopGrace: null,
+  onTimeLimit: () => ({ onTimeLimit: "fail" }),
+  hangAfter: null,
+  onHang: () => ({ onHang: "report" }),
+  onNodeLost: null,
+  nodeTimeout: null,
+} satisfies Record<PoolDefault, Declining>;
 
 interface Surroundings {
   /** As in a job file, for the spec of a whole array. */
@@ -103,8 +116,10 @@ export function formatJobFile(spec: JobSpec, { array, poolDefaults = {} }: Surro
   if (spec.container?.login) leftOut.add("credentials");
   file["array"] = array;
   for (const name of Object.keys(poolDefaults)) {
-    const key = name === "priority" && typeof spec.priority === "string" ? "schedulingPriority" : name;
-    if (!leftOut.has(name)) file[key] ??= DECLINED[key];
+    const isPrinted = file[name] !== undefined && file[name] !== null;
+    if (isPrinted || leftOut.has(name)) continue;
+    const declining = DECLINED[name]?.(file) ?? {};
+    for (const [key, value] of Object.entries(declining)) file[key] ??= value;
   }
 
   const lines = listSet(file)
