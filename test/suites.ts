@@ -34,7 +34,9 @@ const TRACE_FILES = "test/conformance/traces.test.ts";
 const MANY_JOB_FILES = "test/retention/**/*.long.test.ts";
 
 /** Tests with real daemons for which CI has no time. */
-const VARIANT_FILES = "test/{cluster,faults,hosts,install,manual,recipes,release,slurm}/**/*.long.test.ts";
+const VARIANT_FILES = "test/{cluster,faults,hosts,install,manual,release,slurm}/**/*.long.test.ts";
+/** Its GPUs come from the public samples, which the other variants do not need. */
+const POOL_GPU_FILES = "test/cluster/nodes/pool-test-gpus.long.test.ts";
 const RELEASED_EXPORT_FILES = "test/release/export.long.test.ts";
 
 /** Debian's Slurm, whose recorded results test/slurm/scripts.long.test.ts expects of gpumesh. */
@@ -543,7 +545,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     name: "variants",
     stage: "long",
     include: [VARIANT_FILES],
-    exclude: [DAMAGE_FILES, RELEASED_EXPORT_FILES, REAL_SLURM_FILES, SLURM_TOOL_FILES],
+    exclude: [DAMAGE_FILES, POOL_GPU_FILES, RELEASED_EXPORT_FILES, REAL_SLURM_FILES, SLURM_TOOL_FILES],
     needs: [
       "root",
       "network namespaces",
@@ -555,7 +557,6 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
       "gcc",
       "debootstrap",
       "storage servers",
-      "shared data",
       "release",
     ],
     workers: 1,
@@ -563,10 +564,18 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     limitMinutes: 22,
   },
   {
+    name: "pool gpus",
+    stage: "long",
+    include: [POOL_GPU_FILES],
+    needs: ["gcc", "shared data"],
+    workers: 1,
+    testTimeoutMs: 300_000,
+    limitMinutes: 10,
+  },
+  {
     name: "recipes",
     stage: "long",
     include: ["test/recipes/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
     needs: ["root", "network namespaces", "mpi", "docker", "storage servers", "shared data"],
     workers: 1,
     testTimeoutMs: 900_000,
@@ -625,8 +634,8 @@ const SIMULATORS: readonly (readonly [name: string, script: string, seeds: numbe
   ["machines simulator", "sim:machines", 2_000],
   ["fencing model", "sim:fencing", 5_000],
 ];
-/** Some scenarios come once in 50 seeds. These have them all. */
-const CI_SEEDS = ["--seeds", "21", "--from", "30"];
+/** The machines simulator has its fixed scenarios at 43, 49 and 51 to 56. */
+const CI_SEEDS = ["--seeds", "21", "--from", "36"];
 const SEEDS_AT_ONCE = 1_000;
 /** Random histories begin somewhere else each day. */
 const today = Math.floor(Date.now() / 86_400_000) * 10_000;
