@@ -222,6 +222,7 @@ it("prints an array's indexes, and the defaults of its pool that a job has decli
 
 it.each([
   ["gpu: any", { gpu: "a100" }],
+  ["wholeNodes: true, gpus: 0", { gpu: "a100" }],
   ["gpus: 0", { gpu: "a100" }],
   ["sharedWorkingDirectory: false", { shared: true }],
   ["sharedWorkingDirectory: true", { shared: true }],

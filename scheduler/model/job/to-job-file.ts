@@ -80,7 +80,7 @@ const DECLINED: Readonly<Record<string, Declining>> = {
   time: () => ({ time: "none" }),
   priority: () => ({ schedulingPriority: "normal" }),
   gpus: null,
-  gpu: ({ gpus }) => (gpus ? { gpu: "any" } : {}),
+  gpu: ({ gpus }) => (gpus ? { gpu: "any" } : { gpus: 0 }),
   slotsPerNode: null,
   resources: null,
   spot: null,
