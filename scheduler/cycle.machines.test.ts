@@ -441,7 +441,29 @@ describe("a pool whose machines fail", () => {
       expect(cloud.machines.map(({ probation }) => probation)).toEqual([undefined]);
     });
 
-    it("keeps a proven one, and warns until a job starts there", () => {
+    it("gives up a proven one above its minimum", () => {
+      const cloud = new Cloud({ idleSeconds: 3_600 }, 7);
+      const plain = cloud.gang(1);
+      refuseFor(cloud, [], 700);
+      cloud.cancel(plain);
+      cloud.stop(plain);
+      expect(cloud.machines.map(({ probation }) => probation)).toEqual([undefined]);
+      expect(refuseFor(cloud, [submit(cloud)], 10_000)).toBe(3);
+      expect(cloud.machines).toEqual([]);
+    });
+
+    it("forgets a short outage", () => {
+      const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
+      const first = submit(cloud);
+      refuseFor(cloud, [first], 80);
+      cloud.cancel(first);
+      refuseFor(cloud, [], 700);
+      expect(cloud.machines.map(({ probation }) => probation)).toEqual([undefined]);
+      expect(refuseFor(cloud, [submit(cloud)], 80)).toBe(0);
+      expect(explainStays(cloud.state, cloud.now).size).toBe(0);
+    });
+
+    it("keeps a proven one of its minimum, and warns until a job starts there", () => {
       const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
       const warnings = () => [...explainStays(cloud.state, cloud.now).values()];
       refuseFor(cloud, [], 700);

@@ -15,6 +15,7 @@ import { isInShortage } from "./shortage.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf, isOpen, rankChoices, type Demand } from "./demand.ts";
 import { verdicts } from "./verdicts.ts";
+import { OUTAGE_EXPIRY_MS } from "../state/cloud/engine-outage.ts";
 import { GPU_START_MS } from "../state/cloud/probation.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine | DrainNodes;
@@ -66,13 +67,22 @@ export function* autoscaleDue({
       if (trouble !== undefined) yield* new Set([trouble.until, trouble.gangsUntil ?? trouble.until]);
     yield* [plan, ...(plan.choices ?? [])].map(backOffUntil).filter(Number.isFinite);
   }
-  for (const { name, pool, idleSince, evacuatingSince, probation, state } of cloud.machines.values()) {
+  for (const {
+    name,
+    pool,
+    idleSince,
+    evacuatingSince,
+    probation,
+    state,
+    engineOutage,
+  } of cloud.machines.values()) {
     if (state.kind === "unwanted") continue;
     const plan = cloud.plans.get(pool);
     if (plan !== undefined && idleSince !== null) yield idleSince + plan.idleSeconds * 1_000;
     if (plan?.gangWaitSeconds && idleSince !== null) yield idleSince + plan.gangWaitSeconds * 1_000;
     if (state.kind !== "joined") yield state.since + JOIN_MS_MAX;
     else if (probation !== undefined) yield* [state.since + GPU_START_MS, state.since + PROBATION_MS];
+    if (engineOutage !== undefined) yield engineOutage.at + OUTAGE_EXPIRY_MS;
     if (evacuatingSince !== undefined) yield evacuatingSince + EVACUATION_MS_MAX;
     const node = nodes.get(name);
     if (node?.state.kind === "lost") yield silenceEndsAt({ mesh }, node);

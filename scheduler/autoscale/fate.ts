@@ -6,11 +6,12 @@ import { EVACUATION_MS_MAX, JOIN_MS_MAX, type Machine } from "../model/pool/mach
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import { decideDeletion } from "../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
+import { findDeadEngine } from "../state/cloud/engine-outage.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { Demand } from "./demand.ts";
 import { idleLimitSeconds, isPartOfRefusedGang } from "./shortage.ts";
 import { lastHolders, neededExporters } from "./spared.ts";
-import { findDeadEngine, findDefect, unservedJob } from "./verdicts.ts";
+import { findDefect, unservedJob } from "./verdicts.ts";
 
 type Cause = Omit<GiveUpMachine, "kind" | "at" | "machine">;
 
@@ -82,10 +83,17 @@ function decideFate(view: PlanView, plan: PoolPlan, machine: Machine, left: numb
   if (isBusy) return { kind: "works" };
   if (reader !== undefined) return { kind: "holds", job: reader };
   // The job's retries would keep such a machine from ever being idle.
-  const deadEngine = findDeadEngine(machine);
-  if (deadEngine !== null) return retire(claims, machine, { reason: deadEngine, failed: true });
+  const deadEngine = findDeadEngine(machine, claims.lookup.now);
+  if (deadEngine !== null && isNewOrSpare(plan, machine, left))
+    return retire(claims, machine, { reason: deadEngine, failed: true });
   if (waiter !== undefined) return { kind: "awaited", job: waiter };
   return decideUnneeded(view, plan, machine, left, claims);
+}
+
+/** A proven machine of the minimum is left for an operator to repair: its cloud may have no other. */
+function isNewOrSpare(plan: PoolPlan, { spot, probation }: Machine, left: number): boolean {
+  const { least } = spot ? plan.spot : plan.dedicated;
+  return probation !== undefined || left > least;
 }
 
 function decideUnneeded(

@@ -6,6 +6,7 @@ import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { decideDeletion, mayHaveUnknownFiles } from "../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
+import { findDeadEngine } from "../state/cloud/engine-outage.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { demandOf } from "./demand.ts";
 import { decideFates, type Decision } from "./fate.ts";
@@ -29,12 +30,15 @@ interface Wording {
 export function explainStays(view: PlanView, now: number, namesFiles = false): ReadonlyMap<NodeId, Finding> {
   const { plans, machines } = view.cloud;
   const lookup = new CatalogueLookup(view.committed, now);
-  const isOverdue = ({ pool, unusedSince = now, deleteRefusal, engineOutage }: Machine): boolean =>
-    deleteRefusal !== undefined ||
-    engineOutage !== undefined ||
-    now - unusedSince > (plans.get(pool)?.idleSeconds ?? 0) * 1_000;
+  const isOverdue = ({ pool, unusedSince = now, deleteRefusal }: Machine): boolean =>
+    deleteRefusal !== undefined || now - unusedSince > (plans.get(pool)?.idleSeconds ?? 0) * 1_000;
   const due = new Set(
-    machines.values().filter((one) => isOverdue(one) || describeStuckFiles(lookup, one) !== null),
+    machines
+      .values()
+      .filter(
+        (one) =>
+          isOverdue(one) || findDeadEngine(one, now) !== null || describeStuckFiles(lookup, one) !== null,
+      ),
   );
   const findings = new Map(explainStrays(view));
   if (due.size === 0) return findings;
@@ -74,10 +78,10 @@ export function describeFate(
   const { pool } = plan;
   const stuck = describeStuckFiles(lookup, machine, namesFiles);
   if (stuck !== null && fate.kind !== "goes") return stuck;
-  // A job's retries keep such a machine from reaching its idle time.
-  if (machine.engineOutage !== undefined && ["awaited", "idles", "minimum"].includes(fate.kind))
+  const deadEngine = findDeadEngine(machine, lookup.now);
+  if (deadEngine !== null && ["awaited", "minimum"].includes(fate.kind))
     return {
-      reason: `it refused its last container (${machine.engineOutage.reason})`,
+      reason: `it refused its last container (${deadEngine})`,
       cure: `start its container engine; or, to replace it: gpumesh node remove ${machine.name}`,
       grade: "warning",
     };

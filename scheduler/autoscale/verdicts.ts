@@ -12,8 +12,7 @@ import { outageOf } from "../state/interruption.ts";
 import { kindOf } from "../state/nodes/node-kind.ts";
 import { given } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
-
-const ENGINE_START_MS = 180_000;
+import { findEngineOutage } from "../state/cloud/engine-outage.ts";
 
 /** The machines on probation that have just failed or passed it. */
 export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
@@ -31,7 +30,7 @@ export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {
       const isOfImage = supports(view, "missingTools") && isCommonLack(view, machine, missingTools);
       yield { ...note, is: "failed", cause: lack, ...(isOfImage && { missingTools }) };
     } else if (state.kind === "joined" && now - state.since >= PROBATION_MS) {
-      const isHealthy = node !== undefined && isReady(node) && !isEngineInDoubt(view, machine);
+      const isHealthy = node !== undefined && isReady(node) && !isEngineInDoubt(view, machine, now);
       if (isHealthy && unservedJob(view, machine) === null) yield { ...note, is: "proven" };
     }
   }
@@ -79,18 +78,12 @@ function isCommonLack({ cloud, nodes }: PlanView, machine: Machine, tools: reado
   return alike.every(lacksThem) && (alike.length > 1 || hasFailedBefore);
 }
 
-/** The refusal of a new machine whose container engine has had time to start, and still does not answer; else null. */
-export function findDeadEngine({ probation, engineOutage, state }: Machine): string | null {
-  if (probation === undefined || engineOutage === undefined) return null;
-  return engineOutage.at - state.since >= ENGINE_START_MS ? engineOutage.reason : null;
-}
-
 /** Whether its container engine may be down. The first refusal ends a gang's attempt, so its other nodes may not have said so. */
-function isEngineInDoubt({ jobs }: PlanView, { probation, engineOutage }: Machine): boolean {
-  const job = given(probation?.job, (id) => jobs.get(id));
+function isEngineInDoubt({ jobs }: PlanView, machine: Machine, now: number): boolean {
+  const job = given(machine.probation?.job, (id) => jobs.get(id));
   const isRetrying =
     isLive(job) && job.state.kind !== "running" && outageOf(job.history.at(-1))?.of === "engine";
-  return engineOutage !== undefined || isRetrying;
+  return findEngineOutage(machine, now) !== undefined || isRetrying;
 }
 
 /** The job for which a machine on probation was ordered, if it has not been placed since and the provider is not the cause. */

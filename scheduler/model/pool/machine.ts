@@ -29,8 +29,8 @@ export interface Machine {
   readonly evacuatingSince?: number;
   /** The provider's answer when it last refused to delete it. Format 6. */
   readonly deleteRefusal?: string;
-  /** Its last refusal of a job for lack of a container engine; absent once it has prepared a container. Format 7. */
-  readonly engineOutage?: { readonly at: number; readonly reason: string };
+  /** Its first and last refusal in a row for lack of a container engine; absent once it has prepared a container. Format 7. */
+  readonly engineOutage?: { readonly since: number; readonly at: number; readonly reason: string };
   /** Its report after the restore with this epoch: some attempts with files there that the backup does not know. Format 5. */
   readonly audit?: { readonly epoch: number; readonly unknown: readonly string[] };
 }

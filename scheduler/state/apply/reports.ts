@@ -17,7 +17,7 @@ import {
   type ReportedExit,
 } from "../../model/job/job.ts";
 import { located } from "../artifacts/holders.ts";
-import { noteEngineOutage } from "../cloud/engine-outage.ts";
+import { endEngineOutage, noteEngineOutage } from "../cloud/engine-outage.ts";
 import {
   isGone,
   settle,
@@ -106,7 +106,7 @@ function takePrepared(
   { kind, restoreMs = 0, fetchMs = 0, image, ...network }: Report<"prepared">,
 ): ApplyResult {
   if (part.progress.kind !== "assigned") return APPLIED;
-  if (job.spec.container) noteEngineOutage(state, part.node, undefined);
+  if (job.spec.container) endEngineOutage(state, part.node);
   const attempt = {
     ...withProgress(current.attempt, { ...part, ...(image && { image }) }, { kind }),
     ...network,
@@ -217,7 +217,7 @@ function takeSaved(
 function takeRefused({ state, job, current, part, at }: Context, report: Report<"refused">): ApplyResult {
   const { kind: _, reason, outage, blame, ...network } = report;
   if (part.progress.kind === "exited" || part.progress.kind === "stopped") return APPLIED;
-  if (outage === "engine") noteEngineOutage(state, part.node, { at, reason });
+  if (outage === "engine") noteEngineOutage(state, part.node, at, reason);
   const attempt = { ...withProgress(current.attempt, part, { kind: "stopped", exits: [] }), ...network };
   if (current.kind === "terminating") {
     settle(state, job, withAttempt(current, attempt), at);
