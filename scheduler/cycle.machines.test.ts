@@ -452,6 +452,22 @@ describe("a pool whose machines fail", () => {
       expect(cloud.machines).toEqual([]);
     });
 
+    it("proves one whose job was held after a short outage", () => {
+      const cloud = new Cloud({ idleSeconds: 3_600 }, 7);
+      const job = submit(cloud);
+      refuseFor(cloud, [job], 80);
+      cloud.must({
+        kind: "changeJob",
+        at: cloud.now,
+        requestId: "hold",
+        job,
+        by: "admin",
+        change: { kind: "hold" },
+      });
+      refuseFor(cloud, [], 700);
+      expect(cloud.machines.map(({ probation }) => probation)).toEqual([undefined]);
+    });
+
     it("forgets a short outage", () => {
       const cloud = new Cloud({ dedicated: { least: 1, most: 1 } }, 7);
       const first = submit(cloud);

@@ -81,8 +81,9 @@ function isCommonLack({ cloud, nodes }: PlanView, machine: Machine, tools: reado
 /** Whether its container engine may be down. The first refusal ends a gang's attempt, so its other nodes may not have said so. */
 function isEngineInDoubt({ jobs }: PlanView, machine: Machine, now: number): boolean {
   const job = given(machine.probation?.job, (id) => jobs.get(id));
-  const isRetrying =
-    isLive(job) && job.state.kind !== "running" && outageOf(job.history.at(-1))?.of === "engine";
+  // `unservedJob` covers a job that is queued.
+  const isPlaced = job?.state.kind === "starting" || job?.state.kind === "terminating";
+  const isRetrying = isPlaced && outageOf(job.history.at(-1))?.of === "engine";
   return findEngineOutage(machine, now) !== undefined || isRetrying;
 }
 
