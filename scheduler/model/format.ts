@@ -3,7 +3,7 @@
  * has a change that older daemons would miss or apply differently. Until `supports` says yes, everything
  * works as before the change.
  */
-export const FORMAT = 7;
+export const FORMAT = 8;
 
 /** The format that each feature came with. Old log entries are applied by these numbers, so they never change. */
 const FEATURES = {
@@ -107,6 +107,7 @@ const FEATURES = {
   idleTimes: 7,
   localImages: 7,
   missingTools: 7,
+  declaredSaves: 8,
 } as const;
 
 export type Feature = keyof typeof FEATURES;
