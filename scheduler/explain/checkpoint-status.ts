@@ -2,8 +2,8 @@ import { describeProblem } from "../state/checkpoint-warnings.ts";
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { bucketUrl } from "../model/job/export.ts";
-import { activeAttempt, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { locatePath } from "../model/job/locate-path.ts";
+import { activeAttempt, isTerminal, type JobRecord } from "../model/job/job.ts";
+import { isOnSharedStorage } from "../model/job/declared-saves.ts";
 import { NO_EXPIRY } from "../model/job/retention.ts";
 import { LAST_WORD_MS } from "../model/job/time-limits.ts";
 import { formatInstant } from "../model/text/instant.ts";
@@ -37,7 +37,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const folderWarnings = job.folderWarnings?.map(({ text }) => text) ?? [];
   const common = {
     directory: spec.checkpoint?.path ?? "",
-    shared: isShared(spec),
+    shared: isOnSharedStorage(spec),
     problem: [describeProblem(job), describeShortNotice(view, job), ...folderWarnings]
       .filter(Boolean)
       .join("\n"),
@@ -87,20 +87,10 @@ function describeShortNotice({ nodes }: StateView, job: JobRecord): string {
 function whyNone({ spec, state, checkpointProblem }: JobRecord): string {
   if (spec.checkpoint === undefined) return "the job was submitted without --checkpoint";
   const { path, automatic, savedBy } = spec.checkpoint;
-  if (isShared(spec)) return `${path} is on shared storage, so it is not copied`;
+  if (isOnSharedStorage(spec)) return `${path} is on shared storage, so it is not copied`;
   if (checkpointProblem !== undefined) return `no snapshot of ${path} could be taken`;
   if (isTerminal(state)) return `the job ended before a checkpoint in ${path} was replicated`;
   if (automatic === true) return `no complete checkpoint in ${path} yet`;
   const savers = savedBy === "firstNode" ? "its first node" : "every node";
   return `waiting for the job to save in ${path} and touch $GPUMESH_CHECKPOINT_MARK on ${savers}`;
-}
-
-/** Nodes go by the same rule with the expanded path, see `checkpointFolder`. */
-function isShared({ checkpoint, workingDirectory }: JobSpec): boolean {
-  if (checkpoint === undefined) return false;
-  const isRelative = locatePath(checkpoint.path) === "workingDirectory";
-  const root = isRelative ? workingDirectory : checkpoint.path;
-  if (root === null) return false;
-  const place = locatePath(root);
-  return place === "volume" || (place === "elsewhere" && checkpoint.automatic === true);
 }

@@ -17,6 +17,7 @@ import { parseSignalOption } from "./signal-option.ts";
 import { distributionOf } from "./step.ts";
 import { parseTimeLimit, TIME_FORMATS } from "./time-limit.ts";
 import { STOP_GRACE_SECONDS_MAX } from "../../scheduler/model/job/time-limits.ts";
+import { SBATCH_SIGNAL_START } from "../../scheduler/model/job/saves-on-notice.ts";
 import { PRIORITY_POINTS_MAX } from "../../scheduler/model/job/job.ts";
 
 /** A node of an earlier release has no such variable. */
@@ -41,7 +42,7 @@ export function nativeJob({ path, arguments: words, options, container }: Planne
     onNodeLost: options.has("no-requeue") ? "fail" : undefined,
     stopGrace: signal && `${clamp(signal.seconds, GRACE_SECONDS_MIN, STOP_GRACE_SECONDS_MAX)}s`,
     savesOnNotice: signal && true,
-    onPreempt: signal && `exec "$GPUMESH_BIN/slurm/preempt" ${options.text("signal")}`,
+    onPreempt: signal && `${SBATCH_SIGNAL_START}${options.text("signal")}`,
     image: container?.image,
     entrypoint: container?.entrypoint || undefined,
     inputDirectories: container?.mounts.map(({ source }, nth) => ({ id: `MOUNT${nth}`, path: source })),

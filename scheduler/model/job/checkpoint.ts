@@ -46,6 +46,8 @@ export interface CheckpointRecord {
    */
   readonly parts: readonly Code[];
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
+  /** Format 8. The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. */
+  readonly declaredAt?: number;
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
   /** Format 7. The size of one save, if older saves make the checkpoint much larger. */
@@ -89,6 +91,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     )
     .max(GANG_NODES_MAX + 1),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
+  declaredAt: time.exactOptional(),
   savedBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),
   copy: z.object({ bytes: count, ms: count }).exactOptional(),

@@ -1,0 +1,47 @@
+/**
+ * A save is declared or guessed. Declared is a mark, or what a job with `savesOnNotice` wrote between SIGTERM and its own exit.
+ * A guess may choose the moment of a snapshot, and rank the victims of priority. It never stops a job, nor counts as saved work.
+ */
+import type { CheckpointRecord } from "./checkpoint.ts";
+import type { JobRecord, JobSpec } from "./job.ts";
+import { locatePath } from "./locate-path.ts";
+import { declaresSaveOnNotice } from "./saves-on-notice.ts";
+
+/** A job is at its mark for this long. */
+export const AT_MARK_MS = 10_000;
+
+/** Up to when (Unix ms) the checkpoint has the job's work, by the job's own word; undefined for a guessed one. */
+export function declaredTime({ declaredAt, snapshot, at }: CheckpointRecord): number | undefined {
+  return declaredAt ?? (snapshot?.kind === "marked" ? at : undefined);
+}
+
+export function isDeclared(step: CheckpointRecord): boolean {
+  return declaredTime(step) !== undefined;
+}
+
+/** When (Unix ms) the job's newest attempt last made a declared save; undefined if it has made none. */
+export function lastDeclaredAt({ attempts, steps, mark }: JobRecord): number | undefined {
+  const step = steps?.findLast((one) => one.attempt === attempts && isDeclared(one));
+  if (step !== undefined) return declaredTime(step);
+  return mark?.attempt === attempts ? mark.at : undefined;
+}
+
+/** Whether the mesh takes snapshots of the job's checkpoint directory, and so can go back to an earlier save. */
+export function takesSnapshots(spec: JobSpec): boolean {
+  return spec.checkpoint !== undefined && !isOnSharedStorage(spec);
+}
+
+/** Whether a stop inside a save could destroy the job's only checkpoint. */
+export function stopsOnlyAtMark(spec: JobSpec): boolean {
+  return !declaresSaveOnNotice(spec) && !takesSnapshots(spec);
+}
+
+/** Nodes go by the same rule with the expanded path, see `checkpointFolder`. */
+export function isOnSharedStorage({ checkpoint, workingDirectory }: JobSpec): boolean {
+  if (checkpoint === undefined) return false;
+  const isRelative = locatePath(checkpoint.path) === "workingDirectory";
+  const root = isRelative ? workingDirectory : checkpoint.path;
+  if (root === null) return false;
+  const place = locatePath(root);
+  return place === "volume" || (place === "elsewhere" && checkpoint.automatic === true);
+}

@@ -1,0 +1,9 @@
+import type { JobSpec } from "./job.ts";
+
+/** `sbatch --signal` begins `onPreempt` so in every release, and sets `savesOnNotice` beside it. */
+export const SBATCH_SIGNAL_START = 'exec "$GPUMESH_BIN/slurm/preempt" ';
+
+/** Whether the job's user has said that it saves at SIGTERM. A handler of `sbatch --signal` may only rescue its output. */
+export function declaresSaveOnNotice(spec: Pick<JobSpec, "savesOnNotice" | "onPreempt">): boolean {
+  return spec.savesOnNotice === true && spec.onPreempt?.startsWith(SBATCH_SIGNAL_START) !== true;
+}
