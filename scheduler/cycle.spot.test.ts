@@ -195,4 +195,35 @@ describe("spot", () => {
     expect(mesh.job(job)).toMatchObject({ used: { evictions: 1 }, savedRunMs: expect.any(Number) });
     expect(mesh.job(job).lostRunMs).toBeUndefined();
   });
+
+  it.each([
+    [true, "terminating"],
+    [false, "running"],
+  ])("prefer with requeue: %s leaves a job %s on spot when its deadline nears", (requeue, state) => {
+    mesh.register("dedicated", { format: 8 });
+    mesh.register("spot", { format: 8, spot: true });
+    const deadline = new Date(mesh.now + 240 * MINUTE).toISOString();
+    const job = mesh.submit(specOf({ spot: "prefer", requeue, deadline, time: "3h" }));
+    expect(mesh.begin(job)).toBe("spot");
+    mesh.skip(59 * MINUTE);
+    mesh.settle();
+    expect(mesh.job(job).state.kind).toBe(state);
+  });
+
+  it.each([
+    [true, "terminating"],
+    [false, "running"],
+  ])("requeue: %s leaves a job %s when an earlier alternative fits", (requeue, state) => {
+    mesh.register("dedicated", { format: 8 });
+    mesh.register("spot", { format: 8, spot: true });
+    mesh.drain(["spot"]);
+    const job = mesh.submit(
+      specOf({ nodeCount: 2, alternatives: [{ nodeCount: 1 }], moveUpAfter: "1m", requeue }),
+    );
+    expect(mesh.begin(job)).toBe("dedicated");
+    mesh.resume("spot");
+    mesh.skip(2 * MINUTE);
+    mesh.settle();
+    expect(mesh.job(job).state.kind).toBe(state);
+  });
 });

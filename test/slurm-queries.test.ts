@@ -249,6 +249,58 @@ it.each<[string, (job: JobId) => unknown]>([
   expect(await states()).toBe(state);
 });
 
+describe("--no-requeue", () => {
+  const commandLine = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch" -- a.sbatch';
+  const ofOldClient = { onNodeLost: "fail", toolkit: { kind: "customToolkit", commandLine } } as const;
+
+  function upgrade(format: number): void {
+    for (const name of ["n1", "n2", "n3"]) cluster.register(name, { format });
+  }
+
+  function evict(job: JobId): void {
+    cluster.drain(["n1"], { forMs: 0 });
+    cluster.must({ kind: "moveGang", at: cluster.now, job, attempt: 1 });
+    cluster.stop(job);
+  }
+
+  it.each<[string, number, Partial<JobSpec>, string]>([
+    ["with requeue: false", 8, { requeue: false }, "PREEMPTED"],
+    ["of an older sbatch", 8, ofOldClient, "PREEMPTED"],
+    ["of an older sbatch", 7, ofOldClient, "PD PENDING"],
+    ["with its pool's onNodeLost", 8, { ...ofOldClient, fromPool: { onNodeLost: "fail" } }, "PD PENDING"],
+    ["with only onNodeLost: fail", 8, { onNodeLost: "fail" }, "PD PENDING"],
+  ])("an evicted job %s in format %i", async (_, format, spec, state) => {
+    upgrade(format);
+    evict(running(spec));
+    expect(await states()).toBe(state);
+  });
+
+  it("repeats an attempt that had not started", async () => {
+    upgrade(8);
+    const job = submit({ requeue: false });
+    cluster.place(job, "n1");
+    evict(job);
+    expect(await states()).toBe("PD PENDING");
+    expect(await output(`scontrol -o show job ${job}`)).toEqual([expect.stringContaining("Requeue=0")]);
+  });
+
+  it.each<[string, number, (job: JobId) => unknown]>([
+    ["FAILED", 3, (job) => cluster.exit(job, "n1", 3)],
+    ["NODE_FAIL", 125, (job) => cluster.exit(job, "n1", 137, "shim-lost")],
+    ["TIMEOUT", 124, (job) => cluster.must({ kind: "endOverdue", at: cluster.now, job, attempt: 1 })],
+  ])("ends as %s in spite of other settings", async (state, exitCode, end) => {
+    upgrade(8);
+    const job = running({ requeue: false, maxRetries: 2, maxRunSeconds: 1, onTimeLimit: "requeue" });
+    end(job);
+    if (cluster.job(job).state.kind === "terminating") cluster.stop(job);
+    expect(cluster.job(job).state).toMatchObject({
+      exitCode,
+      reason: expect.stringContaining("requeue: false") as unknown,
+    });
+    expect(await states()).toBe(state);
+  });
+});
+
 it("says why jobs wait, and why nodes take none", async () => {
   submit({ after: [{ rule: "after", job: submit() }] });
   expect(await output("squeue -h -o %r|%E")).toEqual(["Resources|(null)", "Dependency|afterany:1"]);

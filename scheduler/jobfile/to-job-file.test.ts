@@ -155,6 +155,7 @@ const VALUES = {
   hangAfter: oneOf("never", "3m"),
   onHang: oneOf("report", "restart"),
   onNodeLost: oneOf("restart", "wait"),
+  requeue: flag,
   nodeTimeout: oneOf(0, "1m"),
 };
 

@@ -3,6 +3,7 @@ import { usualJoinMs } from "../model/pool/pool-plan.ts";
 import type { LeaveSpot } from "../model/command.ts";
 import { nodeId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import { isInLastAttempt } from "../model/job/no-requeue.ts";
 import { startsBefore, stopGraceMs } from "../model/job/time-limits.ts";
 import { expectedNode } from "../state/cloud/expected-node.ts";
 import { representatives } from "../state/indexes/order-index.ts";
@@ -83,7 +84,7 @@ function* waiting(view: PlanView): Generator<readonly JobRecord[]> {
 }
 
 function running(view: PlanView): IteratorObject<JobRecord> {
-  return Iterator.from(view.risingJobs()).filter(mayLeaveSpot);
+  return Iterator.from(view.risingJobs()).filter((job) => mayLeaveSpot(job) && !isInLastAttempt(job));
 }
 
 /** Until when (Unix ms) the queued job waits for spot machines. */

@@ -1,5 +1,6 @@
 import { specBy } from "../model/job/alternatives.ts";
 import { activeAttempt, type JobRecord, type PastAttempt } from "../model/job/job.ts";
+import { isInLastAttempt } from "../model/job/no-requeue.ts";
 import { pausedParts } from "../model/job/pause.ts";
 import { runsUntil } from "../model/job/time-limits.ts";
 import type { Draft } from "../placement/draft.ts";
@@ -71,7 +72,9 @@ function restartsAfterPause({ state }: JobRecord): boolean {
   );
 }
 
-function runsAgain({ state, held }: JobRecord): boolean {
+function runsAgain(job: JobRecord): boolean {
+  if (isInLastAttempt(job)) return false;
+  const { state, held } = job;
   return held === undefined && (state.kind !== "terminating" || state.outcome.kind === "retry");
 }
 

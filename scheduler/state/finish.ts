@@ -27,6 +27,8 @@ import { moveJob } from "./transition.ts";
 import { passProbation } from "./cloud/probation.ts";
 import { noteResultsAtRisk } from "./files/results.ts";
 import { tallyItems } from "./item-tally.ts";
+import { isInLastAttempt } from "../model/job/no-requeue.ts";
+import { withoutRetry } from "./last-attempt.ts";
 import { reviewAbsences } from "./pause.ts";
 
 /** A job keeps the details of at most this many past attempts. */
@@ -72,10 +74,12 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
   const failed = afterLaunch === null ? partToBlame(job, next.attempt, next.outcome) : undefined;
   const ranMs = at - (next.startedAt ?? at);
-  const fallback = failed ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
-  const refusal = failed ? afterRefusedDirectory(job, next.attempt, ranMs, next.outcome) : null;
+  const last = isInLastAttempt(ended) ? withoutRetry(next.outcome, failed) : null;
+  const fallback = failed && !last ? afterFailedResume(job, next.attempt, ranMs, next.outcome) : null;
+  const refusal = failed && !last ? afterRefusedDirectory(job, next.attempt, ranMs, next.outcome) : null;
   const outcome =
     afterLaunch ??
+    last ??
     refusal ??
     fallback?.outcome ??
     stalledAtTimeLimit(job, next.outcome) ??

@@ -37,7 +37,7 @@ describe("directives", () => {
       { after: ["afterstart:1", "after:2", "after:3_4", "afterok:5"] },
     ],
     ["--begin=now+1hour", { begin: "1970-01-01T01:00:00Z" }],
-    ["--signal=B:SIGUSR1@90 --no-requeue", { stopGrace: "90s", onNodeLost: "fail" }],
+    ["--signal=B:SIGUSR1@90 --no-requeue", { stopGrace: "90s", onNodeLost: "fail", requeue: false }],
   ])("%s", (directive, properties) => {
     const job = nativeJob(scriptWith(directive), 0);
     expect(job).toMatchObject(properties);

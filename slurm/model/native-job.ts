@@ -40,6 +40,7 @@ export function nativeJob({ path, arguments: words, options, container }: Planne
     array: options.text("array"),
     hold: options.has("hold") || undefined,
     onNodeLost: options.has("no-requeue") ? "fail" : undefined,
+    requeue: options.has("no-requeue") ? false : undefined,
     stopGrace: signal && `${clamp(signal.seconds, GRACE_SECONDS_MIN, STOP_GRACE_SECONDS_MAX)}s`,
     savesOnNotice: signal && true,
     onPreempt: signal && `${SBATCH_SIGNAL_START}${options.text("signal")}`,

@@ -6,6 +6,7 @@ import { note, print, withMesh, type Cli, type GlobalOptions } from "../../cli.t
 import type { Mesh } from "../../client/client.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
 import { readJobFile } from "../submit/read-job-file.ts";
+import { sendToAnyFormat } from "./older-mesh.ts";
 import { prepareScript, submitScript, whereOutputIs } from "./submit-script.ts";
 
 /** `sbatch [OPTIONS] [SCRIPT [ARGUMENTS]]` */
@@ -43,7 +44,7 @@ async function readScript(cli: Cli, words: readonly string[]): Promise<BatchScri
 
 export async function testOnly(cli: Cli, mesh: Mesh, script: BatchScript): Promise<number> {
   const { jobFile } = await prepareScript(cli, mesh, script, { upload: false });
-  const { faults } = await mesh.plan(jobFile);
+  const { faults } = await sendToAnyFormat(cli, jobFile, (file) => mesh.plan(file));
   if (faults.length > 0) throw errorOfFaults(faults, script.options);
   note(cli, `The job would be accepted in partition ${script.options.text("partition")}.`);
   return EXIT.ok;

@@ -13,6 +13,7 @@ import {
 } from "../../../slurm/model/native-job.ts";
 import type { Options } from "../../../slurm/model/options.ts";
 import { callsModule, moduleHomes } from "../../../slurm/model/modules.ts";
+import { withOwnSettings } from "../../../slurm/model/own-settings.ts";
 import { defaultPartition } from "../../../slurm/model/partition.ts";
 import { nodeCounts, readResources } from "../../../slurm/model/resources.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
@@ -25,6 +26,7 @@ import type { SubmitFlags } from "../submit/file-options.ts";
 import { withOptions, withPlace } from "../submit/over-file.ts";
 import type { Submission } from "../submit/prepare-files.ts";
 import { prepareSubmission } from "../submit/submission.ts";
+import { sendToAnyFormat } from "./older-mesh.ts";
 import { commandsOf, requestFolder, warnOfOwnCopies } from "./script-folder.ts";
 import { noteWarnings } from "../submit/print-faults.ts";
 import { uploadAndSubmit } from "../submit/upload-last.ts";
@@ -46,7 +48,7 @@ export async function submitScript(
   flags: SubmitFlags = {},
 ): Promise<{ readonly jobId: number; readonly isInPlace: boolean }> {
   const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, flags);
-  const submitted = await uploadAndSubmit(mesh, jobFile, attached);
+  const submitted = await sendToAnyFormat(cli, jobFile, (file) => uploadAndSubmit(mesh, file, attached));
   noteWarnings(cli, submitted);
   if (submitted.kind === "faults") throw errorOfFaults(submitted.faults, script.options);
   return { jobId: submitted.jobId, isInPlace };
@@ -99,7 +101,11 @@ export async function prepareScript(
     }),
     secrets,
   };
-  const placed = withPlace(JSON.parse(await withOptions(JSON.stringify(job), flags)) as typeof job, place);
+  const changed = await withOwnSettings(
+    job,
+    async (file) => JSON.parse(await withOptions(JSON.stringify(file), flags)) as typeof file,
+  );
+  const placed = withPlace(changed, place);
   return { jobFile: await withJobNumbers(mesh, JSON.stringify(placed)), ...attached, isInPlace };
 }
 

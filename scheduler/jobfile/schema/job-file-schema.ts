@@ -380,6 +380,12 @@ const nativeOnlyShape = {
       "The rule for a running job that loses a node. Default: restart; wait in a mesh of two nodes, unless exactly one is spot. See docs/jobs/retries.md.",
     )
     .optional(),
+  requeue: z
+    .boolean("true or false")
+    .describe(
+      "With false, a job that has started fails where the mesh would run it again, as after a preemption. Default: true. See docs/slurm/scripts.md.",
+    )
+    .optional(),
   nodeTimeout: z
     .preprocess(
       (value) => (value === 0 || value === "0" ? "0s" : value),

@@ -230,6 +230,7 @@ export const JOB_PROPERTIES = {
     needs: [{ feature: "hangs", what: "an action for hangs" }],
   },
   onNodeLost: { shown: "as it is", poolDefaults: ["onNodeLost"] },
+  requeue: { shown: "as it is", needs: [{ feature: "noRequeue", what: "a rule for requeueing" }] },
   nodeTimeout: {
     shown: "as it is",
     poolDefaults: ["nodeTimeout"],

@@ -297,6 +297,8 @@ export const jobSpec = z.object({
   retryOn: exitCodeRule,
   /** Null leaves it to the mesh: `wait` while it has two nodes, because neither can tell which is cut off; else `restart`. */
   onNodeLost: z.enum(NODE_LOSS_RULES).nullable(),
+  /** With false, the mesh never repeats an attempt that has started; see `forbidsRequeue`. Format 8. */
+  requeue: z.boolean().exactOptional(),
   /** The job fails when an attempt runs for longer; absent for no limit. */
   maxRunSeconds: z.int().min(1).exactOptional(),
   /** The job is not placed while this is set. `beginDue` removes it at this time (Unix ms). Only from format 3 on. */

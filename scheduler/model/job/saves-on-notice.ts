@@ -1,6 +1,6 @@
 import type { JobSpec } from "./job.ts";
 
-/** `sbatch --signal` begins `onPreempt` so in every release, and sets `savesOnNotice` beside it. */
+/** `sbatch --signal` begins `onPreempt` so in every release, and sets `savesOnNotice` beside it. A script that declares itself begins otherwise. */
 export const SBATCH_SIGNAL_START = 'exec "$GPUMESH_BIN/slurm/preempt" ';
 
 /** Whether the job's user has said that it saves at SIGTERM. A handler of `sbatch --signal` may only rescue its output. */

@@ -1,5 +1,6 @@
 import { durationSeconds } from "../text/duration.ts";
 import { NOTICE_MS, type Attempt, type JobRecord, type JobSpec } from "./job.ts";
+import { isInLastAttempt } from "./no-requeue.ts";
 
 /**
  * Until when the job's attempt may run (Unix ms); null without a limit, or without an attempt that could reach it. A pause
@@ -56,10 +57,11 @@ export function stopsAt(job: JobRecord): number | null {
  * From when on the job's attempt may end for one by an earlier alternative that fits (Unix ms). Null if the job
  * stays. A job with a deadline stays, because it could be late if it began again.
  */
-export function movesUpFrom({ state, spec }: JobRecord): number | null {
+export function movesUpFrom(job: JobRecord): number | null {
+  const { state, spec } = job;
   const { alternative, deadline, moveUpAfterSeconds } = spec;
   const stays = alternative === undefined || moveUpAfterSeconds === undefined || deadline !== undefined;
-  if (stays || state.kind !== "running") return null;
+  if (stays || state.kind !== "running" || isInLastAttempt(job)) return null;
   // Paused ranks could not save their work.
   return state.attempt.absences?.pausedAt === undefined ? state.startedAt + moveUpAfterSeconds * 1_000 : null;
 }

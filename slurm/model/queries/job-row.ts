@@ -1,6 +1,7 @@
 import { isAbsolute, join } from "node:path";
 import type { Job__Output as Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { priorityPoints, type JobSpec } from "../../../scheduler/model/job/job.ts";
+import { BATCH_COMMAND, forbidsRequeue } from "../../../scheduler/model/job/no-requeue.ts";
 import { formatSlurmInstant } from "../instant.ts";
 import { nativeName } from "../job-name.ts";
 import { tres } from "./format.ts";
@@ -35,6 +36,7 @@ export function jobRow(job: Job, now: number) {
     directory: within(spec.workingDirectory, option("chdir")),
     priority: priorityPoints(spec.priority),
     dependency: reason === "Dependency" ? describeDependencies(spec) : "(null)",
+    mayRequeue: !forbidsRequeue(spec),
     restarts: Math.max(0, (job.attempts.at(-1)?.number ?? 0) - (job.state === "queued" ? 0 : 1)),
     exitCode: state === "TIMEOUT" ? "0:0" : `${job.exitCode}:0`,
   };
@@ -122,8 +124,7 @@ function describeDependencies({ after = [] }: JobSpec): string {
 
 /** Reads back the command line that sbatch has written with `shellWord`; null for a native job. */
 function readBatchCommand({ toolkit }: JobSpec) {
-  const [, line] =
-    (toolkit.kind === "customToolkit" && /^exec "[^"]*\/slurm\/batch" (.*)/s.exec(toolkit.commandLine)) || [];
+  const [, line] = (toolkit.kind === "customToolkit" && BATCH_COMMAND.exec(toolkit.commandLine)) || [];
   if (line === undefined) return null;
   const words = (line.match(/(?:'[^']*'|\\'|[^ '])+/g) ?? []).map((word) =>
     word.replaceAll(/'([^']*)'|\\(')/g, "$1$2").slice(0, TEXT_LENGTH_MAX),

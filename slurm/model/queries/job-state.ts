@@ -13,10 +13,10 @@ export const STATE_CODES = {
   TIMEOUT: "TO",
   DEADLINE: "DL",
   NODE_FAIL: "NF",
+  PREEMPTED: "PR",
   OUT_OF_MEMORY: "OOM",
   BOOT_FAIL: "BF",
   CONFIGURING: "CF",
-  PREEMPTED: "PR",
   REQUEUED: "RQ",
   REQUEUE_HOLD: "RH",
   RESIZING: "RS",
@@ -65,6 +65,7 @@ export function classify(job: Job): readonly [state: State, reason: string] {
 }
 
 function classifyFailure({ reason, exitCode }: Job): readonly [State, string] {
+  if (reason.startsWith("stopped and not requeued")) return ["PREEMPTED", "None"];
   if (/^\S+ on node \S+ exited with code/.test(reason))
     return /code \d+: out of memory/.test(reason)
       ? ["OUT_OF_MEMORY", "OutOfMemory"]

@@ -92,7 +92,7 @@ function jobRecord(row: JobRow): readonly string[] {
     `UserId=${job.submittedBy}`,
     `Priority=${row.priority} Account=${row.option("account") ?? "(null)"} QOS=${row.option("qos") ?? "(null)"}`,
     `JobState=${row.state} Reason=${row.reason} Dependency=${row.dependency}`,
-    `Requeue=1 Restarts=${row.restarts} BatchFlag=${Number(row.isBatch)} ExitCode=${row.exitCode}`,
+    `Requeue=${Number(row.mayRequeue)} Restarts=${row.restarts} BatchFlag=${Number(row.isBatch)} ExitCode=${row.exitCode}`,
     `RunTime=${duration(row.usedSeconds)} TimeLimit=${duration(row.limitSeconds)} TimeMin=N/A`,
     `SubmitTime=${instant(job.submittedAtMs)}`,
     `StartTime=${instant(row.expectedStart)} EndTime=${instant(row.expectedEnd)}`,
