@@ -63,11 +63,13 @@ function checkpointFacts(checkpoint: Checkpoint): Facts {
   const { directory, savedAtMs, whyNone, shared, bytes, nodes, lostNodes, problem, resumesJobId } =
     checkpoint;
   const place = shared ? "on shared storage" : [`${size(bytes)} on `, nodeLinks(nodes)];
+  const observed = shared ? "last written " : "snapshot taken ";
+  const verb = checkpoint.declared ? "saved " : observed;
   const none = directory === "" ? "none" : `none: ${whyNone}`;
   return [
     [
       "Checkpoint",
-      savedAtMs === 0 ? none : ["saved ", ago(savedAtMs), " in ", h("code", null, directory), ", ", place],
+      savedAtMs === 0 ? none : [verb, ago(savedAtMs), " in ", h("code", null, directory), ", ", place],
     ],
     ["Copies", shared || checkpoint.copies === undefined ? "" : String(checkpoint.copies)],
     ["Unreachable", nodeLinks(lostNodes)],

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { FAILURE_EVENTS, OWN_JOB_EVENTS } from "../../scheduler/model/events/subscription.ts";
 import type { SubscriptionWish } from "../client/calls/subscription-calls.ts";
 import { present, withMesh, type Bind } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";
@@ -16,8 +17,6 @@ interface AddFlags {
 }
 
 const WAYS = ["webhook", "mail", "command"] as const;
-const FAILURE_EVENTS = ["job.failed", "node.lost", "node.unhealthy", "pool.trouble"];
-const OWN_JOB_EVENTS = ["job.succeeded", "job.failed", "job.cancelled", "job.idle", "job.hung"];
 
 /** `gpumesh notify add|list|remove` */
 export function addNotifyCommands(program: Command, bind: Bind): void {
@@ -30,7 +29,7 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     .argument("<name>", "a name for it")
     .option(
       "--on <events...>",
-      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle. Both defaults also have job.exportFailed",
+      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle. Both defaults also have job.exportFailed and job.warning",
       FAILURE_EVENTS,
     )
     .option("--user <name>", "of jobs, only those of this user, or me")

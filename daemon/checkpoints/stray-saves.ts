@@ -34,5 +34,5 @@ export async function findStraySave(
   if (stray === null || (await findWritten({ path: folder }, (file) => WEIGHTS.test(file))) !== null)
     return "";
   const better = stray.includes("/") ? (stray.split("/", 1)[0] ?? "") : ".";
-  return `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which a restart would lose: if that is its checkpoint, use --checkpoint ${shellWord(better)}`;
+  return `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which a restart would lose: if the program loads that file when it starts again, use --checkpoint ${shellWord(better)}`;
 }

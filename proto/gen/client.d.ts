@@ -499,7 +499,8 @@ interface CheckpointStatus__Output {
    */
   'problem': (string);
   /**
-   * Until when ResumeJob can start from it; 0 if it cannot, or not yet. The year 9999 stands for "until it is removed".
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet, or if the job has failed on it unread and
+   * it is not `declared`. The year 9999 stands for "until it is removed".
    */
   'resumableUntilMs': (number);
   /**
@@ -523,11 +524,16 @@ interface CheckpointStatus__Output {
    * The size of one save. Only set if old saves make the checkpoint much larger.
    */
   'saveBytes'?: (number);
+  /**
+   * The job has marked it, or has saved it on SIGTERM with savesOnNotice. Any other may hold half a save, or none.
+   */
+  'declared'?: (boolean);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
   '_saveBytes'?: "saveBytes";
+  '_declared'?: "declared";
 }
 /**
  * The ranks on a lost node are frozen, and the mesh waits for that node.

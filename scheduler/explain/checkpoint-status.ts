@@ -1,11 +1,10 @@
-import { describeProblem } from "../state/checkpoint-warnings.ts";
+import { failsOnGuess, listWarnings } from "../state/checkpoint-warnings.ts";
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { bucketUrl } from "../model/job/export.ts";
-import { activeAttempt, isTerminal, type JobRecord } from "../model/job/job.ts";
-import { isOnSharedStorage } from "../model/job/declared-saves.ts";
+import { isTerminal, type JobRecord } from "../model/job/job.ts";
+import { isDeclared, isOnSharedStorage } from "../model/job/declared-saves.ts";
 import { NO_EXPIRY } from "../model/job/retention.ts";
-import { LAST_WORD_MS } from "../model/job/time-limits.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { retainedUntil } from "../state/artifacts/retention.ts";
 import type { StateView } from "../state/state-view.ts";
@@ -20,6 +19,7 @@ export interface CheckpointStatus {
   readonly resumesUrl?: string;
   readonly whyNone?: string;
   readonly savedAtMs?: number;
+  readonly declared?: boolean;
   readonly bytes?: number;
   readonly saveBytes?: number;
   readonly copyMs?: number;
@@ -34,13 +34,10 @@ export interface CheckpointStatus {
 export function checkpointStatus(view: StateView, job: JobRecord, now: number): CheckpointStatus | null {
   if (job.removed !== undefined) return null;
   const { spec } = job;
-  const folderWarnings = job.folderWarnings?.map(({ text }) => text) ?? [];
   const common = {
     directory: spec.checkpoint?.path ?? "",
     shared: isOnSharedStorage(spec),
-    problem: [describeProblem(job), describeShortNotice(view, job), ...folderWarnings]
-      .filter(Boolean)
-      .join("\n"),
+    problem: listWarnings(view, job).join("\n"),
     resumesJobId: spec.resumes?.job ?? 0,
     ...(spec.resumeBucket && { resumesUrl: bucketUrl(spec.resumeBucket) }),
   };
@@ -61,27 +58,19 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const nodes = [...new Set(holders.flat())].toSorted();
   const isReachable = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
   const isSingle = spec.member === undefined && spec.trial === undefined;
+  const canResume = isSingle && isTerminal(job.state) && supports(view, "resume") && !failsOnGuess(job);
   return {
     ...common,
     savedAtMs: newest.at,
+    declared: isDeclared(newest),
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
     ...(newest.oneSaveBytes !== undefined && { saveBytes: newest.oneSaveBytes }),
     ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),
     nodes,
     lostNodes: nodes.filter((name) => !isReachable(name)),
     copies: Math.min(nodes.length, ...holders.map((ofPart) => ofPart.filter(isReachable).length)),
-    resumableUntilMs:
-      isSingle && isTerminal(job.state) && supports(view, "resume") ? Math.min(until, NO_EXPIRY) : 0,
+    resumableUntilMs: canResume ? Math.min(until, NO_EXPIRY) : 0,
   };
-}
-
-/** Empty if a save like the last one would be replicated within the notice of each of the job's nodes. */
-function describeShortNotice({ nodes }: StateView, job: JobRecord): string {
-  const notices =
-    activeAttempt(job)?.parts.flatMap(({ node }) => nodes.get(node)?.facts?.noticeMs ?? []) ?? [];
-  const noticeMs = Math.min(...notices);
-  if ((job.saveMs ?? 0) + (job.steps?.at(-1)?.copy?.ms ?? 0) < noticeMs - LAST_WORD_MS) return "";
-  return `a save on notice cannot arrive in time: saving and replicating take longer than the ${noticeMs / 1_000} s before an eviction. The job would resume from an earlier checkpoint, so save regularly`;
 }
 
 function whyNone({ spec, state, checkpointProblem }: JobRecord): string {

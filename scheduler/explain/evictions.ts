@@ -1,6 +1,7 @@
 import { countIndexes } from "../model/index-set.ts";
 import { activeAttempt, isLive, type JobSummary } from "../model/job/job.ts";
 import type { Past } from "../model/job/save-interval.ts";
+import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import type { StateView } from "../state/state-view.ts";
 
 /** Only so many of the newest jobs count, because clouds change. */
@@ -24,7 +25,7 @@ export function pastOfPool(
   now: number,
 ): Past {
   const isOnSpot = activeAttempt(job)?.parts.some(({ node }) => view.nodes.get(node)?.facts?.spot) === true;
-  const isAtRisk = isOnSpot && isLive(job) && job.spec.savesOnNotice !== true;
+  const isAtRisk = isOnSpot && isLive(job) && !declaresSaveOnNotice(job.spec);
   if (!isAtRisk && (job.lostRunMs ?? 0) === 0) return { evictions: 0, ranMs: 0 };
   let [evictions, nodeMs, seen] = [0, 0, 0];
   for (const id of view.jobNumbers()) {

@@ -8,7 +8,7 @@ import { isAtRest } from "../state/artifacts/plan.ts";
 import { findSubmitter } from "../state/change-target.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
-import { describeProblem } from "../state/checkpoint-warnings.ts";
+import { describeProblem, describeSlowSave } from "../state/checkpoint-warnings.ts";
 import { listCachedUploads } from "./cached-uploads.ts";
 import { count } from "./demand.ts";
 
@@ -105,7 +105,10 @@ export function reportStorage(
     atRiskCount: atRisk.length,
     checkpointProblems: [...view.activeJobs()]
       .filter(({ spec }) => visibility.showsWorkspace(spec.workspace))
-      .map((job) => ({ jobId: job.id, problem: describeProblem(job) }))
+      .map((job) => ({
+        jobId: job.id,
+        problem: [describeProblem(job), describeSlowSave(job)].filter(Boolean).join("\n"),
+      }))
       .filter(({ problem }) => problem !== "")
       .slice(0, AT_RISK_MAX),
     counts: Object.fromEntries(

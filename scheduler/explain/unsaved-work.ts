@@ -1,5 +1,7 @@
 import type { JobId } from "../model/ids.ts";
+import { lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
 import { isLive, type JobSummary } from "../model/job/job.ts";
+import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { span } from "../model/text/span.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
@@ -15,13 +17,27 @@ export function listActive(view: StateView, id: JobId): readonly JobSummary[] {
 
 /** The work that is lost if these jobs end at `now` without another save; undefined if none runs. */
 export function describeUnsavedWork(jobs: readonly JobSummary[], now: number): string | undefined {
-  const running = jobs.flatMap(({ state }) => (state.kind === "running" ? state : []));
+  const running = jobs.filter(isLive).flatMap((job) => {
+    const { spec, state } = job;
+    if (state.kind !== "running") return [];
+    const declaredAt = lastDeclaredAt(job);
+    return {
+      spec,
+      unsavedMs: Math.max(0, now - (declaredAt ?? state.startedAt)),
+      guessedAt: declaredAt === undefined ? state.savedAt : undefined,
+      hasCheckpoint: (declaredAt ?? state.attempt.from) !== undefined,
+    };
+  });
   const [first, second] = running;
   if (first === undefined) return undefined;
-  const work = `${span(running.reduce((sum, { startedAt, savedAt = startedAt }) => sum + now - savedAt, 0))} of unsaved work`;
+  const totalMs = running.reduce((sum, { unsavedMs }) => sum + unsavedMs, 0);
+  const mayBeLess = running.some(({ guessedAt }) => guessedAt !== undefined);
+  const work = `${mayBeLess ? "up to " : ""}${span(totalMs)} of unsaved work`;
   if (second !== undefined) return `${work} in ${running.length} jobs`;
-  if (jobs.some((job) => isLive(job) && job.spec.savesOnNotice === true)) return `${work}, saves on SIGTERM`;
-  return (first.savedAt ?? first.attempt.from) === undefined ? `${work}, no checkpoint` : work;
+  if (declaresSaveOnNotice(first.spec)) return `${work}, saves on SIGTERM`;
+  if (first.guessedAt !== undefined)
+    return `${work}, last ${takesSnapshots(first.spec) ? "snapshot" : "write"} ${span(now - first.guessedAt)} ago`;
+  return first.hasCheckpoint ? work : `${work}, no checkpoint`;
 }
 
 /** Such as `job 3 of ann (12m of unsaved work), job 4 of bob`, as far as the viewer may know it. */

@@ -45,7 +45,7 @@ it("gives the age, size and holders of a checkpoint beside a later problem", () 
     problem: "disk full",
   });
   const { checkpoint, warning } = checkpointFacts(shown, 91_000);
-  expect(checkpoint).toMatch(/^out, saved 1m30s ago .*GB, only one copy on b; unreachable: a$/);
+  expect(checkpoint).toMatch(/^out, snapshot taken 1m30s ago .*GB, only one copy on b; unreachable: a$/);
   expect(warning).toBe("disk full");
 });
 
@@ -66,4 +66,13 @@ it("run prints each restart and each problem once", async () => {
     "disk full",
     "never quiet",
   ]);
+});
+
+it.each([
+  ["saved", { declared: true }],
+  ["snapshot taken", { declared: false }],
+  ["last written", { declared: false, shared: true }],
+])("says %s of a checkpoint with %o", (words, status) => {
+  const { checkpoint } = checkpointFacts(restarted({ savedAtMs: 1_000, ...status }), 6_000);
+  expect(checkpoint).toContain(`out, ${words} 5s ago`);
 });

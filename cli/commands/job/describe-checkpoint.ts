@@ -28,7 +28,8 @@ export function checkpointFacts(job: Job, now: number): Readonly<Record<string, 
 
 function describeNewest(checkpoint: NonNullable<Job["checkpoint"]>, now: number): string {
   const { directory, shared, savedAtMs, bytes, nodes, lostNodes, copies } = checkpoint;
-  const saved = `${directory}, saved ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
+  const observed = shared ? "last written" : "snapshot taken";
+  const saved = `${directory}, ${checkpoint.declared ? "saved" : observed} ${span(now - savedAtMs)} ago (${instant(savedAtMs)})`;
   if (shared) return `${saved}, on shared storage, so not replicated`;
   const reachable = nodes.filter((name) => !lostNodes.includes(name));
   const lost = lostNodes.length === 0 ? "" : `; unreachable: ${listNodes(lostNodes)}`;
@@ -68,7 +69,7 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   if (started.length === 1) return "";
   const scratch = `attempt ${number} begins from scratch`;
   if (directory === "")
-    return `${scratch}, unless the job saves to shared storage; to keep its progress, submit it with --checkpoint DIR`;
+    return `${scratch}, unless the job saves to shared storage; if the program loads its own saves, submit it with --checkpoint DIR`;
   // An attempt that ended before format 3 has no record of the checkpoint that it restored.
   const isKnown = endedAtMs === 0 || savedAtMs === 0;
   return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before the attempt started` : "";

@@ -19,6 +19,7 @@ import {
 } from "../../../scheduler/model/job/job.ts";
 import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
 import { findDisplacement } from "../../../scheduler/model/job/preemption.ts";
+import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
 import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
@@ -160,7 +161,7 @@ function timesOf(record: JobRecord): { readonly startedAt: number; readonly ende
 function describeReplication({ spec }: JobRecord, checkpoint: CheckpointStatus | null): string {
   if (!checkpoint?.directory || checkpoint.shared) return "";
   if (!checkpoint.savedAtMs)
-    return `${spec.savesOnNotice === true ? "saves on SIGTERM" : "no checkpoint yet"} in ${checkpoint.directory}`;
+    return `${declaresSaveOnNotice(spec) ? "saves on SIGTERM" : "no checkpoint yet"} in ${checkpoint.directory}`;
   const subject = `checkpoint of ${formatInstant(checkpoint.savedAtMs)}`;
   if (checkpoint.copies === 0) return `${subject} is unavailable`;
   return `${subject} ${checkpoint.copies === 1 ? "has one copy" : "is replicated"}`;

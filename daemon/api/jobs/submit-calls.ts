@@ -44,6 +44,7 @@ import { whySourceIsBroken } from "../../../scheduler/state/apply/jobs.ts";
 import { pinBestTrials } from "../../../scheduler/state/sweep-outcome.ts";
 import { ExportCheck } from "./export-check.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { joinWarnings } from "./warnings.ts";
 
 const BATCH_JOBS_MAX = 1_000;
@@ -165,8 +166,10 @@ async function submitAll(
   const warnings = new Map<Verdict, string | undefined>();
   if (faults.size === 0) {
     const exportCheck = new ExportCheck(context);
-    for (const [job, { requestId, spec, warning }] of admitted)
-      warnings.set(job, joinWarnings(warning, spec.export && (await exportCheck.check(requestId, spec))));
+    for (const [job, { requestId, spec, warning }] of admitted) {
+      const ofExport = spec.export && (await exportCheck.check(requestId, spec));
+      warnings.set(job, joinWarnings(warning, ofExport, adviseDeclaringSaves(storeOf(context).view(), spec)));
+    }
     const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
     await Promise.all(
       sourcesFirst.map(async (job) => {

@@ -34,6 +34,7 @@ import { describeGroupExport, describeSkippedExport } from "../../../scheduler/e
 import { ExportCheck } from "./export-check.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
+import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { joinWarnings } from "./warnings.ts";
 
 const SWEEPS_LISTED_MAX = 200;
@@ -76,7 +77,8 @@ export async function createSweep(
   const unchecked = first && (await new ExportCheck(context).check(requestId, first));
   if (context.isDryRun) return { jobId: 0, faults: [] };
   const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
-  const warning = joinWarnings(ofDefaults, ofExport);
+  const ofSaves = first && adviseDeclaringSaves(storeOf(context).view(), first);
+  const warning = joinWarnings(ofDefaults, ofExport, ofSaves);
   const inputs = defined({ inputsFrom: first?.inputsFrom });
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
   const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...inputs, ...rights };

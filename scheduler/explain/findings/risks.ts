@@ -1,3 +1,4 @@
+import { lastDeclaredAt } from "../../model/job/declared-saves.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import type { Finding } from "../../model/node/finding.ts";
 import { catalogue, holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
@@ -10,7 +11,7 @@ import type { Examined } from "./outcomes.ts";
 const UNSAVED_MS_MAX = 3_600_000;
 const NAMED_MAX = 3;
 
-/** The work of a running job that a restart would repeat. */
+/** The work of a running job that a restart may repeat. */
 interface Unsaved {
   readonly job: JobRecord;
   readonly nodes: readonly string[];
@@ -31,7 +32,7 @@ export function riskFindings(
     const status = checkpointStatus(view, job, now);
     // The mesh does not see saves on a shared disk.
     if (state.kind !== "running" || status?.shared || !visibility.showsWorkspace(spec.workspace)) return [];
-    const ms = now - Math.max(state.startedAt, state.savedAt ?? 0, status?.savedAtMs ?? 0);
+    const ms = now - Math.max(state.startedAt, lastDeclaredAt(job) ?? 0);
     return {
       job,
       nodes: state.attempt.parts.map(({ node }) => node),
@@ -59,7 +60,7 @@ function checkpointFindings(unsaved: readonly Unsaved[]): readonly Finding[] {
         why: "the mesh has nothing to restore if the job restarts",
         cure: wantsOne
           ? `check where the program saves: gpumesh job files ${job.id}`
-          : "submit long jobs with --checkpoint DIRECTORY",
+          : "if the program loads its own saves, submit it with --checkpoint DIRECTORY",
       };
     },
   );
@@ -134,7 +135,7 @@ function lossFindings(
           why: "these machines are the biggest risk right now",
           cure: worst[0]?.stops
             ? "keep three voters running, and schedule backups"
-            : "checkpoint more often, and fetch results or keep them with outputs.keep",
+            : "save often and mark each save, and fetch results or keep them with outputs.keep",
         },
       ];
 }

@@ -45,6 +45,7 @@ export const EVENT_KINDS = [
   "job.resumed",
   "job.hung",
   "job.idle",
+  "job.warning",
   "job.requeued",
   "job.succeeded",
   "job.failed",

@@ -56,9 +56,21 @@ const GROUPS = [...new Set(EVENT_KINDS.map(groupOf))];
 /** What `Subscription.on` may contain. */
 export const SUBSCRIPTION_TOPICS: readonly string[] = [...GROUPS, ...EVENT_KINDS];
 
+/** The defaults of `notify add`, for owners and for other users. Stored subscriptions are recognised by these lists. */
+export const FAILURE_EVENTS = ["job.failed", "node.lost", "node.unhealthy", "pool.trouble"];
+export const OWN_JOB_EVENTS = ["job.succeeded", "job.failed", "job.cancelled", "job.idle", "job.hung"];
+
 export function isAbout({ on, user }: Pick<Subscription, "on" | "user">, event: MeshEvent): boolean {
-  if (!on.includes(event.kind) && !on.includes(groupOf(event.kind))) return false;
+  const isNamed = on.includes(event.kind) || on.includes(groupOf(event.kind));
+  const isImplied = event.kind === "job.warning" && isDefault(on);
+  if (!isNamed && !isImplied) return false;
   return user === undefined || event.user === undefined || event.user === user;
+}
+
+/** Clients send their default as a list, which has `job.exportFailed` from format 6 on. */
+function isDefault(on: readonly string[]): boolean {
+  const kinds = on.filter((kind) => kind !== "job.exportFailed").join();
+  return kinds === FAILURE_EVENTS.join() || kinds === OWN_JOB_EVENTS.join();
 }
 
 function groupOf(kind: EventKind): string {

@@ -8,13 +8,19 @@ import {
   type PoolPlan,
 } from "../../model/pool/pool-plan.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { isTerminal, type JobSummary } from "../../model/job/job.ts";
+import { activeAttempt, isTerminal, type JobSummary } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { conditionOf } from "../../model/node/node-condition.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { recordAt, type StateRecord } from "../records.ts";
 import type { RecordKey, StateView } from "../state-view.ts";
-import { eventOfArray, eventOfFailedExport, eventOfJob, type Happening } from "./job-events.ts";
+import {
+  eventOfArray,
+  eventOfFailedExport,
+  eventOfJob,
+  eventsOfWarnings,
+  type Happening,
+} from "./job-events.ts";
 import { NOTICE_FAULTS } from "../../model/node/notice.ts";
 import type { JobExport } from "../../model/job/export.ts";
 
@@ -23,6 +29,8 @@ type Watched = JobSummary | JobArray | NodeRecord | Machine | PoolPlan | JobExpo
 /** Tells what each command has brought about. For this it remembers the newest records that can still change. */
 export class EventWatch {
   readonly #known = new Map<RecordKey, Watched>();
+  /** The warnings that each job's active attempt has had, without their numbers. */
+  readonly #warned = new Map<RecordKey, Set<string>>();
 
   /** Takes note of a record that is restored, without an event. All at once would stop a large state for too long. */
   restored(key: RecordKey, record: StateRecord): void {
@@ -44,7 +52,9 @@ export class EventWatch {
     command: { readonly index: number; readonly at: number },
   ): readonly MeshEvent[] {
     const events: MeshEvent[] = [];
+    const warnings: (Happening | null)[] = [];
     for (const key of keys) {
+      warnings.push(...this.#warningsAt(view, key));
       const happening = this.#happeningAt(view, key, command.at);
       if (happening === null) continue;
       const owner =
@@ -54,7 +64,28 @@ export class EventWatch {
       const whose = owner === undefined ? {} : { workspace: owner };
       events.push({ id: `${command.index}.${events.length}`, at: command.at, ...happening, ...whose });
     }
+    // Warnings come last, and a repeat keeps its place, so that ids are alike on older and on restarted voters.
+    const firstPlace = events.length;
+    for (const [nth, warning] of warnings.entries())
+      if (warning !== null)
+        events.push({ id: `${command.index}.${firstPlace + nth}`, at: command.at, ...warning });
     return events;
+  }
+
+  /** Null stands for a repeat: each snapshot clears the problem that a node has reported, and the node reports it again. */
+  #warningsAt(view: StateView, key: RecordKey): readonly (Happening | null)[] {
+    const record = key.startsWith("job/") ? recordAt(view, key) : null;
+    if (record?.kind !== "job") return [];
+    const before = this.#known.get(key) as JobSummary | undefined;
+    const warnings = eventsOfWarnings(view, before, record.job).map((warning) => {
+      const warned = this.#warned.get(key) ?? new Set();
+      const wording = warning.text.replaceAll(/\d+/g, "");
+      if (warned.has(wording)) return null;
+      this.#warned.set(key, warned.add(wording));
+      return warning;
+    });
+    if (activeAttempt(record.job) === null) this.#warned.delete(key);
+    return warnings;
   }
 
   #happeningAt(view: StateView, key: RecordKey, at: number): Happening | null {

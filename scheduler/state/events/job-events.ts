@@ -1,10 +1,18 @@
 import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { activeAttempt, type Attempt, type JobSummary, type JobState } from "../../model/job/job.ts";
+import {
+  activeAttempt,
+  isLive,
+  isWholeJob,
+  type Attempt,
+  type JobSummary,
+  type JobState,
+} from "../../model/job/job.ts";
 import { findDisplacement } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
+import { listWarnings } from "../checkpoint-warnings.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
 import { pauseStatus } from "../pause-status.ts";
@@ -32,6 +40,21 @@ export function eventOfJob(
     ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, job, attempt)),
     text: `job ${numberOf(job)} (${job.spec.name}) ${what}`,
   };
+}
+
+/** An event for each warning that the job did not have before. */
+export function eventsOfWarnings(
+  view: Pick<StateView, "nodes">,
+  before: JobSummary | undefined,
+  job: JobSummary,
+): readonly Happening[] {
+  if (!isLive(before) || !isWholeJob(job)) return [];
+  const added = listWarnings(view, job).filter((warning) => !listWarnings(view, before).includes(warning));
+  return added.map((warning) => ({
+    kind: "job.warning",
+    ...identifyJob(job),
+    text: `job ${numberOf(job)} (${job.spec.name}) has a warning: ${warning}`,
+  }));
 }
 
 export function eventOfFailedExport({ jobs }: Pick<StateView, "jobs">, record: JobExport): Happening | null {

@@ -30,7 +30,8 @@ export interface CheckpointStatus {
    */
   'problem'?: (string);
   /**
-   * Until when ResumeJob can start from it; 0 if it cannot, or not yet. The year 9999 stands for "until it is removed".
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet, or if the job has failed on it unread and
+   * it is not `declared`. The year 9999 stands for "until it is removed".
    */
   'resumableUntilMs'?: (number | string | Long);
   /**
@@ -54,11 +55,16 @@ export interface CheckpointStatus {
    * The size of one save. Only set if old saves make the checkpoint much larger.
    */
   'saveBytes'?: (number | string | Long);
+  /**
+   * The job has marked it, or has saved it on SIGTERM with savesOnNotice. Any other may hold half a save, or none.
+   */
+  'declared'?: (boolean);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
   '_saveBytes'?: "saveBytes";
+  '_declared'?: "declared";
 }
 
 /**
@@ -89,7 +95,8 @@ export interface CheckpointStatus__Output {
    */
   'problem': (string);
   /**
-   * Until when ResumeJob can start from it; 0 if it cannot, or not yet. The year 9999 stands for "until it is removed".
+   * Until when ResumeJob can start from it; 0 if it cannot, or not yet, or if the job has failed on it unread and
+   * it is not `declared`. The year 9999 stands for "until it is removed".
    */
   'resumableUntilMs': (number);
   /**
@@ -113,9 +120,14 @@ export interface CheckpointStatus__Output {
    * The size of one save. Only set if old saves make the checkpoint much larger.
    */
   'saveBytes'?: (number);
+  /**
+   * The job has marked it, or has saved it on SIGTERM with savesOnNotice. Any other may hold half a save, or none.
+   */
+  'declared'?: (boolean);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
   '_saveBytes'?: "saveBytes";
+  '_declared'?: "declared";
 }

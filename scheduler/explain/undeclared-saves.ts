@@ -1,0 +1,23 @@
+import { isOnSharedStorage } from "../model/job/declared-saves.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
+import { isResumable } from "../state/protection.ts";
+import type { StateView } from "../state/state-view.ts";
+
+/** What a new job of a fair pool with only a checkpoint directory can add, and what it gains; undefined for other jobs. */
+export function adviseDeclaringSaves({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): string | undefined {
+  const { checkpoint, pool, savesOnNotice } = spec;
+  if (checkpoint?.automatic !== true || savesOnNotice === true || hasDirectoryOfSbatch(spec))
+    return undefined;
+  const wouldGain =
+    fairPreemptionOf(mesh, pool) !== undefined && isResumable({ ...spec, savesOnNotice: true });
+  if (!wouldGain) return undefined;
+  const onNotice = "have it save on SIGTERM and set savesOnNotice=true";
+  const byMarks = `have it touch $GPUMESH_CHECKPOINT_MARK after each save and write checkpoint: { path: ${checkpoint.path} } in its job file`;
+  const ways = isOnSharedStorage(spec) ? onNotice : `${onNotice}, or ${byMarks}`;
+  return `a checkpoint directory alone does not say that the job resumes. Only if the program loads its own saves: ${ways}. The job may then start sooner, on reserved GPUs of pool ${pool}, and may be preempted`;
+}
+
+function hasDirectoryOfSbatch({ checkpoint, toolkit }: JobSpec): boolean {
+  return checkpoint?.path === "." && JSON.stringify(toolkit).includes("/slurm/batch");
+}
