@@ -7,8 +7,9 @@ import type { JobSpec } from "./model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 export const MINUTE_MS = 60_000;
-export const ON_TIMER = { checkpoint: { path: "out", savedBy: "everyNode", automatic: true } } as const;
-export const ON_NOTICE = { ...ON_TIMER, savesOnNotice: true } as const;
+export const ONLY_DIRECTORY = { checkpoint: { path: "out", savedBy: "everyNode", automatic: true } } as const;
+export const ON_TIMER = { checkpoint: { path: "out", savedBy: "everyNode" } } as const;
+export const ON_NOTICE = { ...ONLY_DIRECTORY, savesOnNotice: true } as const;
 
 /** Nodes with 8 GPUs and 16 slots each, in a pool with `preemption: fair`. */
 export class FairPool extends TestCluster {
@@ -16,9 +17,9 @@ export class FairPool extends TestCluster {
   readonly stops: string[] = [];
 
   /** @param minRunSeconds null leaves the switch off */
-  constructor(nodes: number, minRunSeconds: number | null = 1_800) {
+  constructor(nodes: number, minRunSeconds: number | null = 1_800, format = FORMAT) {
     super();
-    for (let number = 1; number <= nodes; number++) this.register(`dev${number}`, { format: FORMAT });
+    for (let number = 1; number <= nodes; number++) this.register(`dev${number}`, { format });
     if (minRunSeconds !== null) this.switchOn(minRunSeconds);
   }
 
@@ -42,7 +43,7 @@ export class FairPool extends TestCluster {
 
   save(job: JobId, more: Partial<CheckpointRecord> = {}): void {
     const at = this.now;
-    const snapshot = { generation: this.log.length, kind: "quiet" } as const;
+    const snapshot = { generation: this.log.length, kind: "marked" } as const;
     const step = { name: String(at), at, attempt: this.attempt(job).number, parts: [], snapshot, ...more };
     this.must({ kind: "noteCheckpoint", at, job, step });
   }
@@ -82,7 +83,7 @@ export class FairPool extends TestCluster {
   #follow(command: Preempt, victims: "save" | "leave" | "stay"): void {
     for (const { job, rule = "priority" } of command.victims) {
       this.stops.push(`${job} for ${command.job} by ${this.job(job).preempted?.rule ?? rule}`);
-      if (victims === "save" && this.job(job).spec.savesOnNotice === true) this.save(job);
+      if (victims === "save" && this.job(job).spec.savesOnNotice === true) this.save(job, { onNotice: true });
       if (victims !== "stay") this.stop(job);
     }
   }

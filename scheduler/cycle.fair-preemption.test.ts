@@ -131,7 +131,7 @@ describe("fair-share preemption", () => {
     pool.ask("bob", 1);
     pool.after(40);
     pool.save(2 as JobId, { snapshot: { generation: 1, kind: "forced" } });
-    pool.save(3 as JobId, { savedBytes: 0 });
+    pool.save(3 as JobId, { snapshot: { generation: 2, kind: "quiet" } });
     pool.after(0);
     expect(pool.stops).toEqual([]);
     pool.save(1 as JobId);

@@ -35,9 +35,9 @@ it("names the job that is preempted first, and when", () => {
 it("says that a job on a timer has to save first", () => {
   const pool = full(ON_TIMER);
   const job = pool.ask("bob", 1);
-  expect(why(pool, job)).toMatch(/in 19m54s, at a save$/);
+  expect(why(pool, job)).toMatch(/in 19m54s, at a mark$/);
   pool.after(40);
-  expect(why(pool, job)).toMatch(/at the next save$/);
+  expect(why(pool, job)).toMatch(/at the next mark$/);
 });
 
 it("names a job that can move", () => {
@@ -56,7 +56,7 @@ it("says when only the switch is missing, and nothing where it would not help", 
 });
 
 it.each([
-  [{}, "bob", 1, "has no checkpoint"],
+  [{}, "bob", 1, "has not said that it resumes"],
   [{ ...ON_NOTICE, priority: "high" }, "bob", 1, "has a higher priority"],
   [ON_NOTICE, "ada", 1, "is of the same user"],
   [ON_NOTICE, "bob", 8, "frees too little, or its user would then hold less"],
@@ -74,7 +74,7 @@ it("tells a member of another workspace nothing about the jobs' user", () => {
   }
 });
 
-it("does not say of a job that saves on SIGTERM that it has no checkpoint", () => {
+it("does not say of a job that saves on SIGTERM that it has not said that it resumes", () => {
   const pool = full(ON_NOTICE);
   expect(describeUnsavedWork([pool.job(1)], pool.now)).toMatch(/of unsaved work, saves on SIGTERM$/);
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
 import { describeTurn } from "./explain/turn.ts";
+import { FORMAT } from "./model/format.ts";
 import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { LENDING_FACTOR } from "./model/queueing/need.ts";
@@ -29,9 +30,9 @@ function finish(on: TestCluster, job: JobId): void {
 }
 
 /** A node with 4 GPUs, which one job of alice fills. */
-function filledBy(spec: Partial<JobSpec>): { readonly on: TestCluster; readonly long: JobId } {
+function filledBy(spec: Partial<JobSpec>, format = 2): { readonly on: TestCluster; readonly long: JobId } {
   const on = new TestCluster();
-  on.register("dev1", { gpus: 4, format: 2 });
+  on.register("dev1", { gpus: 4, format });
   const long = on.submit({ name: "long", ...sized(4), ...spec }, undefined, "alice");
   settle(on);
   return { on, long };
@@ -70,7 +71,7 @@ describe("a job without a time limit", () => {
   });
 
   it("waits for its next save if it does not save on notice", () => {
-    const { on, long } = filledBy({});
+    const { on, long } = filledBy({}, FORMAT);
     on.must({ kind: "noteCheckpoint", at: on.now + 1, job: long });
     on.skip(10 * HOUR_MS);
     const small = on.submit(short, undefined, "alice");

@@ -9,8 +9,8 @@ import { testExit } from "./state/testing/cluster.fixture.ts";
 import { testPlan } from "./state/testing/machines.fixture.ts";
 
 /** Job 2 of ada could make way for job 3 of bob. */
-function contest(spec = {}, waiting = {}, minRunSeconds = 0) {
-  const pool = new FairPool(1, minRunSeconds);
+function contest(spec = {}, waiting = {}, minRunSeconds = 0, format = FORMAT) {
+  const pool = new FairPool(1, minRunSeconds, format);
   pool.runOn("dev1", "ada", 4);
   const victim = pool.runOn("dev1", "ada", 4, { ...ON_NOTICE, ...spec });
   const job = pool.ask("bob", 1, waiting);
@@ -32,7 +32,10 @@ const hundredGb = [{ id: "0".repeat(64), bytes: 100e9, nodes: ["dev1"] }];
 
 describe("a job is not preempted", () => {
   it.each([
-    [{ checkpoint: undefined, savesOnNotice: undefined }, "has no checkpoint"],
+    [
+      { checkpoint: undefined, savesOnNotice: undefined },
+      "has not said that it resumes, by a mark or savesOnNotice",
+    ],
     [{ toolkit: shell }, "is a shell"],
     [{ onNodeLost: "fail" }, "must not be restarted (onNodeLost: fail)"],
     [{ deadline: 1_800_000_000_000 }, "has a deadline"],
@@ -85,37 +88,27 @@ describe("a job is not preempted", () => {
     [{ checkpoint: undefined }, 0, /no work was lost$/, false],
     [{ checkpoint: undefined }, 143, /of work was not saved$/, true],
   ])(
-    "again, if its save was small or unseen and the signal killed it: %j, %i",
+    "again in format 7, if its save was small or unseen and the signal killed it: %j, %i",
     (spec, code, loss, isSpared) => {
-      const { pool, victim } = contest(spec);
+      const { pool, victim } = contest(spec, {}, 0, 7);
       pool.after(2, "stay");
-      if (spec.checkpoint !== undefined) pool.save(victim, { savedBytes: 100 });
+      if (spec.checkpoint !== undefined)
+        pool.save(victim, { savedBytes: 100, snapshot: { generation: 1, kind: "quiet" } });
       pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(code, "stopped")] }));
       expect(pool.job(victim).state).toMatchObject({ because: expect.stringMatching(loss) });
       expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(!isSpared);
     },
   );
 
-  it("after an hour, if it saves on a timer and only small files", () => {
-    const { pool, victim, why } = contest({ savesOnNotice: undefined });
-    pool.save(victim, { savedBytes: 100 });
-    expect(why()).toBeUndefined();
-    pool.skip(61 * MINUTE_MS);
-    pool.save(victim, { savedBytes: 100 });
-    expect(why()).toMatch(/less than 1 MB/);
-    pool.save(victim, { savedBytes: 2e6 });
-    expect(why()).toBeUndefined();
-  });
-
   it.each([
-    [100, false],
-    [2e6, true],
-  ])("on reserved GPUs, if its save on a timer was small: %i bytes", (savedBytes, mayStart) => {
-    const { pool, victim } = contest({ savesOnNotice: undefined });
-    pool.save(victim, { savedBytes });
-    pool.after(2);
-    expect(pool.where(victim)).toBe("queued");
-    expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(mayStart);
+    [0, /no work was lost$/, false],
+    [143, /it declared no save in its last 2m\w*$/, true],
+  ])("again, if it has no directory and the signal killed it: %i", (code, loss, isSpared) => {
+    const { pool, victim } = contest({ checkpoint: undefined });
+    pool.after(2, "stay");
+    pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(code, "stopped")] }));
+    expect(pool.job(victim).state).toMatchObject({ because: expect.stringMatching(loss) });
+    expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(!isSpared);
   });
 
   it("once its attempts together have run for its time limit", () => {

@@ -7,14 +7,14 @@ import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
 import { demandOn } from "../state/capacity.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { protectedUntil, UNSAVED_MS_MAX } from "../state/protection.ts";
+import { protectedUntil, whyNeverPreempted, whyUnsaved } from "../state/protection.ts";
 import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
 const FACTOR = 4;
 /** No attempt is preempted sooner. */
-const ATTEMPT_MS_MIN = 3_600_000;
+export const ATTEMPT_MS_MIN = 3_600_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */
 const TRIES_MAX = 4;
 
@@ -30,8 +30,8 @@ export function preemptLongRunner(
   placeQueue: (view: PlanView) => readonly (PlaceGang | Preempt)[],
 ): readonly Preempt[] {
   const workUntilNow = (job: JobRecord): number => ranUntil(job, now) * gpusNeeded(job.spec);
-  const losesLittle = ({ spec, state }: JobRecord): boolean =>
-    spec.savesOnNotice === true || (state.kind === "running" && now - (state.savedAt ?? 0) <= UNSAVED_MS_MAX);
+  const losesLittle = (job: JobRecord): boolean =>
+    (whyNeverPreempted(job, now) ?? whyUnsaved(job, now)) === null;
   const largest = [...yielders(view)]
     .filter(({ job, from }) => from <= now && losesLittle(job))
     .map(({ job }) => job)

@@ -5,7 +5,8 @@ import { listPreemptors, type FairRule, type PreemptionRule } from "../model/job
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import { backfillsFor, stopCostMs, whyProtected, whyProtectedFromAll } from "../state/protection.ts";
+import { checkpointCostMs } from "../state/preemption.ts";
+import { backfillsFor, whyProtected, whyProtectedFromAll } from "../state/protection.ts";
 import { guessedNeed } from "../state/queue-order.ts";
 import { PreemptionCandidates, type Planning, type VictimChoice } from "./candidates.ts";
 import { hasOutrun } from "./long-runners.ts";
@@ -55,7 +56,7 @@ export class VictimSearch {
     if (state.kind === "queued" && state.room !== undefined) return false;
     if (listPreemptors(job).some((id) => this.#plan.view.preemptionCosts.has(id))) return false;
     if (spec.maxRunSeconds === undefined) return true;
-    const costs = this.#plan.view.saving.inPool(spec.pool).map(stopCostMs);
+    const costs = this.#plan.view.saving.inPool(spec.pool).map(checkpointCostMs);
     const mostMs = this.#stopCostMsMax.get(spec.pool) ?? costs.reduce((a, b) => Math.max(a, b), 0);
     this.#stopCostMsMax.set(spec.pool, mostMs);
     return spec.maxRunSeconds * 1_000 >= mostMs;

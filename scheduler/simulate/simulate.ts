@@ -183,10 +183,10 @@ class Simulation {
         return this.#end(event.job);
       case "save":
         if (!this.#isAt(event)) return;
-        this.#apply({ kind: "noteCheckpoint", at: this.#now, job: event.job });
+        this.#reportSave(event);
         return this.#planSave(event, this.#now);
       case "left":
-        if (event.hasSaved) this.#reportLastSave(event);
+        if (event.hasSaved) this.#reportSave(event, { onNotice: true });
         this.#waiting.add(event.job);
         return this.#leave(event.job);
       case "due":
@@ -261,11 +261,11 @@ class Simulation {
     this.#events.plan(after + this.#of(job).job.checkpointEveryMs, { kind: "save", job, attempt });
   }
 
-  /** Reports the save of the grace period. Without it, fair preemption would spare the job from then on. */
-  #reportLastSave({ job, attempt }: JobAttempt): void {
+  /** Reports a marked snapshot. */
+  #reportSave({ job, attempt }: JobAttempt, more?: { readonly onNotice: true }): void {
     const at = this.#now;
     const snapshot = { generation: attempt, kind: "marked" } as const;
-    const step = { name: `attempt-${attempt}`, at, attempt, parts: [], snapshot };
+    const step = { name: `attempt-${attempt}`, at, attempt, parts: [], snapshot, ...more };
     this.#apply({ kind: "noteCheckpoint", at, job, step });
   }
 

@@ -2,6 +2,7 @@ import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
 import { NO_SAVE_BYTES_MAX, type CheckpointChange, type CheckpointRecord } from "../model/job/checkpoint.ts";
+import { isDeclared } from "../model/job/declared-saves.ts";
 import { classifySave, NEWEST_KEPT, pickSaves } from "../model/job/saves.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
@@ -12,7 +13,7 @@ const UNUSED_BY_MAX = 20;
 const LOAD_MS_MAX = 5 * 60_000;
 
 /**
- * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last finished one, the last one that was not
+ * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last declared and the last finished one, the last one that was not
  * forced, the last one from which the job has resumed well, the last one that it has passed over, and some that it has not used.
  */
 export function withCheckpoint(
@@ -34,6 +35,7 @@ export function withCheckpoint(
       ({ name }) => attempt !== undefined && supports(attempt, "snapshots") && name === attempt.from?.name,
     ),
     all.find(({ name }) => name === alsoKept?.name),
+    attempt && supports(attempt, "declaredSaves") ? all.findLast(isDeclared) : undefined,
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
     ...pickSaves(saves, classifySave, place).kept,
@@ -223,6 +225,8 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   }
   if (!("attempt" in state) || state.attempt.number !== change.attempt) return null;
   if (change.kind === "unread") return { ...job, steps: withUnused(steps, state.attempt) };
+  if (change.kind === "passed")
+    return job.mark?.at === change.markedAt ? { ...job, mark: { ...job.mark, passed: change.why } } : null;
   const intact = steps.filter(({ name }) => name !== state.attempt.from?.name);
   // The last one stays, so that the job fails instead of beginning from scratch.
   const isDropped = change.kind === "damaged" && intact.some(isProgress);

@@ -1,5 +1,5 @@
 import { idleTimesOf } from "../model/job/idle-times.ts";
-import { concludePreemption, destinationOf, withLoss } from "./last-preemption.ts";
+import { concludePreemption, destinationOf, hasSavedOnNotice, withLoss } from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
@@ -68,7 +68,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 
   charge(state, job, at);
-  const ended = concludePreemption({ ...job, state: next });
+  const ended = concludePreemption(state, { ...job, state: next });
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
@@ -83,7 +83,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     refusal ??
     fallback?.outcome ??
     stalledAtTimeLimit(job, next.outcome) ??
-    withLoss(ended, next.outcome);
+    withLoss(state, ended, next.outcome);
   if (outcome.kind === "succeed") learnFrom(state, job, nodes, at);
   if (failed && outcome.kind === "fail") noteFailure(state, failed.node, job.id);
   const { format, from } = next.attempt;
@@ -99,7 +99,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(noRankBegan ? { noRankBegan } : {}),
     ...(afterLaunch === null ? {} : { launchFailed: true }),
     ...(refusal && { refusedDirectory: true }),
-    ...(supports(state, "deletionGate") && describeFiles(job, next.attempt)),
+    ...(supports(state, "deletionGate") && describeFiles(ended, next.attempt)),
     ...idleTimesOf(next.attempt, next.startedAt, at),
     outcome,
   };
@@ -108,8 +108,11 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   if (past.startedAt !== null && outcome.kind !== "retry")
     for (const node of nodes) passProbation(state, node);
   const used = usedAfter(job, past, fallback !== null && supports(state, "snapshots"));
-  const spent = spentBy(job, used, outcome);
-  const goodput = goodputUntil(state, ended, at, unsavedFrom(job, past, spent));
+  const hasSavedAll = supports(state, "declaredSaves")
+    ? hasSavedOnNotice(ended)
+    : job.spec.savesOnNotice === true;
+  const spent = spentBy(job, used, outcome, hasSavedAll);
+  const goodput = goodputUntil(state, ended, at, unsavedFrom(ended, past, spent));
   const destination = outcome.kind === "retry" ? destinationOf(ended) : undefined;
   moveJob(state, {
     ...ended,
@@ -163,9 +166,10 @@ function unsavedFrom(
 
 /** What all attempts have used, and how much of it was for nothing. */
 function spentBy(
-  { spec, savedRunMs = 0, lostRunMs = 0 }: JobRecord,
+  { savedRunMs = 0, lostRunMs = 0 }: JobRecord,
   used: Used,
   outcome: Outcome,
+  hasSavedAll: boolean,
 ): Partial<JobRecord> {
   if (outcome.kind !== "retry") return { used };
   const { kind } = outcome.cause;
@@ -175,7 +179,7 @@ function spentBy(
   if (kind === "timeLimit") return { used, savedRunMs: allSavedMs };
   if (kind === "requeue") return { used };
   // A job that saves its work on notice loses nothing when it is told to leave its nodes.
-  return spec.savesOnNotice === true && (kind === "move" || kind === "preemption")
+  return hasSavedAll && (kind === "move" || kind === "preemption")
     ? { used, savedRunMs: allSavedMs, savingAttempts: used.evictions }
     : { used, lostRunMs: Math.max(lostRunMs, ranMs - savedRunMs) };
 }

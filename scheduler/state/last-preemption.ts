@@ -1,12 +1,17 @@
+import { supports } from "../model/format.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import type { Attempt, JobRecord, Outcome, ReservedPart } from "../model/job/job.ts";
+import { isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
+import type { JobRecord, Outcome, ReservedPart } from "../model/job/job.ts";
+import { SIGKILL_EXIT_CODE, hasHandledSignal } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
-import { classifySave } from "../model/job/saves.ts";
+import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
+import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
-import { isSave } from "./checkpoints.ts";
+import { isProgress } from "./checkpoints.ts";
+import { concludeBefore8, describeLossBefore8 } from "./legacy/preemption-loss.ts";
+import type { StateView } from "./state-view.ts";
 
-/** The exit codes of a process that SIGTERM or SIGKILL has ended. */
-const KILLED: ReadonlySet<number> = new Set([143, 137]);
+type View = Pick<StateView, "mesh">;
 
 /** The preemption for which the job is leaving its nodes, if it is recorded and still decides what follows. */
 function findOngoing({ state, preempted }: JobRecord): LastPreemption | undefined {
@@ -14,49 +19,66 @@ function findOngoing({ state, preempted }: JobRecord): LastPreemption | undefine
   return state.outcome.kind === "retry" && state.outcome.cause.kind === "preemption" ? preempted : undefined;
 }
 
-/** The job after a checkpoint has arrived, which may be the save of its grace period. */
-export function withLastSave(job: JobRecord, step: CheckpointRecord): JobRecord {
-  const { preempted } = job;
-  if (preempted?.attempt !== step.attempt || !isSave(step)) return job;
-  return { ...job, preempted: { ...preempted, hasSaved: true } };
-}
-
 /** The job whose attempt has just ended, with what its preemption has cost in the end. */
-export function concludePreemption(job: JobRecord): JobRecord {
-  const { state, spec, preempted } = job;
+export function concludePreemption(view: View, job: JobRecord): JobRecord {
+  const { state, preempted } = job;
   if (state.kind !== "terminating" || preempted?.attempt !== state.attempt.number) return job;
-  const save = preempted.hasSaved === true ? job.steps?.findLast(isSave) : undefined;
-  const withLost = (lostMs: number): JobRecord => ({
-    ...job,
-    preempted: { ...preempted, lostMs, unsavedInARow: 0 },
-  });
-  if (spec.savesOnNotice !== true)
-    return save === undefined
-      ? job
-      : withLost(Math.min(preempted.lostMs, Math.max(0, preempted.at - save.at)));
-  if (save !== undefined && classifySave(save) === "finished") return withLost(0);
-  // A small save may hold only settings, and one outside a checkpoint directory is not seen.
-  const mayHaveSaved = save !== undefined || (spec.checkpoint === undefined && state.startedAt !== null);
-  return mayHaveSaved && hasHandledSignal(state.attempt) ? withLost(0) : job;
+  if (!supports(view, "declaredSaves")) return concludeBefore8(job, preempted);
+  const savedAt = hasSavedOnNotice(job) ? preempted.at : lastDeclaredAt(job);
+  const lostMs = Math.max(0, preempted.at - (savedAt ?? state.startedAt ?? preempted.at));
+  const unsavedInARow = savedAt === undefined ? preempted.unsavedInARow : 0;
+  const concluded = { ...job, preempted: { ...preempted, lostMs, unsavedInARow } };
+  return resumesFromMark(job, preempted) ? withoutLaterGuesses(concluded) : concluded;
 }
 
-function hasHandledSignal({ parts }: Attempt): boolean {
-  return parts.every(
-    ({ progress }) => progress.kind === "stopped" && !progress.exits.some(({ code }) => KILLED.has(code)),
-  );
+/** Whether the attempt that has just ended has kept its promise to save at SIGTERM. */
+export function hasSavedOnNotice(job: JobRecord): boolean {
+  const { state, spec, steps = [] } = job;
+  if (!declaresSaveOnNotice(spec) || state.kind !== "terminating" || state.startedAt === null) return false;
+  // Nobody sees a save outside a checkpoint directory.
+  if (spec.checkpoint === undefined) return hasHandledSignal(job);
+  const isSeen = steps.some(({ attempt, onNotice }) => attempt === job.attempts && onNotice === true);
+  // On shared storage, the first node does not see how the others end.
+  return isSeen && (takesSnapshots(spec) || hasHandledSignal(job, [SIGKILL_EXIT_CODE]));
+}
+
+function resumesFromMark({ spec }: JobRecord, { rule }: LastPreemption): boolean {
+  return rule !== "priority" && !declaresSaveOnNotice(spec);
+}
+
+/** An attempt on a reservation may be stopped before its first mark, and its snapshots may then hold half a save. */
+function withoutLaterGuesses(job: JobRecord): JobRecord {
+  const { steps = [] } = job;
+  const lastDeclared = steps.findLastIndex(isDeclared);
+  // A job that was preempted just before the upgrade to format 8 may have only guesses.
+  if (lastDeclared < 0) return job;
+  const isLaterGuess = (step: CheckpointRecord, index: number): boolean =>
+    index > lastDeclared && step.attempt === job.attempts && step.snapshot !== undefined;
+  return { ...job, steps: steps.filter((step, index) => !isLaterGuess(step, index)) };
 }
 
 /** Adds to the reason of a preemption how much work it has cost. */
-export function withLoss(job: JobRecord, outcome: Outcome): Outcome {
-  const lostMs = findOngoing(job)?.lostMs;
-  if (lostMs === undefined || outcome.kind !== "retry") return outcome;
-  const loss = lostMs === 0 ? "no work was lost" : `${span(lostMs)} of work was not saved`;
-  const save = job.steps?.findLast(isSave);
-  const doubt =
-    save !== undefined && classifySave(save) === "small"
-      ? ", if its checkpoint of under 1 MB is a whole save"
-      : "";
-  return { ...outcome, reason: `${outcome.reason}; ${loss}${doubt}` };
+export function withLoss(view: View, job: JobRecord, outcome: Outcome): Outcome {
+  const preempted = findOngoing(job);
+  if (preempted === undefined || outcome.kind !== "retry") return outcome;
+  const describe = supports(view, "declaredSaves") ? describeLoss : describeLossBefore8;
+  return { ...outcome, reason: `${outcome.reason}; ${describe(job, preempted)}` };
+}
+
+function describeLoss(job: JobRecord, preempted: LastPreemption): string {
+  const { spec, steps, attempts, ignoresCheckpoint } = job;
+  const { lostMs } = preempted;
+  if (ignoresCheckpoint) return "its work is lost unless the program reads its checkpoint this time";
+  if (lostMs === 0) return "no work was lost";
+  const unsaved = `${span(lostMs)} of work was not saved`;
+  if (resumesFromMark(job, preempted)) return unsaved;
+  const declaredAt = lastDeclaredAt(job);
+  const undeclared = `it declared no save in its last ${span(lostMs)}`;
+  const newest = steps?.findLast((step) => step.attempt === attempts && isProgress(step));
+  if (newest === undefined || isDeclared(newest) || newest.at <= (declaredAt ?? 0))
+    return declaredAt === undefined ? undeclared : unsaved;
+  const event = newest.snapshot === undefined ? "write in" : "snapshot of";
+  return `${undeclared}, and the last ${event} ${spec.checkpoint?.path} was at ${formatInstant(newest.at)}`;
 }
 
 /** The reservation to which a job moves for consolidation, while it leaves its nodes. */

@@ -1,11 +1,31 @@
+import { supports } from "../model/format.ts";
+import {
+  AT_MARK_MS,
+  lastDeclaredAt,
+  promisesSaves,
+  saysItResumes,
+  stopsOnlyAtMark,
+} from "../model/job/declared-saves.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { isDetachedShell, listPreemptors, type PreemptionRule } from "../model/job/preemption.ts";
-import { classifySave } from "../model/job/saves.ts";
+import {
+  isDetachedShell,
+  listPreemptors,
+  type FairRule,
+  type PreemptionRule,
+} from "../model/job/preemption.ts";
+import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
+import { stopGraceMs } from "../model/job/time-limits.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
-import { isProgress, isSave } from "./checkpoints.ts";
-import { isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
+import { mayBackfillBefore8, mayPreemptBefore8 } from "./legacy/protection.ts";
+import {
+  checkpointCostMs,
+  isOnReservationOf,
+  isPreemptible,
+  isPreemptibleBy,
+  ranUntil,
+} from "./preemption.ts";
 import { letsSmallerGo } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -17,21 +37,17 @@ export interface Protection {
   readonly until?: number | "save";
 }
 
-/** A job that does not save on notice is preempted only this shortly after a save. */
+/** A job that does not save on notice is preempted only this shortly after a mark. */
 export const UNSAVED_MS_MAX = 300_000;
 /** A job that is cancelled at once, or soon fits anyway, preempts none of its equals. */
 const WAIT_MS = 60_000;
 /** An attempt runs at least this many times as long as its save and its restore take. */
 const RUN_PER_STOP = 10;
-/** 1 Gbit/s, for a checkpoint whose copy was not timed. */
-const ASSUMED_BYTES_PER_MS = 125_000;
 /** The minimum run time grows by this much, doubled after every `PREEMPTIONS_PER_DOUBLING`. */
 const GROWTH_MS = 60_000;
 const PREEMPTIONS_PER_DOUBLING = 3;
 /** A program may need this long until it handles SIGTERM. */
 const STARTUP_MS_MAX = 300_000;
-/** The most run time that is risked on a save which may hold only settings. */
-const DOUBTFUL_MS_MAX = 3_600_000;
 const UNSAVED_IN_A_ROW_MAX = 3;
 
 type View = Pick<StateView, "mesh">;
@@ -48,15 +64,31 @@ export function whyProtected(
   now: number,
 ): Protection | null {
   if (rule === "priority") return isPreemptibleBy(victim, job) ? null : { why: "is as urgent" };
+  const protection = whyProtectedFromEqual(view, victim, job, rule, now);
+  if (protection !== null || supports(view, "declaredSaves")) return protection;
+  return mayPreemptBefore8(view, victim, job, rule, now)
+    ? null
+    : { why: "is spared until all nodes are upgraded" };
+}
+
+function whyProtectedFromEqual(
+  view: View,
+  victim: JobRecord,
+  job: JobRecord,
+  rule: FairRule,
+  now: number,
+): Protection | null {
   if (rule === "backfill") return backfillsFor(victim, job) ? null : { why: "is not on its reservation" };
+  const never = whyNeverPreempted(victim, now);
+  if (never !== null) return { why: never };
   if (rule === "longJob") {
     if (ownerOf(victim) !== ownerOf(job) || !letsSmallerGo(view, victim))
       return { why: "does not go behind it" };
-    // Every pool has this rule, but only a fair one has the safeguards.
+    // Every pool has this rule, but only a fair one has a minimum run time.
     if (fairPreemptionOf(view.mesh, victim.spec.pool) === undefined)
-      return isLongRunner(victim) ? null : { why: "is no long job" };
+      return isLongRunner(victim) ? whyUnsaved(victim, now) : { why: "is no long job" };
   }
-  const why = whyNeverPreempted(victim, now) ?? whyNotFor(victim, job, rule);
+  const why = whyNotFor(victim, job, rule);
   return why === null ? whyNotYet(view, victim, now) : { why };
 }
 
@@ -66,12 +98,12 @@ export function whyProtectedFromAll(view: View, victim: JobRecord, now: number):
   return why === null ? whyNotYet(view, victim, now) : { why };
 }
 
-/** Whether much smaller jobs of its owner may preempt the job in any pool: it saves its work, and has no time limit. */
+/** Whether much smaller jobs of its owner may preempt the job in any pool: it resumes, and has no time limit. */
 export function isLongRunner(job: JobRecord): boolean {
   const { state, spec } = job;
   if (state.kind !== "running" || spec.maxRunSeconds !== undefined || spec.deadline !== undefined)
     return false;
-  return isPreemptible(job) && (spec.savesOnNotice === true || state.savedAt !== undefined);
+  return isPreemptible(job) && saysItResumes(job);
 }
 
 /** From when (Unix ms) the queued job may preempt its equals, other than backfill. */
@@ -79,10 +111,17 @@ export function preemptsFrom({ queuedFrom }: JobRecord): number {
   return queuedFrom + WAIT_MS;
 }
 
-/** Whether the job runs on GPUs that were reserved for the next attempt of the waiting one. */
+/** Whether the job runs on GPUs that were reserved for the waiting one, and is preempted when that one can start. */
 export function backfillsFor(job: JobRecord, waiting: JobRecord): boolean {
-  const hosts = activeAttempt(job)?.backfills ?? [];
-  return hosts.some((host) => host.job === waiting.id && host.attempt === waiting.attempts);
+  if (!isOnReservationOf(job, waiting)) return false;
+  // Before format 8, a checkpoint directory was enough to start there.
+  const wasChecked = supports(activeAttempt(job) ?? {}, "declaredSaves");
+  return wasChecked || (hasOnlyDeclaredSaves(job) && !stopsOnlyAtMark(job.spec));
+}
+
+/** Whether the job resumes from a declared save after any stop, even in a mesh that cannot discard guesses. */
+function hasOnlyDeclaredSaves(job: JobRecord): boolean {
+  return promisesSaves(job.spec) || (job.state.kind === "running" && lastDeclaredAt(job) !== undefined);
 }
 
 /**
@@ -92,25 +131,24 @@ export function backfillsFor(job: JobRecord, waiting: JobRecord): boolean {
 export function mayBackfill(view: View, job: JobRecord, now: number, freeAt = Infinity): boolean {
   return (
     fairPreemptionOf(view.mesh, job.spec.pool) !== undefined &&
+    isResumable(job) &&
     whyNeverPreempted(job, now) === null &&
+    (supports(view, "declaredSaves") || (hasOnlyDeclaredSaves(job) && mayBackfillBefore8(view, job, now))) &&
     (job.preempted?.unsavedInARow ?? 0) < UNSAVED_IN_A_ROW_MAX &&
     now + minRunMs(job, 0) <= freeAt
   );
 }
 
-/** Whether a new job with this spec may start on reserved GPUs. */
-export function isResumable(spec: JobSpec): boolean {
-  return declaresSaves(spec) && whyNotRestarted(spec) === null;
+/** Whether the job can be stopped at any moment, as it must be on reserved GPUs. */
+export function isResumable(job: JobRecord): boolean {
+  return saysItResumes(job) && !stopsOnlyAtMark(job.spec) && whyNotRestarted(job.spec) === null;
 }
 
 /** Whether the job has nodes, and a rule other than priority may ever preempt it. */
-export function savesItsWork({ spec, state }: JobRecord): boolean {
-  if (state.kind === "running" && state.savedAt !== undefined) return true;
-  return (state.kind === "starting" || state.kind === "running") && declaresSaves(spec);
-}
-
-function declaresSaves({ checkpoint, savesOnNotice }: JobSpec): boolean {
-  return checkpoint !== undefined || savesOnNotice === true;
+export function savesItsWork(job: JobRecord): boolean {
+  const { state } = job;
+  if (state.kind !== "starting" && state.kind !== "running") return false;
+  return saysItResumes(job) || state.attempt.backfills !== undefined;
 }
 
 function whyNotRestarted(spec: JobSpec): string | null {
@@ -122,14 +160,18 @@ function whyNotRestarted(spec: JobSpec): string | null {
 /** Why the job might not resume, or must not be disturbed. */
 export function whyNeverPreempted(job: JobRecord, now: number): string | null {
   const { spec, state } = job;
-  if (!declaresSaves(spec) && !savesItsWork(job)) return "has no checkpoint";
+  if (!saysItResumes(job)) return "has not said that it resumes, by a mark or savesOnNotice";
   const why = whyNotRestarted(spec);
   if (why !== null) return why;
   if (job.held !== undefined) return "is held, and would not start again";
   if (state.kind === "running" && state.hasSession === true) return "has an open ssh or exec session";
   if (activeAttempt(job)?.absences?.pausedAt !== undefined) return "is paused";
   if (hasWarning(job)) return "has a checkpoint warning";
-  if (mayLoseAll(job, now)) return "has saved less than 1 MB, which may be only settings";
+  if (job.ignoresCheckpoint) return "did not read its checkpoint after a restart";
+  if (declaresSaveOnNotice(spec) && (job.saveMs ?? 0) > stopGraceMs(spec))
+    return "needs longer to save than its grace period";
+  if (stopsOnlyAtMark(spec) && spec.onPreempt !== undefined)
+    return "has no snapshots, and might begin its next save during onPreempt";
   if (hasMissedItsSave(job)) return "did not save when it was last preempted";
   // Each attempt gets the whole time limit, so preemptions must not prolong a job without end.
   const limitMs = spec.onTimeLimit === "requeue" ? Infinity : (spec.maxRunSeconds ?? Infinity) * 1_000;
@@ -147,18 +189,8 @@ function hasWarning(job: JobRecord): boolean {
 /** Each cycle asks about the same records, which never change. */
 const warnings = new WeakMap<JobRecord, boolean>();
 
-/** A program may rewrite a small status file for days, and save its work only at its end. */
-function mayLoseAll({ spec, state, steps }: JobRecord, now: number): boolean {
-  if (spec.savesOnNotice === true) return false;
-  // A queued job asks to start on reserved GPUs, where it may be preempted after any time.
-  const risksMuch =
-    state.kind === "running" ? now - state.startedAt > DOUBTFUL_MS_MAX : state.kind === "queued";
-  const save = risksMuch ? steps?.findLast(isSave) : undefined;
-  return save !== undefined && classifySave(save) === "small";
-}
-
 function hasMissedItsSave({ spec, preempted }: JobRecord): boolean {
-  if (spec.savesOnNotice !== true || preempted === undefined) return false;
+  if (!declaresSaveOnNotice(spec) || preempted === undefined) return false;
   const mayComeEarly = preempted.rule === "backfill" || preempted.rule === "priority";
   return preempted.lostMs > (mayComeEarly ? STARTUP_MS_MAX : 0);
 }
@@ -168,7 +200,7 @@ function whyNotFor(victim: JobRecord, job: JobRecord, rule: PreemptionRule): str
   if (priorityPoints(victim.spec.priority) > priorityPoints(job.spec.priority))
     return "has a higher priority";
   if (listPreemptors(job).includes(victim.id)) return "has preempted this job";
-  if (stopCostMs(victim) > (job.spec.maxRunSeconds ?? Infinity) * 1_000)
+  if (checkpointCostMs(victim) > (job.spec.maxRunSeconds ?? Infinity) * 1_000)
     return "needs longer to save and restore than this job may run";
   if (rule === "fairShare" && victim.submittedBy === job.submittedBy) return "belongs to the same user";
   return rule === "consolidation" && gpusNeeded(victim.spec) >= gpusNeeded(job.spec) ? "is as wide" : null;
@@ -178,10 +210,17 @@ function whyNotYet(view: View, job: JobRecord, now: number): Protection | null {
   const until = protectedUntil(view, job, now);
   if (until === null) return { why: "is in a pool without preemption: fair" };
   if (now < until || job.state.kind !== "running") return { why: "is within its minimum run time", until };
-  const newest = job.steps?.findLast(isProgress);
-  const isWhole = newest?.attempt !== job.attempts || isSave(newest);
-  const isFresh = isWhole && now - (job.state.savedAt ?? -Infinity) <= UNSAVED_MS_MAX;
-  return isFresh || job.spec.savesOnNotice === true ? null : { why: "has unsaved work", until: "save" };
+  return whyUnsaved(job, now);
+}
+
+/** Null if the running job saves on notice, or has just marked a save. */
+export function whyUnsaved(job: JobRecord, now: number): Protection | null {
+  if (declaresSaveOnNotice(job.spec)) return null;
+  const ageMsMax = stopsOnlyAtMark(job.spec) ? AT_MARK_MS : UNSAVED_MS_MAX;
+  // After a clock was set back, an old mark lies in the future.
+  const ageMs = Math.abs(now - (lastDeclaredAt(job) ?? Infinity));
+  const isFresh = ageMs <= ageMsMax && job.mark?.passed === undefined;
+  return isFresh ? null : { why: "has unsaved work", until: "save" };
 }
 
 /**
@@ -200,15 +239,5 @@ function minRunMs(job: JobRecord, ofPoolMs: number): number {
   const count = job.preempted?.fairCount ?? 0;
   const doublings = Math.floor(count / PREEMPTIONS_PER_DOUBLING);
   const growthMs = GROWTH_MS * (2 ** doublings - 1);
-  return Math.max(ofPoolMs, RUN_PER_STOP * stopCostMs(job)) + growthMs;
-}
-
-/** How long (ms) the job needs to save, copy and restore its checkpoint. An unknown time counts as 0. */
-export function stopCostMs(job: JobRecord): number {
-  const { parts = [], copy } = job.steps?.at(-1) ?? {};
-  const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
-  const bytesPerMs = copy === undefined ? ASSUMED_BYTES_PER_MS : Math.max(1, copy.bytes / copy.ms);
-  const transferMs = Math.floor(bytes / bytesPerMs);
-  const restoreMs = Math.max(transferMs, activeAttempt(job)?.restoreMs ?? 0);
-  return (job.saveMs ?? 0) + (copy?.ms ?? transferMs) + restoreMs;
+  return Math.max(ofPoolMs, RUN_PER_STOP * checkpointCostMs(job)) + growthMs;
 }

@@ -48,6 +48,8 @@ export interface CheckpointRecord {
   readonly snapshot?: { readonly generation: number; readonly kind: (typeof SNAPSHOT_KINDS)[number] };
   /** Format 8. The time (Unix ms) of its mark, or of its save at SIGTERM. Read it with `declaredTime`. */
   readonly declaredAt?: number;
+  /** Format 8. The job saved it after the order to stop. The clocks of node and leader may differ, so no time can say that. */
+  readonly onNotice?: true;
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
   /** Format 7. The size of one save, if older saves make the checkpoint much larger. */
@@ -73,6 +75,8 @@ export type CheckpointChange =
   | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] }
   /** Format 4. The attempt has not read the checkpoint that was restored for it. */
   | { readonly kind: "unread"; readonly attempt: number }
+  /** Format 8. The stop at this mark (Unix ms) is called off, because the next save may have begun. */
+  | { readonly kind: "passed"; readonly attempt: number; readonly markedAt: number; readonly why: string }
   /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. */
   | { readonly kind: "adopted"; readonly step: CheckpointRecord };
 
@@ -92,6 +96,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
     .max(GANG_NODES_MAX + 1),
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   declaredAt: time.exactOptional(),
+  onNotice: z.literal(true).exactOptional(),
   savedBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),
   copy: z.object({ bytes: count, ms: count }).exactOptional(),

@@ -26,6 +26,18 @@ export function lastDeclaredAt({ attempts, steps, mark }: JobRecord): number | u
   return mark?.attempt === attempts ? mark.at : undefined;
 }
 
+/** Whether the job has said that it resumes: in its job file, or by a mark of any attempt. A checkpoint directory does not say so. */
+export function saysItResumes({ spec, steps, mark }: JobRecord): boolean {
+  if (promisesSaves(spec) || mark !== undefined) return true;
+  // Attempt 0 stands for another job, which may have run another program.
+  return steps?.some((step) => step.attempt > 0 && isDeclared(step)) === true;
+}
+
+/** Whether the job file promises a save at SIGTERM, or the mark file. */
+export function promisesSaves(spec: JobSpec): boolean {
+  return declaresSaveOnNotice(spec) || (spec.checkpoint !== undefined && spec.checkpoint.automatic !== true);
+}
+
 /** Whether the mesh takes snapshots of the job's checkpoint directory, and so can go back to an earlier save. */
 export function takesSnapshots(spec: JobSpec): boolean {
   return spec.checkpoint !== undefined && !isOnSharedStorage(spec);

@@ -1,5 +1,5 @@
 import type { JobId } from "../ids.ts";
-import type { JobSpec, Outcome, ReservedPart } from "./job.ts";
+import { priorityPoints, type JobRecord, type JobSpec, type Outcome, type ReservedPart } from "./job.ts";
 
 /**
  * The rules of a pool with `preemption: fair`. Format 7. With `longJob`, a much smaller job of the same owner waits;
@@ -32,7 +32,13 @@ export interface PreemptedAttempt extends JobAttempt {
   readonly destination?: readonly ReservedPart[];
 }
 
-/** A job's newest preemption in a pool with `preemption: fair`. Format 7. */
+/** The rule by which `job` preempts `victim`. */
+export function ruleOf(asked: PreemptedAttempt, victim: JobRecord, job: JobRecord): PreemptionRule {
+  const isEqual = priorityPoints(victim.spec.priority) === priorityPoints(job.spec.priority);
+  return asked.rule ?? (isEqual ? "longJob" : "priority");
+}
+
+/** A job's newest preemption in a pool with `preemption: fair` (format 7), or in any pool if the job saves (format 8). */
 export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "destination"> {
   /** Unix ms. */
   readonly at: number;
@@ -40,9 +46,9 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
   readonly by: JobId;
   /** The jobs that preempted it before, and had not ended at `at`. */
   readonly earlierBy?: readonly JobId[];
-  /** The run time since its last save. Once the attempt has ended, a save of the grace period counts. */
+  /** The run time since its last declared save. Once the attempt has ended, a save of the grace period counts. */
   readonly lostMs: number;
-  /** A save has arrived since `at`. */
+  /** A save has arrived since `at`. Only in format 7. */
   readonly hasSaved?: true;
   /** How many attempts in a row were preempted before they had saved. */
   readonly unsavedInARow: number;

@@ -1,5 +1,7 @@
 import { isAboutToGo } from "../early-release.ts";
-import { withLastSave } from "../last-preemption.ts";
+import { withLastSaveBefore8 } from "../legacy/preemption-loss.ts";
+import { withEarlierWorkLost } from "../unread-checkpoint.ts";
+import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
 import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
@@ -129,13 +131,14 @@ export function noteCheckpoint(
   if (change !== undefined) {
     const changed = isLive(job) ? withChange(job, change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
-    moveJob(state, changed);
+    const hasLostWork = change.kind === "unread" && supports(state, "declaredSaves");
+    moveJob(state, hasLostWork ? withEarlierWorkLost(changed) : changed);
     return APPLIED;
   }
   if (step !== undefined && supports(state, "partProgress")) return takeStep(state, job, step, at);
   if (!isLive(job) || job.state.kind !== "running")
     return refused("impossible", `job ${id} is ${job.state.kind}: only a running job can save a checkpoint`);
-  moveJob(state, saved(state, job, job.state, at));
+  moveJob(state, withMark(state, saved(state, job, job.state, at), at));
   return APPLIED;
 }
 
@@ -146,7 +149,7 @@ function takeStep(state: State, job: JobSummary, step: CheckpointRecord, at: num
     return stale(`job ${job.id} is not at attempt ${step.attempt}`);
   const record = supports(state, "forcedSince") ? withForcedSince(job, step) : step;
   const { checkpointProblem: _, ...next } = {
-    ...withLastSave(job, step),
+    ...(supports(state, "declaredSaves") ? job : withLastSaveBefore8(job, step)),
     steps: withCheckpoint(job, record, lastReplicated(state, job, step)),
   };
   const savedAt = Math.min(step.at, at);
@@ -208,9 +211,18 @@ function takeSaved(
   const isSafe = job.spec.checkpoint === undefined || !isNewFormat;
   const isNewer = savedAt > (current.savedAt ?? current.startedAt);
   // The clock of the node may be ahead.
-  const next = isSafe && isNewer ? saved(state, timed, current, Math.min(savedAt, at)) : timed;
+  const markedAt = Math.min(savedAt, at);
+  const credited = isSafe && isNewer ? saved(state, timed, current, markedAt) : timed;
+  const isNewMark = savedAt > (lastDeclaredAt(job) ?? current.startedAt);
+  const next = isNewMark ? withMark(state, credited, markedAt) : credited;
   if (next !== job) moveJob(state, next);
   return APPLIED;
+}
+
+/** Where the mesh takes snapshots, a mark counts only with its snapshot. */
+function withMark(view: State, job: JobRecord, at: number): JobRecord {
+  if (!supports(view, "declaredSaves") || takesSnapshots(job.spec)) return job;
+  return { ...job, mark: { attempt: job.attempts, at } };
 }
 
 /** Nothing was started on the node, so its part is gone at once. */

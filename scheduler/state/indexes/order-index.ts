@@ -137,7 +137,7 @@ function groupKey({ line, first, work }: Entry): string {
     spec.deadline === undefined,
     gaveWay === undefined,
     wayFromSpot(spec) === null,
-    isResumable(spec),
+    isResumable(first),
   ];
   return `${rules.join()} ${ownerOf(first)} ${line.request}`;
 }
