@@ -37,6 +37,7 @@ describe("a job is not preempted", () => {
       "has not said that it resumes, by a mark or savesOnNotice",
     ],
     [{ toolkit: shell }, "is a shell"],
+    [{ requeue: false }, "must not be restarted (requeue: false)"],
     [{ onNodeLost: "fail" }, "must not be restarted (onNodeLost: fail)"],
     [{ deadline: 1_800_000_000_000 }, "has a deadline"],
     [{ priority: 1 }, "has a higher priority"],

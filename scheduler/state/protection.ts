@@ -153,6 +153,7 @@ export function savesItsWork(job: JobRecord): boolean {
 
 function whyNotRestarted(spec: JobSpec): string | null {
   if (isDetachedShell(spec)) return "is a shell";
+  if (spec.requeue === false) return "must not be restarted (requeue: false)";
   if (spec.onNodeLost === "fail") return "must not be restarted (onNodeLost: fail)";
   return spec.deadline === undefined ? null : "has a deadline";
 }
