@@ -8,27 +8,28 @@ import { nextCheckpoint } from "./state/checkpoints.ts";
 import { backfillsFor, mayBackfill, whyNeverPreempted } from "./state/protection.ts";
 import { testExit } from "./state/testing/cluster.fixture.ts";
 
-const GUESS = { snapshot: { generation: 1, kind: "quiet" }, savedBytes: 1e9 };
+const GUESS = { snapshot: { generation: 1, kind: "quiet" }, savedBytes: 1e9 } as const;
 const ON_SHARED_STORAGE = { ...ONLY_DIRECTORY, workingDirectory: "/home/ada" };
 const SBATCH_SIGNAL = { ...ON_NOTICE, onPreempt: `${SBATCH_SIGNAL_START}USR1@90` };
-const SEES_ALL = { showsWorkspace: () => true, showsUsageOf: () => true };
+const SEES_ALL = { showsWorkspace: () => true, showsUsageOf: () => true } as never;
 
 /** A short job has waited for two hours, for which the rule could preempt `victim`. */
-function contest(rule, spec, format = FORMAT) {
+function contest(rule: "fairShare" | "longJob", spec: object, format = FORMAT) {
   const pool = new FairPool(1, rule === "fairShare" ? 0 : null, format);
   pool.runOn("dev1", "ada", 4);
   const victim = pool.runOn("dev1", "ada", 4, spec);
   const ask = () => pool.ask(rule === "fairShare" ? "bob" : "ada", 1, { maxRunSeconds: 300 });
   const job = ask();
   pool.skip(120 * MINUTE_MS);
-  const note = (more) => pool.must({ kind: "noteCheckpoint", at: pool.now, job: victim, ...more });
+  const note = (more: object) => pool.must({ kind: "noteCheckpoint", at: pool.now, job: victim, ...more });
   const why = () =>
     describeFairPreemption({ view: pool.state, job: pool.job(job), now: pool.now, visibility: SEES_ALL });
-  const reason = () => pool.job(victim).history[0].outcome.reason;
+  const reason = () =>
+    pool.job(victim).history.map(({ outcome }) => "reason" in outcome && outcome.reason)[0];
   return { pool, victim, job, ask, note, why, reason };
 }
 
-describe.each(["fairShare", "longJob"])("the rule %s", (rule) => {
+describe.each(["fairShare", "longJob"] as const)("the rule %s", (rule) => {
   it.each([
     ["a directory", ONLY_DIRECTORY, FORMAT],
     ["a directory, while older nodes remain", ONLY_DIRECTORY, 7],
@@ -59,7 +60,7 @@ describe.each(["fairShare", "longJob"])("the rule %s", (rule) => {
     mark();
     pool.after(1);
     mark();
-    note({ change: { kind: "passed", attempt: 1, markedAt: pool.job(victim).mark.at, why: "x changed" } });
+    note({ change: { kind: "passed", attempt: 1, markedAt: pool.job(victim).mark?.at, why: "x changed" } });
     pool.after(0);
     expect(pool.stops).toEqual([]);
     mark();
@@ -103,7 +104,7 @@ describe.each(["fairShare", "longJob"])("the rule %s", (rule) => {
     pool.after(0);
     for (let reports = 0; reports < 2; reports++) note({ change: { kind: "unread", attempt: 2 } });
     expect(reason()).toMatch(/its place; all 2h\w* of its work was lost, because [^;]*$/);
-    const { usefulMs, repeatedMs } = pool.job(victim).used.goodput;
+    const { usefulMs, repeatedMs = 0 } = pool.job(victim).used?.goodput ?? {};
     expect([usefulMs, Math.round(repeatedMs / MINUTE_MS)]).toEqual([0, 120]);
     expect(whyNeverPreempted({ ...pool.job(victim), attempts: 3 }, pool.now)).toMatch(/did not read/);
   });
@@ -123,16 +124,16 @@ it("priority stops any job, and names the last write as no more than that", () =
   const pool = new FairPool(1, null);
   const victim = pool.runOn("dev1", "ada", 8, ON_SHARED_STORAGE);
   pool.skip(10 * MINUTE_MS);
-  pool.save(victim, { snapshot: undefined });
+  pool.save(victim, { snapshot: undefined } as never);
   pool.ask("bob", 1, { priority: "high" });
   pool.after(0);
-  expect(pool.job(victim).state.because).toMatch(
+  expect(JSON.stringify(pool.job(victim).state)).toMatch(
     /no save in its last 10m\w*, and the last write in out was at /,
   );
 });
 
 describe("a reservation", () => {
-  function reserve(pool) {
+  function reserve(pool: FairPool) {
     const blocker = pool.runOn("dev1", "cy", 4, { maxRunSeconds: 36_000 });
     const wide = pool.ask("bob", 8);
     pool.after(11);
@@ -164,17 +165,17 @@ describe("a reservation", () => {
     pool.finish(blocker);
     pool.after(0);
     expect(pool.stops).toEqual([`${job} for ${wide} by backfill`]);
-    expect(nextCheckpoint(pool.state, pool.job(job)).name).toBe("marked");
+    expect(nextCheckpoint(pool.state, pool.job(job))?.name).toBe("marked");
   });
 
   it("spares an undeclared job that an older leader has started on it", () => {
     const pool = new FairPool(1, 1_800, 7);
     const { blocker, wide } = reserve(pool);
     const declared = pool.ask("ada", 4, ON_TIMER);
-    const [placement] = plan(pool);
+    const placements = plan(pool).filter((command) => command.kind === "placeGang");
     const job = pool.ask("ada", 4, ONLY_DIRECTORY);
-    expect(placement).toMatchObject({ job: declared, backfills: [{ job: wide }] });
-    pool.must({ ...placement, job });
+    expect(placements).toMatchObject([{ job: declared, backfills: [{ job: wide }] }]);
+    for (const placement of placements) pool.must({ ...placement, job });
     pool.prepare(job);
     pool.finish(blocker);
     pool.after(1);

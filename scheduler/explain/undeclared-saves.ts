@@ -1,7 +1,7 @@
 import { isOnSharedStorage } from "../model/job/declared-saves.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
-import { isResumable } from "../state/protection.ts";
+import { whyNotRestarted } from "../state/protection.ts";
 import type { StateView } from "../state/state-view.ts";
 
 /** What a new job of a fair pool with only a checkpoint directory can add, and what it gains; undefined for other jobs. */
@@ -9,8 +9,7 @@ export function adviseDeclaringSaves({ mesh }: Pick<StateView, "mesh">, spec: Jo
   const { checkpoint, pool, savesOnNotice } = spec;
   if (checkpoint?.automatic !== true || savesOnNotice === true || hasDirectoryOfSbatch(spec))
     return undefined;
-  const wouldGain =
-    fairPreemptionOf(mesh, pool) !== undefined && isResumable({ ...spec, savesOnNotice: true });
+  const wouldGain = fairPreemptionOf(mesh, pool) !== undefined && whyNotRestarted(spec) === null;
   if (!wouldGain) return undefined;
   const onNotice = "have it save on SIGTERM and set savesOnNotice=true";
   const byMarks = `have it touch $GPUMESH_CHECKPOINT_MARK after each save and write checkpoint: { path: ${checkpoint.path} } in its job file`;

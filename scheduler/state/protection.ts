@@ -151,7 +151,7 @@ export function savesItsWork(job: JobRecord): boolean {
   return saysItResumes(job) || state.attempt.backfills !== undefined;
 }
 
-function whyNotRestarted(spec: JobSpec): string | null {
+export function whyNotRestarted(spec: JobSpec): string | null {
   if (isDetachedShell(spec)) return "is a shell";
   if (spec.requeue === false) return "must not be restarted (requeue: false)";
   if (spec.onNodeLost === "fail") return "must not be restarted (onNodeLost: fail)";
