@@ -260,6 +260,17 @@ export class CheckpointDirectory {
   }
 
   /**
+   * When (Unix ms) a file was last written, by the newest scan; 0 for never.
+   *
+   * @param except `known logs`, or `all logs`: also the files that are only written like one
+   */
+  lastWriteAt(except: "known logs" | "all logs"): number {
+    const isLog = except === "all logs" ? this.#detector.isLog : isKnownLog;
+    const saves = this.#listing.values().filter(({ kind, path }) => kind === "file" && !isLog(path));
+    return saves.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
+  }
+
+  /**
    * Holds the directory as it is at this instant, for `capture`. A snapshot's first call is made while the ranks run. It succeeds
    * if nothing has changed since the observation, so all nodes that succeed have an instant in common.
    *

@@ -65,6 +65,9 @@ export const calls = {
 
   observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
 
+  lastWriteAt: (input: WorkerDirectory & { readonly except: "known logs" | "all logs" }) =>
+    open(input).lastWriteAt(input.except),
+
   pin: (input: WorkerDirectory & PinRequest & Writers) => open(input).pin(input, input.pids),
 
   unpin: (input: WorkerDirectory) => open(input).unpin(),

@@ -227,8 +227,14 @@ export class Checkpoints implements JobCheckpoints {
     this.#watches.get(tree.split(".", 2).join("."))?.directory.noteSent(bytes);
   }
 
+  beginGracePeriod(entry: AssignedEntry): void {
+    this.#watches.get(entryKey(entry))?.directory.beginGracePeriod();
+    this.#shared.beginGracePeriod(entry);
+  }
+
   async stopping(entry: AssignedEntry): Promise<void> {
-    const looked = this.#watches.get(entryKey(entry))?.directory.stopping();
+    this.beginGracePeriod(entry);
+    const looked = this.#watches.get(entryKey(entry))?.directory.stopping() ?? this.#shared.stopping(entry);
     if (looked !== undefined) await Promise.race([looked, sleep(STOP_DELAY_MS_MAX)]);
   }
 

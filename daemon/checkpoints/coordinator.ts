@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs } from "../../runtime/backoff.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { GangSilence } from "./gang-silence.ts";
+import { holdsSaveOnNotice } from "./save-on-notice.ts";
 import { decideSnapshot, hasChanged, type Decision, type NodeObservation } from "./snapshot-policy.ts";
 
 const RETRY_MS_MAX = 30_000;
@@ -25,6 +26,8 @@ export interface CoordinatorOptions {
     decision: Extract<Decision, { readonly kind: "snapshot" }>,
   ) => Promise<boolean>;
   readonly reportProblem: (problem: string) => Promise<unknown>;
+  /** All ranks have ended, and the last snapshot holds a save that they made after the order to stop. */
+  readonly reportSaveOnNotice?: () => Promise<void>;
   readonly silence: GangSilence;
   /** Until when (`performance.now`) the ranks of other nodes may still save; null while those of this node run. */
   readonly endsAt: () => number | null;
@@ -71,7 +74,9 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       retryAt = now + Math.min(RETRY_MS_MAX, RETRY_FACTOR * (performance.now() - now));
       if (Math.min(now - sameAt, runningMs) > OVERDUE_MS) await report(OVERDUE);
     }
-    return nodes.some(({ ranks }) => ranks === "running");
+    if (nodes.some(({ ranks }) => ranks === "running")) return true;
+    if (holdsSaveOnNotice(nodes, taken)) await options.reportSaveOnNotice?.();
+    return false;
   };
 
   while (!signal.aborted) {

@@ -8,6 +8,7 @@ import {
   savingNodes,
   type CheckpointRecord,
 } from "../../scheduler/model/job/checkpoint.ts";
+import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
@@ -80,6 +81,8 @@ export class GangSnapshots {
   #generation = RESTORED;
   /** The job's newest checkpoints that are not minor. */
   #saves: readonly Description[] = [];
+  /** The report of the last snapshot, once one that is not minor has been taken in the grace period. */
+  #lastReport: { readonly step: CheckpointRecord; readonly problem: string } | null = null;
   #isUnreadReported = false;
   /** As from `findStraySave`. */
   #straySave = "";
@@ -130,6 +133,7 @@ export class GangSnapshots {
         snapshot: (nodes, decision) =>
           this.#snapshot(nodes, decision).finally(() => (this.#isCopying = false)),
         reportProblem: (problem) => reportCheckpoint(this.#mesh, entry, { problem }),
+        reportSaveOnNotice: () => this.#reportSaveOnNotice(),
         silence: new GangSilence(this.#mesh, entry),
         endsAt: () => this.#own.endsAt,
         runningMs: this.#own.runningMs,
@@ -147,6 +151,13 @@ export class GangSnapshots {
       } catch (error) {
         if (!isLeaderless(error) || this.#own.endsAt === null || this.#signal.aborted) throw error;
       }
+  }
+
+  /** The snapshot may have been taken before the ranks' exit showed that their save is whole, so it is reported again. */
+  async #reportSaveOnNotice(): Promise<void> {
+    if (this.#lastReport === null || !declaresSaveOnNotice(this.#own.entry.spec)) return;
+    const { step, problem } = this.#lastReport;
+    await this.#report({ step: { declaredAt: step.at, ...step, onNotice: true }, problem });
   }
 
   async #observeAll(): Promise<readonly NodeObservation[]> {
@@ -351,11 +362,14 @@ export class GangSnapshots {
     const kind = decision.at.includes("mark")
       ? "marked"
       : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
+    const marks = plan.seen.map(({ markedAt }) => markedAt).filter((at) => at > 0);
+    const markedAt = Math.floor(Math.min(plan.at, ...marks));
     return {
       at: plan.at,
       name: `${entryKey(entry)}.${generation}`,
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
+      ...(this.#format.recordsMarkTime && kind === "marked" && { declaredAt: markedAt }),
       ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
       ...(this.#format.recordsOneSave && hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
       ...(this.#format.recordsGangWrites && tree.gang.writers > 1 && { gang: tree.gang }),
@@ -388,6 +402,8 @@ export class GangSnapshots {
     problem: string,
   ): Promise<void> {
     const { steps } = await this.#report({ step, problem });
+    const followsNotice = this.#lastReport !== null || (this.#own.isInGracePeriod && isSave(step));
+    if (followsNotice) this.#lastReport = { step, problem };
     const kept = new Set(steps.flatMap(copiesOfStep).map(({ id, node }) => `${id} ${node}`));
     const copies = [...this.#uncommitted, ...before.flatMap(copiesOfStep)];
     this.#uncommitted = [];

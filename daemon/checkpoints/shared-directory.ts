@@ -1,24 +1,35 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { entryKey } from "../agent/ledger.ts";
+import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
+import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import { findFiles } from "../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { files } from "../guarded-fs/files.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { isKnownLog } from "./save-detector.ts";
+import { isAfterNotice } from "./save-on-notice.ts";
+import { haveRanksExited, SHORT_QUIET_MS, usesLauncher } from "./snapshot-policy.ts";
 
 const LOOK_EVERY_MS = 30_000;
 /** Listing a remote directory is slow, and may cost money. It takes at most this share of the time. */
 const LOOK_SHARE = 0.01;
 
+interface Watch {
+  readonly place: CheckpointLocation;
+  readonly over: AbortController;
+  /** When (Unix ms) the grace period of a job with `savesOnNotice` began. */
+  noticeAt?: number;
+  wasQuietAtStop?: Promise<boolean>;
+}
+
 /**
  * A checkpoint directory that the nodes share is not copied. But preemption, requeuing and resuming depend on when an attempt
- * has last saved there, so its first node tells the leader.
+ * has last written there, so its first node tells the leader.
  */
 export class SharedDirectories {
   readonly #mesh: MeshAccess;
   readonly #ending: AbortSignal;
-  readonly #watches = new Map<string, AbortController>();
+  readonly #watches = new Map<string, Watch>();
 
   constructor(mesh: MeshAccess, ending: AbortSignal) {
     this.#mesh = mesh;
@@ -28,7 +39,7 @@ export class SharedDirectories {
   watch(place: CheckpointLocation): void {
     if (place.entry.partIndex > 0 || this.#watches.has(entryKey(place.entry))) return;
     const over = new AbortController();
-    this.#watches.set(entryKey(place.entry), over);
+    this.#watches.set(entryKey(place.entry), { place, over });
     const signal = AbortSignal.any([over.signal, this.#ending]);
     const repeat = async (): Promise<never> => {
       for (let [known, tookMs] = [0, 0]; ;) {
@@ -41,22 +52,59 @@ export class SharedDirectories {
     repeat().catch(() => undefined);
   }
 
-  async finish(place: CheckpointLocation): Promise<void> {
-    const { entry } = place;
-    this.#watches.get(entryKey(entry))?.abort();
-    this.#watches.delete(entryKey(entry));
-    if (entry.partIndex === 0 && entry.kind === "started") await this.#report(place, 0);
+  beginGracePeriod(entry: AssignedEntry): void {
+    const watch = this.#watches.get(entryKey(entry));
+    if (watch !== undefined && declaresSaveOnNotice(entry.spec)) watch.noticeAt ??= Date.now();
   }
 
-  /** Returns the time of the newest save, which it reports if that is later than the known one. */
-  async #report({ entry, folder, user }: CheckpointLocation, known: number): Promise<number> {
-    if ((await files.look(folder)) === null) return known;
+  /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off; undefined if nobody asks. */
+  stopping(entry: AssignedEntry): Promise<unknown> | undefined {
+    const watch = this.#watches.get(entryKey(entry));
+    if (watch?.noticeAt === undefined) return undefined;
+    const quietFrom = Date.now() - SHORT_QUIET_MS / 2;
+    watch.wasQuietAtStop ??= findLastWrite(watch.place).then(
+      (at) => !isAfterNotice(at, quietFrom),
+      () => false,
+    );
+    return watch.wasQuietAtStop;
+  }
+
+  async finish(place: CheckpointLocation): Promise<void> {
+    const { entry } = place;
+    const watch = this.#watches.get(entryKey(entry));
+    watch?.over.abort();
+    this.#watches.delete(entryKey(entry));
+    if (entry.partIndex > 0 || entry.kind !== "started") return;
+    const wasQuietAtStop = (await watch?.wasQuietAtStop) === true;
+    const haveExited = haveRanksExited(entry.exits, {
+      wasQuietAtStop,
+      hasLauncher: usesLauncher(entry.spec),
+    });
+    await this.#report(place, 0, haveExited ? watch?.noticeAt : undefined);
+  }
+
+  /**
+   * Returns the time of the last write, which it reports if that is later than the known one.
+   *
+   * @param noticeAt a later write (Unix ms) is a save on notice
+   */
+  async #report(place: CheckpointLocation, known: number, noticeAt = Infinity): Promise<number> {
+    const { entry } = place;
     const { number: attempt, placedAt, from } = entry.attempt;
-    let at = 0;
-    for await (const found of findFiles({ path: folder }, user))
-      for (const { path, changedAtMs } of found) if (!isKnownLog(path)) at = Math.max(at, changedAtMs);
-    if (at > Math.max(known, placedAt, from?.at ?? 0))
-      await reportCheckpoint(this.#mesh, entry, { step: { name: entryKey(entry), at, attempt, parts: [] } });
+    const at = await findLastWrite(place);
+    if (at <= Math.max(known, placedAt, from?.at ?? 0)) return known;
+    const declared = isAfterNotice(at, noticeAt) && { declaredAt: at, onNotice: true as const };
+    const step = { name: entryKey(entry), at, attempt, parts: [], ...declared };
+    await reportCheckpoint(this.#mesh, entry, { step });
     return at;
   }
+}
+
+/** Unix ms; 0 for none. */
+async function findLastWrite({ folder, user }: CheckpointLocation): Promise<number> {
+  if ((await files.look(folder)) === null) return 0;
+  let at = 0;
+  for await (const found of findFiles({ path: folder }, user))
+    for (const { path, changedAtMs } of found) if (!isKnownLog(path)) at = Math.max(at, changedAtMs);
+  return at;
 }

@@ -11,6 +11,7 @@ export interface SnapshotFormat {
   readonly recordsSavedBytes: boolean;
   readonly recordsOneSave: boolean;
   readonly recordsGangWrites: boolean;
+  readonly recordsMarkTime: boolean;
 }
 
 export function snapshotFormat(attempt: { readonly format?: number | undefined }): SnapshotFormat {
@@ -21,5 +22,6 @@ export function snapshotFormat(attempt: { readonly format?: number | undefined }
     recordsSavedBytes: supports(attempt, "savedBytes"),
     recordsOneSave: supports(attempt, "idleTimes"),
     recordsGangWrites: supports(attempt, "sharedFolder"),
+    recordsMarkTime: supports(attempt, "declaredSaves"),
   };
 }

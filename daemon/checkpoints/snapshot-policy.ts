@@ -1,4 +1,4 @@
-import type { ReportedExit } from "../../scheduler/model/job/job.ts";
+import type { JobSpec, ReportedExit } from "../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
 import type { Capture } from "./directory-snapshot.ts";
 
@@ -18,6 +18,8 @@ export interface NodeObservation extends Observation {
   readonly ranks: "running" | "exited" | "killed" | "lost";
   /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
   readonly cutOffMs: number;
+  /** The ranks have ended, and have marked or, if they never mark, written since the order to stop. */
+  readonly savedOnNotice?: boolean;
 }
 
 export type Decision =
@@ -105,6 +107,10 @@ function quietMsNeeded({ nodes, taken, pendingMs }: PolicyInput): number {
 }
 
 const EXIT_TERMINATED = 143;
+
+export function usesLauncher({ toolkit }: JobSpec): boolean {
+  return toolkit.kind !== "customToolkit" && toolkit.kind !== "everyNode";
+}
 
 /**
  * Whether a node's ranks have finished any save that they began. After SIGTERM the exit code says little: a shell gives 143,

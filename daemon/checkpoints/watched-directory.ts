@@ -22,7 +22,8 @@ import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "./pin-gang.ts";
 import type { Restore } from "./restore-directory.ts";
-import { haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
+import { isAfterNotice } from "./save-on-notice.ts";
+import { usesLauncher, haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
 import { listExclusions } from "./exclusions.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
@@ -46,6 +47,9 @@ export class WatchedDirectory {
   /** When the present freeze ends by itself; null for none. */
   #thawsAt: number | null = null;
   #hasEndedByItself = false;
+  #hasExitedWithZero = false;
+  /** When (Unix ms) the grace period began; null before. */
+  #noticeAt: number | null = null;
   readonly #lanes: Lanes;
   /** From the order to stop on, nothing yields to the ranks. */
   readonly #hurries = new DisposableStack();
@@ -86,6 +90,10 @@ export class WatchedDirectory {
   /** As in `CoordinatorOptions`. */
   get endsAt(): number | null {
     return this.#endsAt;
+  }
+
+  get isInGracePeriod(): boolean {
+    return this.#noticeAt !== null;
   }
 
   get isStopping(): boolean {
@@ -139,6 +147,7 @@ export class WatchedDirectory {
       ...seen,
       ranks,
       restored,
+      savedOnNotice: ranks !== "running" && (await this.#hasSavedOnNotice(seen)),
       cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt,
     };
   }
@@ -190,6 +199,10 @@ export class WatchedDirectory {
     return this.#worker.call("merge", input);
   }
 
+  beginGracePeriod(): void {
+    this.#noticeAt ??= Date.now();
+  }
+
   /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
   async settle(): Promise<void> {
     const { quietMs } = await this.#look(true);
@@ -212,10 +225,13 @@ export class WatchedDirectory {
   async ended(exits: readonly ReportedExit[]): Promise<void> {
     const { spec } = this.entry;
     const stop = await this.#stop;
-    const hasLauncher = spec.toolkit.kind !== "customToolkit" && spec.toolkit.kind !== "everyNode";
-    const haveExited = haveRanksExited(exits, { wasQuietAtStop: stop?.wasQuiet === true, hasLauncher });
+    const haveExited = haveRanksExited(exits, {
+      wasQuietAtStop: stop?.wasQuiet === true,
+      hasLauncher: usesLauncher(spec),
+    });
     const now = performance.now();
     this.#hasEndedByItself = exits.some(({ endedBy }) => endedBy === "itself");
+    this.#hasExitedWithZero = exits.every(({ code }) => code === 0);
     this.#cutOffAt = haveExited ? null : (this.#cutOffAt ?? now);
     // Without an order of the leader, the other nodes go on until this one has reported.
     const isAlone = exits.some(({ endedBy }) => endedBy === "shim-lost");
@@ -226,6 +242,16 @@ export class WatchedDirectory {
   close(): void {
     this.#worker.stop();
     this.#hurries.dispose();
+  }
+
+  async #hasSavedOnNotice({ markedAt }: Observation): Promise<boolean> {
+    const noticeAt = this.#noticeAt;
+    if (noticeAt === null) return false;
+    if (markedAt > 0) return isAfterNotice(markedAt, noticeAt);
+    // A program without a handler writes its status file until the signal kills it.
+    const except = this.#hasExitedWithZero ? "known logs" : "all logs";
+    const writtenAt = await this.#worker.call("lastWriteAt", { ...this.#directory, except });
+    return isAfterNotice(writtenAt, noticeAt);
   }
 
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */

@@ -122,6 +122,8 @@ export interface JobCheckpoints {
   activity(attempt: string): string | null;
   /** Waits for up to a second, so that `stopping` does not take a save that has just ended for one in progress. */
   settle(entry: AssignedEntry): Promise<void>;
+  /** From now on, a write may be a save on notice. `stopping` implies it. */
+  beginGracePeriod(entry: AssignedEntry): void;
   /** To be awaited before the ranks get SIGTERM. */
   stopping(entry: AssignedEntry): Promise<void>;
   /**

@@ -498,6 +498,7 @@ export class PartRunner implements GpuHolder {
     this.#watchDirectory();
     await this.#operations.run(() => this.#write({ ...this.#entry, killAt: this.#killAt }));
     await writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, this.#killAt);
+    this.#context.storage.checkpoints.beginGracePeriod(this.#entry);
     await this.runRemote(ON_PREEMPT, withPreemptLog(commandLine));
     await this.waitRemote(ON_PREEMPT, signal);
     await this.#context.storage.checkpoints.settle(this.#entry);

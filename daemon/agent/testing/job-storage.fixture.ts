@@ -19,6 +19,7 @@ export const fullStorage: JobStorage = {
     watch: () => undefined,
     activity: () => null,
     settle: async () => undefined,
+    beginGracePeriod: () => undefined,
     stopping: async () => undefined,
     finish: async () => undefined,
   },

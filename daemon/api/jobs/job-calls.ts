@@ -4,6 +4,7 @@ import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import { summarizeCommand } from "../../../scheduler/model/job/describe-command.ts";
@@ -77,8 +78,15 @@ export async function noteCheckpoint(
   const step = request.stepJson === "" ? null : parseCheckpointRecord(request.stepJson);
   if (step?.kind === "malformed")
     throw new CallError(status.INVALID_ARGUMENT, `cannot parse the checkpoint record: ${step.reason}`);
-  await resultOf(storeOf(context).propose(step === null ? command : { ...command, step: step.value }));
+  const store = storeOf(context);
+  const record = step && (supports(store.view(), "declaredSaves") ? step.value : asInFormat7(step.value));
+  await resultOf(store.propose(record === null ? command : { ...command, step: record }));
   return {};
+}
+
+/** A node does not know the mesh's format, which may have risen since its attempt was placed. */
+function asInFormat7({ declaredAt: _at, onNotice: _onNotice, ...step }: CheckpointRecord): CheckpointRecord {
+  return step;
 }
 
 export async function getJob(context: ApiContext, request: GetJobRequest__Output): Promise<Job> {

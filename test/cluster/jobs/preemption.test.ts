@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestMesh } from "../../harness/test-mesh.ts";
@@ -64,5 +64,43 @@ it("an urgent gang preempts two running jobs, which save their work and continue
     expect(attempts.map(({ outcome }) => outcome)).toEqual(["preempted", "succeeded"]);
     expect(attempts[0]?.reason).toBe(`job ${urgent} (high) takes its place`);
     expect(await mesh.log(id)).toMatch(/^from [1-9]\d*\n$/);
+  }
+});
+
+it("only what a job writes after SIGTERM counts as its save on notice, in a replicated directory and on shared storage", async () => {
+  const programs = [
+    { handler: "echo 2 >out/step", loss: /no work was lost$/ },
+    { handler: "true", loss: /it declared no save in its last \w+, and the last \w+ \w+ out was at / },
+  ];
+  const jobs = [];
+  for (const { handler, loss } of programs)
+    for (const place of [
+      {},
+      { workingDirectory: mkdtempSync(join(mesh.dir, "shared-")), checkpoint: { path: "out", shared: true } },
+    ]) {
+      const command = `trap '${handler}; exit 0' TERM; mkdir -p out; echo 1 >out/step; echo saved; sleep 600 & wait`;
+      const saving = { checkpoint: "out", savesOnNotice: true, ...place };
+      const id = await mesh.submit({
+        name: "saver",
+        schedulingPriority: "low",
+        slotsPerNode: 1,
+        command,
+        ...saving,
+      });
+      await mesh.inState(id, "running");
+      await mesh.until(async () => (await mesh.log(id)) === "saved\n", "its first save");
+      jobs.push({ id, loss });
+    }
+
+  const urgent = {
+    name: "urgent",
+    schedulingPriority: "high",
+    nodeCount: 2,
+    slotsPerNode: 2,
+    command: "true",
+  };
+  await mesh.succeeded(await mesh.submit(urgent));
+  for (const { id, loss } of jobs) {
+    expect((await mesh.client.job(id)).attempts[0]?.reason).toMatch(loss);
   }
 });

@@ -43,6 +43,10 @@ export interface DirectoryObservation {
    * The use of the restored files: unread, replaced or none; empty if they were read, or if that is not known.
    */
   'restored'?: (string);
+  /**
+   * The ranks have ended, and have marked or, if they never mark, written since the order to stop.
+   */
+  'savedOnNotice'?: (boolean);
 }
 
 /**
@@ -87,4 +91,8 @@ export interface DirectoryObservation__Output {
    * The use of the restored files: unread, replaced or none; empty if they were read, or if that is not known.
    */
   'restored': (string);
+  /**
+   * The ranks have ended, and have marked or, if they never mark, written since the order to stop.
+   */
+  'savedOnNotice': (boolean);
 }

@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { holdsSaveOnNotice, isAfterNotice } from "./save-on-notice.ts";
+import type { NodeObservation } from "./snapshot-policy.ts";
+
+const idle = { ranks: "exited", markedAt: 0, savedOnNotice: false } as NodeObservation;
+const saved = { ...idle, savedOnNotice: true };
+
+it.each<[string, boolean, NodeObservation[], NodeObservation[]?]>([
+  ["one node has saved, and all have exited", true, [saved, idle]],
+  ["no node has written since the order", false, [idle, idle]],
+  ["another node was killed", false, [saved, { ...idle, ranks: "killed" }]],
+  ["the snapshot at the exit has failed", false, [saved], [{ ...idle, ranks: "running" }]],
+  ["there is no snapshot", false, [saved], []],
+  ["a node has marked and was then killed", true, [{ ...saved, markedAt: 9, ranks: "killed" }, idle]],
+  ["the snapshot is of an earlier mark", false, [{ ...saved, markedAt: 9 }], [{ ...idle, markedAt: 5 }]],
+  ["a job that marks has written without a mark", false, [{ ...idle, markedAt: 5 }, saved]],
+])("a save on notice, if %s: %s", (_, holds, nodes, taken = nodes) => {
+  expect(holdsSaveOnNotice(nodes, taken)).toBe(holds);
+});
+
+it("a time stamp counts by its resolution", () => {
+  const stamps = [4_000, 5_000, 5_400, 5_495, 5_501];
+  expect(stamps.filter((at) => isAfterNotice(at, 5_500))).toEqual([5_000, 5_495, 5_501]);
+});

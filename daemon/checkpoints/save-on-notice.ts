@@ -1,0 +1,29 @@
+import type { NodeObservation } from "./snapshot-policy.ts";
+
+/** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
+const TICK_MS = 10;
+
+/** Whether a file's time stamp is from after the order to stop. Some file systems keep only whole seconds. Both are Unix ms. */
+export function isAfterNotice(stampedAt: number, noticeAt: number): boolean {
+  const resolutionMs = stampedAt % 1_000 === 0 ? 1_000 : TICK_MS;
+  return stampedAt + resolutionMs > noticeAt;
+}
+
+/**
+ * Whether the last snapshot holds a whole save that the gang made after the order to stop.
+ *
+ * @param nodes as they are at the attempt's end
+ * @param taken as they were at that snapshot
+ */
+export function holdsSaveOnNotice(
+  nodes: readonly NodeObservation[],
+  taken: readonly NodeObservation[],
+): boolean {
+  const marking = nodes.filter(({ markedAt }) => markedAt > 0);
+  if (marking.length > 0) {
+    const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
+    return hasLastMarks && marking.every(({ savedOnNotice }) => savedOnNotice);
+  }
+  const isTakenAtExit = taken.every(({ ranks }) => ranks === "exited");
+  return isTakenAtExit && taken.some(({ savedOnNotice }) => savedOnNotice);
+}
