@@ -16,6 +16,7 @@ import { startPoolLimits } from "./pool-limits.ts";
 import type { Answers } from "./inquiry.ts";
 import { Leases } from "./leases.ts";
 import { startMachines, type MachineMaker } from "./machines.ts";
+import { MarkStops } from "./mark-stops.ts";
 import { startMembership } from "./membership.ts";
 import { startRemovals } from "./removals.ts";
 import { startScheduling } from "./scheduling.ts";
@@ -124,12 +125,13 @@ export class Leader {
     sessions.start();
     const token = (): string => randomBytes(TOKEN_BYTES).toString("base64url");
     const prefetching = peers && new Prefetching({ store, prefetch: prefetchThrough(peers), now, log });
+    const markStops = peers && new MarkStops({ store, peers, now });
     const stops = [
       () => prefetching?.stop(),
       () => leases.stop(),
       () => sessions.stop(),
       startMembership(store, directory),
-      startScheduling({ store, now, token, log, isInDoubt: (node) => leases.isInDoubt(node) }),
+      startScheduling({ store, now, token, log, markStops, isInDoubt: (node) => leases.isInDoubt(node) }),
       ...(clock === undefined
         ? []
         : [startClockJumps({ store, clock, clocks: () => sessions.clocks(), log })]),

@@ -1,5 +1,6 @@
 import { mayReleaseEarly } from "../../scheduler/state/early-release.ts";
 import { supports } from "../../scheduler/model/format.ts";
+import { isOnSharedStorage, lastDeclaredAt } from "../../scheduler/model/job/declared-saves.ts";
 import type {
   Attempt,
   JobRecord,
@@ -201,15 +202,13 @@ const PROGRESS_ORDER = ["assigned", "prepared", "started", "exited", "stopped", 
 const REPORT_RANK = { prepared: 1, refused: 4, exited: 3, stopped: 4 } as const;
 
 /** Whether the report would move the part forward. Reports that the state already contains need no entry in the log. */
-export function advancesPart(
-  progress: PartProgress,
-  report: PartReport,
-  job?: Pick<JobRecord, "state" | "saveMs">,
-): boolean {
+export function advancesPart(progress: PartProgress, report: PartReport, job?: JobRecord): boolean {
   if (report.kind === "saved") {
     if (job?.state.kind !== "running") return false;
     const { savedAt, startedAt } = job.state;
-    return report.at > (savedAt ?? startedAt) || (report.tookMs ?? job.saveMs) !== job.saveMs;
+    // On shared storage `savedAt` is a guess, which may be later than the mark.
+    const knownAt = isOnSharedStorage(job.spec) ? lastDeclaredAt(job) : savedAt;
+    return report.at > (knownAt ?? startedAt) || (report.tookMs ?? job.saveMs) !== job.saveMs;
   }
   if (report.kind === "released")
     return job?.state.kind === "terminating" && progress.kind !== "stopped" && progress.kind !== "lost";

@@ -5,7 +5,11 @@ import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { Store } from "../state-store/store.ts";
 import type { NodeId } from "../../scheduler/model/ids.ts";
-import { activeAttempt } from "../../scheduler/model/job/job.ts";
+import { stopsOnlyAtMark } from "../../scheduler/model/job/declared-saves.ts";
+import { activeAttempt, type JobRecord } from "../../scheduler/model/job/job.ts";
+import { ruleOf } from "../../scheduler/model/job/preemption.ts";
+import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { MarkStops } from "./mark-stops.ts";
 
 /** What the scheduler would do now, for callers that only want to know. */
 export const decide: Decide = (view, now) => cycle(view, now, { token: () => "" });
@@ -23,6 +27,8 @@ export interface SchedulingOptions {
   readonly log: Logger;
   /** As `Leases.isInDoubt`; absent if no node ever is. */
   readonly isInDoubt?: (node: NodeId) => boolean;
+  /** Absent where no node can be asked. */
+  readonly markStops?: Pick<MarkStops, "propose"> | undefined;
 }
 
 /** After this many plans in a row without any effect, the next one waits, so that the loop neither spins nor stops. */
@@ -37,9 +43,10 @@ const SLEEP_MAX_MS = 60_000;
  * stop function.
  */
 export function startScheduling(options: SchedulingOptions): () => void {
-  const { store, log } = options;
+  const { store, log, markStops } = options;
   let stopped = false;
   let running = false;
+  let isStoppingAtMark = false;
   let plannedVersion = -1;
   let plannedAt = 0;
   let timer: NodeJS.Timeout | undefined;
@@ -59,12 +66,33 @@ export function startScheduling(options: SchedulingOptions): () => void {
     return false;
   };
 
+  /** Runs beside the cycles, one at a time, because it waits for nodes and their storage. */
+  const stopAtMark = async (command: Command): Promise<void> => {
+    isStoppingAtMark = true;
+    await markStops?.propose(command, victimsAtMark(store.view(), command)).catch((error: unknown) => {
+      if (!stopped) log(`scheduling: a stop at a mark failed: ${String(error)}`, "warn");
+      return new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
+    });
+    isStoppingAtMark = false;
+    plannedVersion = -1;
+    wake();
+  };
+
+  /** Begins the plan's first stop at a mark, and returns the commands that need not wait for it. */
+  const divertStopAtMark = (commands: readonly Command[]): readonly Command[] => {
+    const stop = markStops && commands.find((command) => victimsAtMark(store.view(), command).length > 0);
+    if (stop === undefined) return commands;
+    if (!isStoppingAtMark) void stopAtMark(stop);
+    const stopIndex = commands.indexOf(stop);
+    return commands.filter((command, index) => index < stopIndex || takesOnlyFreeCapacity(command));
+  };
+
   /** Plans and proposes. Returns false if no proposal had an effect. */
   const runOnce = async (): Promise<boolean> => {
     plannedVersion = store.view().version;
     plannedAt = options.now();
     const commands = cycle(store.view(), plannedAt, { token: options.token });
-    const results = await Promise.allSettled(commands.map(propose));
+    const results = await Promise.allSettled(divertStopAtMark(commands).map(propose));
     const failed = results.find((result) => result.status === "rejected");
     if (failed !== undefined && !stopped)
       log(`scheduling: a proposal failed: ${String(failed.reason)}`, "warn");
@@ -120,4 +148,19 @@ export function startScheduling(options: SchedulingOptions): () => void {
     clearTimeout(timer);
     unwatch();
   };
+}
+
+/** The jobs that this command may stop only at a mark. */
+function victimsAtMark(view: StateView, command: Command): readonly JobRecord[] {
+  if (command.kind !== "makeRoom") return [];
+  const job = view.liveJob(command.job);
+  return command.victims.flatMap((asked) => {
+    const victim = view.liveJob(asked.job);
+    if (job === undefined || victim?.state.kind !== "running") return [];
+    return stopsOnlyAtMark(victim.spec) && ruleOf(asked, victim, job) !== "priority" ? [victim] : [];
+  });
+}
+
+function takesOnlyFreeCapacity(command: Command): boolean {
+  return command.kind === "placeGang" && command.backfills === undefined;
 }

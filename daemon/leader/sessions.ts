@@ -319,7 +319,7 @@ export class Sessions {
         if (report !== null) this.#settle(line, status, report.value.kind);
       }
     } else if (report !== null && part !== undefined) {
-      if (!advancesPart(part.progress, report.value, record))
+      if (!advancesPart(part.progress, report.value, store.view().liveJob(job)))
         return this.#settle(line, status, report.value.kind);
       const command = {
         kind: "reportPart",

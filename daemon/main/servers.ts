@@ -39,6 +39,7 @@ import { nodeCertificateService } from "../node/certificate-service.ts";
 import type { Exporter } from "../node/exporter.ts";
 import { heldLog } from "../node/held-logs.ts";
 import type { LinkWatch } from "../node/link-watch.ts";
+import { markPeerCalls } from "../node/mark-calls.ts";
 import type { OwnCertificate } from "../node/own-certificate.ts";
 import { raftService } from "../raft/transport/raft-service.ts";
 import { auditCalls, heldAuditCalls } from "../api/audit/audit-calls.ts";
@@ -188,6 +189,7 @@ function peerService(options: ServersOptions): PeerHandlers {
     ShareFolder: (call) => options.folders.serve(call),
     ...contentPeerCalls(options, options.runAs),
     ...checkpointPeerCalls(options),
+    ...markPeerCalls(options.agent),
     Prefetch: prefetchCall(options.prefetcher),
     ControlOwnJob: unary((call) => serveOwnJob(context, call.request, callingDaemon(call))),
     ...holderCalls({ ...options, peers: context.peers }),

@@ -169,6 +169,8 @@ import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
 import type { MachineCount as _gpumesh_v1_MachineCount, MachineCount__Output as _gpumesh_v1_MachineCount__Output } from './gpumesh/v1/MachineCount.ts';
+import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__Output as _gpumesh_v1_MarkObservation__Output } from './gpumesh/v1/MarkObservation.ts';
+import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from './gpumesh/v1/MarkRequest.ts';
 import type { Mesh as _gpumesh_v1_Mesh, Mesh__Output as _gpumesh_v1_Mesh__Output } from './gpumesh/v1/Mesh.ts';
 import type { MeshChanged as _gpumesh_v1_MeshChanged, MeshChanged__Output as _gpumesh_v1_MeshChanged__Output } from './gpumesh/v1/MeshChanged.ts';
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
@@ -261,6 +263,7 @@ import type { SharedFolder as _gpumesh_v1_SharedFolder, SharedFolder__Output as 
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from './gpumesh/v1/SnapshotStatus.ts';
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { Storage as _gpumesh_v1_Storage, Storage__Output as _gpumesh_v1_Storage__Output } from './gpumesh/v1/Storage.ts';
+import type { StorageClock as _gpumesh_v1_StorageClock, StorageClock__Output as _gpumesh_v1_StorageClock__Output } from './gpumesh/v1/StorageClock.ts';
 import type { StorageUse as _gpumesh_v1_StorageUse, StorageUse__Output as _gpumesh_v1_StorageUse__Output } from './gpumesh/v1/StorageUse.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
@@ -272,6 +275,7 @@ import type { SweepMetric as _gpumesh_v1_SweepMetric, SweepMetric__Output as _gp
 import type { TakeBackupRequest as _gpumesh_v1_TakeBackupRequest, TakeBackupRequest__Output as _gpumesh_v1_TakeBackupRequest__Output } from './gpumesh/v1/TakeBackupRequest.ts';
 import type { TaskIndexes as _gpumesh_v1_TaskIndexes, TaskIndexes__Output as _gpumesh_v1_TaskIndexes__Output } from './gpumesh/v1/TaskIndexes.ts';
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
+import type { ThawAtMarkReply as _gpumesh_v1_ThawAtMarkReply, ThawAtMarkReply__Output as _gpumesh_v1_ThawAtMarkReply__Output } from './gpumesh/v1/ThawAtMarkReply.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from './gpumesh/v1/TransferGrant.ts';
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from './gpumesh/v1/TransferLeaderReply.ts';
 import type { TransferLeaderRequest as _gpumesh_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _gpumesh_v1_TransferLeaderRequest__Output } from './gpumesh/v1/TransferLeaderRequest.ts';
@@ -471,6 +475,8 @@ export interface ProtoGrpcType {
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
       MachineCount: MessageTypeDefinition<_gpumesh_v1_MachineCount, _gpumesh_v1_MachineCount__Output>
+      MarkObservation: MessageTypeDefinition<_gpumesh_v1_MarkObservation, _gpumesh_v1_MarkObservation__Output>
+      MarkRequest: MessageTypeDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkRequest__Output>
       Mesh: MessageTypeDefinition<_gpumesh_v1_Mesh, _gpumesh_v1_Mesh__Output>
       MeshChanged: MessageTypeDefinition<_gpumesh_v1_MeshChanged, _gpumesh_v1_MeshChanged__Output>
       NetworkCut: MessageTypeDefinition<_gpumesh_v1_NetworkCut, _gpumesh_v1_NetworkCut__Output>
@@ -563,6 +569,7 @@ export interface ProtoGrpcType {
       SnapshotStatus: MessageTypeDefinition<_gpumesh_v1_SnapshotStatus, _gpumesh_v1_SnapshotStatus__Output>
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       Storage: MessageTypeDefinition<_gpumesh_v1_Storage, _gpumesh_v1_Storage__Output>
+      StorageClock: MessageTypeDefinition<_gpumesh_v1_StorageClock, _gpumesh_v1_StorageClock__Output>
       StorageUse: MessageTypeDefinition<_gpumesh_v1_StorageUse, _gpumesh_v1_StorageUse__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
@@ -574,6 +581,7 @@ export interface ProtoGrpcType {
       TakeBackupRequest: MessageTypeDefinition<_gpumesh_v1_TakeBackupRequest, _gpumesh_v1_TakeBackupRequest__Output>
       TaskIndexes: MessageTypeDefinition<_gpumesh_v1_TaskIndexes, _gpumesh_v1_TaskIndexes__Output>
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
+      ThawAtMarkReply: MessageTypeDefinition<_gpumesh_v1_ThawAtMarkReply, _gpumesh_v1_ThawAtMarkReply__Output>
       TransferGrant: MessageTypeDefinition<_gpumesh_v1_TransferGrant, _gpumesh_v1_TransferGrant__Output>
       TransferLeaderReply: MessageTypeDefinition<_gpumesh_v1_TransferLeaderReply, _gpumesh_v1_TransferLeaderReply__Output>
       TransferLeaderRequest: MessageTypeDefinition<_gpumesh_v1_TransferLeaderRequest, _gpumesh_v1_TransferLeaderRequest__Output>

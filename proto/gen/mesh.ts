@@ -143,6 +143,8 @@ import type { LogInRequest as _gpumesh_v1_LogInRequest, LogInRequest__Output as 
 import type { LogRange as _gpumesh_v1_LogRange, LogRange__Output as _gpumesh_v1_LogRange__Output } from './gpumesh/v1/LogRange.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from './gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from './gpumesh/v1/LookForFolderRequest.ts';
+import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__Output as _gpumesh_v1_MarkObservation__Output } from './gpumesh/v1/MarkObservation.ts';
+import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from './gpumesh/v1/MarkRequest.ts';
 import type { MemberChanges as _gpumesh_v1_MemberChanges, MemberChanges__Output as _gpumesh_v1_MemberChanges__Output } from './gpumesh/v1/MemberChanges.ts';
 import type { NetworkCut as _gpumesh_v1_NetworkCut, NetworkCut__Output as _gpumesh_v1_NetworkCut__Output } from './gpumesh/v1/NetworkCut.ts';
 import type { Node as _gpumesh_v1_Node, Node__Output as _gpumesh_v1_Node__Output } from './gpumesh/v1/Node.ts';
@@ -237,6 +239,7 @@ import type { StartOrder as _gpumesh_v1_StartOrder, StartOrder__Output as _gpume
 import type { StartTimes as _gpumesh_v1_StartTimes, StartTimes__Output as _gpumesh_v1_StartTimes__Output } from './gpumesh/v1/StartTimes.ts';
 import type { StateRecord as _gpumesh_v1_StateRecord, StateRecord__Output as _gpumesh_v1_StateRecord__Output } from './gpumesh/v1/StateRecord.ts';
 import type { StopOrder as _gpumesh_v1_StopOrder, StopOrder__Output as _gpumesh_v1_StopOrder__Output } from './gpumesh/v1/StopOrder.ts';
+import type { StorageClock as _gpumesh_v1_StorageClock, StorageClock__Output as _gpumesh_v1_StorageClock__Output } from './gpumesh/v1/StorageClock.ts';
 import type { SubmitJobReply as _gpumesh_v1_SubmitJobReply, SubmitJobReply__Output as _gpumesh_v1_SubmitJobReply__Output } from './gpumesh/v1/SubmitJobReply.ts';
 import type { SubmitJobRequest as _gpumesh_v1_SubmitJobRequest, SubmitJobRequest__Output as _gpumesh_v1_SubmitJobRequest__Output } from './gpumesh/v1/SubmitJobRequest.ts';
 import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__Output as _gpumesh_v1_SubmitJobsReply__Output } from './gpumesh/v1/SubmitJobsReply.ts';
@@ -247,6 +250,7 @@ import type { TaskIndexes as _gpumesh_v1_TaskIndexes, TaskIndexes__Output as _gp
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
 import type { TestifyRequest as _gpumesh_v1_TestifyRequest, TestifyRequest__Output as _gpumesh_v1_TestifyRequest__Output } from './gpumesh/v1/TestifyRequest.ts';
 import type { Testimony as _gpumesh_v1_Testimony, Testimony__Output as _gpumesh_v1_Testimony__Output } from './gpumesh/v1/Testimony.ts';
+import type { ThawAtMarkReply as _gpumesh_v1_ThawAtMarkReply, ThawAtMarkReply__Output as _gpumesh_v1_ThawAtMarkReply__Output } from './gpumesh/v1/ThawAtMarkReply.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from './gpumesh/v1/TransferGrant.ts';
 import type { TransferProgress as _gpumesh_v1_TransferProgress, TransferProgress__Output as _gpumesh_v1_TransferProgress__Output } from './gpumesh/v1/TransferProgress.ts';
 import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from './gpumesh/v1/TreeReply.ts';
@@ -421,6 +425,8 @@ export interface ProtoGrpcType {
       LogStream: EnumTypeDefinition
       LookForFolderReply: MessageTypeDefinition<_gpumesh_v1_LookForFolderReply, _gpumesh_v1_LookForFolderReply__Output>
       LookForFolderRequest: MessageTypeDefinition<_gpumesh_v1_LookForFolderRequest, _gpumesh_v1_LookForFolderRequest__Output>
+      MarkObservation: MessageTypeDefinition<_gpumesh_v1_MarkObservation, _gpumesh_v1_MarkObservation__Output>
+      MarkRequest: MessageTypeDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkRequest__Output>
       MemberChanges: MessageTypeDefinition<_gpumesh_v1_MemberChanges, _gpumesh_v1_MemberChanges__Output>
       NetworkCut: MessageTypeDefinition<_gpumesh_v1_NetworkCut, _gpumesh_v1_NetworkCut__Output>
       Node: MessageTypeDefinition<_gpumesh_v1_Node, _gpumesh_v1_Node__Output>
@@ -525,6 +531,7 @@ export interface ProtoGrpcType {
       StartTimes: MessageTypeDefinition<_gpumesh_v1_StartTimes, _gpumesh_v1_StartTimes__Output>
       StateRecord: MessageTypeDefinition<_gpumesh_v1_StateRecord, _gpumesh_v1_StateRecord__Output>
       StopOrder: MessageTypeDefinition<_gpumesh_v1_StopOrder, _gpumesh_v1_StopOrder__Output>
+      StorageClock: MessageTypeDefinition<_gpumesh_v1_StorageClock, _gpumesh_v1_StorageClock__Output>
       SubmitJobReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobReply__Output>
       SubmitJobRequest: MessageTypeDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobRequest__Output>
       SubmitJobsReply: MessageTypeDefinition<_gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsReply__Output>
@@ -535,6 +542,7 @@ export interface ProtoGrpcType {
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
       TestifyRequest: MessageTypeDefinition<_gpumesh_v1_TestifyRequest, _gpumesh_v1_TestifyRequest__Output>
       Testimony: MessageTypeDefinition<_gpumesh_v1_Testimony, _gpumesh_v1_Testimony__Output>
+      ThawAtMarkReply: MessageTypeDefinition<_gpumesh_v1_ThawAtMarkReply, _gpumesh_v1_ThawAtMarkReply__Output>
       TransferGrant: MessageTypeDefinition<_gpumesh_v1_TransferGrant, _gpumesh_v1_TransferGrant__Output>
       TransferProgress: MessageTypeDefinition<_gpumesh_v1_TransferProgress, _gpumesh_v1_TransferProgress__Output>
       TreeReply: MessageTypeDefinition<_gpumesh_v1_TreeReply, _gpumesh_v1_TreeReply__Output>

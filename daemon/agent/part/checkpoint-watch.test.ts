@@ -14,7 +14,7 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "gpumesh-mark-"));
   seen = [];
   end = new AbortController();
-  watch = new CheckpointWatch(folder, (saved) => seen.push(saved), 5);
+  watch = new CheckpointWatch(folder, (saved) => seen.push(saved), "lazy", 5);
   watch.begin(end.signal);
 });
 
@@ -52,4 +52,17 @@ it("times a save from its own beginning, not from that of the one before or afte
   expect(await save(2_000)).not.toHaveProperty("tookMs");
   touch("checkpointed.begin", 3_010);
   expect(await save(3_000)).not.toHaveProperty("tookMs");
+});
+
+it("reports a mark at once if it is prompt, and takes the marks of several ranks for one save", async () => {
+  const reported: number[] = [];
+  const prompt = new CheckpointWatch(folder, ({ at }) => reported.push(at), "prompt", 3_600_000);
+  prompt.begin(end.signal);
+  const first = Math.ceil(Date.now() / 1_000);
+  touch("checkpointed", first);
+  await expect.poll(() => reported).toEqual([first * 1_000]);
+  for (const seconds of [first + 60, first + 60.5]) {
+    touch("checkpointed", seconds);
+    expect(await prompt.read()).toMatchObject({ markedAt: seconds * 1_000, gapMs: 60_000 });
+  }
 });

@@ -1,52 +1,109 @@
+import { watch } from "node:fs";
 import { join } from "node:path";
 import { CHECKPOINT_MARK_NAME, SAVE_BEGIN_NAME } from "../../../scheduler/launch/layout.ts";
+import { AT_MARK_MS } from "../../../scheduler/model/job/declared-saves.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { files } from "../../guarded-fs/files.ts";
 
-/** How often the mesh hears of saved work at most. A job may save more often. */
-const LOOK_EVERY_MS = 30_000;
+/** The time between two looks. A prompt watch also reports one mark in that time at once. Each report is an entry in raft's log. */
+const LOOK_EVERY_MS = { lazy: 30_000, prompt: AT_MARK_MS / 2 };
+/** All touches within this time cost one look. */
+const GATHER_MS = 20;
+/** Marks within this time belong to one save: each rank may touch the file. */
+const SAME_SAVE_MS = 1_000;
 
 type Saved = Extract<PartReport, { readonly kind: "saved" }>;
+type Pace = keyof typeof LOOK_EVERY_MS;
 
-/** Checks from time to time whether a job has touched the file that says that its work is saved. */
+/** Instants are Unix ms, and 0 for never. */
+interface Marks {
+  readonly markedAt: number;
+  /** When the job last said that a save begins. */
+  readonly beganAt: number;
+  /** The time to the newest save from the one before, or from the start of the watch. */
+  readonly gapMs: number;
+  readonly hasMarkedBefore: boolean;
+}
+
+/** Knows when a job last touched the file that says that its work is saved, and reports that. */
 export class CheckpointWatch {
   readonly #folder: string;
   readonly #onSaved: (saved: Saved) => void;
+  readonly #pace: Pace;
   readonly #everyMs: number;
-  #begun = false;
-  #newest = 0;
+  #watchedSince: number | null = null;
+  /** The first and last mark of the newest save, and the last mark before those. */
+  #save = { first: 0, last: 0, previous: 0 };
+  #reported = 0;
 
   /** @param folder the folder of the attempt */
-  constructor(folder: string, onSaved: (saved: Saved) => void, everyMs = LOOK_EVERY_MS) {
+  constructor(folder: string, onSaved: (saved: Saved) => void, pace: Pace, everyMs = LOOK_EVERY_MS[pace]) {
     this.#folder = folder;
     this.#onSaved = onSaved;
+    this.#pace = pace;
     this.#everyMs = everyMs;
   }
 
   /** Checks until the signal aborts. Only the first call has an effect. */
   begin(signal: AbortSignal): void {
-    if (this.#begun || signal.aborted) return;
-    this.#begun = true;
-    const timer = setInterval(() => void this.#look(signal), this.#everyMs).unref();
+    if (this.#watchedSince !== null || signal.aborted) return;
+    this.#watchedSince = Date.now();
+    const timer = setInterval(() => this.#look(signal, true), this.#everyMs).unref();
     signal.addEventListener("abort", () => clearInterval(timer));
+    if (this.#pace === "prompt") this.#followTouches(signal);
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
+  async read(): Promise<Marks> {
     const at = await this.#touchedAt(CHECKPOINT_MARK_NAME);
-    if (at <= this.#newest) return;
     const beganAt = await this.#touchedAt(SAVE_BEGIN_NAME);
-    if (at <= this.#newest || signal.aborted) return;
+    if (at > this.#save.first + SAME_SAVE_MS) this.#save = { first: at, last: at, previous: this.#save.last };
+    else if (at > this.#save.last) this.#save.last = at;
+    const { first, last, previous } = this.#save;
+    const gapMs = Math.max(0, first - Math.max(previous, this.#watchedSince ?? first));
+    return { markedAt: last, beganAt, gapMs, hasMarkedBefore: previous > 0 };
+  }
+
+  #followTouches(signal: AbortSignal): void {
+    let isGathering = false;
+    let reportsFrom = 0;
+    const look = (): void => {
+      isGathering = false;
+      const mayReport = performance.now() >= reportsFrom;
+      if (mayReport) reportsFrom = performance.now() + this.#everyMs;
+      this.#look(signal, mayReport);
+    };
+    const onChange = (_: unknown, name: string | null): void => {
+      if (name !== CHECKPOINT_MARK_NAME || isGathering) return;
+      isGathering = true;
+      setTimeout(look, GATHER_MS).unref();
+    };
+    try {
+      const folder = files.ownPath(this.#folder);
+      if (folder !== null) watch(folder, { signal, persistent: false }, onChange).on("error", () => {});
+    } catch {
+      // The system has no watch left to give. The timer still finds the marks.
+    }
+  }
+
+  /** After a failure, the next look finds the mark. */
+  #look(signal: AbortSignal, mayReport: boolean): void {
+    this.read().then(
+      (marks) => (mayReport && !signal.aborted ? this.#report(marks) : undefined),
+      () => undefined,
+    );
+  }
+
+  #report({ markedAt: at, beganAt }: Marks): void {
+    if (at <= this.#reported) return;
     // Otherwise it is the beginning of an earlier save, or of the next one.
-    const isTimed = beganAt > this.#newest && beganAt <= at;
-    this.#newest = at;
+    const isTimed = beganAt > this.#reported && beganAt <= at;
+    this.#reported = at;
     this.#onSaved({ kind: "saved", at, ...(isTimed && { tookMs: Math.max(1, at - beganAt) }) });
   }
 
   /** Unix ms; 0 for never. Most jobs make neither file. */
-  #touchedAt(name: string): Promise<number> {
-    return files.look(join(this.#folder, name)).then(
-      (found) => found?.changedAt ?? 0,
-      () => 0,
-    );
+  async #touchedAt(name: string): Promise<number> {
+    const found = await files.look(join(this.#folder, name));
+    return found?.changedAt ?? 0;
   }
 }

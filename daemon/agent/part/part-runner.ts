@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { stopsOnlyAtMark } from "../../../scheduler/model/job/declared-saves.ts";
 import { isWorthReporting } from "../../../scheduler/model/job/idle-times.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
@@ -18,6 +19,7 @@ import { notSaved, notStarted } from "./command-exit.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import { dumpPart } from "./hang-dump.ts";
 import { HangWatch } from "./hang-watch.ts";
+import type { CheckpointLocation } from "./job-storage.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { beginHashing, hasNoResults, syncResults } from "./hooks/results.ts";
@@ -58,6 +60,7 @@ export class PartRunner implements GpuHolder {
   /** The uid of its user; null for the daemon's own. */
   readonly owner: number | null;
   readonly secrets: PartSecrets;
+  readonly marks: CheckpointWatch;
   /** As in the newest order to stop. */
   mayRelease = false;
   readonly #context: PartContext;
@@ -65,7 +68,6 @@ export class PartRunner implements GpuHolder {
   readonly #handle: PartHandle;
   readonly #preparation: Preparation;
   readonly #commands: PartCommands;
-  readonly #checkpoints: CheckpointWatch;
   readonly #hangs: HangWatch;
   readonly #usage: UsageLog;
   readonly #metric: MetricWatch | null;
@@ -96,7 +98,8 @@ export class PartRunner implements GpuHolder {
     this.#preparation = new Preparation(context, plan, secrets, this, () => this.#releaseEarly());
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
-    this.#checkpoints = new CheckpointWatch(plan.handle.dir, (saved) => this.#setReport(saved));
+    const pace = stopsOnlyAtMark(entry.spec) ? "prompt" : "lazy";
+    this.marks = new CheckpointWatch(plan.handle.dir, (saved) => this.#setReport(saved), pace);
     this.#hangs = new HangWatch(context.executor, plan.handle, entry, {
       gpus: () => ({
         idleMs: context.gpus.idleMs(this),
@@ -117,6 +120,10 @@ export class PartRunner implements GpuHolder {
 
   get handle(): PartHandle {
     return this.#handle;
+  }
+
+  get checkpointLocation(): CheckpointLocation | null {
+    return checkpointLocation(this.#entry, this.#plan, this.#context);
   }
 
   get exits(): PartExits {
@@ -219,7 +226,7 @@ export class PartRunner implements GpuHolder {
       const { launch, watching, started } = this.#commands;
       if (launch.kind === "refused" || this.#entry.kind !== "started") return;
       this.#hangs.begin(watching, started, (name) => this.log(name));
-      this.#checkpoints.begin(watching);
+      this.marks.begin(watching);
       this.#usage.begin(watching);
       this.#metric?.begin(watching);
       if (this.#entry.attempt.parts.length > 1) this.#tcp.begin(watching);
@@ -244,7 +251,7 @@ export class PartRunner implements GpuHolder {
       );
     }
     for (const name of commandNames) if (!this.#preparation.adopt(name)) this.#commands.watch(name);
-    const place = checkpointLocation(this.#entry, this.#plan, this.#context);
+    const place = this.checkpointLocation;
     if (place !== null) this.#context.storage.checkpoints.adopt(place);
   }
 
@@ -339,6 +346,11 @@ export class PartRunner implements GpuHolder {
       await this.#recordStop({ ...saved, ...(reading && { reading }) });
       await this.#cleanUp();
     });
+  }
+
+  /** As `Executor.freeze`. */
+  freezeUntilStop(forMs: number): Promise<void> {
+    return this.#context.executor.freeze(this.#handle, forMs, { untilStop: true });
   }
 
   /** Passes the part's present deadline on to its commands and helpers. If they were paused, they resume. */
@@ -506,7 +518,7 @@ export class PartRunner implements GpuHolder {
 
   /** Safe to repeat. */
   #watchDirectory(): void {
-    const place = checkpointLocation(this.#entry, this.#plan, this.#context);
+    const place = this.checkpointLocation;
     if (place !== null) this.#context.storage.checkpoints.watch(place);
   }
 

@@ -58,6 +58,8 @@ import type { LocateFilesReply as _gpumesh_v1_LocateFilesReply, LocateFilesReply
 import type { LocateFilesRequest as _gpumesh_v1_LocateFilesRequest, LocateFilesRequest__Output as _gpumesh_v1_LocateFilesRequest__Output } from '../../gpumesh/v1/LocateFilesRequest.ts';
 import type { LookForFolderReply as _gpumesh_v1_LookForFolderReply, LookForFolderReply__Output as _gpumesh_v1_LookForFolderReply__Output } from '../../gpumesh/v1/LookForFolderReply.ts';
 import type { LookForFolderRequest as _gpumesh_v1_LookForFolderRequest, LookForFolderRequest__Output as _gpumesh_v1_LookForFolderRequest__Output } from '../../gpumesh/v1/LookForFolderRequest.ts';
+import type { MarkObservation as _gpumesh_v1_MarkObservation, MarkObservation__Output as _gpumesh_v1_MarkObservation__Output } from '../../gpumesh/v1/MarkObservation.ts';
+import type { MarkRequest as _gpumesh_v1_MarkRequest, MarkRequest__Output as _gpumesh_v1_MarkRequest__Output } from '../../gpumesh/v1/MarkRequest.ts';
 import type { PinDirectoryReply as _gpumesh_v1_PinDirectoryReply, PinDirectoryReply__Output as _gpumesh_v1_PinDirectoryReply__Output } from '../../gpumesh/v1/PinDirectoryReply.ts';
 import type { PlaceArtifactReply as _gpumesh_v1_PlaceArtifactReply, PlaceArtifactReply__Output as _gpumesh_v1_PlaceArtifactReply__Output } from '../../gpumesh/v1/PlaceArtifactReply.ts';
 import type { PlaceArtifactRequest as _gpumesh_v1_PlaceArtifactRequest, PlaceArtifactRequest__Output as _gpumesh_v1_PlaceArtifactRequest__Output } from '../../gpumesh/v1/PlaceArtifactRequest.ts';
@@ -81,8 +83,10 @@ import type { ShareStepRequest as _gpumesh_v1_ShareStepRequest, ShareStepRequest
 import type { ShellInput as _gpumesh_v1_ShellInput, ShellInput__Output as _gpumesh_v1_ShellInput__Output } from '../../gpumesh/v1/ShellInput.ts';
 import type { ShellOutput as _gpumesh_v1_ShellOutput, ShellOutput__Output as _gpumesh_v1_ShellOutput__Output } from '../../gpumesh/v1/ShellOutput.ts';
 import type { SnapshotStatus as _gpumesh_v1_SnapshotStatus, SnapshotStatus__Output as _gpumesh_v1_SnapshotStatus__Output } from '../../gpumesh/v1/SnapshotStatus.ts';
+import type { StorageClock as _gpumesh_v1_StorageClock, StorageClock__Output as _gpumesh_v1_StorageClock__Output } from '../../gpumesh/v1/StorageClock.ts';
 import type { TestifyRequest as _gpumesh_v1_TestifyRequest, TestifyRequest__Output as _gpumesh_v1_TestifyRequest__Output } from '../../gpumesh/v1/TestifyRequest.ts';
 import type { Testimony as _gpumesh_v1_Testimony, Testimony__Output as _gpumesh_v1_Testimony__Output } from '../../gpumesh/v1/Testimony.ts';
+import type { ThawAtMarkReply as _gpumesh_v1_ThawAtMarkReply, ThawAtMarkReply__Output as _gpumesh_v1_ThawAtMarkReply__Output } from '../../gpumesh/v1/ThawAtMarkReply.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from '../../gpumesh/v1/TransferGrant.ts';
 import type { TransferProgress as _gpumesh_v1_TransferProgress, TransferProgress__Output as _gpumesh_v1_TransferProgress__Output } from '../../gpumesh/v1/TransferProgress.ts';
 import type { TreeReply as _gpumesh_v1_TreeReply, TreeReply__Output as _gpumesh_v1_TreeReply__Output } from '../../gpumesh/v1/TreeReply.ts';
@@ -259,6 +263,21 @@ export interface PeerClient extends grpc.Client {
    */
   fetchResults(argument: _gpumesh_v1_FetchResultsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferProgress__Output>;
   fetchResults(argument: _gpumesh_v1_FetchResultsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_TransferProgress__Output>;
+  
+  /**
+   * From the leader, before it stops a job at a mark. The ranks stay frozen until SIGTERM, a thaw, or for a minute.
+   */
+  FreezeAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  FreezeAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  FreezeAtMark(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  FreezeAtMark(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  /**
+   * From the leader, before it stops a job at a mark. The ranks stay frozen until SIGTERM, a thaw, or for a minute.
+   */
+  freezeAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  freezeAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  freezeAtMark(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
+  freezeAtMark(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_MarkObservation__Output>): grpc.ClientUnaryCall;
   
   /**
    * A node whose ranks have ended asks the first one.
@@ -562,6 +581,15 @@ export interface PeerClient extends grpc.Client {
   readKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   readKeptFile(argument: _gpumesh_v1_ReadJobFileRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_FilePiece__Output>;
   
+  ReadStorageClock(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  ReadStorageClock(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  ReadStorageClock(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  ReadStorageClock(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  readStorageClock(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  readStorageClock(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  readStorageClock(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  readStorageClock(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_StorageClock__Output>): grpc.ClientUnaryCall;
+  
   /**
    * Carries bytes to and from the port of another member, for a daemon that cannot reach it directly. The bytes are TLS
    * between these two.
@@ -686,6 +714,15 @@ export interface PeerClient extends grpc.Client {
   testify(argument: _gpumesh_v1_TestifyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Testimony__Output>): grpc.ClientUnaryCall;
   testify(argument: _gpumesh_v1_TestifyRequest, callback: grpc.requestCallback<_gpumesh_v1_Testimony__Output>): grpc.ClientUnaryCall;
   
+  ThawAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  ThawAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  ThawAtMark(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  ThawAtMark(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  thawAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  thawAtMark(argument: _gpumesh_v1_MarkRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  thawAtMark(argument: _gpumesh_v1_MarkRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  thawAtMark(argument: _gpumesh_v1_MarkRequest, callback: grpc.requestCallback<_gpumesh_v1_ThawAtMarkReply__Output>): grpc.ClientUnaryCall;
+  
   /**
    * As in Api, but to the daemon of the rank's node, and with the attempt set. The caller names the user.
    */
@@ -770,6 +807,11 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    * The called node copies them from the caller. DATA_LOSS says that a file cannot be read.
    */
   FetchResults: grpc.handleServerStreamingCall<_gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress>;
+  
+  /**
+   * From the leader, before it stops a job at a mark. The ranks stay frozen until SIGTERM, a thaw, or for a minute.
+   */
+  FreezeAtMark: grpc.handleUnaryCall<_gpumesh_v1_MarkRequest__Output, _gpumesh_v1_MarkObservation>;
   
   /**
    * A node whose ranks have ended asks the first one.
@@ -881,6 +923,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
   
   ReadKeptFile: grpc.handleServerStreamingCall<_gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece>;
   
+  ReadStorageClock: grpc.handleUnaryCall<_gpumesh_v1_MarkRequest__Output, _gpumesh_v1_StorageClock>;
+  
   /**
    * Carries bytes to and from the port of another member, for a daemon that cannot reach it directly. The bytes are TLS
    * between these two.
@@ -926,6 +970,8 @@ export interface PeerHandlers extends grpc.UntypedServiceImplementation {
    */
   Testify: grpc.handleUnaryCall<_gpumesh_v1_TestifyRequest__Output, _gpumesh_v1_Testimony>;
   
+  ThawAtMark: grpc.handleUnaryCall<_gpumesh_v1_MarkRequest__Output, _gpumesh_v1_ThawAtMarkReply>;
+  
   /**
    * As in Api, but to the daemon of the rank's node, and with the attempt set. The caller names the user.
    */
@@ -952,6 +998,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   DecideDeletion: MethodDefinition<_gpumesh_v1_DecideDeletionRequest, _gpumesh_v1_DecideDeletionReply, _gpumesh_v1_DecideDeletionRequest__Output, _gpumesh_v1_DecideDeletionReply__Output>
   Dial: MethodDefinition<_gpumesh_v1_DialRequest, _gpumesh_v1_DialReply, _gpumesh_v1_DialRequest__Output, _gpumesh_v1_DialReply__Output>
   FetchResults: MethodDefinition<_gpumesh_v1_FetchResultsRequest, _gpumesh_v1_TransferProgress, _gpumesh_v1_FetchResultsRequest__Output, _gpumesh_v1_TransferProgress__Output>
+  FreezeAtMark: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_MarkObservation, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_MarkObservation__Output>
   GetSnapshotStatus: MethodDefinition<_gpumesh_v1_DirectoryRequest, _gpumesh_v1_SnapshotStatus, _gpumesh_v1_DirectoryRequest__Output, _gpumesh_v1_SnapshotStatus__Output>
   GrantFiles: MethodDefinition<_gpumesh_v1_GrantFilesRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantFilesRequest__Output, _gpumesh_v1_TransferGrant__Output>
   GrantTransfer: MethodDefinition<_gpumesh_v1_GrantTransferRequest, _gpumesh_v1_TransferGrant, _gpumesh_v1_GrantTransferRequest__Output, _gpumesh_v1_TransferGrant__Output>
@@ -978,6 +1025,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ReadHeldFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
   ReadHeldLog: MethodDefinition<_gpumesh_v1_ReadHeldLogRequest, _gpumesh_v1_HeldLogChunk, _gpumesh_v1_ReadHeldLogRequest__Output, _gpumesh_v1_HeldLogChunk__Output>
   ReadKeptFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
+  ReadStorageClock: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_StorageClock, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_StorageClock__Output>
   Relay: MethodDefinition<_gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes, _gpumesh_v1_RelayBytes__Output, _gpumesh_v1_RelayBytes__Output>
   ReleaseTree: MethodDefinition<_gpumesh_v1_TreeRequest, _gpumesh_v1_TreeReply, _gpumesh_v1_TreeRequest__Output, _gpumesh_v1_TreeReply__Output>
   ReportCheckpoint: MethodDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointRequest__Output, _gpumesh_v1_ReportCheckpointReply__Output>
@@ -988,6 +1036,7 @@ export interface PeerDefinition extends grpc.ServiceDefinition {
   ShareStep: MethodDefinition<_gpumesh_v1_ShareStepRequest, _gpumesh_v1_ShareStepReply, _gpumesh_v1_ShareStepRequest__Output, _gpumesh_v1_ShareStepReply__Output>
   Shell: MethodDefinition<_gpumesh_v1_ShellInput, _gpumesh_v1_ShellOutput, _gpumesh_v1_ShellInput__Output, _gpumesh_v1_ShellOutput__Output>
   Testify: MethodDefinition<_gpumesh_v1_TestifyRequest, _gpumesh_v1_Testimony, _gpumesh_v1_TestifyRequest__Output, _gpumesh_v1_Testimony__Output>
+  ThawAtMark: MethodDefinition<_gpumesh_v1_MarkRequest, _gpumesh_v1_ThawAtMarkReply, _gpumesh_v1_MarkRequest__Output, _gpumesh_v1_ThawAtMarkReply__Output>
   Tunnel: MethodDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput__Output>
   WorkOnBucket: MethodDefinition<_gpumesh_v1_BucketRequest, _gpumesh_v1_BucketReply, _gpumesh_v1_BucketRequest__Output, _gpumesh_v1_BucketReply__Output>
 }

@@ -1,0 +1,51 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { findLastChange, readStorageClock } from "./shared-changes.ts";
+
+const { signal } = new AbortController();
+const directory = { folder: "", user: undefined, pids: () => [process.pid] };
+const inside = (path: string): string => join(directory.folder, path);
+
+beforeEach(() => {
+  directory.folder = mkdtempSync(join(tmpdir(), "gpumesh-shared-"));
+  mkdirSync(inside("step-1"));
+  for (const path of ["step-1/model.pt", "train.log"]) writeFileSync(inside(path), "");
+});
+afterEach(() => rmSync(directory.folder, { recursive: true, force: true }));
+
+it.each([
+  ["step-1/model.pt", () => writeFileSync(inside("step-1/model.pt"), "weights")],
+  ["step-1", () => rmSync(inside("step-1/model.pt"))],
+])("finds a change of %s, and ignores a later one of a log", async (changedPath, change) => {
+  const before = await findLastChange(directory, signal);
+  await expect.poll(Date.now).toBeGreaterThan(before.changedAt + 20);
+  change();
+  const after = await findLastChange(directory, signal);
+  expect(after).toMatchObject({ changedPath });
+  expect(after.changedAt).toBeGreaterThan(before.changedAt);
+  writeFileSync(inside("train.log"), "loss");
+  expect(await findLastChange(directory, signal)).toEqual(after);
+});
+
+it.each([
+  ["w", "modèle"],
+  ["a", ""],
+])("a file that is opened with %s gives the open save '%s'", async (flags, openPath) => {
+  await using _ = await open(inside("modèle"), flags);
+  expect(await findLastChange(directory, signal)).toMatchObject({ openPath });
+});
+
+it("does not take a missing directory for an unchanged one", async () => {
+  rmSync(directory.folder, { recursive: true });
+  await expect(findLastChange(directory, signal)).rejects.toThrow("No such file");
+});
+
+it("finds that a local disk has the node's clock, and leaves no file", async () => {
+  const { aheadMsMax, errorMs } = await readStorageClock(directory, signal);
+  expect(aheadMsMax).toBeGreaterThan(0);
+  expect(aheadMsMax).toBeLessThan(errorMs);
+  expect(readdirSync(directory.folder)).toEqual(["step-1", "train.log"]);
+});

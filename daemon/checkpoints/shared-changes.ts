@@ -1,0 +1,75 @@
+/** The last change of a checkpoint directory on shared storage, and the clock that has stamped it. */
+import { execFile } from "node:child_process";
+import { basename } from "node:path";
+import type { CheckpointLocation } from "../agent/part/job-storage.ts";
+import { asUser, findUser } from "../executor/run-as.ts";
+import { isKnownLog } from "./save-detector.ts";
+import { findMapped, findOpenForWriting } from "./writers.ts";
+
+const LISTING_BYTES_MAX = 32 * 2 ** 20;
+/** Linux stamps files by a clock that ticks at least every 10 ms (time(7)), here and on the server. */
+const TICKS_MS = 20;
+/** SFTP's stamps are whole seconds (draft-ietf-secsh-filexfer-02, section 5). */
+const SECOND_MS = 1_000;
+
+/** A folder's ctime shows that an entry was created, renamed or deleted there. */
+const LIST = String.raw`exec find -H "$1" -printf '%y %C@ %P\0'`;
+/** Only a new file gets the server's time everywhere: sshfs sends the client's time for a touch. */
+const STAMP_A_FILE = String.raw`set -eC; file=$1/.gpumesh-clock.$$
+date +%s.%N; true >"$file"; trap 'rm "$file"' EXIT; date +%s.%N; find "$file" -printf %C@`;
+
+type Directory = Pick<CheckpointLocation, "folder" | "user" | "pids">;
+
+/** As in `MarkObservation`. Known logs do not count. Throws unless the whole directory can be listed. */
+export async function findLastChange(
+  directory: Directory,
+  signal: AbortSignal,
+): Promise<{ changedAt: number; changedPath: string; openPath: string }> {
+  const listing = await runScript(LIST, directory, signal);
+  const written = namesBeingWritten(directory.pids());
+  const found = { changedAt: 0, changedPath: "", openPath: "" };
+  for (const [, type, seconds, path = ""] of listing.matchAll(/(.) (\S+) ([^\0]*)\0/g)) {
+    if (isKnownLog(path)) continue;
+    if (type === "f" && written.has(basename(path))) found.openPath = path;
+    const at = Number(seconds) * SECOND_MS;
+    if (at < found.changedAt) continue;
+    found.changedAt = at;
+    found.changedPath = path;
+  }
+  return found;
+}
+
+/** As `StorageClock`. This changes the directory, so all nodes must have listed it before. */
+export async function readStorageClock(
+  directory: Directory,
+  signal: AbortSignal,
+): Promise<{ aheadMsMax: number; errorMs: number }> {
+  const output = await runScript(STAMP_A_FILE, directory, signal);
+  const [before, after, stamp] = output.split("\n").map((seconds) => Number(seconds) * SECOND_MS);
+  if (!before || !after || !stamp) throw new Error(`${directory.folder} gives its files no time`);
+  const resolutionMs = TICKS_MS + (stamp % SECOND_MS === 0 ? SECOND_MS : 0);
+  return { aheadMsMax: stamp + resolutionMs - before, errorMs: after - before + 2 * resolutionMs };
+}
+
+/** A file that is open to append is a log, whatever its name. */
+function namesBeingWritten(pids: readonly number[]): ReadonlySet<string> {
+  const open = [...findOpenForWriting(pids)].filter(([, access]) => access !== "append");
+  const names = [...open.map(([name]) => name), ...findMapped(pids)];
+  return new Set(names.map((name) => Buffer.from(name, "latin1").toString()));
+}
+
+/** In another process, because the storage may hang, and as the job's user. */
+function runScript(script: string, { folder, user }: Directory, signal: AbortSignal): Promise<string> {
+  const account = user === undefined ? undefined : findUser(user);
+  if (user !== undefined && account === undefined) throw new Error(`there is no user ${user}`);
+  const argv = ["/bin/sh", "-c", script, "sh", folder];
+  const isOwn = account === undefined || account.uid === process.getuid?.();
+  const [program = "", ...words] = isOwn ? argv : asUser(account, argv);
+  const options = { env: { LC_ALL: "C", PATH: "/usr/bin:/bin" }, maxBuffer: LISTING_BYTES_MAX, signal };
+  return new Promise((resolve, reject) => {
+    execFile(program, words, options, (error, stdout, stderr) => {
+      if (error === null) resolve(stdout);
+      else reject(new Error(stderr.split("\n", 1)[0] || error.message));
+    });
+  });
+}

@@ -1,0 +1,46 @@
+import type { MarkRequest__Output } from "../../proto/gen/gpumesh/v1/MarkRequest.ts";
+import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
+import { jobId } from "../../scheduler/model/ids.ts";
+import type { Agent } from "../agent/agent.ts";
+import type { PartRunner } from "../agent/part/part-runner.ts";
+import { findLastChange, readStorageClock } from "../checkpoints/shared-changes.ts";
+import { unary } from "../mesh/peer-handlers.ts";
+
+/** Long enough for the leader's check, and for a new leader to send the order to stop. */
+const FROZEN_MS_MAX = 60_000;
+
+/** A node's side of a stop at a mark. The leader's side is in `daemon/leader/mark-stops.ts`. */
+export function markPeerCalls(
+  agent: Agent,
+): Pick<PeerHandlers, "FreezeAtMark" | "ReadStorageClock" | "ThawAtMark"> {
+  const newestStops = new WeakMap<PartRunner, string>();
+  const findPart = ({ jobId: job, attempt }: MarkRequest__Output): PartRunner => {
+    const part = agent.part(jobId(job), attempt);
+    if (part?.entry.kind !== "started" || part.isEnding)
+      throw new Error(`attempt ${job}.${attempt} is not running`);
+    return part;
+  };
+  return {
+    FreezeAtMark: unary(async ({ request }, signal) => {
+      const askedAt = Date.now();
+      const part = findPart(request);
+      newestStops.set(part, request.stopId);
+      await part.freezeUntilStop(FROZEN_MS_MAX);
+      const frozenAt = Date.now();
+      const marks = await part.marks.read();
+      const directory = part.checkpointLocation;
+      const change = directory && (await findLastChange(directory, signal));
+      return { askedAt, frozenAt, ...marks, ...change };
+    }),
+    ReadStorageClock: unary(({ request }, signal) => {
+      const directory = findPart(request).checkpointLocation;
+      if (directory === null) throw new Error("the job has no checkpoint directory");
+      return readStorageClock(directory, signal);
+    }),
+    ThawAtMark: unary(async ({ request }) => {
+      const part = findPart(request);
+      if (newestStops.get(part) === request.stopId) await part.freezeUntilStop(0);
+      return {};
+    }),
+  };
+}
