@@ -168,7 +168,7 @@ class Run {
 
   #leave(job: JobRecord): void {
     this.#after(this.#findSubmit(job).leavesAfterMs, () => {
-      if (job.spec.savesOnNotice === true) this.#pool.save(job.id);
+      if (job.spec.savesOnNotice === true) this.#pool.save(job.id, { onNotice: true });
       this.#pool.stop(job.id);
     });
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { SBATCH_SIGNAL_START } from "../../model/job/saves-on-notice.ts";
 import { parseClusterSize, readCluster } from "./cluster.ts";
 import { readTrace } from "./formats.ts";
 import { describeFault, TraceFault } from "./trace-fault.ts";
@@ -64,12 +65,17 @@ describe("traces", () => {
       return { submittedAtMs: 0, startedAtMs: 80, endedAtMs: 90, ranMs: 50, lostMs: 20, specJson, ...more };
     };
     const checkpoint = { path: "out" };
+    const automatic = { checkpoint: { ...checkpoint, automatic: true } };
     const jobs = [
       job({}, { array: null, checkpoint: null }),
       job({ checkpoint, savesOnNotice: true }),
       job({ checkpoint }, { saveGapMs: 900_000 }),
       job({ checkpoint }),
       job({ savesOnNotice: true, onNodeLost: "fail" }),
+      job({ savesOnNotice: true, requeue: false }),
+      job({ savesOnNotice: true, onPreempt: `${SBATCH_SIGNAL_START}USR1` }),
+      job(automatic, { saveGapMs: 900_000, checkpoint: { savedAtMs: 85, declared: false } }),
+      job(automatic, { saveGapMs: 600_000, checkpoint: { savedAtMs: 85, declared: true } }),
       job({}, { array: { members: 4 } }),
     ];
     const trace = readTrace.gpumesh(JSON.stringify({ jobs }));
@@ -80,6 +86,10 @@ describe("traces", () => {
       { kind: "timer", everyMs: 900_000 },
       { kind: "timer", everyMs: Infinity },
       { kind: "never" },
+      { kind: "never" },
+      { kind: "never" },
+      { kind: "never" },
+      { kind: "timer", everyMs: 600_000 },
     ]);
     expect(trace.remark).toContain("1 array");
   });

@@ -1,3 +1,4 @@
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { UNSAVED_MS_MAX } from "../../state/protection.ts";
 import { JsonValue } from "./json.ts";
 import { traceOf, USUAL_START_MS, type SaveHabit, type Trace, type TraceJob } from "./trace-job.ts";
@@ -46,15 +47,21 @@ function readRunMs(job: JsonValue): number {
   return startedAt === 0 ? 0 : Math.max(0, amountAt(job, "endedAtMs") - startedAt);
 }
 
+/** Only declared saves count, as for the scheduler. */
 function readHabit(job: JsonValue, spec: JsonValue): SaveHabit {
-  const isProtected = spec.at("deadline") !== undefined || spec.at("onNodeLost")?.value === "fail";
-  if (isProtected) return { kind: "never" };
-  if (spec.at("savesOnNotice")?.value === true) return { kind: "notice" };
+  const mustNotRestart = spec.at("onNodeLost")?.value === "fail" || spec.at("requeue")?.value === false;
+  if (mustNotRestart || spec.at("deadline") !== undefined) return { kind: "never" };
+  const savesOnNotice = spec.at("savesOnNotice")?.value === true;
+  const onPreempt = spec.at("onPreempt")?.string() ?? "";
+  if (declaresSaveOnNotice({ savesOnNotice, onPreempt })) return { kind: "notice" };
+  const directory = spec.at("checkpoint");
   const gapMs = amountAt(job, "saveGapMs");
-  const hasSaved = gapMs > 0 || amountAt(job.at("checkpoint"), "savedAtMs") > 0;
+  // The mesh guesses saves only in an automatic directory.
+  const mayBeGuessed = directory?.at("automatic")?.value === true;
+  const hasMarked = job.at("checkpoint")?.at("declared")?.value === true || (gapMs > 0 && !mayBeGuessed);
   // More frequent saves make the job no easier to preempt, and the simulation much slower.
-  if (hasSaved) return { kind: "timer", everyMs: Math.max(gapMs, UNSAVED_MS_MAX) };
-  return spec.at("checkpoint") === undefined ? { kind: "never" } : { kind: "timer", everyMs: Infinity };
+  if (hasMarked) return { kind: "timer", everyMs: Math.max(gapMs, UNSAVED_MS_MAX) };
+  return directory === undefined || mayBeGuessed ? { kind: "never" } : { kind: "timer", everyMs: Infinity };
 }
 
 function amountAt(object: JsonValue | undefined, name: string): number {

@@ -19,7 +19,7 @@ export interface TraceJob {
   readonly isWarm?: boolean;
 }
 
-/** When a job saves its work. A job that has a checkpoint directory but never saved has a timer of Infinity. */
+/** When a job saves its work. A job that promises the mark file but never saved has a timer of Infinity. */
 export type SaveHabit =
   | { readonly kind: "never" }
   | { readonly kind: "notice" }

@@ -132,7 +132,7 @@ function someAttempt({ state, wrong, a }: Draw, preferred: Iterable<JobRecord> =
 }
 
 function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
-  const { state, at, b, d } = draw;
+  const { state, at, b, c, d } = draw;
   const { job, attempt } = someAttempt(draw);
   const step = { name: String(at), at, attempt, parts: [someContent(b)] };
   if (d % 5 === 0) return { job };
@@ -147,9 +147,20 @@ function drawCheckpoint(draw: Draw): Fields<"noteCheckpoint"> {
       job,
       change: { kind: pickFrom(["problem", "damaged"] as const, b), attempt, problem: "cut off" },
     };
+  const canDeclare = supports(state, "declaredSaves");
+  if (canDeclare && d % 10 === 2) return { job, change: { kind: "unread", attempt } };
+  if (canDeclare && d % 10 === 7) {
+    const markedAt = state.liveJob(job)?.mark?.at ?? at;
+    return { job, change: { kind: "passed", attempt, markedAt, why: "it has begun another save" } };
+  }
+  const declaration = pickFrom([{}, { declaredAt: at }, { declaredAt: at, onNotice: true }] as const, c);
   return {
     job,
-    step: { ...step, snapshot: { generation: state.version, kind: pickFrom(SNAPSHOT_KINDS, b) } },
+    step: {
+      ...step,
+      ...(canDeclare && declaration),
+      snapshot: { generation: state.version, kind: pickFrom(SNAPSHOT_KINDS, b) },
+    },
   };
 }
 

@@ -41,6 +41,8 @@ export function drawSpec({ state, a, b, c, d }: Draw): JobSpec {
     ...(d % 3 === 0 && { secrets: [{ name: "TOKEN", sealed: "old" }] }),
     ...(d % 7 < 3 && { code: someContent(a), outputs: { keep: 2 } }),
     ...(supports(state, "resume") && (a + d) % 2 === 0 && { checkpoint }),
+    ...(supports(state, "declaredSaves") && (c + d) % 4 === 0 && { savesOnNotice: true }),
+    ...(supports(state, "noRequeue") && d % 11 === 10 && { requeue: false }),
     ...(supports(state, "timeLimitRequeue") && b % 8 === 0 && { onTimeLimit: "requeue" }),
     ...(supports(state, "hangs") && c % 3 === 0 && { onHang: pickFrom(["restart", "fail"] as const, d) }),
     ...(supports(state, "buckets") &&
