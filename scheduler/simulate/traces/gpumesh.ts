@@ -53,7 +53,7 @@ function readHabit(job: JsonValue, spec: JsonValue): SaveHabit {
   if (mustNotRestart || spec.at("deadline") !== undefined) return { kind: "never" };
   const savesOnNotice = spec.at("savesOnNotice")?.value === true;
   const onPreempt = spec.at("onPreempt")?.string() ?? "";
-  if (declaresSaveOnNotice({ savesOnNotice, onPreempt })) return { kind: "notice" };
+  if (savesOnNotice && declaresSaveOnNotice({ savesOnNotice, onPreempt })) return { kind: "notice" };
   const directory = spec.at("checkpoint");
   const gapMs = amountAt(job, "saveGapMs");
   // The mesh guesses saves only in an automatic directory.

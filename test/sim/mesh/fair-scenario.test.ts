@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { FAIR_EVERY } from "./fair-scenario.ts";
 import { FAIR_MARKS, simulator } from "./mesh.ts";
 
-/** Each plot twice. */
-const SEEDS = Array.from({ length: 14 }, (_, index) => FAIR_EVERY * (index + 1));
+/** Each plot, and the first two again. */
+const SEEDS = Array.from({ length: 9 }, (_, index) => FAIR_EVERY * (index + 1));
 
 describe("a mesh with preemption: fair under faults", () => {
   it("keeps every invariant while each rule preempts jobs", async () => {

@@ -1,4 +1,5 @@
 import { Random } from "../random.ts";
+import { PROGRAM_KINDS, RISKY_KINDS, type Program } from "./programs.ts";
 import { faultsOf, PLAIN_JOB, scenarioOf, type PlannedJob, type Scenario } from "./scenario.ts";
 
 /** One seed in so many has a pool with `preemption: fair`. */
@@ -13,22 +14,31 @@ const BEGIN_MS = 4_000;
 const LATER_MS = 12_000;
 const CHAOS_MS = 35_000;
 const USERS = ["alice", "bob", "carol"];
-const SAVES = ["on notice", "on a timer"] as const;
+const DECLARATIONS = ["marks", "savesOnNotice"] as const;
 
 type Plot = (random: Random) => readonly Partial<PlannedJob>[];
 
-/** One user fills the pool, and two others want a little of it. */
+/** One user fills the pool with each risky program, undeclared and declared. Two others want their share. */
 const hog: Plot = (random) => [
-  ...times(NODES, () => ({ gpus: GPUS, saves: random.pick(SAVES) })),
-  { atMs: LATER_MS, user: "bob", gpus: 2, runsMs: 5_000 },
-  { atMs: LATER_MS + random.below(10_000), user: "carol", gpus: GPUS, runsMs: 5_000 },
+  ...random
+    .shuffled([
+      ...RISKY_KINDS.map((kind): Program => ({ kind, declares: "nothing" })),
+      ...RISKY_KINDS.map((kind) => declared(random, kind)),
+    ])
+    .map((program) => ({ program, runsMs: 18_000 })),
+  ...times(NODES * GPUS - 2 * RISKY_KINDS.length, () => ({ runsMs: 18_000 })),
+  ...times(4, (nth) => ({
+    atMs: LATER_MS + random.below(3_000),
+    user: nth % 2 === 0 ? "bob" : "carol",
+    runsMs: 8_000,
+  })),
 ];
 
 /** Every other job ends early, so half of each node is free. Then a job wants a whole node. */
 const fragments: Plot = (random) => [
   ...times(2 * NODES, (nth) => {
     const runsMs = nth % 2 === 0 ? 30_000 : 3_500;
-    return { atMs: BEGIN_MS + 500 * nth, gpus: GPUS / 2, runsMs, saves: random.pick(SAVES) };
+    return { atMs: BEGIN_MS + 500 * nth, gpus: GPUS / 2, runsMs, program: declared(random, "resumes") };
   }),
   { atMs: LATER_MS + 6_000, gpus: random.pick([GPUS, null]), runsMs: 5_000 },
 ];
@@ -37,19 +47,24 @@ const fragments: Plot = (random) => [
 const idleReservation: Plot = (random) => [
   { runsMs: 18_000 },
   { atMs: LATER_MS - 3_000, user: "bob", nodes: NODES, gpus: GPUS, runsMs: 3_000 },
-  ...times(2, () => ({ atMs: LATER_MS, user: "carol", gpus: 1 + random.below(GPUS), saves: "on notice" })),
+  ...times(2, () => ({
+    atMs: LATER_MS,
+    user: "carol",
+    gpus: 1 + random.below(GPUS),
+    program: { kind: "resumes", declares: "savesOnNotice" },
+  })),
 ];
 
 /** Two users have gangs that each need the whole pool. Neither holds more than the other would. */
 const equals: Plot = (random) =>
   times(2, (nth) => {
     const user = nth === 0 ? "alice" : "bob";
-    return { user, nodes: NODES, gpus: GPUS, runsMs: 12_000, saves: random.pick(SAVES) };
+    return { user, nodes: NODES, gpus: GPUS, runsMs: 12_000, program: declared(random, "resumes") };
   });
 
 /** The only job that can be preempted starts from scratch each time. Another user keeps coming until it has ended. */
-const restarts: Plot = (random) => [
-  { gpus: GPUS, runsMs: 20_000, saves: random.pick(SAVES), ignoresCheckpoint: true, waitedMs: 100 * HOUR_MS },
+const restarts: Plot = () => [
+  { gpus: GPUS, runsMs: 20_000, program: { kind: "discards", declares: "marks" }, waitedMs: 100 * HOUR_MS },
   { atMs: BEGIN_MS + 1_000, nodes: NODES - 1, gpus: GPUS, runsMs: HOUR_MS, endsWithFirstJob: true },
   {
     atMs: LATER_MS,
@@ -100,8 +115,18 @@ function drawSharing(random: Random, job: PlannedJob): PlannedJob {
     user: random.pick(USERS),
     priority: random.pick([job.priority, "normal"]),
     runsMs: Math.max(job.runsMs, random.between(0, 15_000) / (job.array?.members ?? 1)),
-    ...(random.chance(0.8) && { saves: random.pick(SAVES), ignoresCheckpoint: random.chance(0.2) }),
+    ...(random.chance(0.8) && { program: drawProgram(random) }),
   };
+}
+
+function drawProgram(random: Random): Program {
+  const kind = random.pick(PROGRAM_KINDS);
+  return random.chance(0.25) ? { kind, declares: "nothing" } : declared(random, kind);
+}
+
+/** A program without any checkpoint has nothing to declare. */
+function declared(random: Random, kind: Program["kind"]): Program {
+  return { kind, declares: kind === "appends to its output" ? "nothing" : random.pick(DECLARATIONS) };
 }
 
 function times(count: number, job: (nth: number) => Partial<PlannedJob>): readonly Partial<PlannedJob>[] {

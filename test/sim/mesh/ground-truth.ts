@@ -129,7 +129,7 @@ export class GroundTruth {
 }
 
 /** Tasks that prepare a node run before the network is chosen. */
-function isTask({ command }: Rank): boolean {
+export function isTask({ command }: Rank): boolean {
   return command.startsWith("task-");
 }
 

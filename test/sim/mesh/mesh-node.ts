@@ -12,6 +12,7 @@ import type { Member } from "../../../daemon/mesh/members/directory.ts";
 import type { Peers } from "../../../daemon/mesh/peers.ts";
 import { answerPings, Witness } from "../../../daemon/mesh/witness/witness.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
+import type { MarkRequest__Output } from "../../../proto/gen/gpumesh/v1/MarkRequest.ts";
 import type { NodeFault } from "../../../scheduler/model/node/node.ts";
 import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
@@ -28,6 +29,8 @@ import { Kernel } from "./kernel.ts";
 import type { KernelOptions } from "./kernel.ts";
 import type { ModelStore } from "./model-store.ts";
 import type { MeshNetwork } from "./network.ts";
+import type { Saves } from "./saves.ts";
+import type { JobStorage } from "../../../daemon/agent/part/job-storage.ts";
 import { fullStorage } from "../../../daemon/agent/testing/job-storage.fixture.ts";
 import { FORMAT } from "../../../scheduler/model/format.ts";
 
@@ -45,7 +48,9 @@ export interface MeshNodeOptions extends Pick<
   readonly members: readonly Member[];
   /** How its daemon makes machines while it leads. */
   readonly makerFor: (process: Process) => MachineMaker;
-  readonly copiesResults: boolean;
+  readonly saves: () => Saves;
+  /** Its leader copies results, and stops jobs at their marks. */
+  readonly callsPeers: boolean;
   /** Called when the mesh refuses its daemon for good. */
   readonly onLeftBehind: (reason: string) => void;
   /** Called when a leader asks the witnesses about this node. */
@@ -246,7 +251,7 @@ export class MeshNode {
         refresh: async () => {},
       },
       findNetwork: async (entry) => this.#networkOf(entry),
-      storage: fullStorage,
+      storage: this.#storageFor(process),
       paths: { rshProgram: "/opt/gpumesh-rsh", path: "/usr/bin:/bin", home: "/home/gpumesh" },
       bootClockMs: () => kernel.bootClockMs(),
       onLeftBehind: this.#options.onLeftBehind,
@@ -264,6 +269,15 @@ export class MeshNode {
       serve: (method, call, caller) => this.#serve(daemon, method, call, caller),
     });
     agent.start();
+  }
+
+  #storageFor(process: Process): JobStorage {
+    const finish: JobStorage["checkpoints"]["finish"] = ({ entry }) =>
+      new Promise((resolve) => {
+        const attempt = { job: entry.job, attempt: entry.attempt.number };
+        this.#options.saves().finish(this.name, attempt, () => process.post("io", 0, resolve));
+      });
+    return { ...fullStorage, checkpoints: { ...fullStorage.checkpoints, finish } };
   }
 
   /** If the directory names this node as a raft member, it gets a store, and leads when it is elected. */
@@ -284,7 +298,7 @@ export class MeshNode {
       },
       now: () => Date.now(),
       maker: this.#options.makerFor(process),
-      ...(this.#options.copiesResults && { peers }),
+      ...(this.#options.callsPeers && { peers }),
       meshBootstrap: null,
       log: (line) => this.#log(line),
     });
@@ -314,6 +328,12 @@ export class MeshNode {
           call.end();
         });
         return undefined;
+      case "FreezeAtMark":
+        return answerMarkCall(call, (request) => this.#options.saves().freeze(this.name, request));
+      case "ThawAtMark":
+        return answerMarkCall(call, (request) => this.#options.saves().thaw(this.name, request));
+      case "ReadStorageClock":
+        return answerMarkCall(call, () => ({ aheadMsMax: 0, errorMs: 0 }));
       case "KeepContent":
       case "CopyResults":
         // Simulated jobs write no files, so a copy is done at once.
@@ -366,4 +386,11 @@ export class MeshNode {
   #log(line: string): void {
     this.#options.log(`${this.name} ${line}`);
   }
+}
+
+function answerMarkCall(call: CallEnd, replyTo: (request: MarkRequest__Output) => object | void): void {
+  call.on("data", (request) => {
+    call.write(replyTo(request as MarkRequest__Output) ?? {});
+    call.end();
+  });
 }

@@ -1,5 +1,6 @@
 import { simulatorOf } from "../simulator.ts";
 import { drawFairScenario, FAIR_EVERY } from "./fair-scenario.ts";
+import { RISKY_KINDS } from "./programs.ts";
 import { scenarioOf } from "./scenario.ts";
 import { simulate } from "./simulation.ts";
 
@@ -9,6 +10,10 @@ export const FAIR_MARKS = [
   "preempted for fair share",
   "preempted for preemptible backfill",
   "start after a preemption",
+  ...RISKY_KINDS.map((kind) => `undeclared program that ${kind}`),
+  ...RISKY_KINDS.filter((kind) => kind !== "appends to its output").map(
+    (kind) => `restart of a program that ${kind}`,
+  ),
 ];
 
 /** Whole daemons: leaders, agents, and the ranks on their machines. */

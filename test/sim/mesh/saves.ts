@@ -1,43 +1,120 @@
-import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
+import type { MarkObservation } from "../../../proto/gen/gpumesh/v1/MarkObservation.ts";
+import type { MarkRequest__Output } from "../../../proto/gen/gpumesh/v1/MarkRequest.ts";
+import type { Command } from "../../../scheduler/model/command.ts";
+import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import type { JobAttempt } from "../../../scheduler/model/job/preemption.ts";
+import { saveEveryMs, writesInPlace } from "./programs.ts";
 import type { Mesh } from "./simulation.ts";
-import { findPlannedJob, type Users } from "./users.ts";
+import type { Users } from "./users.ts";
+import type { Run, Work } from "./work.ts";
 
-const SAVE_EVERY_MS = 2_000;
+/** As in daemon/node/mark-calls.ts. */
+const FROZEN_MS_MAX = 60_000;
 
-/** Simulated ranks write no files, so this reports their saves, as `gpumesh job checkpointed` does. */
+/** Simulated ranks write no files, so this reports what their first node would see: writes and marks, but not what they hold. */
 export class Saves {
   readonly #world: Mesh;
   readonly #users: Users;
-  readonly #savedMs = new Map<number, number>();
+  readonly #work: Work;
+  /** By the node's clock (Unix ms). */
+  readonly #markedAt = new Map<Run, number>();
+  readonly #changedAt = new Map<Run, number>();
+  /** The newest stop for which each was frozen. */
+  readonly #stopIds = new Map<Run, string>();
+  /** The reports that are not answered yet. They are sent in order. */
+  readonly #unanswered = new Map<Run, (() => void)[]>();
 
-  constructor(world: Mesh, users: Users) {
+  constructor(world: Mesh, users: Users, work: Work) {
     this.#world = world;
     this.#users = users;
-    if (world.scenario.jobs.some(({ saves }) => saves !== undefined)) this.#saveAll();
+    this.#work = work;
   }
 
-  /** How much of its run time the job's next attempt skips. */
-  savedMs(job: number): number {
-    return this.#savedMs.get(job) ?? 0;
+  begun(run: Run): void {
+    const { job, attempt, program } = run;
+    if (program.kind !== "never loads" || attempt.from === undefined) return;
+    const change = { kind: "unread", attempt: attempt.number } as const;
+    this.#send(run, (at) => ({ kind: "noteCheckpoint", at, job, change }));
   }
 
-  #saveAll(): void {
-    const { clock, truth } = this.#world;
-    const running = new Set([...truth.ranks].map(({ job }) => jobId(job)));
-    for (const job of running) this.#save(job);
-    clock.after(SAVE_EVERY_MS, () => this.#saveAll());
+  written(run: Run, isSave: boolean): void {
+    const { program } = run;
+    const isMark = isSave && program.declares === "marks";
+    const at = this.#wallMs(run.node);
+    this.#changedAt.set(run, at);
+    if (isMark) this.#markedAt.set(run, at);
+    const isBusy = (this.#unanswered.get(run)?.length ?? 0) > 0;
+    if (isBusy || program.kind === "appends to its output") return;
+    if (isMark && writesInPlace(program)) this.#reportMark(run, at);
+    else if (isMark) this.#reportStep(run, "marked", { declaredAt: at });
+    // The first mark switches the guesses off.
+    else if (!this.#markedAt.has(run)) this.#reportStep(run, "quiet", {});
   }
 
-  #save(job: JobId): void {
-    const { consensus, scenario } = this.#world;
-    const record = consensus.view.liveJob(job);
-    if (record?.state.kind !== "running") return;
-    const { saves, ignoresCheckpoint } = findPlannedJob(scenario.jobs, record.spec.name);
-    if (saves === undefined) return;
-    if (ignoresCheckpoint !== true) this.#savedMs.set(job, this.savedMs(job) + SAVE_EVERY_MS);
-    this.#users.ask(
-      (at) => ({ kind: "noteCheckpoint", at, job }),
-      () => {},
-    );
+  /** The attempt's ranks on the node have ended. Calls `done` once the leader has their save at SIGTERM, if there is one. */
+  finish(node: string, attempt: JobAttempt, done: () => void): void {
+    const run = this.#work.find(attempt);
+    if (run?.node !== node || !run.hasSavedOnNotice) return done();
+    this.#reportStep(run, "quiet", { declaredAt: this.#wallMs(node), onNotice: true }, done);
+  }
+
+  freeze(node: string, { jobId: job, attempt, stopId }: MarkRequest__Output): MarkObservation {
+    const run = this.#work.find({ job, attempt });
+    const times = { askedAt: this.#wallMs(node), frozenAt: this.#wallMs(node) };
+    if (run?.node !== node) return times;
+    run.frozenUntilMs = this.#world.clock.now + FROZEN_MS_MAX;
+    this.#stopIds.set(run, stopId);
+    const gapMs = saveEveryMs(run.program);
+    return {
+      ...times,
+      markedAt: this.#markedAt.get(run) ?? 0,
+      gapMs,
+      hasMarkedBefore: run.workMs - run.skippedMs >= 2 * gapMs,
+      changedAt: this.#changedAt.get(run) ?? 0,
+      changedPath: "model.pt",
+    };
+  }
+
+  thaw(node: string, { jobId: job, attempt, stopId }: MarkRequest__Output): void {
+    const run = this.#work.find({ job, attempt });
+    if (run?.node === node && this.#stopIds.get(run) === stopId) run.frozenUntilMs = 0;
+  }
+
+  #reportMark(run: Run, markedAt: number): void {
+    const { job, attempt, node } = run;
+    const part = { job, attempt: attempt.number, fence: attempt.fence, node: nodeId(node) };
+    this.#send(run, (at) => ({ kind: "reportPart", at, ...part, report: { kind: "saved", at: markedAt } }));
+  }
+
+  #reportStep(run: Run, kind: "quiet" | "marked", more: Partial<CheckpointRecord>, done?: () => void): void {
+    const generation = this.#work.snapshot(run);
+    const step = {
+      name: String(generation),
+      at: this.#wallMs(run.node),
+      attempt: run.attempt.number,
+      parts: [],
+      ...(!writesInPlace(run.program) && { snapshot: { generation, kind } }),
+      ...more,
+    };
+    this.#send(run, (at) => ({ kind: "noteCheckpoint", at, job: run.job, step }), done);
+  }
+
+  #send(run: Run, command: (at: number) => Command, done?: () => void): void {
+    const queue = this.#unanswered.get(run) ?? [];
+    this.#unanswered.set(run, queue);
+    const onAnswer = (): void => {
+      queue.shift();
+      queue[0]?.();
+      done?.();
+    };
+    queue.push(() => this.#users.ask(command, onAnswer));
+    if (queue.length === 1) queue[0]?.();
+  }
+
+  #wallMs(name: string): number {
+    const node = this.#world.nodes.find((one) => one.name === name);
+    if (node === undefined) throw new Error(`there is no node ${name}`);
+    return node.machine.wallMs();
   }
 }

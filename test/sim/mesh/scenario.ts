@@ -3,6 +3,7 @@ import { Random } from "../random.ts";
 import type { CloudRates } from "./cloud.ts";
 import type { FileDiskRates } from "./file-disk.ts";
 import type { KernelRates } from "./kernel.ts";
+import type { Program } from "./programs.ts";
 
 /** A node's number, or 0 for the node that leads when the fault strikes. */
 type Target = number;
@@ -108,10 +109,8 @@ export interface PlannedJob {
   readonly user?: string;
   /** Its submit is dated back by this much, because a long wait is slow to simulate. It stays behind earlier submits. */
   readonly waitedMs?: number;
-  /** It reports a save every few seconds. With `on notice`, it also has `savesOnNotice`. */
-  readonly saves?: "on notice" | "on a timer";
-  /** Each attempt starts from scratch, although the job saves. */
-  readonly ignoresCheckpoint?: boolean;
+  /** Absent for one that writes nothing. */
+  readonly program?: Program;
   /** Its user cancels it when the first planned job has ended. */
   readonly endsWithFirstJob?: boolean;
 }

@@ -1,3 +1,4 @@
+import childProcess from "node:child_process";
 import fs from "node:fs";
 import promises from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
@@ -31,6 +32,8 @@ function diskOf(path: unknown): FileDisk | undefined {
 const native = { ...fs };
 const nativePromises = { ...promises };
 const nativeCreateServer = net.createServer;
+const nativeExecFile = childProcess.execFile;
+const nativeTimeout = AbortSignal.timeout.bind(AbortSignal);
 const nativeTimers = { ...timers };
 
 /**
@@ -71,6 +74,13 @@ Object.assign(fs, {
   },
   readFileSync(path: string, options: BufferEncoding = "utf8"): string | Buffer {
     return diskOf(path)?.read(path) ?? native.readFileSync(path, options);
+  },
+  mkdirSync(path: string, options?: fs.MakeDirectoryOptions): unknown {
+    return diskOf(path) === undefined ? native.mkdirSync(path, options) : undefined;
+  },
+  /** Simulated disks have no links, so an attempt's folder keeps its name. */
+  symlinkSync(target: string, path: string): void {
+    if (diskOf(path) === undefined) native.symlinkSync(target, path);
   },
   renameSync(from: string, to: string): void {
     const disk = diskOf(from);
@@ -121,6 +131,22 @@ Object.assign(timers, {
     runningProcess() === null
       ? nativeTimers.setTimeout(delayMs, value, options)
       : new Promise((done) => setTimeout(done, delayMs, value)),
+});
+
+AbortSignal.timeout = (ms) => {
+  if (runningProcess() === null) return nativeTimeout(ms);
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(new DOMException("timed out", "TimeoutError")), ms);
+  return controller.signal;
+};
+
+/** The scripts that prepare a job's folders succeed without running. */
+childProcess.execFile = new Proxy(nativeExecFile, {
+  apply(execFile, self, args: [string, string[], object, (error: null) => void]): unknown {
+    const process = runningProcess();
+    if (process === null) return Reflect.apply(execFile, self, args);
+    return process.environment.soon(() => args[3](null));
+  },
 });
 
 /**

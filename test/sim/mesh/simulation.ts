@@ -15,6 +15,7 @@ import { Committed } from "./checks/committed.ts";
 import { checkLoss, checkPause } from "./checks/needless-loss.ts";
 import { Preemptions } from "./checks/preemptions.ts";
 import { Priorities } from "./checks/priorities.ts";
+import { StatedLoss } from "./checks/stated-loss.ts";
 import { Cloud, cloudPlan } from "./cloud.ts";
 import { Consensus } from "./consensus.ts";
 import { Faults } from "./faults.ts";
@@ -26,6 +27,7 @@ import { Recovery } from "./recovery.ts";
 import { Saves } from "./saves.ts";
 import type { Scenario } from "./scenario.ts";
 import { programs, Users } from "./users.ts";
+import { Work } from "./work.ts";
 
 /** A run with more events than this does not end by itself. */
 const EVENTS_MAX = 1_000_000;
@@ -61,7 +63,10 @@ export async function simulate(
   const verdict = new Verdict(clock);
   const log = (line: string): void => print(`${clock.now.toFixed(0).padStart(7)} ${line}`);
   const truth = new GroundTruth(verdict, log, {
-    onEnded: (rank, by, code) => cloud.ended(rank, by, code),
+    onEnded: (rank, by, code) => {
+      cloud.ended(rank, by, code);
+      work.ended(rank, by, code);
+    },
     onFrozen: (rank) => checkPause(world, rank),
     onThawed: (rank) => committed.checkThaw(consensus.view, rank),
   });
@@ -81,13 +86,17 @@ export async function simulate(
     meshBootstrap: meshBootstrap(members),
     onProposed: (view, command) => {
       if (command.kind === "placeGang" || command.kind === "makeRoom") priorities.proposed(view, command);
+      if (command.kind === "makeRoom") statedLoss.proposed(command);
       if (command.kind === "askMachine") bill?.ordered(view, command);
     },
     onCommand: (command, apply) => {
       if (command.kind === "expireNode") checkLoss(world, command.node);
       const result = committed.check(consensus.view, command, apply);
       bill?.committed(command);
-      if (result.kind !== "refused") preemptions?.accepted(command);
+      if (result.kind !== "refused") {
+        preemptions?.accepted(command);
+        statedLoss.accepted(command);
+      }
       followers.committed(consensus.view);
       log(`   ${summaryOf(command)}: ${result.kind === "refused" ? result.reason : result.kind}`);
       return result;
@@ -97,6 +106,7 @@ export async function simulate(
       faults.elected(leader);
     },
   });
+  const isFair = scenario.minRunSeconds !== undefined;
   const boot = (name: string, known: readonly Member[], more: TestMachine): MeshNode => {
     const own = random.fork(name);
     const machine = new MachineClock(clock, 1 + scenario.clockDrift * own.pick([-1, 1, own.between(-1, 1)]));
@@ -109,12 +119,13 @@ export async function simulate(
       network,
       consensus,
       members: known,
-      programOf: programs(scenario.seed, scenario.jobs, (job) => saves.savedMs(job)),
+      programOf: programs(scenario.seed, scenario.jobs, (rank) => work.start(rank)),
+      saves: () => saves,
       rates: scenario.kernel,
       disk: scenario.disk,
       hardware: { gpus: scenario.gpus, slots: 16, format: FORMAT, ...more },
       makerFor: (process) => cloud.makerFor(process),
-      copiesResults: scenario.cloud !== undefined,
+      callsPeers: scenario.cloud !== undefined || isFair,
       onLeftBehind: (reason) => {
         if (!cloud.isGivenUp(name)) verdict.fail("nobody is left behind", `${name}: ${reason}`);
       },
@@ -128,7 +139,15 @@ export async function simulate(
   });
   const parts = { scenario, clock, random, verdict, truth, network, consensus, nodes, log };
   const users: Users = new Users(parts);
-  const saves: Saves = new Saves(parts, users);
+  const work: Work = new Work(parts, {
+    onBegun: (run) => {
+      statedLoss.begun(run);
+      saves.begun(run);
+    },
+    onWritten: (run, isSave) => saves.written(run, isSave),
+  });
+  const saves: Saves = new Saves(parts, users, work);
+  const statedLoss: StatedLoss = new StatedLoss(parts, work);
   const followers: Followers = new Followers(parts);
   const cloud: Cloud = new Cloud(parts, users, (name, hardware) =>
     boot(name, members, { pool: cloudPlan.pool, ...hardware }),
@@ -136,7 +155,6 @@ export async function simulate(
   const world: World = { ...parts, users, followers, cloud };
   const faults: Faults = new Faults(world);
   const bill: Bill | undefined = scenario.cloud && new Bill(world, scenario.cloud);
-  const isFair = scenario.minRunSeconds !== undefined;
   const preemptions: Preemptions | null = isFair ? new Preemptions(parts) : null;
   const recovery = new Recovery(world, faults);
 

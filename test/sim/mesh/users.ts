@@ -20,6 +20,7 @@ import { Random } from "../random.ts";
 import { cloudPlan } from "./cloud.ts";
 import type { Rank } from "./ground-truth.ts";
 import type { MeshNode } from "./mesh-node.ts";
+import { specFor } from "./programs.ts";
 import type { PlannedJob } from "./scenario.ts";
 import type { Mesh } from "./simulation.ts";
 
@@ -274,7 +275,7 @@ function specOf(name: string, planned: PlannedJob, after: readonly Dependency[])
     maxRetries,
     onNodeLost,
     ...(nodeTimeout !== undefined && { nodeTimeout }),
-    ...(planned.saves === "on notice" && { savesOnNotice: true }),
+    ...(planned.program && specFor(planned.program)),
     ...(after.length === 0 ? {} : { after }),
   });
 }
@@ -295,11 +296,12 @@ export function findPlannedJob(jobs: readonly PlannedJob[], jobName: string): Pl
 export function programs(
   seed: number,
   jobs: readonly PlannedJob[],
-  savedMs: (job: number) => number,
+  skippedMs: (rank: Rank) => number,
 ): (rank: Rank, jobName: string) => FakeProgram {
-  return ({ job, attempt, command }, jobName) => {
+  return (rank, jobName) => {
+    const { job, attempt, command } = rank;
     const planned = findPlannedJob(jobs, jobName);
-    const leftMs = Math.max(0, planned.runsMs - savedMs(job));
+    const leftMs = Math.max(0, planned.runsMs - skippedMs(rank));
     const random = new Random(`program ${seed} ${job}.${attempt} ${command}`);
     const fails = random.chance(planned.failures);
     return {

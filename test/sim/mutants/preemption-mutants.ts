@@ -33,4 +33,15 @@ export const PREEMPTION_MUTANTS: readonly Mutant[] = [
     what: "the minimum run time does not grow with a job's preemptions",
     edits: [{ file: PROTECTION, find: "const GROWTH_MS = ", put: "const GROWTH_MS = 0 * " }],
   },
+  {
+    bug: "believed-guess",
+    what: "any quiet write in a checkpoint directory counts as a declared save",
+    edits: [
+      {
+        file: "scheduler/model/job/declared-saves.ts",
+        find: '(snapshot?.kind === "marked" ? at : undefined)',
+        put: "at",
+      },
+    ],
+  },
 ];
