@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
 import { plan } from "./cycle.fixture.ts";
+import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
 import { FORMAT } from "./model/format.ts";
 import { SBATCH_SIGNAL_START } from "./model/job/saves-on-notice.ts";
@@ -130,6 +131,17 @@ it("priority stops any job, and names the last write as no more than that", () =
   expect(JSON.stringify(pool.job(victim).state)).toMatch(
     /no save in its last 10m\w*, and the last write in out was at /,
   );
+});
+
+it("a mark on shared storage is shown as the job's save, whatever is written later", () => {
+  const { pool, victim } = contest("fairShare", ON_SHARED_STORAGE);
+  const savedAtMs = pool.now;
+  pool.must(pool.report(victim, "dev1", { kind: "saved", at: savedAtMs }));
+  pool.save(victim, { snapshot: undefined } as never);
+  expect(checkpointStatus(pool.state, pool.job(victim), pool.now)).toMatchObject({
+    savedAtMs,
+    declared: true,
+  });
 });
 
 describe("a reservation", () => {

@@ -59,10 +59,12 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const isReachable = (name: string): boolean => view.nodes.get(nodeId(name))?.state.kind === "ready";
   const isSingle = spec.member === undefined && spec.trial === undefined;
   const canResume = isSingle && isTerminal(job.state) && supports(view, "resume") && !failsOnGuess(job);
+  // On shared storage, later writes may be only logs.
+  const markedAt = job.mark?.attempt === newest.attempt && !isDeclared(newest) ? job.mark.at : undefined;
   return {
     ...common,
-    savedAtMs: newest.at,
-    declared: isDeclared(newest),
+    savedAtMs: markedAt ?? newest.at,
+    declared: markedAt !== undefined || isDeclared(newest),
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
     ...(newest.oneSaveBytes !== undefined && { saveBytes: newest.oneSaveBytes }),
     ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),
