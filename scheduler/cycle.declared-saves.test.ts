@@ -65,8 +65,9 @@ describe.each(["fairShare", "longJob"] as const)("the rule %s", (rule) => {
     pool.after(0);
     expect(pool.stops).toEqual([]);
     mark();
-    pool.after(0);
-    expect(pool.where(victim)).toBe("queued");
+    pool.after(0, "stay");
+    expect(pool.job(victim).state).toMatchObject({ kind: "terminating", graceMs: 0 });
+    pool.stop(victim);
     expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(false);
   });
 

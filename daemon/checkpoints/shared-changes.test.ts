@@ -1,9 +1,10 @@
+import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
-import { findLastChange, readStorageClock } from "./shared-changes.ts";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { findLastChange, findOpenSave, readStorageClock } from "./shared-changes.ts";
 
 const { signal } = new AbortController();
 const directory = { folder: "", user: undefined, pids: () => [process.pid] };
@@ -36,6 +37,16 @@ it.each([
 ])("a file that is opened with %s gives the open save '%s'", async (flags, openPath) => {
   await using _ = await open(inside("modèle"), flags);
   expect(await findLastChange(directory, signal)).toMatchObject({ openPath });
+});
+
+it.each([
+  ["best.pt", true],
+  ["slurm-7.out", false],
+])("without a directory, the open file %s may be a save: %s", async (name, isSave) => {
+  await using file = await open(inside(name), "w");
+  const writer = spawn("sleep", ["600"], { stdio: ["ignore", file.fd, "pipe"] });
+  onTestFinished(() => void writer.kill());
+  expect(await findOpenSave([writer.pid ?? 0], signal)).toBe(isSave ? inside(name) : "");
 });
 
 it("does not take a missing directory for an unchanged one", async () => {

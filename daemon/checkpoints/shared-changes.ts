@@ -18,6 +18,9 @@ const LIST = String.raw`exec find -H "$1" -printf '%y %C@ %P\0'`;
 const STAMP_A_FILE = String.raw`set -eC; file=$1/.gpumesh-clock.$$
 date +%s.%N; true >"$file"; trap 'rm "$file"' EXIT; date +%s.%N; find "$file" -printf %C@`;
 
+/** Shared memory, files without a name, and a batch script's output. */
+const NO_SAVE = /^\/(?:dev|proc|sys)\/| \(deleted\)$|\.(?:out|err)$/;
+
 type Directory = Pick<CheckpointLocation, "folder" | "user" | "pids">;
 
 /** As in `MarkObservation`. Known logs do not count. Throws unless the whole directory can be listed. */
@@ -37,6 +40,18 @@ export async function findLastChange(
     found.changedPath = path;
   }
   return found;
+}
+
+/** For a job without a directory: any file that one of its processes may be saving; empty for none. */
+export async function findOpenSave(pids: readonly number[], signal: AbortSignal): Promise<string> {
+  if (pids.length === 0) return "";
+  const folders = pids.map((pid) => `${pid}/fd`).join(" ");
+  const script = String.raw`cd "$1" && exec find ${folders} -ignore_readdir_race -perm -u+w -xtype f -printf '%l\0'`;
+  const listing = await runScript(script, { folder: "/proc", user: undefined }, signal);
+  const written = namesBeingWritten(pids);
+  const maySave = (path: string): boolean =>
+    written.has(basename(path)) && !isKnownLog(path) && !NO_SAVE.test(path);
+  return listing.split("\0").find(maySave) ?? "";
 }
 
 /** As `StorageClock`. This changes the directory, so all nodes must have listed it before. */
@@ -59,7 +74,11 @@ function namesBeingWritten(pids: readonly number[]): ReadonlySet<string> {
 }
 
 /** In another process, because the storage may hang, and as the job's user. */
-function runScript(script: string, { folder, user }: Directory, signal: AbortSignal): Promise<string> {
+function runScript(
+  script: string,
+  { folder, user }: Omit<Directory, "pids">,
+  signal: AbortSignal,
+): Promise<string> {
   const account = user === undefined ? undefined : findUser(user);
   if (user !== undefined && account === undefined) throw new Error(`there is no user ${user}`);
   const argv = ["/bin/sh", "-c", script, "sh", folder];

@@ -65,7 +65,7 @@ export interface Executor {
   /**
    * Freezes the part for at most this time, also if the daemon dies meanwhile; 0 thaws it. This never lets a paused part run.
    * Resolves once its processes stand still, or after a second: one that waits in the kernel freezes when it returns.
-   * With `untilStop`, `endPart` sends TERM and then thaws, and this call rejects unless all stand still within 5 s.
+   * With `untilStop`, this call rejects unless all stand still within 5 s.
    */
   freeze(part: PartHandle, forMs: number, options?: { readonly untilStop?: boolean }): Promise<void>;
 

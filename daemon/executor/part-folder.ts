@@ -4,7 +4,6 @@
  *     <stateDir>/parts/<id>/part.json          the handle and the deadline file's path
  *     <stateDir>/parts/<id>/token              what marks the part's processes: an entry of their environment, and a limit
  *     <stateDir>/parts/<id>/ended              nothing of this part may start any more; when the rest is killed
- *     <stateDir>/parts/<id>/frozen-until-stop  its shims send TERM without waiting for the thaw
  *     <stateDir>/parts/<id>/abandoned          no daemon will come back for it, so its shims kill it
  *     <stateDir>/parts/<id>/gone               proof that no process of the part is left
  *     <stateDir>/parts/<id>/account/           the user database that commands see under an account of the mesh
@@ -119,16 +118,6 @@ export class PartFolder {
     return existsSync(join(this.path, "ended"));
   }
 
-  markFrozenUntilStop(isFrozen: boolean): void {
-    const path = join(this.path, "frozen-until-stop");
-    if (isFrozen) writeMark(path);
-    else rmSync(path, { force: true });
-  }
-
-  get isFrozenUntilStop(): boolean {
-    return existsSync(join(this.path, "frozen-until-stop"));
-  }
-
   markGone(): void {
     writeMark(join(this.path, "gone"));
   }
@@ -202,11 +191,6 @@ export class CommandFolder {
   /** Whether the command itself has ended. Then its shim ends the guard, and records the exit. */
   get hasReturned(): boolean {
     return existsSync(join(this.path, "returned"));
-  }
-
-  /** Whether the guard has sent TERM to a command that is frozen until its stop. */
-  get wasAsked(): boolean {
-    return existsSync(join(this.path, "asked"));
   }
 
   exit(): CommandExit | undefined {

@@ -63,7 +63,7 @@ export interface ProcessExecutorOptions {
 const LOOK_INTERVAL_MS = 1_000;
 const START_LOOK_INTERVAL_MS = 100;
 const FREEZE_WAIT_MS_MAX = 1_000;
-/** For a freeze before a stop, and again for its TERM, which the shims of 0.6.0 send only after the thaw. */
+/** For a freeze before a stop. */
 const STOP_WAIT_MS_MAX = 5_000;
 /** How long a shim that another daemon spawned may take to appear. */
 const SHIM_APPEAR_MS_MAX = 10_000;
@@ -191,7 +191,6 @@ export class ProcessExecutor implements Executor {
 
   async freeze(part: PartHandle, forMs: number, { untilStop = false } = {}): Promise<void> {
     if (this.#folder(part).gone) return;
-    if (untilStop) this.#folder(part).markFrozenUntilStop(forMs > 0);
     const [commands, beganMs] = [this.#running(part), bootClockMs()];
     writeDeadline(`${this.#openRecord(part).deadlineFile}.snapshot`, forMs && beganMs + forMs);
     for (const guard of commands.flatMap((command) => guardOf(command, this.#bootId) ?? []))
@@ -202,14 +201,6 @@ export class ProcessExecutor implements Executor {
     const waitMsMax = untilStop ? STOP_WAIT_MS_MAX : FREEZE_WAIT_MS_MAX;
     while (!isFrozen() && bootClockMs() - beganMs < waitMsMax) await sleep(5);
     if (untilStop && !isFrozen()) throw new Error("the ranks did not freeze in time");
-  }
-
-  /** Waits for all guards, because without a cgroup each of them thaws the whole part. */
-  async #thawAfterTerm(part: PartHandle, killAtMs: number): Promise<void> {
-    const untilMs = bootClockMs() + STOP_WAIT_MS_MAX;
-    while (this.#running(part).some((command) => !command.wasAsked) && bootClockMs() < untilMs)
-      await sleep(20);
-    if (bootClockMs() < killAtMs) await this.freeze(part, 0, { untilStop: true });
   }
 
   #running(part: PartHandle): readonly CommandFolder[] {
@@ -292,7 +283,6 @@ export class ProcessExecutor implements Executor {
     if (!(await isPartGone(processes))) {
       // Sends TERM only once: many programs end at a second one, even if they have work to save.
       if (!wasEnded && killAtMs > bootClockMs()) await askUnguarded(processes);
-      if (folder.isFrozenUntilStop) await this.#thawAfterTerm(part, killAtMs);
       const end = await endProcesses(processes, () => folder.killAtMs ?? killAtMs);
       if (end.kind === "left") return end;
     }

@@ -28,6 +28,8 @@ export async function whyNotAtMark(gang: FrozenGang): Promise<string | null> {
   if (saving !== undefined) return `node ${saving.node} has begun another save`;
   const behind = nodes.find((node) => isBehind(node, newest));
   if (behind !== undefined) return `node ${behind.node} has not marked that save`;
+  const writer = nodes.find(({ openPath }) => openPath !== "");
+  if (writer !== undefined) return `${posix.join(directory ?? "", writer.openPath)} is open for writing`;
 
   const safeMs = newest.gapMs * SAFE_SHARE;
   if (directory === undefined) {
@@ -35,8 +37,6 @@ export async function whyNotAtMark(gang: FrozenGang): Promise<string | null> {
     return markAgeMs(newest) + freezeMs > safeMs ? "its next save may have begun" : null;
   }
 
-  const writer = nodes.find(({ openPath }) => openPath !== "");
-  if (writer !== undefined) return `${posix.join(directory, writer.openPath)} is open for writing`;
   const { aheadMsMax, errorMs } = await gang.readStorageClock(newest.node);
   const changed = nodes.find(({ changedAt }) => changedAt > newest.markedAt + aheadMsMax);
   if (changed !== undefined)

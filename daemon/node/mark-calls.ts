@@ -3,7 +3,7 @@ import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import type { PartRunner } from "../agent/part/part-runner.ts";
-import { findLastChange, readStorageClock } from "../checkpoints/shared-changes.ts";
+import { findLastChange, findOpenSave, readStorageClock } from "../checkpoints/shared-changes.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 
 /** Long enough for the leader's check, and for a new leader to send the order to stop. */
@@ -29,7 +29,9 @@ export function markPeerCalls(
       const frozenAt = Date.now();
       const marks = await part.marks.read();
       const directory = part.checkpointLocation;
-      const change = directory && (await findLastChange(directory, signal));
+      const change = directory
+        ? await findLastChange(directory, signal)
+        : { openPath: await findOpenSave(part.pids(), signal) };
       return { askedAt, frozenAt, ...marks, ...change };
     }),
     ReadStorageClock: unary(({ request }, signal) => {

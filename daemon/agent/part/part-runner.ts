@@ -191,6 +191,10 @@ export class PartRunner implements GpuHolder {
     return this.#context.deadlineMs();
   }
 
+  pids(): readonly number[] {
+    return this.#context.executor.pids(this.#handle);
+  }
+
   /** What the leader should know now; null while there is nothing to report. */
   report(): PartReport | null {
     return this.#report;

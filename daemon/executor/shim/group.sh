@@ -116,8 +116,8 @@ ask() {
     are_left "$pid" || continue
     asked="$asked $pid "
     kill -s TERM "$pid"
-    # A suspended process acts on TERM only after CONT. A frozen one gets that at the thaw.
-    [ "$frozen" = signals ] || kill -s CONT "$pid"
+    # A suspended process acts on TERM only after CONT.
+    kill -s CONT "$pid"
   done
 }
 

@@ -11,7 +11,6 @@
 #   started  boot id, guard's pid and start time, command's pid and start time, instant: written just before exec
 #   stop     the instant by which the command must be killed on request; may be replaced by an earlier one
 #   ending   why the guard ends the group: stopped, or deadline after too long a pause
-#   asked    the guard has sent TERM to a group that is frozen until its stop, so the daemon may thaw it
 #   killed   the grace period is over, and the guard has killed the group
 #   returned the command has ended, and so has all that had a grace period; the guard is no longer needed
 #   out, err pipes between the command and the copiers of its output
@@ -224,9 +223,6 @@ guard() {
     if [ -n "$ending" ] && [ "$kill_at" -le "$now" ]; then
       kill_group
       true >"$dir/killed"
-    elif [ -n "$ending" ] && [ -e "$part/frozen-until-stop" ] && [ "$deadline" -gt "$now" ]; then
-      ask_group
-      true >"$dir/asked"
     elif [ -n "$ending" ] && [ -z "$frozen" ] && [ "$deadline" -gt "$now" ]; then
       ask_group
     fi

@@ -59,15 +59,15 @@ export function testStopping(open: () => ProcessHarness): void {
     };
     const saves = (command: CommandSpec): number => harness.output(command).match(/^saved$/gm)?.length ?? 0;
 
-    it("does not run between a freeze until its stop and TERM", async () => {
+    it("does not run between a freeze and a stop without grace period", async () => {
       const script = "trap 'exit 7' TERM; echo ready; until [ -e go ]; do :; done; echo went on";
       const commands = ["task-0", "task-1"].map((name) => harness.shellCommand(name, script));
       for (const command of commands) await harness.startReady(part, command);
       await harness.executor.freeze(part, 600_000, { untilStop: true });
       writeFileSync(join(harness.root, "go"), "");
-      await harness.executor.endPart(part, 20_000);
+      await harness.executor.endPart(part, 0);
       for (const command of commands) {
-        expect(await harness.executor.wait(part, command.name)).toMatchObject({ code: 7 });
+        expect(await harness.executor.wait(part, command.name)).toMatchObject({ code: 137 });
         expect(harness.output(command)).not.toContain("went on");
       }
     });

@@ -19,7 +19,9 @@ put() { echo $2 >out/$1.tmp; mv out/$1.tmp out/$1; }
 load() { weights=$(cat out/model.pt); epoch=$(cat out/optimizer.pt); }
 save() { put model.pt $weights; sleep 4; put optimizer.pt $epoch; }`;
 
+/** It would go on to its next saves during a grace period. */
 const OVERWRITES = `
+trap '' TERM
 load() { read -r weights epoch <out/model.pt; }
 save() { { printf '%s ' $weights; sleep 4; echo $epoch; } >out/model.pt; }`;
 
