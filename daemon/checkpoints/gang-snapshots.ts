@@ -8,7 +8,6 @@ import {
   savingNodes,
   type CheckpointRecord,
 } from "../../scheduler/model/job/checkpoint.ts";
-import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
 import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
@@ -155,7 +154,7 @@ export class GangSnapshots {
 
   /** The snapshot may have been taken before the ranks' exit showed that their save is whole, so it is reported again. */
   async #reportSaveOnNotice(): Promise<void> {
-    if (this.#lastReport === null || !declaresSaveOnNotice(this.#own.entry.spec)) return;
+    if (this.#lastReport === null) return;
     const { step, problem } = this.#lastReport;
     await this.#report({ step: { declaredAt: step.at, ...step, onNotice: true }, problem });
   }

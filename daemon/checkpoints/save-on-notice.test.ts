@@ -2,8 +2,9 @@ import { expect, it } from "vitest";
 import { holdsSaveOnNotice, isAfterNotice } from "./save-on-notice.ts";
 import type { NodeObservation } from "./snapshot-policy.ts";
 
-const idle = { ranks: "exited", markedAt: 0, savedOnNotice: false } as NodeObservation;
-const saved = { ...idle, savedOnNotice: true };
+const idle = { ranks: "exited", markedAt: 0, onNotice: "" } as NodeObservation;
+const saved = { ...idle, onNotice: "written" } as const;
+const marked = { ...idle, markedAt: 9, onNotice: "marked" } as const;
 
 it.each<[string, boolean, NodeObservation[], NodeObservation[]?]>([
   ["one node has saved, and all have exited", true, [saved, idle]],
@@ -11,9 +12,9 @@ it.each<[string, boolean, NodeObservation[], NodeObservation[]?]>([
   ["another node was killed", false, [saved, { ...idle, ranks: "killed" }]],
   ["the snapshot at the exit has failed", false, [saved], [{ ...idle, ranks: "running" }]],
   ["there is no snapshot", false, [saved], []],
-  ["a node has marked and was then killed", true, [{ ...saved, markedAt: 9, ranks: "killed" }, idle]],
-  ["the snapshot is of an earlier mark", false, [{ ...saved, markedAt: 9 }], [{ ...idle, markedAt: 5 }]],
-  ["a job that marks has written without a mark", false, [{ ...idle, markedAt: 5 }, saved]],
+  ["a node has marked and was then killed", true, [{ ...marked, ranks: "killed" }, idle]],
+  ["the snapshot is of an earlier mark", false, [marked], [{ ...idle, markedAt: 5 }]],
+  ["a job that marks has written without a mark", true, [{ ...idle, markedAt: 5 }, saved]],
 ])("a save on notice, if %s: %s", (_, holds, nodes, taken = nodes) => {
   expect(holdsSaveOnNotice(nodes, taken)).toBe(holds);
 });

@@ -1,4 +1,4 @@
-import type { NodeObservation } from "./snapshot-policy.ts";
+import { hasUnmarkedSaveOnNotice, type NodeObservation } from "./snapshot-policy.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
 const TICK_MS = 10;
@@ -19,11 +19,8 @@ export function holdsSaveOnNotice(
   nodes: readonly NodeObservation[],
   taken: readonly NodeObservation[],
 ): boolean {
+  if (hasUnmarkedSaveOnNotice(taken)) return true;
   const marking = nodes.filter(({ markedAt }) => markedAt > 0);
-  if (marking.length > 0) {
-    const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
-    return hasLastMarks && marking.every(({ savedOnNotice }) => savedOnNotice);
-  }
-  const isTakenAtExit = taken.every(({ ranks }) => ranks === "exited");
-  return isTakenAtExit && taken.some(({ savedOnNotice }) => savedOnNotice);
+  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
+  return marking.length > 0 && hasLastMarks && marking.every(({ onNotice }) => onNotice === "marked");
 }

@@ -35,6 +35,12 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
     [{ ranks: "exited" }, { quietMs: 9e9, ranks: "killed", cutOffMs: 4_000 }],
   ],
   ["a rank died between saves", "snapshot", [{ ranks: "killed", cutOffMs: 1_000 }]],
+  [
+    "a job that goes by marks saves at SIGTERM without one",
+    "snapshot",
+    [{ ranks: "exited", onNotice: "written" }],
+    { automatic: false },
+  ],
   ["only rank 0 marks", "snapshot", [{ markedAt: 1, quietMs: 0 }, {}]],
   ["each node should mark, and one has not", "wait", [{ markedAt: 1 }, {}], { automatic: false }],
   ["a job that goes by marks exits without one", "idle", [{ ranks: "exited" }], { automatic: false }],

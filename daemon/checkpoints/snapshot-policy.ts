@@ -18,8 +18,8 @@ export interface NodeObservation extends Observation {
   readonly ranks: "running" | "exited" | "killed" | "lost";
   /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
   readonly cutOffMs: number;
-  /** The ranks have ended, and have marked or, if they never mark, written since the order to stop. */
-  readonly savedOnNotice?: boolean;
+  /** What the ended ranks of a job with `savesOnNotice` did after the order to stop. */
+  readonly onNotice?: "marked" | "written" | "";
 }
 
 export type Decision =
@@ -49,7 +49,8 @@ export function hasChanged({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken"
 /** Decides when a gang's directories are snapshotted: between two saves if possible, and after any change in any case. */
 export function decideSnapshot(input: PolicyInput): Decision {
   const { automatic, nodes, taken, pendingMs, staleMs } = input;
-  if (!automatic || nodes.some(({ markedAt }) => markedAt > 0)) return decideByMarks(input);
+  const goesByMarks = !automatic || nodes.some(({ markedAt }) => markedAt > 0);
+  if (goesByMarks && !hasUnmarkedSaveOnNotice(nodes)) return decideByMarks(input);
   const snapshot = (at: CaptureRequest["at"], isForced = false): Decision => ({
     kind: "snapshot",
     at: nodes.map(() => at),
@@ -73,6 +74,13 @@ export function decideSnapshot(input: PolicyInput): Decision {
     `the checkpoint directory has been changing nonstop for a minute (last change: ${busiest?.busyPath}): ` +
     "write such files elsewhere, or touch $GPUMESH_CHECKPOINT_MARK after each save";
   return { kind: "wait", problem: pendingMs > NEVER_QUIET_MS ? problem : null };
+}
+
+/** A handler of SIGTERM need not mark: its exit says that the save is whole. */
+export function hasUnmarkedSaveOnNotice(nodes: readonly NodeObservation[]): boolean {
+  const haveExited = nodes.every(({ ranks }) => ranks === "exited");
+  const acts = new Set(nodes.map(({ onNotice }) => onNotice));
+  return haveExited && acts.has("written") && !acts.has("marked");
 }
 
 function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {

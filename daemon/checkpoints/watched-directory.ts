@@ -4,6 +4,7 @@ import { TMP_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../scheduler/model/job/checkpoint.ts";
 import type { ReportedExit } from "../../scheduler/model/job/job.ts";
+import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
@@ -147,7 +148,7 @@ export class WatchedDirectory {
       ...seen,
       ranks,
       restored,
-      savedOnNotice: ranks !== "running" && (await this.#hasSavedOnNotice(seen)),
+      onNotice: ranks === "running" ? "" : await this.#findSaveOnNotice(seen),
       cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt,
     };
   }
@@ -244,14 +245,14 @@ export class WatchedDirectory {
     this.#hurries.dispose();
   }
 
-  async #hasSavedOnNotice({ markedAt }: Observation): Promise<boolean> {
+  async #findSaveOnNotice({ markedAt }: Observation): Promise<"marked" | "written" | ""> {
     const noticeAt = this.#noticeAt;
-    if (noticeAt === null) return false;
-    if (markedAt > 0) return isAfterNotice(markedAt, noticeAt);
+    if (noticeAt === null || !declaresSaveOnNotice(this.entry.spec)) return "";
+    if (isAfterNotice(markedAt, noticeAt)) return "marked";
     // A program without a handler writes its status file until the signal kills it.
     const except = this.#hasExitedWithZero ? "known logs" : "all logs";
     const writtenAt = await this.#worker.call("lastWriteAt", { ...this.#directory, except });
-    return isAfterNotice(writtenAt, noticeAt);
+    return isAfterNotice(writtenAt, noticeAt) ? "written" : "";
   }
 
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */

@@ -44,9 +44,9 @@ export interface DirectoryObservation {
    */
   'restored'?: (string);
   /**
-   * The ranks have ended, and have marked or, if they never mark, written since the order to stop.
+   * What the ended ranks of a job with savesOnNotice did after the order to stop: marked or written; else empty.
    */
-  'savedOnNotice'?: (boolean);
+  'onNotice'?: (string);
 }
 
 /**
@@ -92,7 +92,7 @@ export interface DirectoryObservation__Output {
    */
   'restored': (string);
   /**
-   * The ranks have ended, and have marked or, if they never mark, written since the order to stop.
+   * What the ended ranks of a job with savesOnNotice did after the order to stop: marked or written; else empty.
    */
-  'savedOnNotice': (boolean);
+  'onNotice': (string);
 }

@@ -23,7 +23,7 @@ export interface MarkObservation {
   'changedAt'?: (number | string);
   'changedPath'?: (string);
   /**
-   * A file there that a rank has open for writing; empty for none.
+   * A file there, or anywhere without a directory, that a rank has open for writing; empty for none.
    */
   'openPath'?: (string);
 }
@@ -50,7 +50,7 @@ export interface MarkObservation__Output {
   'changedAt': (number);
   'changedPath': (string);
   /**
-   * A file there that a rank has open for writing; empty for none.
+   * A file there, or anywhere without a directory, that a rank has open for writing; empty for none.
    */
   'openPath': (string);
 }
