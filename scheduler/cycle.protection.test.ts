@@ -64,6 +64,10 @@ describe("a job is not preempted", () => {
     { checkpointProblem: "the job saves in runs/, outside its checkpoint directory" },
     { steps: [{ attempt: 0, parts: [], unusedBy: [1] }] },
     { steps: [{ attempt: 1, parts: [], gang: { writers: 2 } }] },
+    {
+      spec: { checkpoint: { path: "out" }, toolkit: {} },
+      steps: [{ attempt: 1, parts: [], grown: "results.csv" }],
+    },
     { folderWarnings: [{ kind: "replaced" }] },
   ])("with a warning: %j", (change) => {
     expect(contest().why(change)).toBe("has a checkpoint warning");

@@ -262,6 +262,20 @@ describe("at a mark", () => {
     expect(gang.files(0)).toEqual({ "last.pt": "1", "best.pt": "1", ".meta": "1" });
   });
 
+  it.each([
+    ["results.csv", "results.csv"],
+    ["train_log.txt", ""],
+  ])("names a file that has grown since, unless it is a log: %s", (name, grownPath) => {
+    using gang = new TestGang(1);
+    gang.write(0, name, "1\n");
+    gang.pass(3_000);
+    gang.write(0, "model", "1");
+    gang.mark(0);
+    gang.write(0, name, "1\n2\n");
+    gang.pass(0);
+    expect(gang.captures).toMatchObject([{ grownPath }]);
+  });
+
   it("is dropped if the next save has replaced a file, unless that only shows progress", () => {
     using gang = new TestGang(1);
     for (const name of ["model", "status"]) gang.write(0, name, "1");

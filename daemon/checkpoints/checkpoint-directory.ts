@@ -38,7 +38,7 @@ import {
   type Restore,
   type RestoreSource,
 } from "./restore-directory.ts";
-import { isKnownLog, SaveDetector, type Sampler } from "./save-detector.ts";
+import { isKnownLog, isNamedAsLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 import ignore from "ignore";
@@ -317,12 +317,14 @@ export class CheckpointDirectory {
   capture(request: StoreRequest, pids: readonly number[], onBytes: (bytes: number) => void): Capture | null {
     try {
       let isSaving = false;
+      let grownPath = "";
       if (!request.isPinned) {
         this.unpin();
         const snapshot = this.#begin(request.generation, pids);
         const chosen = this.#choose(request, snapshot);
         if (chosen === null) return null;
         ({ isSaving } = chosen);
+        if (request.at === "mark") grownPath = this.#findGrownSinceMark(chosen.entries);
         this.#hold(snapshot, chosen.entries, null);
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
@@ -340,7 +342,7 @@ export class CheckpointDirectory {
         new CaptureLanes(target, lanes, onBytes),
       );
       this.#unsteady.clear();
-      return { ...capture, isSaving };
+      return { ...capture, isSaving, grownPath };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
       this.#snapshot?.discard();
@@ -349,6 +351,14 @@ export class CheckpointDirectory {
       this.unpin();
       this.#snapshot = null;
     }
+  }
+
+  /** Nobody knows how long such a file was at the mark, so a job that resumes writes its last lines again. */
+  #findGrownSinceMark(entries: readonly Scanned[]): string {
+    const hasGrown = ({ path, ctimeMs }: Scanned): boolean =>
+      ctimeMs > this.#scan.markedAt && this.#detector.hasOnlyGrown(path, ctimeMs - 1);
+    const grown = entries.find((one) => one.kind === "file" && hasGrown(one) && !isNamedAsLog(one.path));
+    return shownPath(grown?.path ?? "");
   }
 
   /** Deletes those of these folders that hold nothing but what the snapshot of this generation has. */

@@ -19,6 +19,8 @@ export interface Capture {
   readonly hasOnlyLogs: boolean;
   /** The next save has begun. */
   readonly isSaving: boolean;
+  /** A file of results that has lines from after the mark; empty or absent for none. */
+  readonly grownPath?: string;
 }
 
 /** One generation of a node's directory, on its way from a scan into a tree. */

@@ -363,12 +363,14 @@ export class GangSnapshots {
       : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
     const marks = plan.seen.map(({ markedAt }) => markedAt).filter((at) => at > 0);
     const markedAt = Math.floor(Math.min(plan.at, ...marks));
+    const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
     return {
       at: plan.at,
       name: `${entryKey(entry)}.${generation}`,
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
       ...(this.#format.recordsMarkTime && kind === "marked" && { declaredAt: markedAt }),
+      ...(this.#format.recordsMarkTime && grown && { grown }),
       ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
       ...(this.#format.recordsOneSave && hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
       ...(this.#format.recordsGangWrites && tree.gang.writers > 1 && { gang: tree.gang }),

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { pathOnDisk } from "../../transfer/manifest.ts";
 import { scanFolder } from "../artifacts/trees/scan-folder.ts";
+import type { Capture } from "./directory-snapshot.ts";
 import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
@@ -18,6 +19,8 @@ export class TestGang implements Disposable {
   readonly store = join(this.root, "store");
   /** The id of the newest checkpoint. */
   newest: string | null = null;
+  /** Of the newest snapshot. */
+  captures: readonly Capture[] = [];
   readonly #size: number;
   /** The processes that write on any node. */
   pids: readonly number[] = [];
@@ -127,6 +130,7 @@ export class TestGang implements Disposable {
       if (node.pin({ ...requests[index]!, ranks: "running" }, this.pids) !== "pinned")
         node.pin({ ...requests[index]!, ranks: "frozen, last" }, this.pids);
     const captures = this.#nodes.map((node, index) => node.capture(requests[index]!, this.pids, duringCopy)!);
+    this.captures = captures;
     const all = captures.map(({ id }, node) => [
       ...new StoredTree(this.store, `${node}.${this.#attempt}.${generation}`).entries<NodeEntry>(id),
     ]);

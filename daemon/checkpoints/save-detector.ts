@@ -23,6 +23,11 @@ export function isKnownLog(path: string): boolean {
   return KNOWN_LOG.test(path) && !WEIGHTS.test(path);
 }
 
+/** Also such as `log.txt`, `trainer_log.jsonl`, `logs/0` and `slurm-7.out`. */
+export function isNamedAsLog(path: string): boolean {
+  return isKnownLog(path) || /(?<![a-z])log(?:s|ging)?(?![a-z])|\.(?:out|err)$/i.test(path);
+}
+
 /** Stands for the first `size` bytes of a file; null if it cannot be read. */
 export type Sampler = (
   path: string,

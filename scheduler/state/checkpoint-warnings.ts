@@ -16,9 +16,16 @@ export function listWarnings(view: Pick<StateView, "nodes">, job: JobRecord): re
 
 /** Why a restart of the job would lose work, or has lost some; empty if nothing is known. */
 export function describeProblem(job: JobRecord): string {
-  return [...separateDirectoryWarnings(job), describeUnread(job), job.checkpointProblem]
+  return [...separateDirectoryWarnings(job), describeUnread(job), describeGrown(job), job.checkpointProblem]
     .filter(Boolean)
     .join("\n");
+}
+
+/** A job that saves at SIGTERM leaves no such lines when it is preempted. */
+function describeGrown({ spec, steps }: JobRecord): string {
+  const grown = steps?.at(-1)?.grown;
+  if (grown === undefined || declaresSaveOnNotice(spec)) return "";
+  return `the checkpoint has lines of ${grown} from after its mark, which a restart would write again: write that file as a part of each save, or name it *.log if repeated lines do no harm`;
 }
 
 /** Empty unless the job saves on SIGTERM, and its last timed save would have been killed. */

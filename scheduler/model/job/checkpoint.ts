@@ -50,6 +50,8 @@ export interface CheckpointRecord {
   readonly declaredAt?: number;
   /** Format 8. The job saved it after the order to stop. The clocks of node and leader may differ, so no time can say that. */
   readonly onNotice?: true;
+  /** Format 8. A file in it, not named as a log, to which the job has appended after the mark. */
+  readonly grown?: string;
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
   readonly savedBytes?: number;
   /** Format 7. The size of one save, if older saves make the checkpoint much larger. */
@@ -97,6 +99,7 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   declaredAt: time.exactOptional(),
   onNotice: z.literal(true).exactOptional(),
+  grown: text.exactOptional(),
   savedBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),
   copy: z.object({ bytes: count, ms: count }).exactOptional(),

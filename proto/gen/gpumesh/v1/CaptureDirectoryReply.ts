@@ -20,6 +20,10 @@ export interface CaptureDirectoryReply {
    * Files that are written like logs are most of the job's work.
    */
   'hasOnlyLogs'?: (boolean);
+  /**
+   * A file of results that has lines from after the mark; empty for none.
+   */
+  'grownPath'?: (string);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -40,4 +44,8 @@ export interface CaptureDirectoryReply__Output {
    * Files that are written like logs are most of the job's work.
    */
   'hasOnlyLogs': (boolean);
+  /**
+   * A file of results that has lines from after the mark; empty for none.
+   */
+  'grownPath': (string);
 }
