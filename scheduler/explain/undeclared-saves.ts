@@ -12,7 +12,8 @@ export function adviseDeclaringSaves({ mesh }: Pick<StateView, "mesh">, spec: Jo
   const wouldGain = fairPreemptionOf(mesh, pool) !== undefined && whyNotRestarted(spec) === null;
   if (!wouldGain) return undefined;
   const onNotice = "have it save on SIGTERM and set savesOnNotice=true";
-  const byMarks = `have it touch $GPUMESH_CHECKPOINT_MARK after each save and write checkpoint: { path: ${checkpoint.path} } in its job file`;
+  const byMarks =
+    "have it touch $GPUMESH_CHECKPOINT_MARK after each save, which counts from its first mark on";
   const ways = isOnSharedStorage(spec) ? onNotice : `${onNotice}, or ${byMarks}`;
   return `a checkpoint directory alone does not say that the job resumes. Only if the program loads its own saves: ${ways}. The job may then start sooner, on reserved GPUs of pool ${pool}, and may be preempted`;
 }
