@@ -71,6 +71,15 @@ describe.each(["fairShare", "longJob"] as const)("the rule %s", (rule) => {
     expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(false);
   });
 
+  it("spares a job until it has read its restored checkpoint", () => {
+    const { pool, note } = contest(rule, ON_NOTICE);
+    for (const awaitsRead of [true, false]) {
+      note({ change: { kind: "reading", attempt: 1, awaitsRead } });
+      pool.after(0);
+      expect(pool.stops).toHaveLength(awaitsRead ? 0 : 1);
+    }
+  });
+
   it("spares a job that must not restart", () => {
     const { pool } = contest(rule, { ...ON_NOTICE, onNodeLost: "fail" });
     pool.after(0);

@@ -83,6 +83,8 @@ export class GangSnapshots {
   /** The report of the last snapshot, once one that is not minor has been taken in the grace period. */
   #lastReport: { readonly step: CheckpointRecord; readonly problem: string } | null = null;
   #isUnreadReported = false;
+  /** As the leader knows it; null before the first report. */
+  #awaitsRead: boolean | null = null;
   /** As from `findStraySave`. */
   #straySave = "";
   #isCopying = false;
@@ -167,7 +169,21 @@ export class GangSnapshots {
       await reportCheckpoint(this.#mesh, this.#own.entry, { isUnread: true });
       this.#isUnreadReported = true;
     }
+    await this.#reportReading(!uses.has("") && (uses.has("unread") || uses.has("replaced")));
     return nodes;
+  }
+
+  /** A job that saves only at SIGTERM would otherwise be found out only by losing its work a second time. */
+  async #reportReading(awaitsRead: boolean): Promise<void> {
+    const { entry } = this.#own;
+    if (entry.attempt.from === undefined || awaitsRead === this.#awaitsRead) return;
+    try {
+      await reportCheckpoint(this.#mesh, entry, { awaitsRead });
+      this.#awaitsRead = awaitsRead;
+    } catch (error) {
+      // The next look tries again.
+      if (!isLeaderless(error)) throw error;
+    }
   }
 
   async #watchForStraySaves(): Promise<void> {

@@ -18,6 +18,7 @@ export async function reportCheckpoint(
     readonly problem?: string;
     readonly isDamaged?: boolean;
     readonly isUnread?: boolean;
+    readonly awaitsRead?: boolean;
     /** As for `choosePartners`. */
     readonly savedBytes?: number[];
   },

@@ -225,6 +225,10 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   }
   if (!("attempt" in state) || state.attempt.number !== change.attempt) return null;
   if (change.kind === "unread") return { ...job, steps: withUnused(steps, state.attempt) };
+  if (change.kind === "reading") {
+    const attempt = { ...state.attempt, awaitsRead: change.awaitsRead };
+    return { ...job, state: { ...state, attempt } };
+  }
   if (change.kind === "passed")
     return job.mark?.at === change.markedAt ? { ...job, mark: { ...job.mark, passed: change.why } } : null;
   const intact = steps.filter(({ name }) => name !== state.attempt.from?.name);

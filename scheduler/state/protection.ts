@@ -168,6 +168,7 @@ export function whyNeverPreempted(job: JobRecord, now: number): string | null {
   if (state.kind === "running" && state.hasSession === true) return "has an open ssh or exec session";
   if (activeAttempt(job)?.absences?.pausedAt !== undefined) return "is paused";
   if (hasWarning(job)) return "has a checkpoint warning";
+  if (activeAttempt(job)?.awaitsRead === true) return "has not read its restored checkpoint yet";
   if (job.ignoresCheckpoint) return "did not read its checkpoint after a restart";
   if (declaresSaveOnNotice(spec) && (job.saveMs ?? 0) > stopGraceMs(spec))
     return "needs longer to save than its grace period";

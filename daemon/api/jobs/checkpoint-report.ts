@@ -24,6 +24,11 @@ export async function takeCheckpointReport(
     const change = { kind: "unread", attempt: attempt.number } as const;
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
   }
+  const { awaitsRead } = request;
+  if (awaitsRead !== undefined && supports(store.view(), "declaredSaves")) {
+    const change = { kind: "reading", attempt: attempt.number, awaitsRead } as const;
+    await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
+  }
   if (request.problem !== "") {
     const change = {
       kind: request.isDamaged ? "damaged" : "problem",

@@ -29,6 +29,11 @@ export interface ReportCheckpointRequest {
    * From the node that serves the shared folder: a line for each kind of warning.
    */
   'folderWarnings'?: ({[key: string]: string});
+  /**
+   * Whether the program has yet to read the restored checkpoint; absent if that has not changed.
+   */
+  'awaitsRead'?: (boolean);
+  '_awaitsRead'?: "awaitsRead";
 }
 
 export interface ReportCheckpointRequest__Output {
@@ -58,4 +63,9 @@ export interface ReportCheckpointRequest__Output {
    * From the node that serves the shared folder: a line for each kind of warning.
    */
   'folderWarnings': ({[key: string]: string});
+  /**
+   * Whether the program has yet to read the restored checkpoint; absent if that has not changed.
+   */
+  'awaitsRead'?: (boolean);
+  '_awaitsRead'?: "awaitsRead";
 }
