@@ -19,7 +19,8 @@ export async function takeSnapshot(
   stream: IncomingStream,
   receive: (transfer: SnapshotTransfer) => Promise<void>,
 ): Promise<void> {
-  const parts: AsyncIterator<SnapshotPart__Output> = call[Symbol.asyncIterator]();
+  // The default iterator destroys the call at the sender's end, before the status is sent (Node 24.24, lib/internal/streams/readable.js).
+  const parts: AsyncIterator<SnapshotPart__Output> = call.iterator({ destroyOnReturn: false });
   const first = await parts.next();
   const header = first.done === true ? null : readable(first.value).header;
   if (!header?.message) throw new RefusedStream("malformed", "a snapshot begins without its header");
