@@ -38,7 +38,7 @@ import {
   type Restore,
   type RestoreSource,
 } from "./restore-directory.ts";
-import { isKnownLog, isNamedAsLog, SaveDetector, type Sampler } from "./save-detector.ts";
+import { isKnownLog, isNamedAsLog, mayBeSave, SaveDetector, type Sampler } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 import ignore from "ignore";
@@ -266,7 +266,9 @@ export class CheckpointDirectory {
    */
   lastWriteAt(except: "known logs" | "all logs"): number {
     const isLog = except === "all logs" ? this.#detector.isLog : isKnownLog;
-    const saves = this.#listing.values().filter(({ kind, path }) => kind === "file" && !isLog(path));
+    const saves = this.#listing
+      .values()
+      .filter(({ kind, path }) => kind === "file" && mayBeSave(path) && !isLog(path));
     return saves.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
   }
 

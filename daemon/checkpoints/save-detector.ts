@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { signature, type Listing, type Scanned } from "../artifacts/trees/scan-folder.ts";
 
 /** A file that grows by more within this time is being saved. */
@@ -26,6 +27,11 @@ export function isKnownLog(path: string): boolean {
 /** Also such as `log.txt`, `trainer_log.jsonl`, `logs/0` and `slurm-7.out`. */
 export function isNamedAsLog(path: string): boolean {
   return isKnownLog(path) || /(?<![a-z])log(?:s|ging)?(?![a-z])|\.(?:out|err)$/i.test(path);
+}
+
+/** False for a log. Only the file's own name counts, because programs save below folders such as `lightning_logs`. */
+export function mayBeSave(path: string): boolean {
+  return WEIGHTS.test(path) || !(isKnownLog(path) || isNamedAsLog(basename(path)));
 }
 
 /** Stands for the first `size` bytes of a file; null if it cannot be read. */

@@ -6,7 +6,7 @@ import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { files } from "../guarded-fs/files.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
-import { isKnownLog } from "./save-detector.ts";
+import { isKnownLog, mayBeSave } from "./save-detector.ts";
 import { isAfterNotice } from "./save-on-notice.ts";
 import { haveRanksExited, SHORT_QUIET_MS, usesLauncher } from "./snapshot-policy.ts";
 
@@ -62,7 +62,7 @@ export class SharedDirectories {
     const watch = this.#watches.get(entryKey(entry));
     if (watch?.noticeAt === undefined) return undefined;
     const quietFrom = Date.now() - SHORT_QUIET_MS / 2;
-    watch.wasQuietAtStop ??= findLastWrite(watch.place).then(
+    watch.wasQuietAtStop ??= findLastWrite(watch.place, mayBeSave).then(
       (at) => !isAfterNotice(at, quietFrom),
       () => false,
     );
@@ -91,9 +91,10 @@ export class SharedDirectories {
   async #report(place: CheckpointLocation, known: number, noticeAt = Infinity): Promise<number> {
     const { entry } = place;
     const { number: attempt, placedAt, from } = entry.attempt;
-    const at = await findLastWrite(place);
+    const at = await findLastWrite(place, (path) => !isKnownLog(path));
     if (at <= Math.max(known, placedAt, from?.at ?? 0)) return known;
-    const declared = isAfterNotice(at, noticeAt) && { declaredAt: at, onNotice: true as const };
+    const savedAt = isAfterNotice(at, noticeAt) ? await findLastWrite(place, mayBeSave) : 0;
+    const declared = isAfterNotice(savedAt, noticeAt) && { declaredAt: savedAt, onNotice: true as const };
     const step = { name: entryKey(entry), at, attempt, parts: [], ...declared };
     await reportCheckpoint(this.#mesh, entry, { step });
     return at;
@@ -101,10 +102,13 @@ export class SharedDirectories {
 }
 
 /** Unix ms; 0 for none. */
-async function findLastWrite({ folder, user }: CheckpointLocation): Promise<number> {
+async function findLastWrite(
+  { folder, user }: CheckpointLocation,
+  counts: (path: string) => boolean,
+): Promise<number> {
   if ((await files.look(folder)) === null) return 0;
   let at = 0;
   for await (const found of findFiles({ path: folder }, user))
-    for (const { path, changedAtMs } of found) if (!isKnownLog(path)) at = Math.max(at, changedAtMs);
+    for (const { path, changedAtMs } of found) if (counts(path)) at = Math.max(at, changedAtMs);
   return at;
 }

@@ -1,3 +1,4 @@
+import { stopsOnlyAtMark } from "../model/job/declared-saves.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { RULE_NAMES, type FairRule } from "../model/job/preemption.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
@@ -81,6 +82,8 @@ function describeTime(question: Question, victims: readonly Victim[]): string {
   const needsSave = victims.some(
     ({ job: { spec }, rule }) => rule !== "priority" && !declaresSaveOnNotice(spec),
   );
+  const atMarks = victims.filter((victim) => victim.rule !== "priority" && stopsOnlyAtMark(victim.job.spec));
+  if (atMarks.length > 1) return "only if they mark at the same moment, because they have no snapshots";
   if (at > now) return `in ${span(at - now + 999)}${needsSave ? ", at a mark" : ""}`;
   if (ends.includes("save")) return `at the next mark${describeCallOff(question, victims)}`;
   const machine = view.cloud.plans.has(job.spec.pool) ? ", or a new machine takes this job" : "";
