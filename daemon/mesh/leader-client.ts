@@ -23,6 +23,14 @@ export class NoLeader extends Error {
   }
 }
 
+/** Whether a call has failed without a leader's verdict. */
+export function isUnanswered(error: unknown): boolean {
+  return (
+    error instanceof NoLeader ||
+    hasErrorCode(error, status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED)
+  );
+}
+
 /** Calls the current leader under this daemon's certificate. */
 export class LeaderClient {
   readonly #peers: Pick<Peers, "connection">;

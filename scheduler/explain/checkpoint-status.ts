@@ -1,4 +1,4 @@
-import { failsOnGuess, listWarnings } from "../state/checkpoint-warnings.ts";
+import { failsOnGuess, listCheckpointWarnings } from "../state/checkpoint-warnings.ts";
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import { bucketUrl } from "../model/job/export.ts";
@@ -37,7 +37,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
   const common = {
     directory: spec.checkpoint?.path ?? "",
     shared: isOnSharedStorage(spec),
-    problem: listWarnings(view, job).join("\n"),
+    problem: listCheckpointWarnings(view, job).join("\n"),
     resumesJobId: spec.resumes?.job ?? 0,
     ...(spec.resumeBucket && { resumesUrl: bucketUrl(spec.resumeBucket) }),
   };

@@ -108,6 +108,7 @@ const FEATURES = {
   localImages: 7,
   missingTools: 7,
   declaredSaves: 8,
+  jobWarnings: 8,
   noRequeue: 8,
 } as const;
 

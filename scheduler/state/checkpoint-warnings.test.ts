@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { isAbout } from "../model/events/subscription.ts";
-import { describeProblem, failsOnGuess, listWarnings } from "./checkpoint-warnings.ts";
+import { describeProblem, failsOnGuess, listCheckpointWarnings } from "./checkpoint-warnings.ts";
 import { eventsOf } from "./events/events.fixture.ts";
 import { runningJob, saveCheckpoint } from "./testing/checkpoint.fixture.ts";
 
@@ -69,6 +69,6 @@ it.each([
 ])("compares a save of %i ms with a grace period of a minute", (saveMs, warning) => {
   const { cluster, job } = runningJob({ savesOnNotice: true, stopGrace: "60s" });
   const timed = { ...cluster.job(job), saveMs };
-  expect(listWarnings(cluster.state, timed).join()).toMatch(warning);
+  expect(listCheckpointWarnings(cluster.state, timed).join()).toMatch(warning);
   expect(describeProblem(timed)).toBe("");
 });

@@ -7,8 +7,8 @@ import { span } from "../model/text/span.ts";
 import { isSave } from "./checkpoints.ts";
 import type { StateView } from "./state-view.ts";
 
-/** The warnings that the job's user is shown, each one line. */
-export function listWarnings(view: Pick<StateView, "nodes">, job: JobRecord): readonly string[] {
+/** The warnings about the job's checkpoints and its shared folder, each one line. */
+export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobRecord): readonly string[] {
   const ofFolder = job.folderWarnings?.map(({ text }) => text) ?? [];
   const problems = describeProblem(job).split("\n");
   return [...problems, describeSlowSave(job), describeShortNotice(view, job), ...ofFolder].filter(Boolean);

@@ -1,5 +1,6 @@
 import type { Code, Items } from "../../../scheduler/model/job/job.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import type { JobWarningKind } from "../../../scheduler/model/job/job-warning.ts";
 import type { MadeResults } from "../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
@@ -76,6 +77,8 @@ export interface JobStorage {
   readonly checkpoints: JobCheckpoints;
   readonly folders: ServedFolders;
   readonly folderReports: FolderReports;
+  /** As `warnJob`. */
+  warn(entry: AssignedEntry, kind: JobWarningKind, text: string): Promise<void>;
 }
 
 /** The working directories that this node serves to the other nodes of their gangs. A part is named as in `12.1`. */

@@ -9,6 +9,7 @@ export const fullStorage: JobStorage = {
   bringBatch: async () => READY,
   bringData: async () => READY,
   volumes: noVolumes,
+  warn: async () => undefined,
   folderReports: { report: async () => null, forget: async () => undefined },
   folders: { pids: () => [], hold: async () => undefined, finish: async () => undefined },
   hashResults: () => undefined,

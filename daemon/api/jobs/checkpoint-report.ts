@@ -2,6 +2,7 @@ import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/Report
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { FOLDER_WARNING_KINDS } from "../../../scheduler/model/job/folder-warning.ts";
+import { JOB_WARNING_KINDS } from "../../../scheduler/model/job/job-warning.ts";
 import { choosePartners } from "../../../scheduler/state/artifacts/partners.ts";
 import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";
@@ -42,6 +43,12 @@ export async function takeCheckpointReport(
     if (text === undefined || !supports(store.view(), "folderWarnings")) continue;
     const folderWarning = { kind, attempt: attempt.number, text };
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, folderWarning }));
+  }
+  for (const kind of JOB_WARNING_KINDS) {
+    const text = request.warnings[kind]?.slice(0, PROBLEM_LENGTH_MAX).replaceAll("\n", " ");
+    if (text === undefined || !supports(store.view(), "jobWarnings")) continue;
+    const warning = { kind, attempt: attempt.number, node: caller, text };
+    await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, warning }));
   }
   const view = store.view();
   const stepsJson = JSON.stringify(view.job(job.id)?.steps ?? []);

@@ -21,6 +21,7 @@ import { Transfers, type TransfersOptions } from "../../artifacts/streams/transf
 import { fetchItems, ItemBatches } from "../../agent/staging/item-batches.ts";
 import { bringTar } from "../../agent/staging/legacy/bring-tar.ts";
 import { fetchItemChunks } from "../../agent/staging/legacy/fetch-item-chunks.ts";
+import { warnJob } from "../../mesh/warn-job.ts";
 import { FolderReporter } from "../../volumes/observers/folder-reporter.ts";
 import { sessionsFolder } from "../../volumes/sftp/session-sockets.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
@@ -122,6 +123,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
       folders: served,
+      warn: (entry, kind, text) => warnJob({ ...options, ending }, entry, kind, text),
       folderReports: new FolderReporter({
         ...options,
         sockets: sessionsFolder(folders.path),

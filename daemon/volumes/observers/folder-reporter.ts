@@ -1,16 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { status } from "@grpc/grpc-js";
-import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { every } from "../../../runtime/periodic.ts";
 import type { FolderReports } from "../../agent/part/job-storage.ts";
-import { LeaderClient, NoLeader, type MeshAccess } from "../../mesh/leader-client.ts";
+import { isUnanswered, LeaderClient, type MeshAccess } from "../../mesh/leader-client.ts";
 import { readFindings, removeFindings } from "./findings-files.ts";
 import { describeFindings, type Warnings } from "./findings.ts";
 
 const REPORT_EVERY_MS = 2_000;
 const CALL_MS_MAX = 10_000;
-const NO_ANSWER = [status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED];
 
 interface ReporterOptions extends MeshAccess {
   /** The folder of the sessions. */
@@ -68,8 +66,7 @@ export class FolderReporter implements FolderReports {
       return "taken";
     } catch (error) {
       log(`cannot report a warning of attempt ${part} (${errorMessage(error)}): ${text}`, "warn");
-      const isUnanswered = error instanceof NoLeader || NO_ANSWER.some((code) => hasErrorCode(error, code));
-      return isUnanswered ? "unanswered" : "refused";
+      return isUnanswered(error) ? "unanswered" : "refused";
     }
   }
 }

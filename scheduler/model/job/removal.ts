@@ -36,7 +36,14 @@ export function remainsOf(spec: SpecSummary): JobSpec {
 
 /** The removed job: its number, name and outcome stay. */
 export function withoutDetails(job: JobSummary, removed: Removal): JobRecord {
-  const { isShort: _, earlier: _earlier, older: _older, folderWarnings: _warnings, ...rest } = inShort(job);
+  const {
+    isShort: _,
+    earlier: _earlier,
+    older: _older,
+    folderWarnings: _ofFolder,
+    warnings: _warnings,
+    ...rest
+  } = inShort(job);
   return { ...rest, spec: remainsOf(job.spec), removed };
 }
 

@@ -37,6 +37,7 @@ import { isProgress, isSave, withChange, withCheckpoint, withForcedSince } from 
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { takeFolderWarning } from "./folder-warning.ts";
+import { takeWarning } from "./job-warning.ts";
 import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
@@ -123,10 +124,11 @@ function takePrepared(
 /** A user or a program says that the job has saved its work. */
 export function noteCheckpoint(
   state: State,
-  { job: id, at, step, change, folderWarning }: NoteCheckpoint,
+  { job: id, at, step, change, folderWarning, warning }: NoteCheckpoint,
 ): ApplyResult {
   const job = state.job(id);
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
+  if (warning !== undefined) return takeWarning(state, job, warning);
   if (folderWarning !== undefined) return takeFolderWarning(state, job, folderWarning, at);
   if (change !== undefined) {
     const changed = isLive(job) ? withChange(job, change) : null;

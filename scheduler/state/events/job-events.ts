@@ -12,7 +12,7 @@ import { findDisplacement } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { listWarnings } from "../checkpoint-warnings.ts";
+import { listWarnings } from "../job-warnings.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
 import { pauseStatus } from "../pause-status.ts";

@@ -33,6 +33,10 @@ export interface ReportCheckpointRequest {
    * Whether the program has yet to read the restored checkpoint; absent if that has not changed.
    */
   'awaitsRead'?: (boolean);
+  /**
+   * From any node of the attempt: a line for each kind of warning on the job. Format 8.
+   */
+  'warnings'?: ({[key: string]: string});
   '_awaitsRead'?: "awaitsRead";
 }
 
@@ -67,5 +71,9 @@ export interface ReportCheckpointRequest__Output {
    * Whether the program has yet to read the restored checkpoint; absent if that has not changed.
    */
   'awaitsRead'?: (boolean);
+  /**
+   * From any node of the attempt: a line for each kind of warning on the job. Format 8.
+   */
+  'warnings': ({[key: string]: string});
   '_awaitsRead'?: "awaitsRead";
 }
