@@ -5,6 +5,6 @@ export const AWAITED: Readonly<Record<Outage, string>> = {
   engine: "a container engine",
   registry: "the registry of its image",
   code: "its code, inputs or checkpoint",
-  storage: "the server of a volume",
+  storage: "storage",
   pool: "a node that is set up as its pool requires",
 };

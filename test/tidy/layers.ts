@@ -173,6 +173,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/model",
   ]),
   layer("daemon/node", [
+    "daemon/disk-space",
     "daemon/workers",
     "daemon/buckets",
     "daemon/agent",

@@ -71,7 +71,7 @@ describe.each(servers)("a volume of $name, which the kernel mounts", (server) =>
   it("is waited for while its server is down, then read and written", async () => {
     await sh(`echo from the server >${folder}/data`);
     const id = await submit("cat data && findmnt -fno FSTYPE . && head -c 3000000 /dev/zero >result");
-    await sh(`until gpumesh job show ${id} | grep -q 'waits for the server of a volume'; do sleep 0.5; done`);
+    await sh(`until gpumesh job show ${id} | grep -q 'waits for storage'; do sleep 0.5; done`);
     await start();
     expect(await sh(`gpumesh job wait ${id} >/dev/null 2>&1 && gpumesh job logs ${id}`)).toBe(
       `from the server\n${server.fileSystem}`,

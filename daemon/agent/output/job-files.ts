@@ -74,6 +74,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     launch,
     setup,
     owner,
+    copies,
   } = planPart(places, entry);
   const folders: WrittenFolder[] = [{ name: USAGE_FOLDER_NAME, path: join(dir, USAGE_FOLDER_NAME) }];
   const written = { dir, folders, user: setup.user, owner, inPlace: "" };
@@ -92,7 +93,13 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     folders.unshift({ name: CODE_FOLDER_NAME, path, newerThan: unpackedMark(path) });
   } else if (workingDirectory === dir) {
     const listedApart = folders.map(({ path }) => relative(dir, path));
-    const except = [...DAEMON_NAMES, ...launch.files.map(({ path }) => basename(path)), ...listedApart];
+    const dataSets = copies.map(({ target }) => relative(dir, target));
+    const except = [
+      ...DAEMON_NAMES,
+      ...launch.files.map(({ path }) => basename(path)),
+      ...listedApart,
+      ...dataSets,
+    ];
     folders.unshift({ name: CODE_FOLDER_NAME, path: dir, except });
   }
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));

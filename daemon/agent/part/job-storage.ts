@@ -44,6 +44,14 @@ export interface WantedData extends Wanted {
   readonly isPrefetch?: boolean;
 }
 
+export interface WantedCopy {
+  /** Its owner, as in `12.1`. */
+  readonly part: string;
+  /** For messages, such as `its code`. */
+  readonly what: string;
+  readonly bytes: number;
+}
+
 /** The folder in which an attempt saves steps of its work. */
 export interface LegacyCheckpointFolder {
   readonly entry: AssignedEntry;
@@ -69,6 +77,14 @@ export interface JobStorage {
   readonly bringBatch: (wanted: WantedBatch, signal: AbortSignal) => Promise<Readiness>;
   /** Puts a data set on this node, for all jobs that read it. Safe to repeat. */
   readonly bringData: (wanted: WantedData, signal: AbortSignal) => Promise<Readiness>;
+  /** The bytes that a job's copy of the folder takes. Reflinks take none. */
+  readonly measureCopy: (source: string) => Promise<number>;
+  /** Runs `copy` with its disk space reserved, or refuses the part for lack of space. */
+  readonly withSpace: (
+    wanted: WantedCopy,
+    copy: () => Promise<Readiness>,
+    signal: AbortSignal,
+  ) => Promise<Readiness>;
   readonly volumes: VolumeMounts;
   /** Begins to give results their manifest. Nothing waits for that. Safe to repeat. */
   readonly hashResults: (made: Pick<MadeResults, "job" | "attempt" | "folders" | "user">) => void;

@@ -113,7 +113,7 @@ export class Preparation {
           ),
         ),
       ),
-      together(linkFolders(context, plan), copyData(plan)),
+      together(linkFolders(context, plan), copyData(context, plan)),
       commands.setup,
       linkCode(plan, this.#volumes, "after setup"),
       commands,

@@ -3,6 +3,7 @@ import { mkdir, rename } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
+import { unlessAborted } from "../../../runtime/unless-aborted.ts";
 import { PRIVATE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { CACHE_MS } from "../../../scheduler/model/job/retention.ts";
 import { PREFETCHED_MS, type Cache } from "../../artifacts/cache.ts";
@@ -194,11 +195,4 @@ export class DataSets implements Cache {
 
 function describe(name: string, owner: string | undefined): string {
   return `the ${owner === undefined ? "data set" : "environment"} ${name}`;
-}
-
-async function unlessAborted(work: Promise<unknown>, signal: AbortSignal): Promise<void> {
-  const aborted = Promise.withResolvers<void>();
-  const abort = (): void => aborted.resolve();
-  signal.addEventListener("abort", abort, { once: true });
-  await Promise.race([work, aborted.promise]).finally(() => signal.removeEventListener("abort", abort));
 }

@@ -8,6 +8,8 @@ export const fullStorage: JobStorage = {
   bringInput: async () => READY,
   bringBatch: async () => READY,
   bringData: async () => READY,
+  measureCopy: async () => 0,
+  withSpace: (_, copy) => copy(),
   volumes: noVolumes,
   warn: async () => undefined,
   folderReports: { report: async () => null, forget: async () => undefined },

@@ -247,8 +247,13 @@ export class StoredTree {
 }
 
 /** Whether copies may take so many more bytes of this disk. */
-export function hasSpace({ bavail, blocks, bsize }: fs.StatsFs, bytes: number): boolean {
-  return bavail * bsize - bytes >= Math.min(FREE_BYTES_MIN, (blocks * bsize) / 20);
+export function hasSpace(disk: fs.StatsFs, bytes: number): boolean {
+  return disk.bavail * disk.bsize - bytes >= keptFreeBytes(disk);
+}
+
+/** The space that copies leave to running jobs. */
+export function keptFreeBytes({ blocks, bsize }: fs.StatsFs): number {
+  return Math.min(FREE_BYTES_MIN, Math.ceil((blocks * bsize) / 20));
 }
 
 export function needSpace(folder: string, bytes: number): void {

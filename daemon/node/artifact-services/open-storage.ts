@@ -12,6 +12,8 @@ import { KeptResults } from "../../artifacts/results/kept-results.ts";
 import { Manifests } from "../../artifacts/results/manifests.ts";
 import { sendResults } from "../../artifacts/results/send-results.ts";
 import { DataSets } from "../../agent/staging/data-sets.ts";
+import { listOtherCopies } from "../../agent/part/hooks/own-copy.ts";
+import { CopySpace } from "../../disk-space/copy-space.ts";
 import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { DataFolder } from "../../setup/data-folder.ts";
 import { openVolumes } from "../../volumes/open-volumes.ts";
@@ -93,6 +95,11 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       ? fetchItems(sources, wanted, signal)
       : fetchItemChunks(blobStore, wanted, signal),
   );
+  const space = new CopySpace({
+    folder: folders.scratch,
+    listOtherCopies: (part) => listOtherCopies(folders.jobs, options.running(), part),
+    onShort: (bytes) => (results.wantedBytes = Math.max(results.wantedBytes, bytes)),
+  });
   return {
     folders: served,
     blobStore,
@@ -120,6 +127,8 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
         return sendResults(options, { ...made, coverageJson });
       },
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
+      measureCopy: (source) => space.measure(source),
+      withSpace: (wanted, copy, signal) => space.reserve(wanted, copy, signal),
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
       folders: served,

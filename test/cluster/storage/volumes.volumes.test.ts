@@ -180,7 +180,7 @@ it("a job waits for the server of its volume, and runs when it is back", async (
     customToolkitSettings: { commandLine: 'ls "$GPUMESH_JOB_MOUNT_ROOT/a" >/dev/null && echo served' },
   });
   const shown =
-    /^waits for the server of a volume, next attempt at \S+: n\d: volume a cannot be mounted: its server 127\.0\.0\.1:\d+ cannot be reached: ECONNREFUSED$/;
+    /^waits for storage, next attempt at \S+: n\d: volume a cannot be mounted: its server 127\.0\.0\.1:\d+ cannot be reached: ECONNREFUSED$/;
   await mesh.until(async () => shown.test((await mesh.client.job(id)).reason), "the reason");
   await smb.start();
   await mesh.succeeded(id);

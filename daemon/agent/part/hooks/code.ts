@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CODE_FOLDER_NAME, hasCodeFolder } from "../../../../scheduler/launch/layout.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
@@ -29,7 +30,9 @@ export function codeOf(
       const gang = attempt.parts.map(({ node }) => node);
       bytes = 0;
       try {
-        const brought = await storage.bringCode({ code, gang, folder, user: setup.user, onBytes }, signal);
+        const bring = () => storage.bringCode({ code, gang, folder, user: setup.user, onBytes }, signal);
+        const wanted = { part: handle.id, what: "its code", bytes: code.bytes };
+        const brought = existsSync(folder) ? await bring() : await storage.withSpace(wanted, bring, signal);
         return brought.kind === "refused" ? brought : await mark();
       } finally {
         bytes = null;

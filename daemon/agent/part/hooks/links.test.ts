@@ -1,18 +1,20 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { makeFileTree } from "../../../../runtime/file-tree.fixture.ts";
+import { fullStorage } from "../../testing/job-storage.fixture.ts";
 import { linkFolders } from "./links.ts";
+import { listOtherCopies } from "./own-copy.ts";
 
 function makeNode() {
   const { root } = makeFileTree({ "old/file": 1, "new/file": 2, "own/file": 1, "own/extra": 0 });
   const executor = { list: async () => ["1.1", "2.1", "3.1"].map((id) => ({ part: { id } })) };
-  const part = (id: string, source: string, target: string) => {
+  const part = (id: string, source: string, target: string, storage = fullStorage) => {
     const plan = {
       owner: null,
       handle: { id },
       links: [{ source: `${root}/${source}`, target: `${root}/${target}` }],
     };
-    const hook = linkFolders({ executor, jobsDir: `${root}/jobs` } as never, plan as never);
+    const hook = linkFolders({ executor, storage, jobsDir: `${root}/jobs` } as never, plan as never);
     return {
       begin: () => hook.begin({} as never, AbortSignal.timeout(60_000)),
       release: () => hook.release?.({} as never),
@@ -61,4 +63,17 @@ it.each([
   expect(await one.begin()).toMatchObject({ kind });
   await one.release();
   expect(readFileSync(`${root}/own/file`, "utf8")).toBe("1\n");
+});
+
+it("needs space for the first copy only, which frees none for the jobs that use it", async () => {
+  const { root, part } = makeNode();
+  const refusal = { kind: "refused", reason: "no space" } as const;
+  const second = part("2.1", "old", "env", { ...fullStorage, withSpace: async () => refusal });
+  const freedForSecond = () =>
+    listOtherCopies(`${root}/jobs`, new Set(["1.1", "2.1"]), "2.1").filter(existsSync);
+  expect(await second.begin()).toEqual(refusal);
+  await part("1.1", "old", "env").begin();
+  expect(freedForSecond()).toContain(readlinkSync(`${root}/env`));
+  expect(await second.begin()).toEqual({ kind: "prepared" });
+  expect(freedForSecond()).toEqual([]);
 });
