@@ -26,15 +26,19 @@ function startingGang(limits: PoolLimits, format = FORMAT) {
 
 type Gang = ReturnType<typeof startingGang>;
 /** The idle times of dev2, in ms. All on dev1 is idle. */
-type Reading = { gpu: number | undefined; preparation?: number };
+type Reading = { gpu: number | undefined; preparation?: number; silent?: number; percent?: number };
 
 /** Returns the minutes in which the gang's state changed. */
 function watchGang({ cluster, job }: Gang, read: (minute: number) => Reading): string {
   let reading: Reading;
   const readingOf = (node: string) => (node === "dev1" ? HUNG : reading);
   const watch = new IdleWatch({
-    gpuMeterOf: (node) => ({ readingOf: () => ({ idleMs: readingOf(node).gpu }) }) as unknown as GpuMeter,
-    activityOf: (node) => ({ preparationIdleMs: readingOf(node).preparation }) as never,
+    gpuMeterOf: (node) =>
+      ({
+        readingOf: () => ({ idleMs: readingOf(node).gpu, utilizationPercent: readingOf(node).percent }),
+      }) as unknown as GpuMeter,
+    activityOf: (node) =>
+      ({ preparationIdleMs: readingOf(node).preparation, silentMs: readingOf(node).silent }) as never,
   });
   const preparations = new PreparationWatch();
   const changes: string[] = [];
@@ -65,7 +69,7 @@ function observe(reading: (minute: number, cluster: TestCluster) => number | und
 }
 
 const LONG = 86_400_000;
-const HUNG = { gpu: LONG, preparation: LONG };
+const HUNG: Reading = { gpu: LONG, silent: LONG, preparation: LONG };
 const INSTALLING = { gpu: LONG };
 
 it("warns at half of the limit, however long the GPUs were idle before the job", () => {
@@ -80,6 +84,29 @@ it("counts anew after a GPU could not be measured", () => {
   expect(observe((minute) => (minute === 9 ? undefined : LONG))).toBe(
     "5 warned, 9 running, 15 warned, 20 terminating",
   );
+});
+
+it.each<[string, (minute: number) => Omit<Reading, "gpu">, string]>([
+  ["is busy and prints", (minute) => ({ percent: 100, silent: (minute % 4) * 60_000 }), ""],
+  ["prints, and is busy but for moments", (minute) => ({ percent: minute % 7 ? 100 : 0, silent: 0 }), ""],
+  ["is busy on an older node", () => ({ percent: 100 }), ""],
+  ["is busy and silent", () => ({ percent: 100, silent: LONG }), "5 warned, 10 terminating"],
+  ["prints at 0 %", () => ({ percent: 0, silent: 0 }), "5 warned, 10 terminating"],
+])("tells work from idleness at low power: a job that %s", (_, read, changes) => {
+  const gang = startingGang({ idleSeconds: 600 });
+  start(gang);
+  expect(watchGang(gang, (minute) => ({ gpu: LONG, ...read(minute) }))).toBe(changes);
+});
+
+it("leaves a silent job alone that is busy at low power and saves", () => {
+  const gang = startingGang({ idleSeconds: 600 });
+  const { cluster, job } = gang;
+  start(gang);
+  const save = (): Reading => {
+    cluster.must(cluster.report(job, "dev1", { kind: "saved", at: cluster.now }));
+    return { ...HUNG, percent: 100 };
+  };
+  expect(watchGang(gang, save)).toBe("");
 });
 
 it("does not count a pause", () => {

@@ -8,7 +8,7 @@ import {
   type IdleWarning,
   type NoteIdle,
 } from "../../scheduler/model/job/idle-limit.ts";
-import type { Attempt } from "../../scheduler/model/job/job.ts";
+import type { Attempt, JobRecord } from "../../scheduler/model/job/job.ts";
 import { poolRules } from "../../scheduler/model/pool/pool-rules.ts";
 import { preparationLimitMs } from "../../scheduler/state/overdue.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
@@ -67,7 +67,7 @@ export class PreparationWatch {
  */
 export class IdleWatch {
   readonly #sessions: PoolLimitsOptions["sessions"];
-  /** Since when all GPUs of each attempt have had readings, by the monotonic clock. */
+  /** Since when all GPUs of each attempt have had readings and no sign of slow work, by the monotonic clock. */
   #measuredSince: ReadonlyMap<string, number> = new Map();
 
   constructor(sessions: PoolLimitsOptions["sessions"]) {
@@ -83,7 +83,8 @@ export class IdleWatch {
       const limitMs = (poolRules(view.mesh, job.spec.pool).limits.idleSeconds ?? Infinity) * 1_000;
       const reportedMs = limitMs === Infinity ? null : this.#reportedIdleMs(attempt);
       const key = `${job.id} ${attempt.number} ${kind} ${attempt.absences?.resumedAt} ${limitMs}`;
-      const from = this.#measuredSince.get(key) ?? monotonicMs;
+      const workedAt = reportedMs === null ? -Infinity : monotonicMs - this.#sinceSlowWorkMs(job, at);
+      const from = Math.max(this.#measuredSince.get(key) ?? monotonicMs, workedAt);
       if (reportedMs !== null) measuredSince.set(key, from);
       const preparationMs = kind === "starting" ? this.#preparationIdleMs(job.id, attempt) : Infinity;
       const idleMs = Math.round(Math.min(reportedMs ?? 0, preparationMs, monotonicMs - from));
@@ -93,6 +94,24 @@ export class IdleWatch {
     }
     this.#measuredSince = measuredSince;
     return commands;
+  }
+
+  /**
+   * A GPU that is fully busy at low power reports idle time, but a training that is bound by its network looks the same
+   * (github.com/hiyouga/LlamaFactory/issues/3520). Output or a checkpoint tells it from a hang. Infinite if no GPU is busy.
+   */
+  #sinceSlowWorkMs({ id, state }: JobRecord, at: number): number {
+    if (state.kind !== "running") return Infinity;
+    const { number, parts } = state.attempt;
+    const withGpus = parts.filter(({ gpus }) => gpus.length > 0);
+    const readings = withGpus.flatMap(({ node, gpus }) =>
+      gpus.flatMap((uuid) => this.#sessions.gpuMeterOf(node)?.readingOf(uuid) ?? []),
+    );
+    if (!readings.some(({ utilizationPercent = 0 }) => utilizationPercent > 0)) return Infinity;
+    // A node of 0.6.0 reports no silence.
+    const silences = withGpus.map(({ node }) => this.#sessions.activityOf(node, id, number)?.silentMs ?? 0);
+    const unsavedMs = Math.max(0, at - (state.savedAt ?? -Infinity));
+    return Math.min(unsavedMs, ...silences);
   }
 
   /** An installation needs no GPU. It is idle only while no node that the gang waits for works on it. */

@@ -2,17 +2,23 @@ import { every } from "../../../runtime/periodic.ts";
 import { fileSize, type CommandLog } from "../../artifacts/logs/output-file.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import type { Work } from "./idle-detector.ts";
+import { isUserCommand } from "./part-plan.ts";
 
 const MEASURE_INTERVAL_MS = 2_000;
+
+type LogPaths = Pick<CommandLog, "stdoutPath" | "stderrPath">;
 
 export async function measureWork(
   executor: Pick<Executor, "cpuMs">,
   part: PartHandle,
   command: string,
-  { stdoutPath, stderrPath }: Pick<CommandLog, "stdoutPath" | "stderrPath">,
+  log: LogPaths,
 ): Promise<Work> {
-  const outputBytes = (await fileSize(stdoutPath)) + (await fileSize(stderrPath));
-  return { outputBytes, cpuMs: await executor.cpuMs(part, command) };
+  return { outputBytes: await measureOutput(log), cpuMs: await executor.cpuMs(part, command) };
+}
+
+async function measureOutput({ stdoutPath, stderrPath }: LogPaths): Promise<number> {
+  return (await fileSize(stdoutPath)) + (await fileSize(stderrPath));
 }
 
 export interface WorkWatch {
@@ -35,4 +41,23 @@ export function watchWork(measure: () => Promise<Work>): WorkWatch {
   // A measurement that fails proves nothing.
   every(MEASURE_INTERVAL_MS, look, { onError: () => (idleMs = 0), signal: stopped.signal });
   return { idleMs: () => (stopped.signal.aborted ? 0 : idleMs), stop: () => stopped.abort() };
+}
+
+/** Watches the output of a part's ranks until the signal aborts. CPU time does not count: a rank that hangs may spin. */
+export function watchOutput(
+  signal: AbortSignal,
+  commands: ReadonlySet<string>,
+  logOf: (command: string) => LogPaths | null,
+): WorkWatch {
+  const watch = watchWork(async () => {
+    let outputBytes = 0;
+    for (const command of commands) {
+      const log = isUserCommand(command) ? null : logOf(command);
+      if (log !== null) outputBytes += await measureOutput(log);
+    }
+    return { outputBytes, cpuMs: 0 };
+  });
+  if (signal.aborted) watch.stop();
+  signal.addEventListener("abort", watch.stop, { once: true });
+  return watch;
 }

@@ -18,6 +18,7 @@ import { CheckpointWatch } from "./checkpoint-watch.ts";
 import { notSaved, notStarted } from "./command-exit.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import { dumpPart } from "./hang-dump.ts";
+import { watchOutput, type WorkWatch } from "./command-work.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { CheckpointLocation } from "./job-storage.ts";
 import type { AssignedEntry } from "../ledger.ts";
@@ -69,6 +70,7 @@ export class PartRunner implements GpuHolder {
   readonly #preparation: Preparation;
   readonly #commands: PartCommands;
   readonly #hangs: HangWatch;
+  #output: WorkWatch | null = null;
   readonly #usage: UsageLog;
   readonly #metric: MetricWatch | null;
   readonly #tcp = new TcpWatch();
@@ -163,6 +165,11 @@ export class PartRunner implements GpuHolder {
     return text === null ? this.#hangs.activity : { text, stillSinceMs: 0 };
   }
 
+  /** For how long its ranks have written no output; null before the start, and without GPUs. */
+  get silentMs(): number | null {
+    return this.#output?.idleMs() ?? null;
+  }
+
   /** The trial's metric so far; null for none, and once the report of the stop carries it. */
   get reading(): MetricWatch["reading"] {
     return this.#entry.kind === "started" ? (this.#metric?.reading ?? null) : null;
@@ -230,6 +237,7 @@ export class PartRunner implements GpuHolder {
       const { launch, watching, started } = this.#commands;
       if (launch.kind === "refused" || this.#entry.kind !== "started") return;
       this.#hangs.begin(watching, started, (name) => this.log(name));
+      if (this.gpus.length > 0) this.#output ??= watchOutput(watching, started, (name) => this.log(name));
       this.marks.begin(watching);
       this.#usage.begin(watching);
       this.#metric?.begin(watching);

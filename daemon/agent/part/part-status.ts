@@ -56,8 +56,8 @@ export function stoppedReport({
 /** By name: attempts that take long to start here, have done nothing for long or have an exec session, and the metrics of trials. */
 export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartActivity> {
   return Object.fromEntries(
-    parts.flatMap(({ name, activity, reading, hasSession, entry }) =>
-      activity === null && reading === null && !hasSession
+    parts.flatMap(({ name, activity, reading, hasSession, silentMs, entry }) =>
+      activity === null && reading === null && !hasSession && !silentMs
         ? []
         : [
             [
@@ -66,6 +66,7 @@ export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartA
                 ...activity,
                 ...(reading && { readingJson: JSON.stringify(reading) }),
                 ...(hasSession && { hasSession }),
+                ...(silentMs !== null && { silentMs }),
                 hasStarted: entry.kind === "started",
               },
             ],

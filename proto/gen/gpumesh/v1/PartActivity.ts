@@ -36,9 +36,14 @@ export interface PartActivity {
    * Whether a user has an ssh or exec session in the attempt on this node.
    */
   'hasSession'?: (boolean);
+  /**
+   * For how long the ranks on this node have written no output. Only for an attempt that has started, and has GPUs.
+   */
+  'silentMs'?: (number | string | Long);
   '_readingJson'?: "readingJson";
   '_preparationIdleMs'?: "preparationIdleMs";
   '_hasSession'?: "hasSession";
+  '_silentMs'?: "silentMs";
 }
 
 export interface PartActivity__Output {
@@ -75,7 +80,12 @@ export interface PartActivity__Output {
    * Whether a user has an ssh or exec session in the attempt on this node.
    */
   'hasSession'?: (boolean);
+  /**
+   * For how long the ranks on this node have written no output. Only for an attempt that has started, and has GPUs.
+   */
+  'silentMs'?: (number);
   '_readingJson'?: "readingJson";
   '_preparationIdleMs'?: "preparationIdleMs";
   '_hasSession'?: "hasSession";
+  '_silentMs'?: "silentMs";
 }
