@@ -1,8 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import fs, { mkdtempSync, rmSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
@@ -30,10 +31,11 @@ function serve(name: string, fault: Error | null = null): Promise<void> {
   return mesh.start(name, {});
 }
 
-const copy: Transfers["copy"] = async (from, _, { folder }) => {
+const copy: Transfers["copy"] = async (from, _, { folder }, { onBytes }) => {
   const fault = faults.get(from);
   if (fault) throw fault;
   sh(`mkdir -p ${folder}; cp -aT ${from} ${folder}/code`);
+  onBytes?.(1);
 };
 
 function bring(...nodes: readonly string[]) {
@@ -86,4 +88,18 @@ it("refuses to start without inputs", async () => {
   expect(await bring("n1")).toHaveProperty("reason", expect.stringMatching(/are gone.*gpumesh job rerun 1/));
   await serve("n1");
   expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("job 1 left no files"));
+});
+
+it("stops before the disk is full, and leaves no files", async () => {
+  sh("touch n1/model");
+  await serve("n1");
+  const disk = Object.assign(fs.statfsSync(root), { blocks: 100, bavail: 4 });
+  const statfs = vi.spyOn(fs, "statfsSync").mockReturnValue(disk);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    statfs.mockRestore();
+    syncBuiltinESMExports();
+  });
+  expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("the disk is full"));
+  expect(sh("find . -name model")).toBe("./n1/model\n");
 });

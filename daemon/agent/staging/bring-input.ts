@@ -14,6 +14,7 @@ import { runAs } from "../../executor/run-as.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
+import { needSpace } from "../../artifacts/trees/block-store.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
 
 interface Mesh {
@@ -128,12 +129,20 @@ async function download(
   await mkdir(drafts, { recursive: true, mode: 0o711 });
   // An earlier daemon has handed it over already.
   if (user !== null && (await stat(folder).catch(() => null))?.uid === user.uid) await removeFolder(folder);
-  await transfers.copy(
-    source,
-    { jobId, attempt, node },
-    { names: ["code"], folder, user },
-    { signal, onBytes },
-  );
+  // The size of results is not known beforehand, so no space can be reserved.
+  const full = new AbortController();
+  const countAndCheck = (bytes: number): void => {
+    onBytes(bytes);
+    try {
+      needSpace(drafts, 0);
+    } catch (error) {
+      full.abort(error);
+    }
+  };
+  const progress = { signal: AbortSignal.any([signal, full.signal]), onBytes: countAndCheck };
+  await transfers
+    .copy(source, { jobId, attempt, node }, { names: ["code"], folder, user }, progress)
+    .finally(() => full.signal.throwIfAborted());
   if (user !== null) await chown(folder, user.uid, user.gid);
 }
 

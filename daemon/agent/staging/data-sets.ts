@@ -176,7 +176,7 @@ export class DataSets implements Cache {
       await fromAnyNode((from) =>
         this.#transfers.fetch({ id, from, gang, isPrefetch, manifestOnly: true }, { signal }),
       );
-      const wanted = { id, gang, name: target.name, bytes: content.bytes, isCache: true, isPrefetch };
+      const wanted = { id, gang, name: target.name, bytes: content.bytes, isPrefetch };
       const fill = () =>
         fromAnyNode((from) => this.#transfers.fillFiles({ ...wanted, from }, { signal, onBytes }));
       await this.#transfers.unpack(target, fill, { signal, onBytes });

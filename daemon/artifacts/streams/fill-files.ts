@@ -12,8 +12,6 @@ export interface Fill extends Pick<Fetch, "id" | "upstream" | "lane"> {
   readonly part?: number;
   /** As in `PlannedFolder.write`. */
   readonly isReadNext?: boolean;
-  /** The files are a cache, and leave some of the disk to jobs. */
-  readonly isCache?: boolean;
 }
 
 /**
@@ -57,7 +55,7 @@ export async function fillFiles(
         pool.readIfIntact(digest) ??
         (await placed.read(digest)) ??
         (await sources.get(digest, slot, isForGang));
-      if (fill.isCache) needSpace(tree.folder, countBytes(empty));
+      needSpace(tree.folder, countBytes(empty));
       if (held.isDamaged(digest)) await held.receive(block, digest);
       if (isForStore && !tree.adopt(digest)) await tree.receive(block, digest);
       await planned.write(block, empty, fill.isReadNext === true);

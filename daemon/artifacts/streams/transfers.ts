@@ -194,7 +194,7 @@ export class Transfers {
 
   /** The same into the files that the `PlannedFolder` of this name has planned. */
   fillFiles(
-    wanted: WantedTree & Pick<Fill, "part" | "isReadNext" | "isCache"> & { readonly name: string },
+    wanted: WantedTree & Pick<Fill, "part" | "isReadNext"> & { readonly name: string },
     progress: Progress,
   ): Promise<void> {
     return this.#pull({ nameThere: wanted.id, ...wanted }, progress, (worker, pull, context) =>
