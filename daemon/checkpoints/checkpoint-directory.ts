@@ -38,7 +38,8 @@ import {
   type Restore,
   type RestoreSource,
 } from "./restore-directory.ts";
-import { isKnownLog, isNamedAsLog, mayBeSave, SaveDetector, type Sampler } from "./save-detector.ts";
+import { isKnownLog, isNamedAsLog, SaveDetector, type Sampler } from "./save-detector.ts";
+import { showsSave } from "./save-on-notice.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 import ignore from "ignore";
@@ -264,11 +265,11 @@ export class CheckpointDirectory {
    *
    * @param except `known logs`, or `all logs`: also the files that are only written like one
    */
-  lastWriteAt(except: "known logs" | "all logs"): number {
+  lastWriteAt(except: "known logs" | "all logs", openAtNotice: readonly string[]): number {
     const isLog = except === "all logs" ? this.#detector.isLog : isKnownLog;
     const saves = this.#listing
       .values()
-      .filter(({ kind, path }) => kind === "file" && mayBeSave(path) && !isLog(path));
+      .filter(({ kind, path }) => kind === "file" && showsSave(path, openAtNotice) && !isLog(path));
     return saves.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
   }
 

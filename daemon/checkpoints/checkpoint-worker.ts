@@ -65,8 +65,12 @@ export const calls = {
 
   observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
 
-  lastWriteAt: (input: WorkerDirectory & { readonly except: "known logs" | "all logs" }) =>
-    open(input).lastWriteAt(input.except),
+  lastWriteAt: (
+    input: WorkerDirectory & {
+      readonly except: "known logs" | "all logs";
+      readonly openAtNotice: readonly string[];
+    },
+  ) => open(input).lastWriteAt(input.except, input.openAtNotice),
 
   pin: (input: WorkerDirectory & PinRequest & Writers) => open(input).pin(input, input.pids),
 

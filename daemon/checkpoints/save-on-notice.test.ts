@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { holdsSaveOnNotice, isAfterNotice } from "./save-on-notice.ts";
+import { holdsSaveOnNotice, isAfterNotice, showsSave } from "./save-on-notice.ts";
 import type { NodeObservation } from "./snapshot-policy.ts";
 
 const idle = { ranks: "exited", markedAt: 0, onNotice: "" } as NodeObservation;
@@ -17,6 +17,11 @@ it.each<[string, boolean, NodeObservation[], NodeObservation[]?]>([
   ["a job that marks has written without a mark", true, [{ ...idle, markedAt: 5 }, saved]],
 ])("a save on notice, if %s: %s", (_, holds, nodes, taken = nodes) => {
   expect(holdsSaveOnNotice(nodes, taken)).toBe(holds);
+});
+
+it("neither a log nor a file that was open at the order to stop shows a save", () => {
+  const paths = ["log.txt", "step-1/half.pt", "lightning_logs/state"];
+  expect(paths.filter((path) => showsSave(path, ["half.pt"]))).toEqual(["lightning_logs/state"]);
 });
 
 it("a time stamp counts by its resolution", () => {

@@ -1,3 +1,5 @@
+import { basename } from "node:path";
+import { mayBeSave } from "./save-detector.ts";
 import { hasUnmarkedSaveOnNotice, type NodeObservation } from "./snapshot-policy.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
@@ -7,6 +9,15 @@ const TICK_MS = 10;
 export function isAfterNotice(stampedAt: number, noticeAt: number): boolean {
   const resolutionMs = stampedAt % 1_000 === 0 ? 1_000 : TICK_MS;
   return stampedAt + resolutionMs > noticeAt;
+}
+
+/**
+ * Whether a write to this file after the order to stop shows a save. A handler that only exits flushes the files of a save in progress.
+ *
+ * @param openAtNotice the names of the files that were open for writing at that order
+ */
+export function showsSave(path: string, openAtNotice: readonly string[]): boolean {
+  return mayBeSave(path) && !openAtNotice.includes(basename(path));
 }
 
 /**

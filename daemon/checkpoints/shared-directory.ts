@@ -7,8 +7,9 @@ import { files } from "../guarded-fs/files.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { isKnownLog, mayBeSave } from "./save-detector.ts";
-import { isAfterNotice } from "./save-on-notice.ts";
+import { isAfterNotice, showsSave } from "./save-on-notice.ts";
 import { haveRanksExited, SHORT_QUIET_MS, usesLauncher } from "./snapshot-policy.ts";
+import { findOpenForWriting } from "./writers.ts";
 
 const LOOK_EVERY_MS = 30_000;
 /** Listing a remote directory is slow, and may cost money. It takes at most this share of the time. */
@@ -20,6 +21,7 @@ interface Watch {
   /** When (Unix ms) the grace period of a job with `savesOnNotice` began. */
   noticeAt?: number;
   wasQuietAtStop?: Promise<boolean>;
+  openAtNotice?: readonly string[];
 }
 
 /**
@@ -54,7 +56,9 @@ export class SharedDirectories {
 
   beginGracePeriod(entry: AssignedEntry): void {
     const watch = this.#watches.get(entryKey(entry));
-    if (watch !== undefined && declaresSaveOnNotice(entry.spec)) watch.noticeAt ??= Date.now();
+    if (watch === undefined || watch.noticeAt !== undefined || !declaresSaveOnNotice(entry.spec)) return;
+    watch.noticeAt = Date.now();
+    watch.openAtNotice = [...findOpenForWriting(watch.place.pids()).keys()];
   }
 
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off; undefined if nobody asks. */
@@ -80,7 +84,7 @@ export class SharedDirectories {
       wasQuietAtStop,
       hasLauncher: usesLauncher(entry.spec),
     });
-    await this.#report(place, 0, haveExited ? watch?.noticeAt : undefined);
+    await this.#report(place, 0, haveExited ? watch?.noticeAt : undefined, watch?.openAtNotice);
   }
 
   /**
@@ -88,12 +92,19 @@ export class SharedDirectories {
    *
    * @param noticeAt a later write (Unix ms) is a save on notice
    */
-  async #report(place: CheckpointLocation, known: number, noticeAt = Infinity): Promise<number> {
+  async #report(
+    place: CheckpointLocation,
+    known: number,
+    noticeAt = Infinity,
+    openAtNotice: readonly string[] = [],
+  ): Promise<number> {
     const { entry } = place;
     const { number: attempt, placedAt, from } = entry.attempt;
     const at = await findLastWrite(place, (path) => !isKnownLog(path));
     if (at <= Math.max(known, placedAt, from?.at ?? 0)) return known;
-    const savedAt = isAfterNotice(at, noticeAt) ? await findLastWrite(place, mayBeSave) : 0;
+    const savedAt = isAfterNotice(at, noticeAt)
+      ? await findLastWrite(place, (path) => showsSave(path, openAtNotice))
+      : 0;
     const declared = isAfterNotice(savedAt, noticeAt) && { declaredAt: savedAt, onNotice: true as const };
     const step = { name: entryKey(entry), at, attempt, parts: [], ...declared };
     await reportCheckpoint(this.#mesh, entry, { step });

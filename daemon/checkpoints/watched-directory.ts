@@ -25,6 +25,7 @@ import { FREEZE_MS_MAX } from "./pin-gang.ts";
 import type { Restore } from "./restore-directory.ts";
 import { isAfterNotice } from "./save-on-notice.ts";
 import { usesLauncher, haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
+import { findOpenForWriting } from "./writers.ts";
 import { listExclusions } from "./exclusions.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
@@ -47,6 +48,7 @@ export class WatchedDirectory {
   readonly place: CheckpointLocation;
   /** When the present freeze ends by itself; null for none. */
   #thawsAt: number | null = null;
+  #openAtNotice: readonly string[] = [];
   #hasEndedByItself = false;
   #hasExitedWithZero = false;
   /** When (Unix ms) the grace period began; null before. */
@@ -201,7 +203,10 @@ export class WatchedDirectory {
   }
 
   beginGracePeriod(): void {
-    this.#noticeAt ??= Date.now();
+    if (this.#noticeAt !== null) return;
+    this.#noticeAt = Date.now();
+    if (declaresSaveOnNotice(this.entry.spec))
+      this.#openAtNotice = [...findOpenForWriting(this.place.pids()).keys()];
   }
 
   /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
@@ -251,7 +256,11 @@ export class WatchedDirectory {
     if (isAfterNotice(markedAt, noticeAt)) return "marked";
     // A program without a handler writes its status file until the signal kills it.
     const except = this.#hasExitedWithZero ? "known logs" : "all logs";
-    const writtenAt = await this.#worker.call("lastWriteAt", { ...this.#directory, except });
+    const writtenAt = await this.#worker.call("lastWriteAt", {
+      ...this.#directory,
+      except,
+      openAtNotice: this.#openAtNotice,
+    });
     return isAfterNotice(writtenAt, noticeAt) ? "written" : "";
   }
 
