@@ -106,7 +106,7 @@ describe("a job is not preempted", () => {
   );
 
   it.each([
-    [0, /no work was lost$/, false],
+    [0, /no work was lost, if the program loads its save$/, false],
     [143, /it declared no save in its last 2m\w*$/, true],
   ])("again, if it has no directory and the signal killed it: %i", (code, loss, isSpared) => {
     const { pool, victim } = contest({ checkpoint: undefined });

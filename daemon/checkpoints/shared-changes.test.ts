@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { findLastChange, findOpenSave, readStorageClock } from "./shared-changes.ts";
+import { findChangeNearby, findLastChange, findOpenSave, readStorageClock } from "./shared-changes.ts";
 
 const { signal } = new AbortController();
 const directory = { folder: "", user: undefined, pids: () => [process.pid] };
@@ -47,6 +47,17 @@ it.each([
   const writer = spawn("sleep", ["600"], { stdio: ["ignore", file.fd, "pipe"] });
   onTestFinished(() => void writer.kill());
   expect(await findOpenSave([writer.pid ?? 0], signal)).toBe(isSave ? inside(name) : "");
+});
+
+it("without a directory, a deletion in the working directory after the mark may begin a save", async () => {
+  const rank = spawn("sleep", ["600"], { cwd: directory.folder });
+  onTestFinished(() => void rank.kill());
+  const markedAt = Date.now() + 1;
+  await expect.poll(Date.now).toBeGreaterThan(markedAt + 20);
+  writeFileSync(inside("train.log"), "loss");
+  expect(await findChangeNearby([rank.pid ?? 0], markedAt, signal)).toBe("");
+  rmSync(inside("step-1/model.pt"));
+  expect(await findChangeNearby([rank.pid ?? 0], markedAt, signal)).toBe("./step-1");
 });
 
 it("does not take a missing directory for an unchanged one", async () => {

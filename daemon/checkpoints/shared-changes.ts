@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { basename } from "node:path";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { asUser, findUser } from "../executor/run-as.ts";
-import { isKnownLog } from "./save-detector.ts";
+import { isKnownLog, WEIGHTS } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 const LISTING_BYTES_MAX = 32 * 2 ** 20;
@@ -18,6 +18,8 @@ const LIST = String.raw`exec find -H "$1" -printf '%y %C@ %P\0'`;
 const STAMP_A_FILE = String.raw`set -eC; file=$1/.gpumesh-clock.$$
 date +%s.%N; true >"$file"; trap 'rm "$file"' EXIT; date +%s.%N; find "$file" -printf %C@`;
 
+/** Enough for `runs/name/step-7/model.pt`. A home folder may be far deeper. */
+const NEARBY_DEPTH = 4;
 /** Shared memory, files without a name, and a batch script's output. */
 const NO_SAVE = /^\/(?:dev|proc|sys)\/| \(deleted\)$|\.(?:out|err)$/;
 
@@ -52,6 +54,27 @@ export async function findOpenSave(pids: readonly number[], signal: AbortSignal)
   const maySave = (path: string): boolean =>
     written.has(basename(path)) && !isKnownLog(path) && !NO_SAVE.test(path);
   return listing.split("\0").find(maySave) ?? "";
+}
+
+/**
+ * For a job without a directory: a folder or a file of weights near its processes' working directories that has changed since
+ * the mark (Unix ms); empty for none.
+ */
+export async function findChangeNearby(
+  pids: readonly number[],
+  markedAt: number,
+  signal: AbortSignal,
+): Promise<string> {
+  const since = `@${Math.ceil(markedAt) / SECOND_MS}`;
+  const script = String.raw`cd "$1"; for pid in ${pids.join(" ")}; do
+    if [ "$1/$pid/cwd" -ef . ] || ! [ -e "$1/$pid/cwd" ]; then continue; fi
+    cd "$1/$pid/cwd" || exit
+    find . -ignore_readdir_race -xdev -maxdepth ${NEARBY_DEPTH} ! -readable -prune -o -newerct ${since} -printf '%y %p\0' || exit
+  done`;
+  const listing = await runScript(script, { folder: "/proc", user: undefined }, signal);
+  for (const [, type, path = ""] of listing.matchAll(/(.) ([^\0]*)\0/g))
+    if (type === "d" ? !isKnownLog(path) : WEIGHTS.test(path)) return path;
+  return "";
 }
 
 /** As `StorageClock`. This changes the directory, so all nodes must have listed it before. */

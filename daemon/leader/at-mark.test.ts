@@ -10,7 +10,7 @@ const AT_MARK = {
   gapMs: 60_000,
   hasMarkedBefore: true,
   changedAt: MARK - 1,
-  changedPath: "model.pt",
+  changedPath: "",
   openPath: "",
 };
 
@@ -42,7 +42,7 @@ it.each([
   ["n2 has not marked", [{}, { markedAt: MARK - 60_000 }]],
   ["n1 has not marked", [{ markedAt: 0 }, { hasMarkedBefore: false }]],
   ["out/shard-1 is open", [{}, { openPath: "shard-1" }]],
-  ["out/model.pt has changed", [{}, { changedAt: MARK + 50 }]],
+  ["out/model.pt has changed", [{}, { changedAt: MARK + 50, changedPath: "model.pt" }]],
   ["too close together", [{ gapMs: 300 }]],
 ])("a stop is called off: %s", async (why, nodes) => {
   expect(await check(nodes)).toContain(why);

@@ -33,6 +33,8 @@ export async function whyNotAtMark(gang: FrozenGang): Promise<string | null> {
 
   const safeMs = newest.gapMs * SAFE_SHARE;
   if (directory === undefined) {
+    const changed = nodes.find(({ changedPath }) => changedPath !== "");
+    if (changed !== undefined) return `${changed.changedPath} has changed since its mark`;
     const freezeMs = Math.max(...nodes.map(({ askedAt, frozenAt }) => frozenAt - askedAt));
     return markAgeMs(newest) + freezeMs > safeMs ? "its next save may have begun" : null;
   }

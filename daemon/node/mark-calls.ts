@@ -3,7 +3,12 @@ import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import type { PartRunner } from "../agent/part/part-runner.ts";
-import { findLastChange, findOpenSave, readStorageClock } from "../checkpoints/shared-changes.ts";
+import {
+  findChangeNearby,
+  findLastChange,
+  findOpenSave,
+  readStorageClock,
+} from "../checkpoints/shared-changes.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 
 /** Long enough for the leader's check, and for a new leader to send the order to stop. */
@@ -31,7 +36,7 @@ export function markPeerCalls(
       const directory = part.checkpointLocation;
       const change = directory
         ? await findLastChange(directory, signal)
-        : { openPath: await findOpenSave(part.pids(), signal) };
+        : await findSaveAnywhere(part.pids(), marks.markedAt, signal);
       return { askedAt, frozenAt, ...marks, ...change };
     }),
     ReadStorageClock: unary(({ request }, signal) => {
@@ -45,4 +50,15 @@ export function markPeerCalls(
       return {};
     }),
   };
+}
+
+/** @param markedAt Unix ms; 0 if this node has no mark */
+async function findSaveAnywhere(
+  pids: readonly number[],
+  markedAt: number,
+  signal: AbortSignal,
+): Promise<{ openPath: string; changedPath: string }> {
+  const openPath = await findOpenSave(pids, signal);
+  const changedPath = markedAt === 0 ? "" : await findChangeNearby(pids, markedAt, signal);
+  return { openPath, changedPath };
 }

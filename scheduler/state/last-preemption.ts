@@ -69,8 +69,10 @@ function describeLoss(job: JobRecord, preempted: LastPreemption): string {
   const { spec, steps, attempts, ignoresCheckpoint } = job;
   const { lostMs } = preempted;
   if (ignoresCheckpoint) return "its work is lost unless the program reads its checkpoint this time";
-  if (lostMs === 0) return "no work was lost";
-  const unsaved = `${span(lostMs)} of work was not saved`;
+  // Only a read of a restored snapshot is seen, and the loss corrected without one.
+  const condition = takesSnapshots(spec) ? "" : ", if the program loads its save";
+  if (lostMs === 0) return `no work was lost${condition}`;
+  const unsaved = `${span(lostMs)} of work was not saved${condition}`;
   if (resumesFromMark(job, preempted)) return unsaved;
   const declaredAt = lastDeclaredAt(job);
   const undeclared = `it declared no save in its last ${span(lostMs)}`;

@@ -69,7 +69,7 @@ it("an urgent gang preempts two running jobs, which save their work and continue
 
 it("only what a job writes after SIGTERM counts as its save on notice, in a replicated directory and on shared storage", async () => {
   const programs = [
-    { handler: "echo 2 >out/step", loss: /no work was lost$/ },
+    { handler: "echo 2 >out/step", loss: /no work was lost/ },
     {
       handler: "echo bye >out/log.txt",
       loss: /it declared no save in its last \w+, and the last \w+ \w+ out was at /,

@@ -67,7 +67,7 @@ export class StatedLoss {
   /** A job that misses its promised save resumes from a guess, as after a crash. */
   #checkSpoiled(stop: Stop): void {
     const promised = stop.run.program.declares === "savesOnNotice";
-    if (!promised || this.#findReason(stop)?.endsWith("no work was lost"))
+    if (!promised || this.#findReason(stop)?.includes("no work was lost"))
       this.#fail(RESULT, stop, "restarts on files that it had not finished");
   }
 
