@@ -66,13 +66,15 @@ export class Saves {
     run.frozenUntilMs = this.#world.clock.now + FROZEN_MS_MAX;
     this.#stopIds.set(run, stopId);
     const gapMs = saveEveryMs(run.program);
+    const markedAt = this.#markedAt.get(run) ?? 0;
+    const changedAt = this.#changedAt.get(run) ?? 0;
     return {
       ...times,
-      markedAt: this.#markedAt.get(run) ?? 0,
+      markedAt,
       gapMs,
       hasMarkedBefore: run.workMs - run.skippedMs >= 2 * gapMs,
-      changedAt: this.#changedAt.get(run) ?? 0,
-      changedPath: "model.pt",
+      changedAt,
+      changedPath: changedAt > markedAt ? "model.pt" : "",
     };
   }
 
