@@ -21,6 +21,24 @@ const gpus = ["GPU-1", "GPU-2"];
 
 afterEach(() => vi.unstubAllEnvs());
 
+/** Returns the calls that the engine has got, as they come. An answer of null breaks the connection. */
+async function serveEngine(answer: (call: string, body: string) => [number, object?] | null) {
+  const calls: string[] = [];
+  const server = createServer((request, response) => {
+    const call = `${request.method} ${request.url?.replace(/\?.*/, "").split("/").at(-1)}`;
+    calls.push(call);
+    void request.toArray().then((pieces) => {
+      const [status, body] = answer(call, pieces.join("")) ?? [];
+      if (status === undefined) return response.destroy();
+      return response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+    });
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  vi.stubEnv("DOCKER_HOST", `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  return calls;
+}
+
 describe("the container of a part", () => {
   it("has the node's folders that exist, once each, and no GPU that it was not given", () => {
     const { Env, HostConfig } = containerOptions(plan, null);
@@ -101,6 +119,24 @@ describe("the container of a part", () => {
     server.close();
   });
 
+  it.each(["ubuntu 22.04", "ubuntu\r", "my–image", "ubuntu#22", "docker://ubuntu", "./ubuntu.sif"])(
+    "blames the job for the image name %j",
+    async (image) => {
+      await serveEngine(() => [404, {}]);
+      await expect(makeContainer({ ...plan, setup: { ...setup, image } })).rejects.toMatchObject({
+        blame: "image",
+        message: expect.stringContaining("invalid name"),
+      });
+    },
+  );
+
+  it("blames the engine for a broken request only if a ping fails too", async () => {
+    await serveEngine((call) => (call === "GET _ping" ? [200, {}] : null));
+    await expect(makeContainer(plan)).rejects.toMatchObject({ outage: "registry" });
+    await serveEngine(() => null);
+    await expect(makeContainer(plan)).rejects.toMatchObject({ outage: "engine" });
+  });
+
   it("cannot be made without an engine, and the reason says what to do", async () => {
     vi.stubEnv("DOCKER_HOST", "unix:///not/there");
     await expect(makeContainer(plan)).rejects.toMatchObject({
@@ -113,23 +149,6 @@ describe("the container of a part", () => {
 
 describe("a container with GPUs", () => {
   const withGpus = { ...plan, setup: { ...setup, gpus } };
-
-  /** Returns the calls that the engine has got, as they come. */
-  async function serveEngine(answer: (call: string, body: string) => [number, object?]) {
-    const calls: string[] = [];
-    const server = createServer((request, response) => {
-      const call = `${request.method} ${request.url?.replace(/\?.*/, "").split("/").at(-1)}`;
-      calls.push(call);
-      void request.toArray().then((pieces) => {
-        const [status, body] = answer(call, pieces.join(""));
-        return response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-      });
-    }).listen(0, "127.0.0.1");
-    onTestFinished(() => void server.close());
-    await once(server, "listening");
-    vi.stubEnv("DOCKER_HOST", `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);
-    return calls;
-  }
 
   it.skipIf(hasContainerToolkit())(
     "is refused before the pull (on a machine without NVIDIA's toolkit)",

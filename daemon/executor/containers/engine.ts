@@ -18,9 +18,10 @@ import { tokenEntry } from "../part-folder.ts";
 import { registryCredentials } from "./registry-credentials.ts";
 import type { User } from "../run-as.ts";
 import { hasContainerToolkit, TOOLKIT_CURE } from "./toolkit.ts";
-import { findDigest, repositoryOf } from "./image-name.ts";
+import { findDigest, findNameFault, repositoryOf } from "./image-name.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { ResolvedImage } from "../../../scheduler/model/job/resolved-image.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
 import { installAdvice } from "../../../runtime/system-packages.ts";
 
 /** Docker's search path for an image that sets none. */
@@ -28,6 +29,7 @@ const PATH_DEFAULT = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/b
 const CONTAINERD_ROOT_DEFAULT = "/var/lib/containerd";
 /** How long the engine may be silent. During a pull it reports the progress now and then. */
 const SILENCE_MS_MAX = 300_000;
+const PING_MS_MAX = 30_000;
 
 /** The engine's answer while its own containerd is down. */
 const UNAVAILABLE = 503;
@@ -132,9 +134,15 @@ export function prefetchImage(
   const { name, login } = image;
   const over = new AbortController();
   return withEngine(async (engine) => {
-    if (image.digest === undefined && !image.alwaysPulls && (await findImage(engine, name)) !== null) return;
-    const { DockerRootDir: root } = (await engine.info()) as StorageInfo;
-    await hooks.mustHaveSpace(root, 0);
+    const own = await findImage(engine, name);
+    if (own !== null && image.digest === undefined && !image.alwaysPulls) return;
+    const folders = await listImageFolders();
+    const mustHaveSpace = async (bytes: number): Promise<void> => {
+      for (const folder of folders) await hooks.mustHaveSpace(folder, bytes);
+    };
+    if (folders.length === 0)
+      throw new ExecutorError("no-container", "the free space of the container engine's disk is unknown");
+    await mustHaveSpace(0);
     const digest = image.digest ?? name.split("@")[1] ?? (await askForDigest(engine, name, login));
     const exact = `${repositoryOf(name)}@${digest}`;
     if ((await findImage(engine, exact)) !== null) return;
@@ -142,8 +150,7 @@ export function prefetchImage(
     let checkedBytes = 0;
     const onProgress = async (progress: PullProgress): Promise<void> => {
       hooks.onPull(progress.text().replace(/^: /, ""));
-      if (progress.totalBytes > checkedBytes)
-        await hooks.mustHaveSpace(root, (checkedBytes = progress.totalBytes));
+      if (progress.totalBytes > checkedBytes) await mustHaveSpace((checkedBytes = progress.totalBytes));
     };
     await pull(engine, exact, login, onProgress, AbortSignal.any([signal, over.signal])).finally(() =>
       over.abort(),
@@ -221,7 +228,9 @@ function resolveImage(
   return defined({ name, id: found.Id, digest, createdAt: Date.parse(found.Created ?? "") || 0 });
 }
 
-function findImage(engine: Docker, reference: string): Promise<Docker.ImageInspectInfo | null> {
+async function findImage(engine: Docker, reference: string): Promise<Docker.ImageInspectInfo | null> {
+  const fault = findNameFault(reference);
+  if (fault !== null) throw invalidName(reference, `${fault}; use the form [REGISTRY/]NAME[:TAG]`);
   return unless(404, engine.getImage(reference).inspect()).catch((error: unknown) => {
     throw isAnswer(error) && error.statusCode === BAD_REQUEST
       ? invalidName(reference, answerOf(error))
@@ -479,7 +488,24 @@ async function withEngine<T>(work: (engine: Docker) => Promise<T>, signal?: Abor
         : new ExecutorError("no-container", message);
     }
     if (!("code" in error)) throw error;
-    const why = `the container engine of this node does not answer (${error.message})`;
-    throw new OutageError("engine", `${why}: start it, or ${installAdvice(["docker.io"])}`);
+    throw await blameFailedRequest(error);
   }
+}
+
+/** A pool replaces a machine whose engine is down, so that verdict rests on nothing that a job has named. */
+async function blameFailedRequest(error: Error): Promise<ExecutorError> {
+  const couldNotConnect = "syscall" in error && error.syscall === "connect";
+  if (couldNotConnect || !(await answersPing())) {
+    const why = `the container engine of this node does not answer (${error.message})`;
+    return new OutageError("engine", `${why}: start it, or ${installAdvice(["docker.io"])}`);
+  }
+  // A pull has stalled, or the engine has restarted meanwhile. The job tries again.
+  if (hasErrorCode(error, "ECONNRESET", "EPIPE"))
+    return new OutageError("registry", `a request to the container engine broke off (${error.message})`);
+  return new ExecutorError("no-container", `the container cannot be prepared: ${error.message}`);
+}
+
+async function answersPing(): Promise<boolean> {
+  const [ping] = await Promise.allSettled([new Docker({ timeout: PING_MS_MAX }).ping()]);
+  return ping.status === "fulfilled";
 }

@@ -12,3 +12,14 @@ export function findDigest(reference: string, repoDigests: readonly string[]): s
   const own = repoDigests.find((entry) => repositoryOf(entry) === repositoryOf(reference));
   return reference.split("@")[1] ?? own?.split("@")[1];
 }
+
+/**
+ * Why no image can have this name; null leaves the verdict to the engine. dockerode puts a name unescaped into a request's path
+ * (lib/image.js), so the engine would never see these names as they are.
+ */
+export function findNameFault(image: string): string | null {
+  const [character] = /[^\w./:@+[\]-]/u.exec(image) ?? [];
+  if (character !== undefined) return `it contains ${JSON.stringify(character)}`;
+  const isPath = image.split("/").some((segment) => /^\.*$/.test(segment));
+  return isPath ? "it is a path or a URL" : null;
+}
