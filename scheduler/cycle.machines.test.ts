@@ -507,16 +507,16 @@ describe("a pool whose machines fail", () => {
       return { cloud, job, boot, count: ordered(cloud, boot) };
     }
 
-    it("rents one gang, names the cure, and tries again when it is resumed", () => {
+    it("rents two gangs, names the cure, and tries again when it is resumed", () => {
       const { cloud, job, boot, count } = start(7);
-      expect(count).toBe(2);
+      expect(count).toBe(4);
       expect(cloud.machines).toEqual([]);
       expect(cloud.why(job)).toContain(missing);
       const visibility = Visibility.forUser(cloud.state, { role: "owner" });
       const [finding] = missingToolFindings({ view: cloud.state, visibility, now: cloud.now });
       expect(finding?.what).toContain(missing);
       cloud.must({ kind: "resumeNodes", at: cloud.now, requestId: "resume", nodes: [], pool: gpus });
-      expect(ordered(cloud, boot)).toBe(4);
+      expect(ordered(cloud, boot)).toBe(8);
     });
 
     it.each([1, 4])("replaces a single such machine for a gang of %i", (nodeCount) => {
@@ -536,20 +536,30 @@ describe("a pool whose machines fail", () => {
       cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
       const boot = (_: Cloud, name: NodeId) =>
         cloud.register(name, { pool: "gpus", format: 7, volumes: [{ kind, missing }] });
-      expect(ordered(cloud, boot)).toBe(3);
+      expect(ordered(cloud, boot)).toBe(5);
     });
 
     it("tries each choice once", () => {
       const choices = ["a", "b"].map((name) => ({ name, machine: {}, options: {} }));
-      expect(start(7, { choices }).count).toBe(4);
+      expect(start(7, { choices }).count).toBe(8);
     });
 
     it("still rents for other jobs, whose success changes nothing", () => {
       const { cloud, boot } = start(7);
       const other = cloud.submit({ pool: gpus, nodeCount: 2 });
-      expect(ordered(cloud, boot)).toBe(4);
+      expect(ordered(cloud, boot)).toBe(6);
       cloud.finish(other);
-      expect(ordered(cloud, boot)).toBe(4);
+      expect(ordered(cloud, boot)).toBe(6);
+    });
+
+    it("rents again after a whole gang has met one outage of a mirror", () => {
+      const cloud = new Cloud({}, 7);
+      const job = cloud.submit({ pool: gpus, nodeCount: 2, ...needs });
+      let boots = 0;
+      ordered(cloud, (_, name) =>
+        cloud.register(name, { pool: "gpus", format: 7, volumes: ++boots <= 2 ? [{ kind, missing }] : [] }),
+      );
+      expect(cloud.job(job).state.kind).toBe("starting");
     });
 
     it("rents for the job again once a machine has the tool", () => {

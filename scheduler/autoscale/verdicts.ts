@@ -63,7 +63,7 @@ function findLackedTools({ nodes, jobs }: PlanView, { name, probation }: Machine
 
 /**
  * Whether further machines of the choice would lack these tools too. One failed installation may be a mirror's fault, so
- * that takes a second machine, and no new one that has the tools or may still get them.
+ * that takes a second round of machines, and no new one that has the tools or may still get them.
  */
 function isCommonLack({ cloud, nodes }: PlanView, machine: Machine, tools: readonly MissingTool[]): boolean {
   const alike = [...cloud.machines.values()]
@@ -74,8 +74,10 @@ function isCommonLack({ cloud, nodes }: PlanView, machine: Machine, tools: reado
     const missing = node?.facts && isReady(node) ? kindOf(node.facts).missing : null;
     return tools.every(({ kind }) => missing?.has(kind));
   };
-  const hasFailedBefore = findPlan(cloud.plans, machine)?.failures !== undefined;
-  return alike.every(lacksThem) && (alike.length > 1 || hasFailedBefore);
+  const failures = findPlan(cloud.plans, machine)?.failures;
+  if (failures === undefined) return false;
+  const isLaterRound = failures.rounds > 1 || (machine.askedAt ?? 0) > failures.at;
+  return isLaterRound && alike.every(lacksThem);
 }
 
 /** Whether its container engine may be down. The first refusal ends a gang's attempt, so its other nodes may not have said so. */
