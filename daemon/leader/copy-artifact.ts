@@ -80,7 +80,8 @@ async function copyResults(
   { due: { why, artifact }, to, failures }: Try,
 ): Promise<ResultPart | null> {
   const { job, attempt, node, holders } = part;
-  const request = { jobId: job, attempt, node, to };
+  const skipsUnreadable = supports(store.view(), "unreadableResults");
+  const request = { jobId: job, attempt, node, to, skipsUnreadable };
   const isOld = !supports(store.view(), "artifacts");
   const hasGate = supports(store.view(), "deletionGate");
   // With any limit, the copy leaves some of the other disk free.
@@ -96,7 +97,14 @@ async function copyResults(
   try {
     const made = await copy(peers, { sources, holders }, { ...request, maxBytes });
     if (made !== null)
-      return { job, attempt, node, holders: [made.source, to], ...(!isOld && { bytes: made.bytes }) };
+      return {
+        job,
+        attempt,
+        node,
+        holders: [made.source, to],
+        ...(!isOld && { bytes: made.bytes }),
+        ...(made.hasUnreadable && { hasUnreadable: true }),
+      };
   } catch (error) {
     const { code, details: reason } = error as ServiceError;
     if (hasGate && code === status.RESOURCE_EXHAUSTED && noSpaceOn === undefined)
@@ -120,7 +128,7 @@ async function copy(
   peers: Peers,
   { sources, holders }: Readonly<Record<"sources" | "holders", readonly string[]>>,
   request: CopyResultsRequest,
-): Promise<{ readonly source: NodeId; readonly bytes: number } | null> {
+): Promise<{ readonly source: NodeId; readonly bytes: number; readonly hasUnreadable: boolean } | null> {
   let fault: ServiceError | null = null;
   const damaged: string[] = [];
   let mayBeIntact = false;
@@ -134,7 +142,12 @@ async function copy(
         );
       },
     );
-    if (error === null) return { source: nodeId(source), bytes: reply?.bytes ?? 0 };
+    if (error === null)
+      return {
+        source: nodeId(source),
+        bytes: reply?.bytes ?? 0,
+        hasUnreadable: reply?.hasUnreadable === true,
+      };
     if (error.code === status.NOT_FOUND) continue;
     fault ??= error;
     if (error.code === status.DATA_LOSS) damaged.push(source);

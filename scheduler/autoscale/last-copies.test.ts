@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
 import { nodeId, poolId, type JobId } from "../model/ids.ts";
 import { EXPORT_KIND } from "../model/job/export.ts";
+import { logsOnNodes } from "../state/artifacts/catalogue.ts";
 import { dueResults } from "../state/artifacts/plan.fixture.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { testPlan } from "../state/testing/machines.fixture.ts";
@@ -57,6 +58,27 @@ it("does not count the copy on a lost node", () => {
   checkpointOn("n2", second);
   cluster.expire("n2");
   expect(survivors()).toEqual([second]);
+});
+
+it("keeps a machine whose unreadable results no copy has", () => {
+  cluster.register("n1", { format: 8 });
+  for (const name of [first, second]) cluster.register(name, { format: 8, pool });
+  for (const name of [first, second]) {
+    const job = cluster.submit({ pool });
+    cluster.run(job, name);
+    cluster.exit(job, name);
+    cluster.stop(job, name);
+    const part = { job, attempt: 1, node: nodeId(name), holders: [nodeId("n1")] };
+    const note = { kind: "noteResultCopy", at: cluster.now } as const;
+    if (name === first) cluster.must({ ...note, part: { ...part, hasUnreadable: true } });
+    cluster.must({ ...note, part });
+  }
+  const logs = logsOnNodes(cluster.state, [nodeId(first), nodeId(second)]);
+  const changes = Array.from(logs, ({ id }) => ({ id, node: nodeId("n1"), isThere: true }));
+  cluster.must({ kind: "noteCopies", at: cluster.now, changes });
+  expect(survivors()).toEqual([first]);
+  cluster.skip(365 * 86_400_000);
+  expect(survivors()).toEqual([first]);
 });
 
 it("keeps the machine with a job's inputs until a node that stays has a copy", () => {

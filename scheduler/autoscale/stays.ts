@@ -4,7 +4,7 @@ import { machinePrice, planFor } from "../model/pool/choice.ts";
 import type { Machine } from "../model/pool/machine.ts";
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { decideDeletion, mayHaveUnknownFiles } from "../state/artifacts/gate.ts";
+import { decideDeletion, hasUnreadableOn, mayHaveUnknownFiles } from "../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import { findDeadEngine } from "../state/cloud/engine-outage.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
@@ -109,6 +109,12 @@ export function describeFate(
         cure: `let a permanent node take them; or, to lose them with the pool: gpumesh pool delete ${pool} --now`,
       };
     case "evacuates":
+      if (lookup.heldBy(machine.name).some((artifact) => hasUnreadableOn(artifact, machine.name)))
+        return {
+          reason: "it has results that their job's user cannot read, and that no copy has",
+          cure: `fetch them from it; to give it up with them: gpumesh node remove ${machine.name} --now`,
+          grade: "warning",
+        };
       return {
         reason: "it has the last copies of files",
         cure: `let a permanent node take them; or, to lose them with the pool: gpumesh pool delete ${pool} --now`,

@@ -110,6 +110,7 @@ const FEATURES = {
   declaredSaves: 8,
   jobWarnings: 8,
   noRequeue: 8,
+  unreadableResults: 8,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

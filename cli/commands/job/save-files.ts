@@ -276,7 +276,10 @@ async function fetchRelayed(
   // A complete draft may be read-only already.
   if (earlier?.size !== file.size)
     await pipeline(Readable.from(pieces()), createWriteStream(draft, { flags: "a" }));
-  if (refusal !== "") return refusal;
+  if (refusal !== "") {
+    if (left === file.size) await rm(draft, { force: true });
+    return refusal;
+  }
   if (left !== 0) {
     await rm(draft, { force: true });
     return "the job changed the file during the download";

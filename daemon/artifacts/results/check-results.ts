@@ -16,7 +16,7 @@ import type { TransferStream } from "../../../transfer/stream.ts";
 import { pauseAfterVerifying } from "../verify-rate.ts";
 import { listedDirectory, type Coverage } from "./coverage.ts";
 import { isShown, type FoundFile } from "./find-files.ts";
-import { isLog, type Results } from "./made-results.ts";
+import { isLog, UnreadableResults, type Results } from "./made-results.ts";
 import { isEdited, readManifest, writeManifest } from "./manifest-file.ts";
 import { ResultFolders } from "./result-file.ts";
 
@@ -145,9 +145,22 @@ export function listMissingResults(results: Results): Promise<FoundFile[][]> {
   );
 }
 
-/** Undefined if the file cannot be checked. */
+export async function hasUnreadableResults(results: Results): Promise<boolean> {
+  const folders = new ResultFolders(results);
+  for await (const files of folders.list())
+    for (const { path } of files.filter(({ size }) => size > 0)) {
+      await shareThread();
+      using file = folders.openIfThere(path);
+      if (file === null) return true;
+    }
+  return false;
+}
+
+/** Undefined if the file cannot be checked. Throws if this copy lists it, but lacks it. */
 export function findResult({ path, ...results }: Results & { readonly path: string }) {
   const folders = new ResultFolders(results);
+  if (results.isCopy && folders.manifest.has(path) && folders.isMissing(path))
+    throw new UnreadableResults("it cannot be read on its node, and the copy of the results lacks it");
   using file = folders.manifest.has(path) ? folders.openIfThere(path) : null;
   return file?.entry;
 }

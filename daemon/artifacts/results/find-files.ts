@@ -7,6 +7,13 @@ import { REBOOT_MARK } from "./reboot-mark.ts";
 
 const SILENT_MS_MAX = 60_000;
 const RECORD = /(\d+) (\d+) (-?[\d.]+) ([^\0]*)\0([^\0]*)\0/gy;
+const IS_LOCKED_FOLDER = "-type d ( ! -readable -o ! -executable ) ! -empty".split(" ");
+const PRINT_FILE = ["-printf", String.raw`%s %m %T@ %P\0%l\0`];
+/** With a size of 1, because nobody asks for the bytes of an empty file. */
+const PRINT_FOLDER = ["-printf", String.raw`1 %m %T@ %P\0\0`, "-prune"];
+
+/** The only entry of a listed folder that is locked itself. */
+export const LOCKED_CONTENTS = "*";
 
 /** Prints each entry of the working directory after the letter of its type, sorted. */
 export const LIST_TREE = String.raw`find . -printf '%y%p\0' | sort -z`;
@@ -40,18 +47,28 @@ export function findArguments({
   return ["-H", path, ...pruned, "(", "-type", "f", "-o", "-type", "l", ")", ...newer];
 }
 
+interface FindOptions {
+  readonly prefix?: string;
+  readonly encoding?: BufferEncoding;
+  readonly onlyUnreadable?: boolean;
+}
+
 /**
  * Lists as the job's user, who cannot see more than the job. Yields some files in each turn of the event loop, so their
  * number does not matter. Files may go meanwhile: then find fails, and has listed the rest.
+ *
+ * A folder that the user cannot read is listed as a file. Reading it fails, so each download, copy and export names it.
  */
 export async function* findFiles(
   folder: Omit<WrittenFolder, "name">,
   user: string | undefined,
-  { prefix = "", encoding = "utf8" }: { readonly prefix?: string; readonly encoding?: BufferEncoding } = {},
+  { prefix = "", encoding = "utf8", onlyUnreadable = false }: FindOptions = {},
 ): AsyncGenerator<FoundFile[], void> {
   const found = user === undefined ? undefined : findUser(user);
   const isOther = found !== undefined && found.uid !== process.getuid?.();
-  const argv = ["/usr/bin/find", ...findArguments(folder), "-printf", String.raw`%s %m %T@ %P\0%l\0`];
+  const filter = onlyUnreadable ? ["-type", "f", "!", "-readable", "!", "-empty"] : [];
+  const actions = [...filter, ...PRINT_FILE, "-o", ...IS_LOCKED_FOLDER, ...PRINT_FOLDER];
+  const argv = ["/usr/bin/find", ...findArguments(folder), ...actions];
   const [program = "", ...words] = isOther ? asUser(found, argv) : argv;
   const child = spawn(program, words, { env: { LC_ALL: "C" }, stdio: ["ignore", "pipe", "ignore"] });
   await once(child, "spawn");
@@ -70,7 +87,9 @@ export async function* findFiles(
             changedAtMs: Math.floor(Number(seconds) * 1_000),
             mode: Number.parseInt(mode, 8) & 0o777,
           };
-          if (path) files.push({ path: prefix + path, size: link === "" ? Number(size) : 0, link, ...facts });
+          const isLockedRoot = path === "" && link === "" && size === "1";
+          const name = isLockedRoot ? LOCKED_CONTENTS : path;
+          if (name) files.push({ path: prefix + name, size: link === "" ? Number(size) : 0, link, ...facts });
           return "";
         },
       );

@@ -17,8 +17,9 @@ export interface MadeResults {
   /** The leader chooses those nodes, and each tells it of its copy. Format 5. */
   readonly isRecorded?: boolean;
   readonly coverageJson?: string;
-  /** As in CopyResultsRequest. */
+  /** Both as in CopyResultsRequest. */
   readonly unchecked?: boolean;
+  readonly skipsUnreadable?: boolean;
   readonly folders: readonly WrittenFolder[];
   readonly onRetry: (why: string) => void;
   readonly user: string | undefined;

@@ -9,7 +9,7 @@ import { isWholeBlock, writeAll } from "../../../transfer/direct-io.ts";
 import { NO_DATA } from "../../../transfer/frames.ts";
 import { BLOCK_BYTES, fileTime, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { runAs } from "../../executor/run-as.ts";
-import { findFiles, type FoundFile } from "./find-files.ts";
+import { findFiles, LOCKED_CONTENTS, type FoundFile } from "./find-files.ts";
 import { UnreadableResults, type Results, type WrittenFolder } from "./made-results.ts";
 import { readManifest, type Manifest } from "./manifest-file.ts";
 
@@ -80,6 +80,7 @@ export class ResultFolders {
       normalize(`/${below}`) !== `/${below}`
     )
       throw new UnreadableResults(`the job has no file ${shownPath(path)}`);
+    if (below === LOCKED_CONTENTS && this.isMissing(path)) throw new UnreadableResults("Permission denied");
     const { real, uid } = this.#resolve(folder);
     const file = fs.openSync(pathOnDisk(folder.path, below), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     const found = fs.fstatSync(file);

@@ -110,6 +110,7 @@ export async function sendPart(
     coverageJson = "",
     isRecorded = false,
     unchecked = false,
+    skipsUnreadable = false,
   }: Omit<MadeResults, "keep" | "onRetry">,
   freeBytesMin = 0,
 ): Promise<void> {
@@ -127,6 +128,7 @@ export async function sendPart(
       logsExpire,
       isRecorded,
       unchecked,
+      skipsUnreadable,
     });
     for await (const { bytes } of call as AsyncIterable<TransferProgress__Output>) onBytes(bytes);
   } catch (error) {

@@ -1,13 +1,26 @@
 import * as fs from "node:fs";
 import { shareThread } from "../../../runtime/turns.ts";
 import { downloadFiles, stampFile, type Download } from "../../../transfer/download-files.ts";
-import { checkPath, parentPath, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
+import {
+  BLOCK_BYTES,
+  checkPath,
+  ManifestWriter,
+  parentPath,
+  pathOnDisk,
+  shownPath,
+  type FileEntry,
+} from "../../../transfer/manifest.ts";
 import type { TransferStream } from "../../../transfer/stream.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import type { User } from "../../executor/run-as.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { UnreadableResults } from "../results/made-results.ts";
 import { toManifest, writeManifest, type Manifest } from "../results/manifest-file.ts";
+
+/** As `ResultFolders.open` and the kernel refuse a file. */
+const DENIED = /^(?:EACCES: )?permission denied/i;
+/** No bytes have this digest. */
+const UNKNOWN_DIGEST = "0".repeat(64);
 
 export interface Copy {
   /** Of the job's folders, such as `outputs/MODEL`. */
@@ -18,8 +31,9 @@ export interface Copy {
   readonly user: User | null;
   /** Where to keep the source's manifest; absent for nowhere. */
   readonly manifest?: string;
-  /** As in CopyResultsRequest. */
+  /** Both as in CopyResultsRequest. */
   readonly unchecked?: boolean;
+  readonly skipsUnreadable?: boolean;
 }
 
 /**
@@ -29,7 +43,7 @@ export interface Copy {
  */
 export async function copyResults(
   stream: TransferStream,
-  { names, folder, user, manifest: manifestPath, unchecked }: Copy,
+  { names, folder, user, manifest: manifestPath, unchecked, skipsUnreadable }: Copy,
   onBytes: (bytes: number) => void,
 ): Promise<void> {
   const own = (path: fs.PathLike): void => void (user && fs.lchownSync(path, user.uid, user.gid));
@@ -49,6 +63,7 @@ export async function copyResults(
     return onDisk;
   };
   const manifest = await fetchManifest(stream);
+  const skipped = new ManifestWriter((block) => block);
   const links: FoundFile[] = [];
   async function* downloads(): AsyncGenerator<FoundFile & Download, void> {
     for (let page; (page = await stream.request({ verb: "list" })).length > 0;)
@@ -70,8 +85,11 @@ export async function copyResults(
       own(to);
       stampFile(to, changedAtMs, mode);
     },
-    onRefused: ({ path }, { message }) => {
-      throw new UnreadableResults(`${shownPath(path)}: ${message}`);
+    onRefused: (file, { message }) => {
+      if (!skipsUnreadable || !DENIED.test(message))
+        throw new UnreadableResults(`${shownPath(file.path)}: ${message}`);
+      fs.rmSync(file.to, { force: true });
+      if (!manifest.has(file.path)) skipped.add(toSkippedEntry(file));
     },
   });
   for (const { path, link, changedAtMs } of links) {
@@ -81,7 +99,13 @@ export async function copyResults(
     own(to);
     stampFile(to, changedAtMs, undefined);
   }
-  if (manifestPath !== undefined) writeManifest(manifestPath, manifest.blocks);
+  if (manifestPath !== undefined) writeManifest(manifestPath, [...manifest.blocks, ...skipped.end()]);
+}
+
+/** With this entry in its manifest, a copy lists the file and refuses it. So no reader takes the rest for the whole. */
+function toSkippedEntry({ path, mode, size, changedAtMs: mtimeMs }: FoundFile): FileEntry {
+  const blocks = Array.from({ length: Math.ceil(size / BLOCK_BYTES) }, () => UNKNOWN_DIGEST);
+  return { path, kind: "file", mode, mtimeMs, size, blocks };
 }
 
 /** Empty if the source has none, or is too old to know the request. */

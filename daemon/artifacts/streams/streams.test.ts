@@ -243,6 +243,26 @@ describe("a copy of results", () => {
       onBytes,
     );
 
+  it.each([
+    ["code/secret", "echo x >from/secret; chmod 0 from/secret"],
+    ["code/locked", "mkdir from/locked; echo x >from/locked/trace; chmod 0 from/locked"],
+  ])("leaves out the unreadable %s only on request, and then refuses it too", async (path, lock) => {
+    const user = process.getuid?.() === 0 ? "nobody" : undefined;
+    write("model", 100);
+    if (user !== undefined) sh(`chmod 711 .; chown -R ${user} from`);
+    sh(lock);
+    using undo = new DisposableStack();
+    undo.defer(() => void sh("chmod -R u+rwx from"));
+    const source = () => dial(offer(serveResults({ ...results(), user })));
+    await expect(copy(source())).rejects.toThrow(`${path}: `);
+    const to = { names: ["code"], folder: join(root, "to"), user: null };
+    const { manifest } = results("to/code");
+    await copyResults(source(), { ...to, manifest, skipsUnreadable: true }, ignore);
+    expect(sh("cmp from/model to/code/model; ls to/code")).toBe("model\n");
+    const input = { ...to, folder: join(root, "input") };
+    await expect(copyResults(open("to/code"), input, ignore)).rejects.toThrow(`${path}: `);
+  });
+
   describe("with a manifest", () => {
     const OVERWRITE = `printf damaged | dd bs=1 seek=${BLOCK_BYTES} conv=notrunc status=none of=`;
     const spoil = (path: string, how = OVERWRITE) =>

@@ -10,6 +10,7 @@ import {
   findResult,
   forgetSuperseded,
   hashResults,
+  hasUnreadableResults,
   listMissingResults,
   readResult,
   repairResults,
@@ -138,6 +139,7 @@ export const calls = {
     ),
 
   hashResults,
+  hasUnreadableResults,
   forgetSuperseded,
   compareResults,
   listMissingResults,

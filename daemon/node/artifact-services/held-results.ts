@@ -59,6 +59,12 @@ export class HeldResults {
       yield await this.compare(part, files);
   }
 
+  /** Whether this node has written results that it cannot hand on. */
+  async hasUnreadable(part: PartOfJob): Promise<boolean> {
+    const results = await this.find(part);
+    return results !== null && !results.isCopy && this.#worker.call("hasUnreadableResults", results);
+  }
+
   async forgetSuperseded(id: string, coverage: Coverage): Promise<void> {
     const results = await this.find(parseResultsKey(id));
     if (results !== null) await this.#worker.call("forgetSuperseded", { ...results, coverage });

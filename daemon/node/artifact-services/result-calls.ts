@@ -123,8 +123,9 @@ export function holderCalls(options: HolderOptions) {
         const from = peerIdentity(call)?.name ?? "";
         const id = resultsKey(request.jobId, request.attempt, request.node);
         const manifest = manifests.path(id);
+        const { unchecked, skipsUnreadable } = request;
         await results.fetch(request, (copy) =>
-          transfers.copy(from, request, { ...copy, manifest, unchecked: request.unchecked }, progress),
+          transfers.copy(from, request, { ...copy, manifest, unchecked, skipsUnreadable }, progress),
         );
         const copied = await results.written(request);
         // The source may have had no digests yet.
@@ -133,7 +134,7 @@ export function holderCalls(options: HolderOptions) {
         yield { bytes: 0 };
       }),
     CopyResults: unary(async (call) => {
-      const { jobId: job, attempt, node, to, maxBytes, logsOnly, unchecked } = call.request;
+      const { jobId: job, attempt, node, to, maxBytes, logsOnly, unchecked, skipsUnreadable } = call.request;
       const [id, until] = [resultsKey(job, attempt, node), performance.now() + CLEAN_UP_MS_MAX];
       if (node === self)
         for (; jobFiles.isOpen(job, attempt); await sleep(100))
@@ -146,8 +147,10 @@ export function holderCalls(options: HolderOptions) {
       const bytes = await measureResults(made, maxBytes || Infinity);
       const freeBytesMin = maxBytes === 0 ? 0 : bytes + DISK_RESERVE_BYTES;
       const coverageJson = await results.coverage.forCopy(id, folders);
-      await sendPart(context.peers.connection(to), node, { ...made, folders, coverageJson }, freeBytesMin);
-      return { bytes };
+      const hasUnreadable = skipsUnreadable && (await heldResults.hasUnreadable(call.request));
+      const sent = { ...made, folders, coverageJson, skipsUnreadable: hasUnreadable };
+      await sendPart(context.peers.connection(to), node, sent, freeBytesMin);
+      return { bytes, hasUnreadable };
     }),
   } satisfies Partial<PeerHandlers>;
 }

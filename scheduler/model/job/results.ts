@@ -23,6 +23,8 @@ export interface ResultPart {
   readonly noSpaceOn?: NodeId;
   /** They do not keep a lost machine: they are only logs, or the job is repeated because it has lost that machine. */
   readonly isExpendable?: true;
+  /** `node` has files that the job's user cannot read, and that all copies lack. Format 8. */
+  readonly hasUnreadable?: true;
   /** Why the files were not moved off their machine, and the node that got at least the logs. */
   readonly lost?: { readonly reason: string; readonly logsOn?: NodeId };
 }

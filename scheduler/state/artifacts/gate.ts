@@ -164,13 +164,20 @@ function forNode(lookup: CatalogueLookup, name: NodeId, { kind, goesWith }: Whol
   const { keeps, countsOn } = RULES[kind][decidePresence(lookup, node, kind)];
   const remains = (holder: NodeId): boolean =>
     holder !== name && !goesWith?.has(holder) && countsOn(view, holder);
-  const [first, ...others] = lookup
-    .heldBy(name, kind === "removal")
-    .filter((artifact) => isWorthKeeping(artifact, keeps) && !holdersOf(view, artifact).some(remains));
-  if (first === undefined) return DELETE;
+  const held = lookup.heldBy(name, kind === "removal").filter((artifact) => isWorthKeeping(artifact, keeps));
+  const [first, ...others] = held.filter((artifact) => !holdersOf(view, artifact).some(remains));
+  if (first === undefined) {
+    const partial = held.find((artifact) => hasUnreadableOn(artifact, name));
+    return partial === undefined ? DELETE : keep(`has unreadable files among ${partial.title}`);
+  }
   return keep(
     `has the last copy of ${first.title}${others.length === 0 ? "" : `, and ${others.length} more`}`,
   );
+}
+
+/** Whether the node has files of these results that no copy could take. */
+export function hasUnreadableOn({ encoding }: Artifact, node: NodeId): boolean {
+  return encoding.kind === "folders" && encoding.part.hasUnreadable === true && encoding.part.node === node;
 }
 
 function decidePresence(

@@ -136,6 +136,7 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
   const isNamed = (name: NodeId): boolean =>
     name === node || state.nodes.has(name) || !supports(state, "deletionGate");
   const holders = [...new Set([...known.holders, ...part.holders])].filter(isNamed);
+  const hasUnreadable = known.hasUnreadable ?? part.hasUnreadable;
   const safe = {
     job,
     attempt,
@@ -143,6 +144,7 @@ export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyRes
     holders,
     ...(bytes && { bytes }),
     ...(notCopied && { notCopied }),
+    ...(hasUnreadable && { hasUnreadable }),
     ...(known.isExpendable && { isExpendable: known.isExpendable }),
   };
   const unsafe =

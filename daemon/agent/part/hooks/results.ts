@@ -2,6 +2,7 @@ import { readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
 import { isWithin } from "../../../../scheduler/launch/layout.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
+import { findFiles } from "../../../artifacts/results/find-files.ts";
 import { isLog, type WrittenFolder } from "../../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { writtenFolders, type JobPlaces } from "../../output/job-files.ts";
@@ -55,22 +56,48 @@ export function resultsOf(
  * Returns why the disk did not take them, or null.
  */
 export async function syncResults(
-  context: JobPlaces & Pick<PartContext, "log">,
+  context: JobPlaces & Pick<PartContext, "log" | "storage">,
   entry: AssignedEntry,
 ): Promise<string | null> {
   let fault: string | null = null;
+  const written: WrittenFolder[] = [];
   const { dir, folders, user } = writtenFolders(context, entry);
   for (const folder of folders.filter(({ path }) => isOwn(path, dir)))
     try {
       if (isLog(folder.name)) await syncLogFolder(folder, user);
-      else if (entry.kind === "started" && (await mayHaveResults(folder, dir)))
+      else if (entry.kind === "started" && (await mayHaveResults(folder, dir))) {
+        written.push(folder);
         await syncFolder(folder, user);
+      }
     } catch (error) {
       const problem = `cannot sync all files in ${folder.path}: ${errorMessage(error)}`;
       context.log(problem, "warn");
       if (DISK_ERRORS.test(problem)) fault ??= problem;
     }
+  try {
+    const unreadable = await findUnreadable(written, user);
+    if (unreadable.length > 0)
+      await context.storage.warn(entry, "unreadableResults", describeUnreadable(unreadable, dir));
+  } catch (error) {
+    context.log(`cannot check for unreadable files in ${dir}: ${errorMessage(error)}`, "warn");
+  }
   return fault;
+}
+
+/** The first few files and folders that the job's user cannot read. */
+async function findUnreadable(
+  folders: readonly WrittenFolder[],
+  user: string | undefined,
+): Promise<readonly string[]> {
+  for (const folder of folders)
+    for await (const files of findFiles(folder, user, { prefix: `${folder.name}/`, onlyUnreadable: true }))
+      return files.map(({ path }) => path);
+  return [];
+}
+
+function describeUnreadable([first, ...others]: readonly string[], attemptDir: string): string {
+  const names = JSON.stringify(first) + (others.length > 0 ? " and more" : "");
+  return `the job's user cannot read ${names}, which copies and downloads may lack; to fetch such files, fix their owner and mode in ${attemptDir}`;
 }
 
 /** Has the results in an attempt's own folder hashed in the background. Others may write to any other folder. */

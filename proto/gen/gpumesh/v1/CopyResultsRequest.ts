@@ -22,6 +22,10 @@ export interface CopyResultsRequest {
    * Take damaged files as they are, and missing ones as empty. By its manifest, the copy has both as damaged.
    */
   'unchecked'?: (boolean);
+  /**
+   * Leave out the files and folders that the job's user cannot read, instead of failing. Format 8.
+   */
+  'skipsUnreadable'?: (boolean);
 }
 
 export interface CopyResultsRequest__Output {
@@ -44,4 +48,8 @@ export interface CopyResultsRequest__Output {
    * Take damaged files as they are, and missing ones as empty. By its manifest, the copy has both as damaged.
    */
   'unchecked': (boolean);
+  /**
+   * Leave out the files and folders that the job's user cannot read, instead of failing. Format 8.
+   */
+  'skipsUnreadable': (boolean);
 }

@@ -30,6 +30,10 @@ export interface FetchResultsRequest {
    * As in CopyResultsRequest.
    */
   'unchecked'?: (boolean);
+  /**
+   * As in CopyResultsRequest.
+   */
+  'skipsUnreadable'?: (boolean);
 }
 
 export interface FetchResultsRequest__Output {
@@ -60,4 +64,8 @@ export interface FetchResultsRequest__Output {
    * As in CopyResultsRequest.
    */
   'unchecked': (boolean);
+  /**
+   * As in CopyResultsRequest.
+   */
+  'skipsUnreadable': (boolean);
 }

@@ -7,6 +7,10 @@ export interface KeepResultsReply {
    * For CopyResults: their size, without the logs.
    */
   'bytes'?: (number | string | Long);
+  /**
+   * For CopyResults: the source has unreadable files, which the copy lacks.
+   */
+  'hasUnreadable'?: (boolean);
 }
 
 export interface KeepResultsReply__Output {
@@ -14,4 +18,8 @@ export interface KeepResultsReply__Output {
    * For CopyResults: their size, without the logs.
    */
   'bytes': (number);
+  /**
+   * For CopyResults: the source has unreadable files, which the copy lacks.
+   */
+  'hasUnreadable': (boolean);
 }
