@@ -20,7 +20,7 @@ export interface FailoverHintOptions {
     readonly voters: readonly number[];
   };
   readonly forgetLeader: () => void;
-  /** Asks for pre-votes, and for votes once the pre-votes are granted. */
+  /** Asks for pre-votes, and for votes once the pre-votes are granted. Does nothing while votes are pending. */
   readonly campaign: () => void;
 }
 

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
+import type { DriverOptions } from "./driver-options.ts";
 import { proposeSurely, TestGroup } from "./testing/driver.fixture.ts";
 import type { TestMember } from "./testing/driver.fixture.ts";
 
@@ -17,11 +18,14 @@ afterEach(async () => {
 });
 
 /** The members other than the given leader. */
-async function startWithLeader(ids: readonly number[]): Promise<{ old: TestMember; others: TestMember[] }> {
+async function startWithLeader(
+  ids: readonly number[],
+  joinOptions: Partial<DriverOptions> = {},
+): Promise<{ old: TestMember; others: TestMember[] }> {
   // A group of one elects its leader without a timeout; the others join it.
   const [firstVoter = 1, ...joining] = ids;
   const old = await group.start(firstVoter, [firstVoter], { timing: NO_TIMEOUT });
-  for (const id of joining) await group.start(id, null, { timing: NO_TIMEOUT });
+  for (const id of joining) await group.start(id, null, { timing: NO_TIMEOUT, ...joinOptions });
   await group.leader();
   await old.driver.proposeConfChange({
     transition: "ConfChangeTransitionAuto",
@@ -41,6 +45,27 @@ it.each([[[1, 2, 3]], [[1, 2, 3, 4, 5]]])("the others of %j elect a leader witho
   await proposeSurely(group, "after");
   await group.converge();
   for (const { applied } of others) expect(applied.map(textOf)).toEqual(["before", "after"]);
+});
+
+it("an election is not begun again while its votes are being stored", async () => {
+  let syncMs = 0;
+  const { old } = await startWithLeader([1, 2, 3], {
+    openLog: async (folder, options) => {
+      const log = await group.clock.openLog(folder, options);
+      const append = log.append.bind(log);
+      log.append = async (batch) => {
+        if (syncMs > 0 && (batch.hardState?.term ?? 0) > term) await group.clock.sleep(syncMs);
+        await append(batch);
+      };
+      return log;
+    },
+  });
+  const { term } = old.driver.status();
+  // Longer than two gaps between the hint's tries.
+  syncMs = 400;
+  await group.crash(old.id);
+  const next = await group.leader();
+  expect(next.driver.status().term).toBe(term + 1);
 });
 
 it("a voter whose log is behind loses to one with all entries, even if it asks first", async () => {

@@ -11,6 +11,7 @@ import * as config from "./core-config.ts";
 import { LogWriter } from "./log/log-writer.ts";
 import type { LoopOptions } from "./loop-options.ts";
 import type { AppliedPoint, Installation, LogBatch } from "./log/raft-log.ts";
+import { PendingVotes } from "./pending-votes.ts";
 import { dropped, mute, notLeader, unknownOutcome } from "./refusals.ts";
 import type { MuteReason } from "./refusals.ts";
 import { StatusBoard } from "./member-status.ts";
@@ -29,8 +30,8 @@ export interface ReceivedSnapshot extends Installation {
  * loop, and each turn handles everything that arrived since the last one. Writes are asynchronous: the loop continues
  * while a batch is being synced, and votes and acknowledgements leave after the sync.
  *
- * A member whose disk does not answer for an election timeout stops sending, so that the others elect a leader with a
- * working disk (hashicorp/raft#503).
+ * A member whose disk hangs stops sending, so that the others elect a leader with a working disk
+ * (hashicorp/raft#503). A slow disk only delays: no member gives up an election whose votes are still being stored.
  */
 export class RaftLoop {
   readonly board: StatusBoard;
@@ -39,13 +40,14 @@ export class RaftLoop {
   readonly #writer: LogWriter;
   readonly #core: RaftCore;
   readonly #applier: Applier;
+  readonly #pendingVotes: PendingVotes;
   /** The snapshot offered to the core, until the core takes it. */
   #offered: ReceivedSnapshot | null = null;
   /** Snapshots that the core has taken and that are not stored yet, by index. */
   readonly #taken = new Map<number, ReceivedSnapshot>();
   readonly #reported = new Set<string>();
   #ticks = 0;
-  #stalled = false;
+  #hangReported = false;
   #turning = false;
   #turnScheduled = false;
   #ended = false;
@@ -61,6 +63,7 @@ export class RaftLoop {
       storage: this.#storage,
       environment: options.environment,
       compaction: options.compaction,
+      electionTicks: options.timing.electionTicks,
       heldFrom: options.heldFrom,
       appliedFlushMs: config.APPLIED_FLUSH_MS,
       takeApplied: () => this.#takeApplied(),
@@ -70,6 +73,7 @@ export class RaftLoop {
       onFatal: (error) => this.#fail(error),
     });
     this.#core = new RaftCore(config.coreSettings(options), this.#storage, applied.index);
+    this.#pendingVotes = new PendingVotes(() => this.#core.status(), hardState, options.timing.electionTicks);
     this.#applier = new Applier({
       proposals,
       apply: (entry) => options.machine.apply(entry),
@@ -92,9 +96,9 @@ export class RaftLoop {
     return this.#storage.lastIndex();
   }
 
-  /** Why this member sends nothing now: its disk has not answered for an election timeout, or peers refuse it. */
+  /** Why this member sends nothing now: its disk hangs, or peers refuse it. */
   get mute(): MuteReason | null {
-    if (this.#stalled) return "disk";
+    if (this.#writer.hangs) return "disk";
     return this.#options.silent() ? "refused" : null;
   }
 
@@ -120,6 +124,9 @@ export class RaftLoop {
   /** Passes a message to the core, except MsgSnap: only `install` takes it, together with its records. */
   receive(received: Message): void {
     if (received.type === "MsgSnap") return;
+    // The grant would leave together with this member's vote, and begin an election against the winner.
+    if (received.type === "MsgPreVote" && this.#pendingVotes.own) return;
+    this.#pendingVotes.received(received);
     this.#feed(() => this.#core.receive(received));
   }
 
@@ -137,9 +144,9 @@ export class RaftLoop {
     this.#feed(() => this.#core.snapshotEnded(member, succeeded));
   }
 
-  /** Does nothing while the disk does not answer, because this member could not store its own vote. */
+  /** Does nothing while votes are pending, or while the disk hangs and could not store this member's vote. */
   campaign(): void {
-    if (!this.#stalled) this.#feed(() => this.#core.campaign());
+    if (!this.#writer.hangs && !this.#pendingVotes.any) this.#feed(() => this.#core.campaign());
   }
 
   forgetLeader(): void {
@@ -164,23 +171,16 @@ export class RaftLoop {
   }
 
   tick(): void {
-    const { reads, timing, report, environment } = this.#options;
+    const { reads, timing, environment } = this.#options;
     this.#ticks++;
     if (this.#ticks % Math.ceil(REPEAT_LINES_AFTER_MS / timing.tickMs) === 0) this.#reported.clear();
     this.#writer.tick();
-    const stalled = this.#writer.writingTicks >= timing.electionTicks;
-    if (stalled !== this.#stalled) {
-      this.#stalled = stalled;
-      report(
-        "warn",
-        stalled
-          ? "the disk of the raft log does not answer: this member stops sending messages"
-          : "the disk answers again",
-      );
-    }
+    this.#reportHang();
+    this.#pendingVotes.tick();
     reads.tick();
     // Without ticks a leader sends no heartbeats, and a follower begins no election in which it could not vote.
-    if (this.mute === null) this.#feed(() => this.#core.tick(environment.random()));
+    if (this.mute === null && !this.#pendingVotes.any)
+      this.#feed(() => this.#core.tick(environment.random()));
     this.turn();
   }
 
@@ -242,6 +242,18 @@ export class RaftLoop {
     this.board.observe({ role, term, leader: leader === NOBODY ? null : leader });
   }
 
+  #reportHang(): void {
+    const { hangs } = this.#writer;
+    if (hangs === this.#hangReported) return;
+    this.#hangReported = hangs;
+    this.#options.report(
+      "warn",
+      hangs
+        ? "the disk of the raft log does not answer: this member stops sending messages"
+        : "the disk answers again",
+    );
+  }
+
   /** A member that cannot win asks for votes every second, so a line comes once a minute, or after a change of status. */
   #reportOnce(level: "info" | "warn", text: string): void {
     if (this.#reported.has(text)) return;
@@ -295,7 +307,10 @@ export class RaftLoop {
   #written(writes: readonly Write[]): void {
     if (this.#ended) return;
     this.#guard(() => {
-      for (const write of writes) this.#core.written(write);
+      for (const write of writes) {
+        this.#pendingVotes.written(write);
+        this.#core.written(write);
+      }
       this.#send(writes.flatMap(({ answers }) => answers));
     });
     this.turn();

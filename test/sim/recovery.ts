@@ -3,6 +3,7 @@ import type { Faults } from "./faults.ts";
 import type { Policy } from "./policy.ts";
 import type { Scenario } from "./scenario.ts";
 import type { World } from "./simulation.ts";
+import { SlowDiskStage } from "./slow-disks.ts";
 
 /** How often to check whether a stage has ended. */
 const LOOK_MS = 100;
@@ -205,7 +206,7 @@ export class Recovery {
   /** The mesh's own policy must end with an odd number of voters: one more voter would not let it lose one more. */
   #comeToRest(): void {
     const { scenario, verdict } = this.#world;
-    if (!scenario.policy) return this.#finish("all stages of recovery");
+    if (!scenario.policy) return this.#slowDown();
     this.#policy.goOn();
     this.#until(
       CONVERGE_MS_MAX,
@@ -216,9 +217,19 @@ export class Recovery {
         if (![1, 3, 5].includes(voters.length)) {
           verdict.fail("a mesh has 1, 3 or 5 voters", `it rests with ${voters.join(" ")}`);
         }
-        this.#finish("all stages of recovery");
+        this.#slowDown();
       },
     );
+  }
+
+  #slowDown(): void {
+    const { slowDisks } = this.#world.scenario;
+    const finish = (): void => this.#finish("all stages of recovery");
+    if (slowDisks === null || this.#mayLackVotes()) return finish();
+    this.#policy.rest();
+    this.#ill = null;
+    const stage = new SlowDiskStage(this.#world, this.#faults, finish);
+    stage.begin(slowDisks, (id) => this.#canSpare(id, undefined));
   }
 
   #until(limitMs: number, holds: () => boolean, promise: string, then: () => void): void {

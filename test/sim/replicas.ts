@@ -16,6 +16,7 @@ export const simulator = simulatorOf({
     "damaged log refused",
     "disk error",
     "disk full",
+    "disks stay slow",
     "duplicate submit",
     "failover hint taken",
     "follower relapses",

@@ -4,6 +4,8 @@ import type { ClientRates } from "./clients.ts";
 import type { Damage, DiskRates } from "./disk.ts";
 import type { NetworkRates } from "./network.ts";
 import { Random } from "./random.ts";
+import { drawSlowDisks } from "./slow-disks.ts";
+import type { SlowDisks } from "./slow-disks.ts";
 
 /** A replica's number, or 0 for the replica that leads when the fault strikes. */
 type Target = number;
@@ -140,6 +142,7 @@ export interface Scenario {
   readonly illFromChaos: boolean;
   /** Only the mesh itself chooses its voters, and no operator does. */
   readonly policy: boolean;
+  readonly slowDisks: SlowDisks | null;
 }
 
 const SPARES = 3;
@@ -259,6 +262,7 @@ export function scenarioOf(seed: number): Scenario {
     ill,
     illFromChaos,
     policy,
+    slowDisks: drawSlowDisks(seed, initialVoters + SPARES),
   });
 }
 

@@ -46,6 +46,7 @@ async function open(): Promise<void> {
     environment: systemEnvironment,
     compaction: DEFAULT_COMPACTION,
     heldFrom: () => null,
+    electionTicks: 2,
     appliedFlushMs: 50,
     takeApplied: () => null,
     takeInstallation: () => {
@@ -153,13 +154,13 @@ describe("LogWriter", () => {
     expect(log.recovered.hardState).toEqual({ term: 4, vote: 2, commit: 0 });
   });
 
-  it("counts the ticks of a write in flight", async () => {
+  it("hangs while a write is overdue", async () => {
     writer.enqueue(append(1, [entry(1, 1)], { term: 1, vote: 1, commit: 0 }));
     writer.pump();
     writer.tick();
     writer.tick();
-    expect(writer.writingTicks).toBe(2);
+    expect(writer.hangs).toBe(true);
     await drained(1);
-    expect(writer.writingTicks).toBe(0);
+    expect(writer.hangs).toBe(false);
   });
 });

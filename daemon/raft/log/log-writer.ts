@@ -5,12 +5,14 @@ import type { Snapshot } from "../consensus/message.ts";
 import type { Environment } from "../environment.ts";
 import type { Installation, LogBatch, RaftLog } from "./raft-log.ts";
 import type { CompactionLimits, SyncedEntries } from "./synced-entries.ts";
+import { WriteTimer } from "./write-timer.ts";
 
 export interface LogWriterOptions {
   readonly log: RaftLog;
   readonly storage: SyncedEntries;
   readonly environment: Environment;
   readonly compaction: CompactionLimits;
+  readonly electionTicks: number;
   /** The entries after this index are still needed; null if none are. */
   readonly heldFrom: () => number | null;
   /** How long applied changes wait for the next batch before they are written by themselves. */
@@ -35,6 +37,7 @@ export interface LogWriterOptions {
  */
 export class LogWriter {
   readonly #options: LogWriterOptions;
+  readonly #timer: WriteTimer;
   #queue: Write[] = [];
   /** The newest HardState, synced or not. */
   #hardState: HardState;
@@ -42,17 +45,17 @@ export class LogWriter {
   #appliedWaits = false;
   #cancelFlush: (() => void) | null = null;
   #writing: Promise<void> | null = null;
-  #writingTicks = 0;
   #ended = false;
 
   constructor(options: LogWriterOptions) {
     this.#options = options;
+    this.#timer = new WriteTimer(options.electionTicks);
     this.#hardState = options.log.recovered.hardState;
   }
 
-  /** How many ticks the present write has taken; 0 if there is none. */
-  get writingTicks(): number {
-    return this.#writingTicks;
+  /** Whether the present write is overdue. It is false again before that write is reported. */
+  get hangs(): boolean {
+    return this.#timer.hangs;
   }
 
   enqueue(write: Write): void {
@@ -84,7 +87,7 @@ export class LogWriter {
   }
 
   tick(): void {
-    if (this.#writing !== null) this.#writingTicks++;
+    if (this.#writing !== null) this.#timer.tick();
     else if (this.#commitWaits && !this.#ended) this.#write(merge([]));
   }
 
@@ -112,14 +115,13 @@ export class LogWriter {
       install === null ? storage.compactionPoint(compaction, heldFrom(), entries.length) : null;
     this.#appliedWaits = false;
     this.#commitWaits = false;
-    this.#writingTicks = 0;
     this.#cancelFlush?.();
     this.#cancelFlush = null;
     this.#writing = log
       .append({ entries, hardState: this.#hardState, applied, compactTo, install })
       .then(() => {
         this.#writing = null;
-        this.#writingTicks = 0;
+        this.#timer.written();
         if (compactTo !== null) storage.compacted(compactTo);
         if (applied !== null) storage.appliedStored(applied.point);
         if (this.#ended) return;

@@ -57,11 +57,38 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
     what: "a leader whose disk hangs goes on leading",
     edits: [
       {
-        file: "daemon/raft/raft-loop.ts",
-        find: "const stalled = this.#writer.writingTicks >= timing.electionTicks;",
-        put: "const stalled = this.#writer.writingTicks >= timing.electionTicks * 1_000_000;",
+        file: "daemon/raft/log/write-timer.ts",
+        find: "return this.#ticks >= this.#ticksMax;",
+        put: "return false;",
       },
     ],
+  },
+  {
+    bug: "dropped-vote",
+    what: "a vote is stored and never sent, if its write has taken an election timeout",
+    edits: [
+      {
+        file: "daemon/raft/raft-loop.ts",
+        find: "this.#writer.enqueue(write);",
+        put: "this.#writer.enqueue(Object.assign(write, { lateAt: this.#ticks + this.#options.timing.electionTicks }));",
+      },
+      {
+        file: "daemon/raft/raft-loop.ts",
+        find: "({ answers }) => answers)",
+        put: '({ answers, lateAt }) => answers.filter(({ type }) => type !== "MsgVoteResp" || this.#ticks < lateAt))',
+      },
+    ],
+  },
+  {
+    bug: "slow-counts-as-hung",
+    what: "a disk that stays slow silences its member at each write",
+    unitTests: "daemon/raft/log/write-timer.test.ts",
+    edits: [{ file: "daemon/raft/log/write-timer.ts", find: "SLOWDOWN_MAX = 3;", put: "SLOWDOWN_MAX = 0;" }],
+  },
+  {
+    bug: "abandoned-election",
+    what: "a candidate does not wait for voters whose disks are slower than its own",
+    edits: [{ file: "daemon/raft/pending-votes.ts", find: "awaitsOthers || this.own", put: "this.own" }],
   },
   {
     bug: "ticks-before-messages",
