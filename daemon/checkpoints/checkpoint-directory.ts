@@ -132,6 +132,7 @@ export class CheckpointDirectory {
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
   #hasMaps = false;
+  #unreadablePath = "";
   #listing: Listing = new Map();
   /** These have changed during a copy since the last snapshot. */
   readonly #unsteady = new Set<string>();
@@ -345,7 +346,7 @@ export class CheckpointDirectory {
         new CaptureLanes(target, lanes, onBytes),
       );
       this.#unsteady.clear();
-      return { ...capture, isSaving, grownPath };
+      return { ...capture, isSaving, grownPath, unreadablePath: this.#unreadablePath };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
       this.#snapshot?.discard();
@@ -503,7 +504,11 @@ export class CheckpointDirectory {
     // The mark comes first, because the job may touch it again meanwhile.
     const markedAt = statSync(this.#options.mark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
     const cpu = process.cpuUsage();
-    const listing = scanFolder(this.#ownFolder(), this.#isExcluded, this.#listing);
+    this.#unreadablePath = "";
+    // The job's user could not load such a file either.
+    const listing = scanFolder(this.#ownFolder(), this.#isExcluded, this.#listing, (path) => {
+      this.#unreadablePath ||= shownPath(path);
+    });
     const { user, system } = process.cpuUsage(cpu);
     const at = this.#now();
     this.#detector.take(listing, at, markedAt);

@@ -21,6 +21,8 @@ export interface Capture {
   readonly isSaving: boolean;
   /** A file of results that has lines from after the mark; empty or absent for none. */
   readonly grownPath?: string;
+  /** An entry that it lacks because the job's user cannot read it; empty or absent for none. */
+  readonly unreadablePath?: string;
 }
 
 /** One generation of a node's directory, on its way from a scan into a tree. */

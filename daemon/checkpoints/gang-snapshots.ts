@@ -328,7 +328,7 @@ export class GangSnapshots {
       ),
     );
     return captures.every((capture) => capture !== null)
-      ? { captures, problem: outcome === "busy" ? INEXACT : "" }
+      ? { captures, problem: outcome === "busy" ? INEXACT : describeUnreadable(captures) }
       : null;
   }
 
@@ -499,6 +499,13 @@ export class GangSnapshots {
 /** The first node makes at most 25 calls a second. Where a save would then wait for over 2 s, it makes up to 100. */
 export function lookEveryMs(nodes: number): number {
   return Math.max(300, Math.min(2_000, nodes * 40), nodes * 10);
+}
+
+/** Empty for none. */
+function describeUnreadable(captures: readonly Capture[]): string {
+  const path = captures.find(({ unreadablePath }) => unreadablePath)?.unreadablePath;
+  if (path === undefined) return "";
+  return `the checkpoint lacks ${path}, which the job's user cannot read: change its owner or mode, or leave it out with --checkpoint-exclude`;
 }
 
 /** Two saves are the least that a careful program keeps. */

@@ -1,4 +1,13 @@
-import { lstatSync, readdirSync, readlinkSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  type PathLike,
+  type Stats,
+} from "node:fs";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { pathOnDisk, TREE_FILES_MAX, type Entry } from "../../../transfer/manifest.ts";
 
@@ -32,8 +41,14 @@ export type Listing = ReadonlyMap<string, Scanned>;
  * devices, pipes and sockets.
  *
  * @param before an earlier listing, whose unchanged entries take no further memory
+ * @param onUnreadable if given, an entry that this process may not read is left out, and named here
  */
-export function scanFolder(folder: string, isExcluded?: Exclusion, before?: Listing): Listing {
+export function scanFolder(
+  folder: string,
+  isExcluded?: Exclusion,
+  before?: Listing,
+  onUnreadable?: (path: string) => void,
+): Listing {
   const listing = new Map<string, Scanned>();
   const top = lstatSync(folder, { throwIfNoEntry: false });
   const waiting = top?.isDirectory() === true ? [""] : [];
@@ -48,6 +63,10 @@ export function scanFolder(folder: string, isExcluded?: Exclusion, before?: List
       const target = found.isSymbolicLink() ? unlessGone(() => readlinkSync(onDisk, "latin1")) : "";
       const kind = found.isFile() ? "file" : found.isDirectory() ? "folder" : target ? "link" : null;
       if (kind === null || target === null || (kind === "folder" && found.dev !== top?.dev)) continue;
+      if (onUnreadable !== undefined && kind !== "link" && !isReadable(onDisk, found)) {
+        onUnreadable(path);
+        continue;
+      }
       if (kind === "folder") waiting.push(`${path}/`);
       else files += 1;
       if (Math.max(files, waiting.length) > TREE_FILES_MAX)
@@ -83,6 +102,20 @@ export function scanFolder(folder: string, isExcluded?: Exclusion, before?: List
         });
     }
   return listing;
+}
+
+/** access(2) would answer for the real user, and a worker only acts as the job's. */
+function isReadable(path: PathLike, { uid, mode }: Stats): boolean {
+  if (uid === process.geteuid?.() && (mode & constants.S_IRUSR) !== 0) return true;
+  try {
+    unlessGone(() =>
+      closeSync(openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)),
+    );
+    return true;
+  } catch (error) {
+    if (hasErrorCode(error, "EACCES")) return false;
+    throw error;
+  }
 }
 
 /** Differs whenever the entry itself has changed. A folder does not change with its children. */

@@ -24,6 +24,10 @@ export interface CaptureDirectoryReply {
    * A file of results that has lines from after the mark; empty for none.
    */
   'grownPath'?: (string);
+  /**
+   * An entry that it lacks because the job's user cannot read it; empty for none.
+   */
+  'unreadablePath'?: (string);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -48,4 +52,8 @@ export interface CaptureDirectoryReply__Output {
    * A file of results that has lines from after the mark; empty for none.
    */
   'grownPath': (string);
+  /**
+   * An entry that it lacks because the job's user cannot read it; empty for none.
+   */
+  'unreadablePath': (string);
 }
