@@ -45,7 +45,7 @@ export function jobFacts(job: Job): ComponentChild {
     ["Workspace", `${job.workspace}/${job.experiment}`],
     ["Export", [job.export?.url, job.export?.failure ?? job.export?.problem].filter(Boolean).join(": ")],
     ["Lost", job.lostFiles ?? ""],
-    ["At risk", job.filesAtRisk ?? ""],
+    ["Warning", job.warning?.split("\n").map((line) => h("div", null, line)) ?? ""],
     ["Removed", job.removedAtMs === 0 ? "" : [ago(job.removedAtMs), ` by ${job.removedBy}`]],
   ]);
 }
@@ -60,8 +60,7 @@ function requestedGpus({ specJson, nodeCount, array }: Job): string {
 }
 
 function checkpointFacts(checkpoint: Checkpoint): Facts {
-  const { directory, savedAtMs, whyNone, shared, bytes, nodes, lostNodes, problem, resumesJobId } =
-    checkpoint;
+  const { directory, savedAtMs, whyNone, shared, bytes, nodes, lostNodes, resumesJobId } = checkpoint;
   const place = shared ? "on shared storage" : [`${size(bytes)} on `, nodeLinks(nodes)];
   const observed = shared ? "last written " : "snapshot taken ";
   const verb = checkpoint.declared ? "saved " : observed;
@@ -73,7 +72,6 @@ function checkpointFacts(checkpoint: Checkpoint): Facts {
     ],
     ["Copies", shared || checkpoint.copies === undefined ? "" : String(checkpoint.copies)],
     ["Unreachable", nodeLinks(lostNodes)],
-    ["Warning", problem],
     ["Continues", resumesJobId === 0 ? "" : linkTo("job", resumesJobId, `job ${resumesJobId}`)],
   ];
 }

@@ -1,5 +1,6 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
+import { reasonWithWarnings } from "../scheduler/model/text/reason-with-warnings.ts";
 import { ago } from "./amounts.ts";
 import { linkTo, withLinks, userLink } from "./links.ts";
 import { arrayProgress, sweepProgress } from "./progress.ts";
@@ -30,10 +31,10 @@ export const jobColumns: readonly Column<JobSummary>[] = [
   },
   {
     title: "Details",
-    of: ({ array, sweep, reason }) => [
+    of: ({ array, sweep, reason, warning }) => [
       array && arrayProgress(array),
       sweep && sweepProgress(sweep),
-      reasonLine(reason),
+      reasonLine(reasonWithWarnings({ reason, warning })),
     ],
     look: "reason",
   },

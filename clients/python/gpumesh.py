@@ -218,6 +218,8 @@ class Mesh:
         while True:
             found = self.job(job)
             if found["state"] in ENDED and _is_exported(found):
+                for warning in (found.get("warning") or "").splitlines():
+                    warnings.warn(f"job {job}: {warning}", stacklevel=2)
                 return found
             if until is not None and time.monotonic() >= until:
                 raise TimeoutError("job {} is {}: {}".format(job, found["state"], found["reason"]))

@@ -27,6 +27,7 @@ it("names the limit when a command in a container was out of memory", async (con
   await harness.executor.start(part, harness.shellCommand("task-0", greedy));
   const reason = "out of memory: the job's limit is 32 MiB per node";
   expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 137, reason });
+  expect(harness.executor.limitsReached(part)).toEqual([reason]);
 });
 
 it("lets a command of any user read a file of the node, but not change it", async (context) => {

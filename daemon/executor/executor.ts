@@ -62,6 +62,9 @@ export interface Executor {
   /** The live processes of the part's commands. */
   pids(part: PartHandle): readonly number[];
 
+  /** The limits that have killed a process of the part, or kept one from starting, in words. Known until `endPart`. */
+  limitsReached(part: PartHandle): readonly string[];
+
   /**
    * Freezes the part for at most this time, also if the daemon dies meanwhile; 0 thaws it. This never lets a paused part run.
    * Resolves once its processes stand still, or after a second: one that waits in the kernel freezes when it returns.

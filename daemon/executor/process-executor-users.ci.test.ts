@@ -149,6 +149,18 @@ describe("limits", () => {
     });
   });
 
+  it.for([
+    ["memory", { memoryMiB: 32 }, "head -c 200000000 /dev/zero | tail -c 199999999 >/dev/null", "is 32 MiB"],
+    ["pids", { pids: 8 }, "for n in $(seq 20); do sleep 60 & done", "is 8 per node"],
+  ] as const)(
+    "of %s are known to be reached when the command succeeds",
+    async ([what, limits, greedy, words], context) => {
+      if (!canLimit(what)) context.skip(`no control group limits ${what} here`);
+      expect(await run({ limits }, `(${greedy}); true`)).toMatchObject({ code: 0 });
+      expect(harness.executor.limitsReached(part)).toEqual([expect.stringContaining(words)]);
+    },
+  );
+
   it("of the whole machine's memory end it too, and its exit says so", async (context) => {
     if (!canLimit("memory")) context.skip("no control group limits memory here");
     // A group around all parts stands for the machine.

@@ -185,6 +185,10 @@ export class ProcessExecutor implements Executor {
     return this.#group(part, existingCommand(this.#folder(part), name)).cpuMs();
   }
 
+  limitsReached(part: PartHandle): readonly string[] {
+    return this.#limits.reached(part.id, this.#folder(part).record()?.setup.limits ?? {});
+  }
+
   pids(part: PartHandle): readonly number[] {
     return this.#running(part).flatMap((command) => this.#group(part, command).members());
   }

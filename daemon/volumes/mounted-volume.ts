@@ -73,6 +73,8 @@ export class MountedVolume {
   #starts: number;
   #trouble: string | null = null;
   #whyNotShared: string | null = null;
+  /** It had no files when rclone mounted it. Other tools refuse a folder that does not exist. */
+  #wasEmpty = false;
   #saving: SaveProgress | null = null;
 
   constructor(options: VolumeOptions) {
@@ -146,6 +148,11 @@ export class MountedVolume {
     return null;
   }
 
+  /** Whether its folder may not exist. A bucket cannot tell that from an empty one. */
+  async mayBeMissing(): Promise<boolean> {
+    return this.#wasEmpty && isEmpty(this.#options.place.target);
+  }
+
   /** Frees processes that wait for it, because its server does not answer. */
   async free(): Promise<void> {
     if (this.#helper !== null) await abortConnection(this.#options.place.target);
@@ -201,6 +208,7 @@ export class MountedVolume {
   /** rclone shows a missing bucket, and a file, as an empty folder. */
   async #whyNoFolder({ existence, fileTest, secrets }: Mounting): Promise<string | null> {
     if (fileTest === undefined || !(await isEmpty(this.#options.place.target))) return null;
+    this.#wasEmpty = true;
     const listed = existence && (await attempt(existence, EXISTENCE_MS_MAX, secrets));
     if (listed && listed.code !== 0) {
       const verdict = listed.said.includes("not found") ? "there is no" : "cannot list";

@@ -3,6 +3,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync } from
 import { dirname, join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
+import type { Volume } from "../../scheduler/model/job/volume.ts";
 import type { PartVolumes, VolumeMounts } from "../agent/part/hooks/volumes.ts";
 import { readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
 import { FIRST_PART_FOLDER, isOfPool } from "../../scheduler/model/job/volume.ts";
@@ -87,6 +88,13 @@ export class Volumes implements VolumeMounts {
     return (
       this.#mounted.get(part)?.findLast(({ whyNotShared }) => whyNotShared !== null)?.whyNotShared ?? null
     );
+  }
+
+  async listEmpty({ part }: PartVolumes): Promise<readonly Volume[]> {
+    const empty: Volume[] = [];
+    for (const mounted of this.#mounted.get(part) ?? [])
+      if (await mounted.mayBeMissing()) empty.push(mounted.volume);
+    return empty;
   }
 
   async save(wanted: PartVolumes): Promise<string | null> {

@@ -125,6 +125,14 @@ describe("a server that stops", () => {
     expect(readFileSync(`${kept}/bucket/torn`, "utf8")).toBe("the only copy");
   });
 
+  it("mounts a missing folder, and lists it as empty until a file is written", async () => {
+    await mount({ ...server.volume, source: "bucket/mistyped" }, "S3RVER");
+    expect(await volumes.listEmpty(wanted)).toEqual(wanted.volumes);
+    writeFileSync(inVolume("result"), "1");
+    expect(await volumes.save(wanted)).toBeNull();
+    expect(await volumes.listEmpty(wanted)).toEqual([]);
+  });
+
   it("is not asked with a key that has a line break", async () => {
     const reason = expect.stringContaining("secret_access_key contains a line break");
     expect(await mount(server.volume, "S3RVER\nregion = other")).toEqual({ kind: "refused", reason });

@@ -758,6 +758,10 @@ interface Job__Output {
    * Absent for a job without an export.
    */
   'export'?: (ExportStatus__Output | null);
+  /**
+   * All its warnings, each on a line; absent for none. An array that has ended sums up those that nodes gave its tasks.
+   */
+  'warning'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -769,6 +773,7 @@ interface Job__Output {
   '_idleWarning'?: "idleWarning";
   '_unsavedWork'?: "unsavedWork";
   '_export'?: "export";
+  '_warning'?: "warning";
 }
 /**
  * The disk space that ended jobs take on a node.
@@ -1060,9 +1065,14 @@ interface JobSummary__Output {
    */
   'gpus'?: (number);
   'unsavedWork'?: (string);
+  /**
+   * The beginning of that in Job.
+   */
+  'warning'?: (string);
   '_command'?: "command";
   '_gpus'?: "gpus";
   '_unsavedWork'?: "unsavedWork";
+  '_warning'?: "warning";
 }
 interface SearchJobsReply__Output {
   /**

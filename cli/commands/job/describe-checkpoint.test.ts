@@ -3,6 +3,7 @@ import { TestBench } from "../../cli.fixture.ts";
 import type { Job } from "../../client/client.ts";
 import { attempt, job } from "../../client/test-mesh.fixture.ts";
 import { checkpointFacts, describeRestart } from "./describe-checkpoint.ts";
+import { listWarnings } from "./warnings.ts";
 
 const bench = new TestBench();
 beforeEach(() => bench.begin());
@@ -44,9 +45,9 @@ it("gives the age, size and holders of a checkpoint beside a later problem", () 
     copies: 1,
     problem: "disk full",
   });
-  const { checkpoint, warning } = checkpointFacts(shown, 91_000);
+  const { checkpoint } = checkpointFacts(shown, 91_000);
   expect(checkpoint).toMatch(/^out, snapshot taken 1m30s ago .*GB, only one copy on b; unreachable: a$/);
-  expect(warning).toBe("disk full");
+  expect(listWarnings(shown)).toEqual(["disk full"]);
 });
 
 it("run prints each restart and each problem once", async () => {

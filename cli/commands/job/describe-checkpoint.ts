@@ -9,14 +9,13 @@ const HOLDERS_NAMED_MAX = 8;
 export function checkpointFacts(job: Job, now: number): Readonly<Record<string, string>> {
   const { checkpoint } = job;
   if (checkpoint === null) return {};
-  const { savedAtMs, whyNone, problem, resumesJobId, resumableUntilMs, copyMs, copiedBytes = 0 } = checkpoint;
+  const { savedAtMs, whyNone, resumesJobId, resumableUntilMs, copyMs, copiedBytes = 0 } = checkpoint;
   return {
     checkpoint: savedAtMs === 0 ? `none: ${whyNone}` : describeNewest(checkpoint, now),
     replication: copyMs
       ? `${span(copyMs)} for up to ${formatBytes(copiedBytes)} from each node (${formatBytes(Math.round((1_000 * copiedBytes) / copyMs))}/s)`
       : "",
     "old saves": describeOldSaves(checkpoint),
-    warning: problem,
     continues: resumesJobId === 0 ? "" : `job ${resumesJobId}`,
     restart: describeRestart(job),
     "to resume":
@@ -73,10 +72,4 @@ export function describeRestart({ attempts, checkpoint }: Job): string {
   // An attempt that ended before format 3 has no record of the checkpoint that it restored.
   const isKnown = endedAtMs === 0 || savedAtMs === 0;
   return isKnown ? `${scratch}: no checkpoint of ${directory} was replicated before the attempt started` : "";
-}
-
-/** A line for each problem with the job's checkpoints, its shared folder or its image. */
-export function describeWarnings({ id, checkpoint, invocation }: Job): readonly string[] {
-  const problems = [...(checkpoint?.problem.split("\n") ?? []), invocation?.imageWarning];
-  return problems.filter(Boolean).map((text) => `warning: job ${id}: ${text}`);
 }

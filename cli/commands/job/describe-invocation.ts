@@ -16,7 +16,6 @@ export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<
     "inputs from": inputsFrom.join(", "),
     environment: describeEnvironment(invocation),
     digest: invocation.imageDigest ?? "",
-    "image warning": invocation.imageWarning ?? "",
     "git commit": git === null ? "" : `${git.commit}${git.dirty ? ", with uncommitted changes" : ""}`,
   };
 }

@@ -11,6 +11,7 @@ import { visible } from "../../output/visible.ts";
 import { describeItems } from "../map/describe-items.ts";
 import { requestFacts } from "./describe-request.ts";
 import { exportFacts } from "./export-status.ts";
+import { listWarnings } from "./warnings.ts";
 
 /** Describes a job for users. The first line has its state and the reason. */
 export function describeJob(job: Job, failedMembers: readonly Job[] = [], width = Infinity): string {
@@ -33,7 +34,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
       : [["removed", `${instant(job.removedAtMs)} by ${job.removedBy}, with its files`] as const]),
     ...factRows(checkpointFacts(job, Date.now())),
     ...factRows(exportFacts(job)),
-    ...factRows({ lost: job.lostFiles ?? "", "at risk": job.filesAtRisk ?? "" }),
+    ...factRows({ lost: job.lostFiles ?? "", warning: listWarnings(job).join("\n") }),
     ...factRows({ goodput: job.goodput ? describeGoodput(job.goodput, span) : "" }),
     ...describeEvictions(job),
     ["workspace", `${job.workspace}/${job.experiment}`],

@@ -44,7 +44,6 @@ export function describeCuts({ attempts }: Job): readonly string[] {
   const warnings = last.networks
     .filter(({ name }) => [...RDMA_KINDS, NCCL_ADDRESSES].some((subject) => name.includes(subject)))
     .map(({ name, reason }) => `Warning: it cannot use ${name}: ${visible(reason)}\n`);
-  if (last.networkWarning) warnings.push(`Warning: ${visible(last.networkWarning)}\n`);
   return [...warnings, ...(last.networks.some(({ reason }) => reason === "") ? [] : matrices(last))];
 }
 

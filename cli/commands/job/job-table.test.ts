@@ -4,6 +4,11 @@ import { present } from "../../cli.ts";
 import { job } from "../../client/test-mesh.fixture.ts";
 import { jobTable } from "./job-table.ts";
 
+it("puts warnings after the reason, and does not repeat it", () => {
+  const warned = job({ reason: "idle", warning: "out of memory\nidle" });
+  expect(jobTable([warned], 5_000, Infinity)).toMatch(/ idle; warning: out of memory\n$/);
+});
+
 it("has one line for each job on a narrow terminal, with the reason why it failed", () => {
   const reason = "task-0 on node dev1 exited with code 1: ValueError: the shapes differ";
   const failed = job({ state: "failed", submittedAtMs: 0, reason });

@@ -1,4 +1,5 @@
 import type { JobSummary__Output } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
+import { reasonWithWarnings } from "../../../scheduler/model/text/reason-with-warnings.ts";
 import type { Job } from "../../client/client.ts";
 import { cutLines, fitted, table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
@@ -23,7 +24,7 @@ function row(job: Job, now: number): readonly string[] {
     String(job.nodeCount),
     job.toolkit === "customToolkit" ? "command" : job.toolkit,
     span(now - job.submittedAtMs),
-    shortenReason(job.reason),
+    shortenReason(reasonWithWarnings(job)),
   ];
 }
 
@@ -40,7 +41,7 @@ export function summaryTable(jobs: readonly JobSummary__Output[], width: number)
     String(job.gpus ?? (job.kind === "job" && job.state === "queued" ? "all" : "")),
     job.elapsedMs === 0 ? "" : span(job.elapsedMs),
     cutLines(visible(job.command ?? ""), commandWidth),
-    [describeGroup(job), shortenReason(job.reason)].filter(Boolean).join("; "),
+    [describeGroup(job), shortenReason(reasonWithWarnings(job))].filter(Boolean).join("; "),
   ]);
   return cutLines(table(SUMMARY_TITLES, rows), width);
 }

@@ -7,7 +7,7 @@ import { span } from "../../output/times.ts";
 import { noteLeftOut } from "../submit/code/left-out.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
-import { describeWarnings } from "./describe-checkpoint.ts";
+import { describeWarnings } from "./warnings.ts";
 import { describeEnd, describeJob } from "./describe-job.ts";
 import { describeNetwork } from "./describe-network.ts";
 import { addExecCommand } from "./exec.ts";

@@ -1,6 +1,7 @@
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
-import { describeRestart, describeWarnings } from "./describe-checkpoint.ts";
+import { describeRestart } from "./describe-checkpoint.ts";
+import { describeWarnings } from "./warnings.ts";
 import { describeRequest } from "./describe-request.ts";
 import { describeExportProblem } from "./export-status.ts";
 
@@ -62,12 +63,7 @@ export async function reportStateChanges(
       clearTimeout(timer);
       if (job.state !== "queued") tellRequest(job);
       if (isEnough(job)) break;
-      const remarks = [
-        describeRestart(job),
-        job.idleWarning,
-        describeExportProblem(job),
-        job.attempts.at(-1)?.networkWarning,
-      ];
+      const remarks = [describeRestart(job), describeExportProblem(job)];
       const lines = remarks.filter(Boolean).map((text) => `job ${jobId}: ${text}`);
       [...lines, ...describeWarnings(job)].forEach(noteOnce);
       if (job.state !== "queued" || job.reason === told) continue;

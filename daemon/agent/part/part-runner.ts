@@ -30,6 +30,7 @@ import type { PartContext } from "./part-context.ts";
 import type { PartExits } from "./part-exits.ts";
 import { isUserCommand, planPart, type PartPlan, type Surroundings } from "./part-plan.ts";
 import { PartSecrets } from "./part-secrets.ts";
+import { LimitWatch } from "./limit-watch.ts";
 import { mayReport } from "./may-report.ts";
 import { stoppedReport } from "./part-status.ts";
 import { Preparation } from "./preparation.ts";
@@ -71,6 +72,7 @@ export class PartRunner implements GpuHolder {
   readonly #commands: PartCommands;
   readonly #hangs: HangWatch;
   #output: WorkWatch | null = null;
+  readonly #limits: LimitWatch;
   readonly #usage: UsageLog;
   readonly #metric: MetricWatch | null;
   readonly #tcp = new TcpWatch();
@@ -113,6 +115,7 @@ export class PartRunner implements GpuHolder {
       runningMs: context.runningMs,
     });
     this.#metric = watchTrial(context, entry, plan);
+    this.#limits = new LimitWatch(context, plan.handle, entry);
     this.#usage = new UsageLog(plan.handle.dir, plan.owner, () => context.gpus.useBy(this));
   }
 
@@ -239,6 +242,7 @@ export class PartRunner implements GpuHolder {
       this.#hangs.begin(watching, started, (name) => this.log(name));
       if (this.gpus.length > 0) this.#output ??= watchOutput(watching, started, (name) => this.log(name));
       this.marks.begin(watching);
+      this.#limits.begin(watching);
       this.#usage.begin(watching);
       this.#metric?.begin(watching);
       if (this.#entry.attempt.parts.length > 1) this.#tcp.begin(watching);
@@ -341,6 +345,7 @@ export class PartRunner implements GpuHolder {
    */
   stop(graceMsMax: number, haveRanksEnded = false): Promise<void> {
     const graceMs = Math.max(0, Math.min(graceMsMax, this.#killAt - Date.now()));
+    this.#limits.look();
     const announced = this.#announceStop(graceMs, haveRanksEnded);
     // An earlier stop may still wait out a longer grace period, and holds the queue.
     if (this.isEnding) this.#context.executor.endPart(this.#handle, graceMs).catch(() => undefined);
@@ -354,6 +359,7 @@ export class PartRunner implements GpuHolder {
       // The GPUs are checked before the save, during which the leader may give them away.
       await this.#releaseNode(exits);
       const saved = await this.#saveWork(exits);
+      await this.#limits.report(exits);
       // The report lets the next attempt begin, so the work must be safe by now.
       await this.#recordStop({ ...saved, ...(reading && { reading }) });
       await this.#cleanUp();

@@ -7,6 +7,7 @@ export const noVolumes: VolumeMounts = {
   setDeadline: async () => undefined,
   kill: async () => undefined,
   activity: () => null,
+  listEmpty: async () => [],
   whyNotShared: () => null,
   save: async () => null,
   free: async () => undefined,

@@ -36,6 +36,7 @@ import { idleJobs } from "./idle-jobs.ts";
 import { withActivity } from "./job-activity.ts";
 import { presentArray, presentFolded, stateOfArray } from "./present-array.ts";
 import { presentJob } from "./present-job.ts";
+import { presentWarnings } from "./present-warnings.ts";
 import { findSweep } from "./sweep-calls.ts";
 import { withLiveReading } from "./present-trials.ts";
 
@@ -229,7 +230,8 @@ function withIdleness(job: Job, record: JobSummary, stillSince: number | undefin
   return {
     ...job,
     ...(job.goodput && { goodput: withIdleTime(job.goodput as Goodput, until - since) }),
-    ...(idleWarning !== undefined && !job.pause && { idleWarning, reason: idleWarning }),
+    ...(idleWarning !== undefined &&
+      !job.pause && { idleWarning, reason: idleWarning, ...presentWarnings(job.warning, idleWarning) }),
   };
 }
 

@@ -1,11 +1,12 @@
 import { formatIndexes, indexesOf, countIndexes } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type { JobSummary, JobState } from "../../../scheduler/model/job/job.ts";
+import { isTerminal, type JobSummary, type JobState } from "../../../scheduler/model/job/job.ts";
 import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
 import { presentJob, presentRemoval } from "./present-job.ts";
+import { listTaskWarnings, presentWarnings } from "./present-warnings.ts";
 import { presentItems } from "./map-items.ts";
 import { describeGroupExport } from "../../../scheduler/explain/export-status.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -38,6 +39,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
   const next = state === "queued" ? nextOf(view, array) : undefined;
   const waits = next === undefined ? null : presentJob(view, next, now);
   const told = STATES.filter((kind) => counts.has(kind)).map((kind) => `${counts.get(kind)} ${kind}`);
+  const ofTasks = isTerminal({ kind: state }) ? listTaskWarnings(view, array) : [];
   return {
     id: array.id,
     name: array.spec.name,
@@ -63,6 +65,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     invocation: presentInvocation(array),
     secrets: namesOfSecrets(array.spec),
     ...presentRemoval(array),
+    ...presentWarnings(array.imageWarning, ...ofTasks),
     ...defined({ export: describeGroupExport(view, array.id) }),
     ...(next?.held && { heldBy: next.held.by }),
     array: {

@@ -1,5 +1,6 @@
 import { idleTimesOf } from "../../../scheduler/model/job/idle-times.ts";
-import { networkWarning } from "../../../scheduler/explain/network-warning.ts";
+import { networkWarning } from "../../../scheduler/state/network-warning.ts";
+import { listWarnings } from "../../../scheduler/state/job-warnings.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { setupCommand } from "../../../scheduler/model/job/setup-command.ts";
 import { specBy, writtenNumber } from "../../../scheduler/model/job/alternatives.ts";
@@ -46,6 +47,7 @@ import { remainsOf } from "../../../scheduler/model/job/removal.ts";
 import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
 import { totalPausedMs } from "../../../scheduler/model/job/time-limits.ts";
 import { describeMissingMetric, presentTrial } from "./present-trials.ts";
+import { presentWarnings } from "./present-warnings.ts";
 
 type StateView = ReturnType<Store["view"]>;
 
@@ -86,6 +88,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     ...(pausedMs > 0 && { pausedMs }),
     ...defined({ gpus: countGpus(view, record), export: describeExport(view, record) }),
     ...presentLosses(view, record),
+    ...presentJobWarnings(view, record),
     ...pastOf(record, now),
     ...goodputUntil(view, record, now),
     lostMs: record.lostRunMs ?? 0,
@@ -94,6 +97,12 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     trial: presentTrial(record),
     member: presentMember(record),
   };
+}
+
+export function presentJobWarnings(view: StateView, job: JobSummary): Pick<Job, "warning"> {
+  if (job.removed !== undefined) return {};
+  const record = isWholeJob(job) ? job : withBlanks(job);
+  return presentWarnings(...listWarnings(view, record), presentLosses(view, record).filesAtRisk);
 }
 
 /** Only to be shown: the details that the summary lacks are empty. */

@@ -17,7 +17,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { countGpus, gpusOf } from "./idle-jobs.ts";
 import { filterMatcher, findArray, lastsUntil, presentAny } from "./job-calls.ts";
 import { presentArray } from "./present-array.ts";
-import { presentMember } from "./present-job.ts";
+import { presentJobWarnings, presentMember } from "./present-job.ts";
 import { allEntries, elapsedMs, groupOf, taskEntries, type Entry } from "./search-entries.ts";
 import { presentSweep } from "./sweep-calls.ts";
 
@@ -139,7 +139,7 @@ function isRecent(view: StateView, { kind, record, state, run }: Entry, since: n
 
 function summarize(context: ApiContext, view: StateView, entry: Entry): JobSummary {
   const { kind, name, state, spec, record } = entry;
-  const { reason = "", ...details } = detailsOf(context, view, entry);
+  const { reason = "", warning, ...details } = detailsOf(context, view, entry);
   const active = isTerminal({ kind: state }) ? [] : listActive(view, record.id);
   return {
     id: record.id,
@@ -157,6 +157,7 @@ function summarize(context: ApiContext, view: StateView, entry: Entry): JobSumma
         kind === "job"
           ? countGpus(view, record)
           : active.reduce((sum, job) => sum + gpusOf(job), 0) || undefined,
+      warning: warning?.slice(0, REASON_CHARACTERS_MAX),
       unsavedWork: describeUnsavedWork(active, context.now()),
     }),
     ...details,
@@ -171,15 +172,25 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
         sweep: { ...presentSweep(context, view, record, 1), sweepFile: "" },
       };
     case "array": {
-      const { array = null, reason = "" } = presentArray(view, record, context.now());
-      return { array, reason: state === "queued" ? reason : (record.cancelled?.reason ?? "") };
+      const { array = null, reason = "", warning } = presentArray(view, record, context.now());
+      return {
+        array,
+        ...defined({ warning }),
+        reason: state === "queued" ? reason : (record.cancelled?.reason ?? ""),
+      };
     }
     case "job": {
       const member = presentMember(record);
       // An array says once why its tasks wait.
-      if (!isTerminal(record.state) && member === null)
-        return { reason: presentAny(view, record, context).reason ?? "" };
-      return { member, reason: "reason" in record.state ? record.state.reason : "" };
+      if (!isTerminal(record.state) && member === null) {
+        const { reason = "", warning } = presentAny(view, record, context);
+        return defined({ reason, warning });
+      }
+      return {
+        member,
+        reason: "reason" in record.state ? record.state.reason : "",
+        ...presentJobWarnings(view, record),
+      };
     }
   }
 }

@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
+import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { findCgroup1, removeCgroup, shimsCgroup, type CgroupSupport } from "./cgroup.ts";
 import { ExecutorError, type PartLimits } from "../executor.ts";
 
@@ -84,6 +85,14 @@ export class LimitGroups {
       signs.push(...signsOf(controller, groups.version, group, limits));
     }
     return { join, signs };
+  }
+
+  /** The reasons of the signs that show now. */
+  reached(partId: string, limits: PartLimits): readonly string[] {
+    const shows = ({ file, key }: LimitSign): boolean =>
+      new RegExp(`^${key} [1-9]`, "m").test(readIfThere(file) ?? "");
+    const { signs } = this.of(partId, limits);
+    return signs.filter(shows).map(({ reason }) => reason);
   }
 
   /** Removes the groups of a part that has no process left. Groups of version 2 go with the part's own. */

@@ -157,6 +157,10 @@ export class FakeExecutor implements Executor {
     }
   }
 
+  limitsReached(): readonly string[] {
+    return [];
+  }
+
   pids(): readonly number[] {
     return [];
   }

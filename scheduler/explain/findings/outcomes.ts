@@ -6,7 +6,7 @@ import { keepsFailing } from "../../model/node/node.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Visibility } from "../../state/visibility.ts";
 import { count } from "../demand.ts";
-import { networkWarning } from "../network-warning.ts";
+import { networkWarning } from "../../state/network-warning.ts";
 import { blamesImage } from "../../model/job/blame.ts";
 
 const RECENT_MS = 86_400_000;

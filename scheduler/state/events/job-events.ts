@@ -12,6 +12,8 @@ import { findDisplacement } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
+import { supports } from "../../model/format.ts";
+import { listCheckpointWarnings } from "../checkpoint-warnings.ts";
 import { listWarnings } from "../job-warnings.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
@@ -44,12 +46,14 @@ export function eventOfJob(
 
 /** An event for each warning that the job did not have before. */
 export function eventsOfWarnings(
-  view: Pick<StateView, "nodes">,
+  view: Pick<StateView, "nodes" | "mesh">,
   before: JobSummary | undefined,
   job: JobSummary,
 ): readonly Happening[] {
   if (!isLive(before) || !isWholeJob(job)) return [];
-  const added = listWarnings(view, job).filter((warning) => !listWarnings(view, before).includes(warning));
+  // Older voters must give each event the same id.
+  const list = supports(view, "jobWarnings") ? listWarnings : listCheckpointWarnings;
+  const added = list(view, job).filter((warning) => !list(view, before).includes(warning));
   return added.map((warning) => ({
     kind: "job.warning",
     ...identifyJob(job),

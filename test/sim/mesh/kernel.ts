@@ -94,6 +94,7 @@ export class Kernel {
       openContainer: (part) => order(() => executor.openContainer(part)),
       pullOf: () => null,
       pids: () => [],
+      limitsReached: () => [],
       freeze: async () => undefined,
       start: (part, command) =>
         order(() => this.#start(part, canPause ? command : { ...command, pauseMsMax: 0 })),

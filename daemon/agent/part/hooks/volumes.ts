@@ -49,6 +49,8 @@ export interface VolumeMounts {
   activity(wanted: PartVolumes): string | null;
   /** After `mount`: why this node does without the folders of the first node; null if it has them, or needs none. */
   whyNotShared(wanted: PartVolumes): string | null;
+  /** The volumes that have no files and had none at `mount`, of the kinds that show a missing folder in this way. */
+  listEmpty(wanted: PartVolumes): Promise<readonly Volume[]>;
   /** Waits until all that was written is where it belongs. Returns why that fails, or null. */
   save(wanted: PartVolumes): Promise<string | null>;
   /** Frees processes that wait for a volume whose server does not answer. */
@@ -83,12 +85,14 @@ export class VolumesHook implements PreparationHook {
     return this.#isNone ? null : this.#context.storage.volumes.whyNotShared(this.#wanted);
   }
 
-  readonly begin = async (_: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
+  readonly begin = async (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> => {
     if (this.#isNone) return READY;
     const { storage, deadlineMs } = this.#context;
     const untilMs = deadlineMs();
     if (untilMs === 0) throw noDeadlineAhead(this.#plan.handle);
-    return storage.volumes.mount(this.#wanted, this.#secrets.ofVolumes, untilMs, signal);
+    const readiness = await storage.volumes.mount(this.#wanted, this.#secrets.ofVolumes, untilMs, signal);
+    if (readiness.kind === READY.kind) await this.#warnOfEmpty(entry, ({ readOnly }) => readOnly === true);
+    return readiness;
   };
 
   readonly activity = (): string | null =>
@@ -98,8 +102,16 @@ export class VolumesHook implements PreparationHook {
     if (!this.#isNone) await this.#context.storage.volumes.leaveSharedFolder(this.#wanted);
   };
 
-  readonly save = async (): Promise<string | null> =>
-    this.#isNone ? null : this.#context.storage.volumes.save(this.#wanted);
+  readonly save = async (entry: AssignedEntry): Promise<string | null> => {
+    if (this.#isNone) return null;
+    const fault = await this.#context.storage.volumes.save(this.#wanted);
+    const { exits } = entry;
+    const hasSucceeded =
+      exits.length > 0 && exits.every(({ code, endedBy }) => code === 0 && endedBy === "itself");
+    // A folder for outputs rightly begins empty, so a writable volume is suspect only now.
+    if (hasSucceeded && fault === null) await this.#warnOfEmpty(entry, () => true);
+    return fault;
+  };
 
   readonly end = async (): Promise<void> => {
     if (!this.#isNone) await this.#context.storage.volumes.unmount(this.#wanted);
@@ -115,6 +127,22 @@ export class VolumesHook implements PreparationHook {
 
   async free(): Promise<void> {
     if (!this.#isNone) await this.#context.storage.volumes.free(this.#wanted);
+  }
+
+  /** The first node speaks for the gang. */
+  async #warnOfEmpty(entry: AssignedEntry, isSuspect: (volume: Volume) => boolean): Promise<void> {
+    if (entry.partIndex > 0) return;
+    const { storage } = this.#context;
+    const empty = await storage.volumes.listEmpty(this.#wanted);
+    const facts = empty
+      .filter(isSuspect)
+      .map(({ path, source }) => `${source} (volume ${path}) is empty or does not exist`);
+    if (facts.length > 0)
+      await storage.warn(
+        entry,
+        "emptyVolume",
+        `${facts.join("; ")}: if the job reads from there, check the address`,
+      );
   }
 
   get #isNone(): boolean {

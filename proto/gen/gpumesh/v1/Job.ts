@@ -155,6 +155,10 @@ export interface Job {
    * Absent for a job without an export.
    */
   'export'?: (_gpumesh_v1_ExportStatus | null);
+  /**
+   * All its warnings, each on a line; absent for none. An array that has ended sums up those that nodes gave its tasks.
+   */
+  'warning'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -166,6 +170,7 @@ export interface Job {
   '_idleWarning'?: "idleWarning";
   '_unsavedWork'?: "unsavedWork";
   '_export'?: "export";
+  '_warning'?: "warning";
 }
 
 export interface Job__Output {
@@ -311,6 +316,10 @@ export interface Job__Output {
    * Absent for a job without an export.
    */
   'export'?: (_gpumesh_v1_ExportStatus__Output | null);
+  /**
+   * All its warnings, each on a line; absent for none. An array that has ended sums up those that nodes gave its tasks.
+   */
+  'warning'?: (string);
   '_isolated'?: "isolated";
   '_lostFiles'?: "lostFiles";
   '_heldBy'?: "heldBy";
@@ -322,4 +331,5 @@ export interface Job__Output {
   '_idleWarning'?: "idleWarning";
   '_unsavedWork'?: "unsavedWork";
   '_export'?: "export";
+  '_warning'?: "warning";
 }

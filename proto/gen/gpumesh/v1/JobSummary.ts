@@ -63,9 +63,14 @@ export interface JobSummary {
    */
   'gpus'?: (number | string);
   'unsavedWork'?: (string);
+  /**
+   * The beginning of that in Job.
+   */
+  'warning'?: (string);
   '_command'?: "command";
   '_gpus'?: "gpus";
   '_unsavedWork'?: "unsavedWork";
+  '_warning'?: "warning";
 }
 
 export interface JobSummary__Output {
@@ -126,7 +131,12 @@ export interface JobSummary__Output {
    */
   'gpus'?: (number);
   'unsavedWork'?: (string);
+  /**
+   * The beginning of that in Job.
+   */
+  'warning'?: (string);
   '_command'?: "command";
   '_gpus'?: "gpus";
   '_unsavedWork'?: "unsavedWork";
+  '_warning'?: "warning";
 }

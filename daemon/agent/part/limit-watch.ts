@@ -1,0 +1,62 @@
+import { errorMessage } from "../../../runtime/errors.ts";
+import { every } from "../../../runtime/periodic.ts";
+import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { PartHandle } from "../../executor/executor.ts";
+import type { AssignedEntry } from "../ledger.ts";
+import type { PartContext } from "./part-context.ts";
+
+const LOOK_EVERY_MS = 2_000;
+
+/** Warns when a part reaches its limit of memory or processes. A program that loses a worker may hang, or succeed. */
+export class LimitWatch {
+  readonly #context: PartContext;
+  readonly #handle: PartHandle;
+  readonly #entry: AssignedEntry;
+  readonly #reached = new Set<string>();
+  #reported = "";
+  #hasBegun = false;
+
+  constructor(context: PartContext, handle: PartHandle, entry: AssignedEntry) {
+    this.#context = context;
+    this.#handle = handle;
+    this.#entry = entry;
+  }
+
+  /** Safe to repeat. */
+  begin(signal: AbortSignal): void {
+    if (this.#hasBegun) return;
+    this.#hasBegun = true;
+    const check = async (): Promise<void> => {
+      // The report comes a turn after the look, so that a job which has died of the limit gets no warning as well.
+      await this.report([]);
+      this.look();
+    };
+    every(LOOK_EVERY_MS, check, { signal, onError: (error) => this.#log(error) });
+  }
+
+  /** Reads the kernel's counters, which go when the executor ends the part. Never throws. */
+  look(): void {
+    try {
+      for (const limit of this.#context.executor.limitsReached(this.#handle)) this.#reached.add(limit);
+    } catch (error) {
+      this.#log(error);
+    }
+  }
+
+  /** Leaves out a limit that is the reason of a failure among these exits. */
+  async report(exits: readonly ReportedExit[]): Promise<void> {
+    const told = new Set(exits.filter(({ endedBy }) => endedBy === "itself").map(({ reason }) => reason));
+    const limits = [...this.#reached].filter((limit) => !told.has(limit)).join("; ");
+    if (limits === "" || limits === this.#reported) return;
+    const text = `${limits}. The job may lack the work of a process, so check its results`;
+    await this.#context.storage.warn(this.#entry, "limitReached", text);
+    this.#reported = limits;
+  }
+
+  #log(error: unknown): void {
+    this.#context.log(
+      `cannot check the limits of attempt ${this.#handle.id}: ${errorMessage(error)}`,
+      "warn",
+    );
+  }
+}

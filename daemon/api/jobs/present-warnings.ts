@@ -1,0 +1,24 @@
+import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
+import { indexesOf } from "../../../scheduler/model/index-set.ts";
+import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
+import { listNodeWarnings } from "../../../scheduler/state/job-warnings.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
+
+export function presentWarnings(...warnings: readonly (string | undefined)[]): Pick<Job, "warning"> {
+  const warning = warnings.filter(Boolean).join("\n");
+  return warning === "" ? {} : { warning };
+}
+
+/** What nodes have reported about the first task with a warning, and how many tasks have one. Reads every task. */
+export function listTaskWarnings({ jobs }: StateView, { id, indexes }: JobArray): readonly string[] {
+  const warned = indexesOf(indexes)
+    .map((index) => jobs.get(memberId(id, index)))
+    .filter((task) => task?.warnings !== undefined)
+    .toArray();
+  const [first] = warned;
+  if (first === undefined) return [];
+  const lines = listNodeWarnings(first).map((text) => `task ${id}_${first.spec.member?.index}, ${text}`);
+  return warned.length === 1
+    ? lines
+    : [...lines, `${warned.length} tasks have warnings: gpumesh job list --array ${id}`];
+}
