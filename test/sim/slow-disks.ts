@@ -5,6 +5,8 @@ import { Random } from "./random.ts";
 import type { World } from "./simulation.ts";
 
 const LOOK_MS = 100;
+/** Enough for a split vote and a second election. */
+const LEADERLESS_MS_MAX = 40_000;
 /** A voter that has fallen behind may first need a snapshot, which takes a sync for each small chunk. */
 const COMMITS_MS_MAX = 600_000;
 const COMMITS_IN_A_ROW = 4;
@@ -50,12 +52,22 @@ export class SlowDiskStage {
     const { replicas, verdict } = this.#world;
     verdict.mark("disks stay slow");
     for (const { id, disk } of replicas.values()) disk.slowDown(syncMs[id - 1] ?? 0);
+    this.#demandLeader(this.#world.clock.now);
     this.#awaitCommits(1, ({ replica }) => {
       if (!canSpare(replica.id)) replica.crash(false, RESTART_MS);
       else if (leaderFault === "hung disk") replica.disk.hang();
       else replica.crash(leaderFault === "power cut", Infinity);
       this.#awaitCommits(COMMITS_IN_A_ROW, this.#onPassed);
     });
+  }
+
+  #demandLeader(lastLedAt: number): void {
+    const { clock, verdict } = this.#world;
+    if (clock.now - lastLedAt > LEADERLESS_MS_MAX)
+      return verdict.fail("slow disks elect a leader", `not within ${LEADERLESS_MS_MAX} ms`);
+    const isLed = this.#faults.running().some(({ store }) => store.position().role === "leader");
+    const ledAt = isLed ? clock.now : lastLedAt;
+    clock.after(LOOK_MS, () => this.#demandLeader(ledAt));
   }
 
   /** Waits until one leader has committed `count` requests in a row. A late candidate may still depose the first leader. */
