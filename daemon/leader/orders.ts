@@ -1,18 +1,11 @@
 import { mayReleaseEarly } from "../../scheduler/state/early-release.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import { isOnSharedStorage, lastDeclaredAt } from "../../scheduler/model/job/declared-saves.ts";
-import type {
-  Attempt,
-  JobRecord,
-  JobState,
-  Outcome,
-  Part,
-  PartProgress,
-} from "../../scheduler/model/job/job.ts";
+import type { Attempt, JobRecord, JobState, Part, PartProgress } from "../../scheduler/model/job/job.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import { hasFailedSince, type PartReport } from "../../scheduler/model/job/part-report.ts";
 import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
-import { LAST_WORD_MS, stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
+import { LAST_WORD_MS, savesItsWork, stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import { withPoolVolumes } from "../../scheduler/model/job/volume.ts";
 import { copyReserveMs, endOf } from "../../scheduler/model/node/notice.ts";
 import { withoutSealed } from "../../scheduler/model/secrets/secret.ts";
@@ -176,12 +169,6 @@ function isEvicted({ startedAt, outcome }: Terminating): boolean {
   return (
     startedAt !== null && outcome.kind === "retry" && ["preemption", "move"].includes(outcome.cause.kind)
   );
-}
-
-/** Whether the attempt ends without a failure, and so may save its work. */
-function savesItsWork(outcome: Outcome): boolean {
-  if (outcome.kind !== "retry") return outcome.kind === "cancel";
-  return ["preemption", "move", "requeue"].includes(outcome.cause.kind);
 }
 
 /**

@@ -109,6 +109,7 @@ const FEATURES = {
   missingTools: 7,
   declaredSaves: 8,
   jobWarnings: 8,
+  newestSaves: 8,
   noRequeue: 8,
   unreadableResults: 8,
 } as const;

@@ -30,6 +30,7 @@ import { tallyItems } from "./item-tally.ts";
 import { isInLastAttempt } from "../model/job/no-requeue.ts";
 import { withoutRetry } from "./last-attempt.ts";
 import { reviewAbsences } from "./pause.ts";
+import { warnOfDroppedSave } from "./last-save.ts";
 
 /** A job keeps the details of at most this many past attempts. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -115,7 +116,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const goodput = goodputUntil(state, ended, at, unsavedFrom(ended, past, spent));
   const destination = outcome.kind === "retry" ? destinationOf(ended) : undefined;
   moveJob(state, {
-    ...ended,
+    ...warnOfDroppedSave(ended),
     ...tally(job, outcome),
     ...items,
     ...(fallback && { steps: fallback.steps }),

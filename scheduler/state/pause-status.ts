@@ -30,10 +30,14 @@ export function pauseStatus({ nodes }: Pick<StateView, "nodes">, job: JobSummary
   if (first === undefined) return null;
   const who =
     others.length === 0 ? `node ${first.node} is` : `node ${first.node} and ${others.length} more are`;
-  const otherwise = attempt.onNodeLost === "fail" ? "fails" : "is requeued";
+  const ending = job.state.kind === "terminating" ? job.state.outcome.kind : null;
+  const isSaving = ending !== null && ending !== "succeed";
+  const afterLoss = attempt.onNodeLost === "fail" ? "fails" : "is requeued";
+  const [ifBack, otherwise] = isSaving ? ["keeps its last save", "stops without it"] : ["resumes", afterLoss];
+  const command = isSaving && ending !== "retry" ? "cancel --now" : "requeue";
   const name = job.spec.member ? `${job.spec.member.array}_${job.spec.member.index}` : job.id;
   const summary =
-    `paused, because ${who} lost (${first.reason}); it resumes if ${others.length === 0 ? "that node is" : "they are"} back ` +
-    `by ${formatInstant(first.until)}, or else ${otherwise}; to end the wait: gpumesh job requeue ${name}`;
+    `paused, because ${who} lost (${first.reason}); it ${ifBack} if ${others.length === 0 ? "that node is" : "they are"} back ` +
+    `by ${formatInstant(first.until)}, or else ${otherwise}; to end the wait: gpumesh job ${command} ${name}`;
   return { since, until: first.until, nodes: [first, ...others].map(({ node }) => node), summary };
 }

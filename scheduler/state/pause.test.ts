@@ -175,6 +175,70 @@ describe("a paused job", () => {
   });
 });
 
+describe("a job that loses a node in its grace period", () => {
+  const SAVING = { checkpoint: { path: "out", savedBy: "everyNode" }, stopGrace: "1m" } as const;
+  type Scene = ReturnType<typeof running>;
+
+  function requeue({ cluster, job }: Scene): void {
+    const request = { at: cluster.now, requestId: `requeue-${cluster.log.length}`, job, by: "alice" };
+    cluster.must({ kind: "changeJob", ...request, change: { kind: "requeue" } });
+  }
+
+  function stopping(spec: Partial<JobSpec> = SAVING, format = 8): Scene {
+    const scene = running(spec, { format });
+    requeue(scene);
+    scene.cluster.expire("b");
+    return scene;
+  }
+
+  it.each([
+    ["for the grace period", SAVING, 8, [60_000]],
+    ["no longer than its node timeout", { ...SAVING, nodeTimeout: "5s" }, 8, [5_000]],
+    ["only with a checkpoint directory", {}, 8, []],
+    ["only from format 8 on", SAVING, 7, []],
+  ])("waits %s", (_, spec, format, expected) => {
+    expect(stopping(spec, format).waits()).toEqual(expected);
+  });
+
+  it("needs the stop of a node that is back, and has no warning", () => {
+    const { cluster, job, back, state } = stopping();
+    back("b");
+    cluster.stop(job, "a");
+    expect(state()).toBe("terminating");
+    cluster.stop(job, "b");
+    expect([state(), cluster.job(job).warnings]).toEqual(["queued", undefined]);
+  });
+
+  it.each<[string, (scene: Scene) => unknown]>([
+    ["the wait is over", ({ wait }) => wait("b", 60_000)],
+    ["the machine has rebooted", ({ cluster }) => cluster.register("b", { format: 8, bootId: "another" })],
+    ["it is requeued again", requeue],
+    [
+      "it is cancelled without a grace period",
+      ({ cluster, job }) =>
+        cluster.must({ kind: "cancelJob", at: cluster.now, requestId: "c", job, by: "alice", now: true }),
+    ],
+  ])("gives the node up when %s", (_, act) => {
+    const scene = stopping();
+    act(scene);
+    expect(scene.cluster.attempt(scene.job).parts[1]?.progress.kind).toBe("lost");
+  });
+
+  it("warns of the save that it may have lost", () => {
+    const { cluster, job, wait } = stopping();
+    wait("b", 60_000);
+    cluster.stop(job, "a");
+    expect(cluster.job(job).warnings).toMatchObject([{ kind: "droppedSave", attempt: 1, node: "b" }]);
+  });
+
+  it("does not wait for a node that was lost before the order to stop", () => {
+    const scene = running(SAVING, { format: 8 });
+    scene.cluster.expire("b");
+    requeue(scene);
+    expect(scene.waits()).toEqual([]);
+  });
+});
+
 describe("the time limit", () => {
   it("stands still during a pause, and counts overlapping pauses once", () => {
     const { cluster, job, back } = running({ maxRunSeconds: 7_200 });

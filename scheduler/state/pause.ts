@@ -5,6 +5,7 @@ import { nodeTimeoutMs, pausedParts } from "../model/job/pause.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { NOTICE_FAULTS } from "../model/node/notice.ts";
 import { afterNodeLoss, interrupted } from "./interruption.ts";
+import { awaitsLastSave, lastSaveMs } from "./last-save.ts";
 import { partToBlame } from "./outcome.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -20,7 +21,7 @@ const NO_ABSENCES: Absences = { pausedMs: 0, excusedUntil: 0 };
 
 /**
  * How long the leader waits for a node whose lease has run out; 0 for not at all. A young attempt has little to lose, so
- * the wait is no longer than it has run.
+ * the wait is no longer than it has run. The wait for a last save is no longer than the grace period either.
  */
 export function waitMsFor(
   view: Pick<StateView, "mesh">,
@@ -33,7 +34,10 @@ export function waitMsFor(
   if (current.kind === "starting" || isTakenAway || !isWorthWaiting(job, current)) return 0;
   const { pausedAt = at, pausedMs } = current.attempt.absences ?? NO_ABSENCES;
   const ranMs = pausedAt - (current.startedAt ?? pausedAt) - pausedMs;
-  return Math.max(0, Math.min(ranMs, nodeTimeoutMs(job.spec, view.mesh?.nodeTimeoutMs, node)));
+  const waitMs = Math.max(0, Math.min(ranMs, nodeTimeoutMs(job.spec, view.mesh?.nodeTimeoutMs, node)));
+  if (current.kind === "running" || current.outcome.kind === "succeed") return waitMs;
+  // A node that has been away since a restore has had no order to stop.
+  return node.owesReport ? 0 : Math.min(waitMs, lastSaveMs(job.spec, current));
 }
 
 export function withPausedPart(attempt: Attempt, { node }: Part, waitMs: number, at: number): Attempt {
@@ -62,7 +66,7 @@ export function afterReturn(current: Active, at: number, absentMs: number): Acti
  */
 export function reviewAbsences(view: StateView, job: JobRecord, next: Active, at: number): Active {
   if (next.attempt.absences === undefined) return next;
-  const isBroken = next.kind === "terminating" && !isWorthWaiting(job, next);
+  const isBroken = next.kind === "terminating" && !keepsWaits(job, next);
   const reviewed = isBroken ? excused(job, withoutWaits(view, job, next, at), at) : next;
   return { ...reviewed, attempt: withPauseEnded(reviewed.attempt, at) };
 }
@@ -75,12 +79,19 @@ export function savesOutputs({ items, outputs }: JobSpec, attempt: Attempt): boo
   return supports(attempt, "syncedResults") || items !== undefined || (outputs?.keep ?? 1) > 1;
 }
 
-/** The attempt runs, or its ranks have succeeded and its nodes still save their outputs. */
+/** The attempt runs, or makes its last save, or its ranks have succeeded and its nodes still save their outputs. */
 export function isWorthWaiting({ spec }: JobRecord, current: Active): boolean {
   if (!canPause(current.attempt)) return false;
   if (current.kind !== "terminating") return current.kind === "running";
+  if (current.outcome.kind !== "succeed") return awaitsLastSave(spec, current);
   const hasVolumes = (spec.volumes ?? current.attempt.volumes) !== undefined;
-  return current.outcome.kind === "succeed" && (hasVolumes || savesOutputs(spec, current.attempt));
+  return hasVolumes || savesOutputs(spec, current.attempt);
+}
+
+/** Ranks that were paused before the order to stop have begun no last save. */
+function keepsWaits(before: JobRecord, next: Terminating): boolean {
+  const isNewStop = before.state.kind !== "terminating" && next.outcome.kind !== "succeed";
+  return !isNewStop && isWorthWaiting(before, next);
 }
 
 /** The shims of older attempts kill their ranks at the deadline. */
@@ -94,7 +105,7 @@ export function excusedMs(absentMs: number): number {
 }
 
 /** The expiry that paused a part still proves that it does not run, because its node has not returned. */
-function withoutWaits(view: StateView, job: JobRecord, current: Terminating, at: number): Terminating {
+export function withoutWaits(view: StateView, job: JobRecord, current: Terminating, at: number): Terminating {
   const { attempt, outcome } = current;
   const reasonOf = ({ node }: Part): string => {
     const state = view.nodes.get(node)?.state;

@@ -3,6 +3,7 @@
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isLive, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
+import { awaitsReports, listUnreported } from "./artifacts/awaited-reports.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -40,6 +41,10 @@ function whyNotResumable(
   if (job.removed !== undefined) return `job ${id} was removed, with its checkpoint: submit it again`;
   if (!isTerminal(job.state))
     return `job ${id} is still ${job.state.kind}: wait for it to end (gpumesh job wait ${id}), or cancel it first`;
+  if (awaitsReports(view, job)) {
+    const [node] = listUnreported(view).awaited;
+    return `node ${node} has not reported its checkpoints since the restore, and may have a newer one of job ${id}: try again once it is back or lost (gpumesh node list)`;
+  }
   const fromScratch = `to start from scratch: gpumesh job rerun ${id}`;
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
   if (!job.steps.some((step) => isChosen(step, attempt)))

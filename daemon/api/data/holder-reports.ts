@@ -2,6 +2,7 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { isDigest, logsKey } from "../../../scheduler/model/copies.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { checkpointLabel } from "../../../scheduler/model/job/checkpoint.ts";
+import { endedDetails } from "../../../scheduler/model/job/job-change.ts";
 import { parseResultsKey } from "../../../scheduler/model/job/results.ts";
 import type { StoredFiles } from "../../../scheduler/model/verdict.ts";
 import {
@@ -100,6 +101,9 @@ export function holderReportCalls(
       const labels = labelsJson.map((json) => checkpointLabel.parse(JSON.parse(json)));
       for (const label of labels.toSorted((a, b) => a.step.at - b.step.at)) {
         if (!isAdoptable(store.view(), label)) continue;
+        const summary = store.view().jobs.get(jobId(label.job));
+        const whole = summary && (await store.wholeJob(summary));
+        const ended = whole && endedDetails(whole);
         // A label is on the first part, which is stored last.
         const step = {
           ...label.step,
@@ -109,7 +113,7 @@ export function holderReportCalls(
           kind: "noteCheckpoint",
           at,
           job: jobId(label.job),
-          change: { kind: "adopted", step },
+          change: { kind: "adopted", step, ...(ended && { ended }) },
         });
       }
       const { mesh, nodes } = store.view();

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { count, GANG_NODES_MAX, name, text, time } from "../schema-words.ts";
 import type { Code } from "./job.ts";
+import type { EndedDetails } from "./job-change.ts";
 
 /** Which nodes of a gang save a part of each step. */
 export const CHECKPOINT_SAVERS = ["everyNode", "firstNode"] as const;
@@ -81,8 +82,8 @@ export type CheckpointChange =
   | { readonly kind: "reading"; readonly attempt: number; readonly awaitsRead: boolean }
   /** Format 8. The stop at this mark (Unix ms) is called off, because the next save may have begun. */
   | { readonly kind: "passed"; readonly attempt: number; readonly markedAt: number; readonly why: string }
-  /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. */
-  | { readonly kind: "adopted"; readonly step: CheckpointRecord };
+  /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. `ended` is of format 8. */
+  | { readonly kind: "adopted"; readonly step: CheckpointRecord; readonly ended?: EndedDetails };
 
 /** As a daemon reports it, and as an attempt's order has it. */
 export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({

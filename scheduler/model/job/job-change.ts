@@ -2,7 +2,7 @@ import { defined, given } from "../defined.ts";
 import type { JobId, PoolId } from "../ids.ts";
 import { isConfinedName } from "../users/legacy-confinement.ts";
 import type { KnownUsers } from "../users/principal.ts";
-import type { JobRecord, JobSpec, Priority } from "./job.ts";
+import type { JobRecord, JobSummary, JobSpec, Priority } from "./job.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
 export interface JobHold {
@@ -47,7 +47,7 @@ export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
 }
 
 /** The fields of an ended job that voters keep only on disk (see `inShort`), and the end at which they were read. */
-interface EndedDetails extends Pick<JobRecord, "spec" | "history" | "attempts"> {
+export interface EndedDetails extends Pick<JobRecord, "spec" | "history" | "attempts"> {
   readonly endedAt: number;
 }
 
@@ -61,9 +61,21 @@ export interface Requeue {
 /** @param job with all details; undefined for an array or a sweep */
 export function requeueOf(job: JobRecord | undefined, hold: boolean): Requeue {
   const requeue = { kind: "requeue", ...(hold && { hold }) } as const;
-  if (job === undefined || !("endedAt" in job.state)) return requeue;
-  const { spec, history, attempts } = job;
-  return { ...requeue, ended: { spec, history, attempts, endedAt: job.state.endedAt } };
+  const ended = job && endedDetails(job);
+  return { ...requeue, ...(ended && { ended }) };
+}
+
+/** Undefined for a job that has not ended. */
+export function endedDetails({ spec, history, attempts, state }: JobRecord): EndedDetails | undefined {
+  return "endedAt" in state ? { spec, history, attempts, endedAt: state.endedAt } : undefined;
+}
+
+/** The whole of an ended job; null unless the details were read at this end. */
+export function withDetails(summary: JobSummary, ended: EndedDetails | undefined): JobRecord | null {
+  const { isShort: _, earlier: _earlier, ...job } = summary;
+  const isSameEnd = "endedAt" in job.state && ended?.endedAt === job.state.endedAt;
+  if (!isSameEnd || ended?.attempts !== job.attempts) return null;
+  return { ...job, spec: ended.spec, history: ended.history };
 }
 
 export type JobChange =

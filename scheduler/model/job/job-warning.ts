@@ -10,3 +10,8 @@ export interface JobWarning {
   /** One line: what happened, and the cure. It is shown after the attempt and the node. */
   readonly text: string;
 }
+
+/** The warning replaces an earlier one of its kind. */
+export function withWarning(warnings: readonly JobWarning[], warning: JobWarning): readonly JobWarning[] {
+  return [...warnings.filter(({ kind }) => kind !== warning.kind), warning];
+}

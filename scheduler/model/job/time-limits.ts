@@ -1,5 +1,5 @@
 import { durationSeconds } from "../text/duration.ts";
-import { NOTICE_MS, type Attempt, type JobRecord, type JobSpec } from "./job.ts";
+import { NOTICE_MS, type Attempt, type JobRecord, type JobSpec, type Outcome } from "./job.ts";
 import { isInLastAttempt } from "./no-requeue.ts";
 
 /**
@@ -33,6 +33,12 @@ export const LAST_WORD_MS = 1_000;
 /** The grace period, from SIGTERM to SIGKILL, of a job's processes, if nothing has failed. */
 export function stopGraceMs({ stopGrace }: Pick<JobSpec, "stopGrace">): number {
   return stopGrace === undefined ? NOTICE_MS : (durationSeconds(stopGrace) ?? 0) * 1_000;
+}
+
+/** Whether the attempt ends without a failure, and so may save its work. */
+export function savesItsWork(outcome: Outcome): boolean {
+  if (outcome.kind !== "retry") return outcome.kind === "cancel";
+  return ["preemption", "move", "requeue"].includes(outcome.cause.kind);
 }
 
 export const STOP_GRACE_SECONDS_MAX = 600;

@@ -1,16 +1,24 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { specBy } from "../../model/job/alternatives.ts";
-import { isByOperator, type ChangeJob, type Requeue } from "../../model/job/job-change.ts";
+import {
+  isByOperator,
+  REPORT_HOLD,
+  withDetails,
+  type ChangeJob,
+  type Requeue,
+} from "../../model/job/job-change.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { confineByName } from "../../model/users/legacy-confinement.ts";
+import { awaitsReports } from "../artifacts/awaited-reports.ts";
 import { describeExpiredUpload, retainedUntil } from "../artifacts/retention.ts";
 import { holdBy, type Target } from "../change-target.ts";
 import { brokenDependency, openDependencies } from "../dependencies.ts";
 import { neededInputs } from "../files/results.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
 import { untallyItems } from "../item-tally.ts";
+import { withoutWaits } from "../pause.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import { missingSource, whyRunIsTaken } from "../source-jobs.ts";
 import type { State } from "../state.ts";
@@ -30,10 +38,9 @@ export function requeue(
     hold ? { ...job, held: job.held ?? holdBy(state, command, job) } : job;
   const single = state.job(id);
   if (single !== undefined && "endedAt" in single.state) {
-    if (ended?.endedAt !== single.state.endedAt || ended.attempts !== single.attempts)
-      return stale(`job ${id} has just ended; try again`);
-    const { isShort: _, earlier: _earlier, ...job } = single;
-    return reopen(state, command, withHold({ ...job, spec: ended.spec, history: ended.history }));
+    const job = withDetails(single, ended);
+    if (job === null) return stale(`job ${id} has just ended; try again`);
+    return reopen(state, command, withHold(job));
   }
   const active = target.jobs.filter(isRequeueable);
   if (active.length === 0) return refused("impossible", whyNothingRuns(state, command));
@@ -41,7 +48,7 @@ export function requeue(
   for (const job of active) {
     const ending =
       job.state.kind === "terminating"
-        ? { ...job.state, outcome }
+        ? withoutWaits(state, job, { ...job.state, outcome }, at)
         : terminating(job.state, job.state.attempt, outcome);
     settle(state, withHold(job), ending, at);
   }
@@ -78,7 +85,9 @@ function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
   const why = whyClosed(state, { ...job, spec }, at) ?? whyInUse(state, job);
   if (why !== null) return refuse(why);
   const waitsFor = openDependencies(state, spec.after);
+  const mustWait = spec.checkpoint !== undefined && awaitsReports(state, job);
   reopenJob(state, {
+    ...(mustWait && { held: REPORT_HOLD }),
     ...unpinImage(state, untallyItems(state, job)),
     spec: confineByName(state.mesh, specBy(spec), submittedBy),
     state: {

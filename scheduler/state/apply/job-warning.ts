@@ -1,6 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { activeAttempt, isLive, type JobSummary } from "../../model/job/job.ts";
-import type { JobWarning } from "../../model/job/job-warning.ts";
+import { withWarning, type JobWarning } from "../../model/job/job-warning.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
@@ -12,7 +12,6 @@ export function takeWarning(state: State, job: JobSummary, warning: JobWarning):
   const { warnings = [] } = job;
   // All nodes of a gang may say the same.
   const isKnown = warnings.some(({ attempt, text }) => attempt === warning.attempt && text === warning.text);
-  const others = warnings.filter(({ kind }) => kind !== warning.kind);
-  if (!isKnown) moveJob(state, { ...job, warnings: [...others, warning] });
+  if (!isKnown) moveJob(state, { ...job, warnings: withWarning(warnings, warning) });
   return APPLIED;
 }

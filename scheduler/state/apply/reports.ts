@@ -33,7 +33,7 @@ import { gpuFailure } from "../nodes/gpu-failure.ts";
 import { afterOutage, interrupted } from "../interruption.ts";
 import { classifyExits, ownFailure, partToBlame, refusedPreparation, unlessPeerKilled } from "../outcome.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
-import { isProgress, isSave, withChange, withCheckpoint, withForcedSince } from "../checkpoints.ts";
+import { isNewest, isProgress, isSave, withChange, withCheckpoint, withForcedSince } from "../checkpoints.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 import { takeFolderWarning } from "./folder-warning.ts";
@@ -43,6 +43,7 @@ import { withFinalReading } from "./early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 import { afterLostUpload } from "../artifacts/lost.ts";
 import { pinImage } from "./pin-image.ts";
+import { withDetails, type EndedDetails } from "../../model/job/job-change.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -130,6 +131,8 @@ export function noteCheckpoint(
   if (job === undefined) return refused("not-found", `there is no job ${id}`);
   if (warning !== undefined) return takeWarning(state, job, warning);
   if (folderWarning !== undefined) return takeFolderWarning(state, job, folderWarning, at);
+  if (change?.kind === "adopted" && !isLive(job) && supports(state, "newestSaves"))
+    return adoptAfterEnd(state, job, change.step, change.ended);
   if (change !== undefined) {
     const changed = isLive(job) ? withChange(job, change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
@@ -141,6 +144,20 @@ export function noteCheckpoint(
   if (!isLive(job) || job.state.kind !== "running")
     return refused("impossible", `job ${id} is ${job.state.kind}: only a running job can save a checkpoint`);
   moveJob(state, withMark(state, saved(state, job, job.state, at), at));
+  return APPLIED;
+}
+
+/** The job has run again after the end that the restored state knows. It keeps that outcome. */
+function adoptAfterEnd(
+  state: State,
+  summary: JobSummary,
+  step: CheckpointRecord,
+  ended?: EndedDetails,
+): ApplyResult {
+  const job = withDetails(summary, ended);
+  if (job === null || job.removed !== undefined || !isNewest(job, step))
+    return stale(`job ${summary.id} has changed since its checkpoint was reported`);
+  state.putJob({ ...job, steps: withCheckpoint(job, step) });
   return APPLIED;
 }
 

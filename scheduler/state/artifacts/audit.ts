@@ -45,7 +45,8 @@ export function indexExpected(view: StateView, now: number): (node: NodeId) => r
 /** Whether a restore or a recovery has lost the record of this checkpoint, and its job has not run since. */
 export function isAdoptable({ mesh, jobs }: StateView, { job: id, step }: CheckpointLabel): boolean {
   const [job, recoveredAt] = [jobs.get(jobId(id)), mesh?.recoveredAt];
-  if (job === undefined || !recoveredAt || isTerminal(job.state)) return false;
+  if (job === undefined || !recoveredAt || job.removed !== undefined) return false;
+  if (isTerminal(job.state) && !supports({ mesh }, "newestSaves")) return false;
   const last = activeAttempt(job) ?? job.history.findLast(({ startedAt }) => startedAt !== null);
   return Math.max(job.submittedAt, last?.placedAt ?? 0) <= recoveredAt && isNewest(job, step);
 }

@@ -2,9 +2,10 @@
  * A backup lacks the checkpoints that were saved after it. The nodes have them, so a job that is released after a restore stays
  * held until each node has reported its checkpoints or is lost. From format 7 on.
  */
+import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { REPORT_HOLD } from "../../model/job/job-change.ts";
-import { isLive, type JobRecord } from "../../model/job/job.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { attemptFloor } from "../numbering.ts";
 import type { StateView } from "../state-view.ts";
@@ -26,8 +27,19 @@ export function listUnreported(view: StateView): {
 
 /** Whether a node may have a checkpoint of the job that the state lacks. */
 export function mayLackCheckpoint(view: StateView, job: JobRecord): boolean {
+  return job.spec.checkpoint !== undefined && predatesRestore(view, job);
+}
+
+/** Whether it is too early to continue this ended job: it may have been requeued after the backup. */
+export function awaitsReports(view: StateView, job: JobSummary): boolean {
+  return (
+    supports(view, "newestSaves") && predatesRestore(view, job) && listUnreported(view).awaited.length > 0
+  );
+}
+
+function predatesRestore(view: StateView, job: JobSummary): boolean {
   const floor = attemptFloor(view, job);
-  return job.spec.checkpoint !== undefined && floor > 0 && job.attempts <= floor;
+  return floor > 0 && job.attempts <= floor;
 }
 
 /** To be called when a node that owed its report has given it, or is lost. */

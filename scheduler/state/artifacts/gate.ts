@@ -142,8 +142,11 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
 
   const [ended, newest] = [endedAttempts(job), job.steps?.at(-1)];
   const past = ended.find((one) => one.number === attempt);
+  // An ended job keeps the results of its last known attempt, although it has adopted a later checkpoint.
+  const isFinal = "endedAt" in job.state && attempt === job.attempts;
   const isContinued =
-    (newest?.attempt ?? 0) > attempt || ended.some((one) => one.number > attempt && one.startedAt !== null);
+    (!isFinal && (newest?.attempt ?? 0) > attempt) ||
+    ended.some((one) => one.number > attempt && one.startedAt !== null);
   if (newest === undefined || past === undefined || !isContinued)
     return keep("no later attempt has replaced it");
   // A checkpoint that has expired is among the results of the last attempt.

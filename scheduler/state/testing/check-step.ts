@@ -10,6 +10,7 @@ import {
   type JobSpec,
   type JobSummary,
 } from "../../model/job/job.ts";
+import { inShort } from "../../model/job/removal.ts";
 import { withoutSealed } from "../../model/secrets/secret.ts";
 import { canonicalJson } from "../digest.ts";
 import { broken, ensure } from "./invariants.ts";
@@ -25,7 +26,11 @@ export function checkStep(before: ReadonlyMap<JobId, JobSummary>, view: StateVie
     if (now === undefined) throw broken("J1 no job is forgotten", `job ${id}`);
     const isReopened = change === "requeue" && isTerminal(old.state) && now.state.kind === "queued";
     if (isTerminal(old.state) && !isReopened)
-      ensure(now === old || isRemoval(now, old), "J7 a terminal job never changes", `job ${id}`);
+      ensure(
+        now === old || isRemoval(now, old) || isAdoption(now, old, command),
+        "J7 a terminal job never changes",
+        `job ${id}`,
+      );
     ensure(now.attempts >= old.attempts, "J3 attempt numbers only rise", `job ${id}`);
     // A summary has nothing more to compare.
     if (!isWholeJob(old) || !isWholeJob(now)) continue;
@@ -57,6 +62,13 @@ function isRemoval(now: JobSummary, old: JobSummary): boolean {
     now.attempts === old.attempts &&
     now.spec.name === old.spec.name
   );
+}
+
+/** After a restore or a recovery, an ended job may get a later checkpoint, and nothing else. */
+function isAdoption(now: JobSummary, old: JobSummary, command?: Command): boolean {
+  if (command?.kind !== "noteCheckpoint" || command.change?.kind !== "adopted") return false;
+  const withoutSteps = (job: JobSummary): string => canonicalJson({ ...inShort(job), steps: [] });
+  return withoutSteps(now) === withoutSteps(old);
 }
 
 /** A job may change to another of its alternatives, and from a sweep to its best trial. Nothing else may change. */
