@@ -40,6 +40,9 @@ export interface AssignedEntry {
   readonly bootId?: string;
   /** The end of a grace period that has begun with `onPreempt` (Unix ms). */
   readonly killAt?: number;
+  readonly notice?: StopNotice;
+  /** No save was in progress at SIGTERM. */
+  readonly wasQuietAtStop?: true;
   /** Its GPUs may belong to another attempt by now. */
   readonly isReleased?: true;
   /** As in the report that the attempt has stopped. */
@@ -47,6 +50,14 @@ export interface AssignedEntry {
   readonly noResults?: true;
   readonly reading?: MetricReading;
   readonly copyMs?: number;
+}
+
+/** The beginning of the grace period of a job with a checkpoint directory. */
+export interface StopNotice {
+  /** Unix ms. */
+  readonly at: number;
+  /** The names of the files that a job with `savesOnNotice` had open for writing. */
+  readonly open: readonly string[];
 }
 
 /** Written when the leader stops an attempt that this node had never heard of. */
@@ -227,6 +238,8 @@ const envelope = z.discriminatedUnion("kind", [
     exits: z.unknown(),
     bootId: z.string().exactOptional(),
     killAt: z.number().exactOptional(),
+    notice: z.object({ at: z.number(), open: z.array(z.string()) }).exactOptional(),
+    wasQuietAtStop: z.literal(true).exactOptional(),
     isReleased: z.literal(true).exactOptional(),
     noRankBegan: z.literal(true).exactOptional(),
     noResults: z.literal(true).exactOptional(),
@@ -273,6 +286,8 @@ function parseEntry(text: string): LedgerEntry {
     exits: report.value.exits,
     ...(entry.bootId !== undefined && { bootId: entry.bootId }),
     ...(entry.killAt !== undefined && { killAt: entry.killAt }),
+    ...(entry.notice && { notice: entry.notice }),
+    ...(entry.wasQuietAtStop && { wasQuietAtStop: true }),
     ...(entry.isReleased && { isReleased: true }),
     ...(entry.noRankBegan && { noRankBegan: true }),
     ...(entry.noResults && { noResults: true }),

@@ -9,7 +9,7 @@ import { LARGE_SAVE_BYTES, type CheckpointRecord } from "../../scheduler/model/j
 import { bucketUrl } from "../../scheduler/model/job/export.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { resultsKey } from "../../scheduler/model/job/results.ts";
-import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
+import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import { findResumeBucket } from "../agent/part/hooks/checkpoint.ts";
 import { READY, readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
@@ -227,15 +227,22 @@ export class Checkpoints implements JobCheckpoints {
     this.#watches.get(tree.split(".", 2).join("."))?.directory.noteSent(bytes);
   }
 
-  beginGracePeriod(entry: AssignedEntry): void {
-    this.#watches.get(entryKey(entry))?.directory.beginGracePeriod();
-    this.#shared.beginGracePeriod(entry);
+  beginGracePeriod(entry: AssignedEntry): StopNotice | undefined {
+    return (
+      this.#watches.get(entryKey(entry))?.directory.beginGracePeriod() ?? this.#shared.beginGracePeriod(entry)
+    );
   }
 
   async stopping(entry: AssignedEntry): Promise<void> {
     this.beginGracePeriod(entry);
     const looked = this.#watches.get(entryKey(entry))?.directory.stopping() ?? this.#shared.stopping(entry);
     if (looked !== undefined) await Promise.race([looked, sleep(STOP_DELAY_MS_MAX)]);
+  }
+
+  wasQuietAtStop(entry: AssignedEntry): Promise<boolean> {
+    return (
+      this.#watches.get(entryKey(entry))?.directory.wasQuietAtStop() ?? this.#shared.wasQuietAtStop(entry)
+    );
   }
 
   async settle(entry: AssignedEntry): Promise<void> {

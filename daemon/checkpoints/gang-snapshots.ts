@@ -32,7 +32,11 @@ const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
   "the checkpoint directory is too large for an atomic snapshot, so constantly changing files may be slightly newer than the checkpoint: exclude them with --checkpoint-exclude";
 
-type Mesh = MeshAccess & { readonly transfers: Transfers; readonly log: Logger };
+type Mesh = MeshAccess & {
+  readonly transfers: Transfers;
+  readonly log: Logger;
+  readonly ending: AbortSignal;
+};
 type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
 /** All that is known of a snapshot before any node stores it. */
@@ -272,6 +276,10 @@ export class GangSnapshots {
     const { steps, partners } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
     this.#saves = steps.filter(isSave);
     const last = steps.findLast((step) => step.attempt === attempt.number);
+    // An earlier daemon may have taken the snapshot of the grace period.
+    const noticeAt = this.#own.noticeAt ?? Infinity;
+    const followsNotice = this.#saves.some((save) => save.attempt === attempt.number && save.at >= noticeAt);
+    if (last !== undefined && followsNotice) this.#lastReport ??= { step: last, problem: "" };
     return {
       seen,
       decision,
@@ -419,7 +427,7 @@ export class GangSnapshots {
     problem: string,
   ): Promise<void> {
     const { steps } = await this.#report({ step, problem });
-    const followsNotice = this.#lastReport !== null || (this.#own.isInGracePeriod && isSave(step));
+    const followsNotice = this.#lastReport !== null || (this.#own.noticeAt !== null && isSave(step));
     if (followsNotice) this.#lastReport = { step, problem };
     const kept = new Set(steps.flatMap(copiesOfStep).map(({ id, node }) => `${id} ${node}`));
     const copies = [...this.#uncommitted, ...before.flatMap(copiesOfStep)];

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
-import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
+import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
 import { findFiles } from "../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { files } from "../guarded-fs/files.ts";
@@ -18,10 +18,9 @@ const LOOK_SHARE = 0.01;
 interface Watch {
   readonly place: CheckpointLocation;
   readonly over: AbortController;
-  /** When (Unix ms) the grace period of a job with `savesOnNotice` began. */
-  noticeAt?: number;
+  /** Only for a job with `savesOnNotice`. */
+  notice?: StopNotice;
   wasQuietAtStop?: Promise<boolean>;
-  openAtNotice?: readonly string[];
 }
 
 /**
@@ -54,17 +53,17 @@ export class SharedDirectories {
     repeat().catch(() => undefined);
   }
 
-  beginGracePeriod(entry: AssignedEntry): void {
+  beginGracePeriod(entry: AssignedEntry): StopNotice | undefined {
     const watch = this.#watches.get(entryKey(entry));
-    if (watch === undefined || watch.noticeAt !== undefined || !declaresSaveOnNotice(entry.spec)) return;
-    watch.noticeAt = Date.now();
-    watch.openAtNotice = [...findOpenForWriting(watch.place.pids()).keys()];
+    if (watch === undefined || !declaresSaveOnNotice(entry.spec)) return undefined;
+    watch.notice ??= { at: Date.now(), open: [...findOpenForWriting(watch.place.pids()).keys()] };
+    return watch.notice;
   }
 
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off; undefined if nobody asks. */
   stopping(entry: AssignedEntry): Promise<unknown> | undefined {
     const watch = this.#watches.get(entryKey(entry));
-    if (watch?.noticeAt === undefined) return undefined;
+    if (watch?.notice === undefined) return undefined;
     const quietFrom = Date.now() - SHORT_QUIET_MS / 2;
     watch.wasQuietAtStop ??= findLastWrite(watch.place, mayBeSave).then(
       (at) => !isAfterNotice(at, quietFrom),
@@ -73,18 +72,23 @@ export class SharedDirectories {
     return watch.wasQuietAtStop;
   }
 
+  async wasQuietAtStop(entry: AssignedEntry): Promise<boolean> {
+    return (await this.#watches.get(entryKey(entry))?.wasQuietAtStop) === true;
+  }
+
   async finish(place: CheckpointLocation): Promise<void> {
     const { entry } = place;
     const watch = this.#watches.get(entryKey(entry));
     watch?.over.abort();
     this.#watches.delete(entryKey(entry));
     if (entry.partIndex > 0 || entry.kind !== "started") return;
-    const wasQuietAtStop = (await watch?.wasQuietAtStop) === true;
+    const wasQuietAtStop = entry.wasQuietAtStop ?? (await watch?.wasQuietAtStop) === true;
     const haveExited = haveRanksExited(entry.exits, {
       wasQuietAtStop,
       hasLauncher: usesLauncher(entry.spec),
     });
-    await this.#report(place, 0, haveExited ? watch?.noticeAt : undefined, watch?.openAtNotice);
+    const notice = haveExited ? (entry.notice ?? watch?.notice) : undefined;
+    await this.#report(place, 0, notice?.at, notice?.open);
   }
 
   /**

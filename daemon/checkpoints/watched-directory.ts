@@ -7,7 +7,7 @@ import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
-import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
+import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { ProgressMeter } from "../artifacts/progress.ts";
 import type { CoveredFile } from "../artifacts/results/coverage.ts";
@@ -48,11 +48,9 @@ export class WatchedDirectory {
   readonly place: CheckpointLocation;
   /** When the present freeze ends by itself; null for none. */
   #thawsAt: number | null = null;
-  #openAtNotice: readonly string[] = [];
   #hasEndedByItself = false;
   #hasExitedWithZero = false;
-  /** When (Unix ms) the grace period began; null before. */
-  #noticeAt: number | null = null;
+  #notice: StopNotice | undefined;
   readonly #lanes: Lanes;
   /** From the order to stop on, nothing yields to the ranks. */
   readonly #hurries = new DisposableStack();
@@ -65,6 +63,7 @@ export class WatchedDirectory {
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;
+    this.#notice = entry.notice;
     this.runningMs = runningMs;
     this.#lanes = lanes;
     this.#worker.nice = NICE;
@@ -95,8 +94,9 @@ export class WatchedDirectory {
     return this.#endsAt;
   }
 
-  get isInGracePeriod(): boolean {
-    return this.#noticeAt !== null;
+  /** When (Unix ms) the grace period began; null before. */
+  get noticeAt(): number | null {
+    return this.#notice?.at ?? null;
   }
 
   get isStopping(): boolean {
@@ -202,11 +202,12 @@ export class WatchedDirectory {
     return this.#worker.call("merge", input);
   }
 
-  beginGracePeriod(): void {
-    if (this.#noticeAt !== null) return;
-    this.#noticeAt = Date.now();
-    if (declaresSaveOnNotice(this.entry.spec))
-      this.#openAtNotice = [...findOpenForWriting(this.place.pids()).keys()];
+  beginGracePeriod(): StopNotice {
+    this.#notice ??= {
+      at: Date.now(),
+      open: declaresSaveOnNotice(this.entry.spec) ? [...findOpenForWriting(this.place.pids()).keys()] : [],
+    };
+    return this.#notice;
   }
 
   /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
@@ -228,11 +229,15 @@ export class WatchedDirectory {
     await (this.#stop ??= look(performance.now()));
   }
 
+  async wasQuietAtStop(): Promise<boolean> {
+    return this.entry.wasQuietAtStop ?? (await this.#stop)?.wasQuiet === true;
+  }
+
   async ended(exits: readonly ReportedExit[]): Promise<void> {
     const { spec } = this.entry;
     const stop = await this.#stop;
     const haveExited = haveRanksExited(exits, {
-      wasQuietAtStop: stop?.wasQuiet === true,
+      wasQuietAtStop: await this.wasQuietAtStop(),
       hasLauncher: usesLauncher(spec),
     });
     const now = performance.now();
@@ -251,7 +256,7 @@ export class WatchedDirectory {
   }
 
   async #findSaveOnNotice({ markedAt }: Observation): Promise<"marked" | "written" | ""> {
-    const noticeAt = this.#noticeAt;
+    const { noticeAt } = this;
     if (noticeAt === null || !declaresSaveOnNotice(this.entry.spec)) return "";
     if (isAfterNotice(markedAt, noticeAt)) return "marked";
     // A program without a handler writes its status file until the signal kills it.
@@ -259,7 +264,7 @@ export class WatchedDirectory {
     const writtenAt = await this.#worker.call("lastWriteAt", {
       ...this.#directory,
       except,
-      openAtNotice: this.#openAtNotice,
+      openAtNotice: this.#notice?.open ?? [],
     });
     return isAfterNotice(writtenAt, noticeAt) ? "written" : "";
   }

@@ -82,6 +82,7 @@ export class PartRunner implements GpuHolder {
   #killAt: number;
   /** The kernel reports a failed write to one sync only. */
   #unsynced: string | null = null;
+  #noticeRecorded: Promise<void> | null = null;
   /** Aborts with the order to stop. */
   readonly #ending = new AbortController();
   readonly #operations = new SerialQueue();
@@ -353,11 +354,14 @@ export class PartRunner implements GpuHolder {
     return this.#operations.run(async () => {
       if (this.#entry.kind === "stopped") return;
       await announced;
+      // SIGTERM does not wait for the disk.
+      this.#noticeRecorded ??= this.#recordNotice();
       const exits = await this.#endProcesses(graceMs);
       // The metric may be in a file on a volume, which the next steps unmount.
       const reading = await this.#finishMetric(exits);
       // The GPUs are checked before the save, during which the leader may give them away.
       await this.#releaseNode(exits);
+      await this.#noticeRecorded;
       const saved = await this.#saveWork(exits);
       await this.#limits.report(exits);
       // The report lets the next attempt begin, so the work must be safe by now.
@@ -424,6 +428,26 @@ export class PartRunner implements GpuHolder {
       this.#hangs.signalRanks(haveRanksEnded ? "over" : "told", this.#commands.watching, this.owner),
       writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, Date.now() + graceMs),
     ]);
+  }
+
+  /** Lets the next daemon recognise a save on notice. Never rejects: without the record, that save counts as guessed. */
+  async #recordNotice(): Promise<void> {
+    const { storage, log } = this.#context;
+    const { kind, spec } = this.#entry;
+    if (kind !== "started" || spec.checkpoint === undefined) return;
+    try {
+      await this.#beginGracePeriod();
+      const wasQuietAtStop = await storage.checkpoints.wasQuietAtStop(this.#entry);
+      if (wasQuietAtStop) await this.#write({ ...this.#entry, wasQuietAtStop });
+    } catch (error) {
+      log(`cannot record the grace period of attempt ${this.name}: ${String(error)}`, "warn");
+    }
+  }
+
+  async #beginGracePeriod(): Promise<void> {
+    if (this.#entry.notice !== undefined) return;
+    const notice = this.#context.storage.checkpoints.beginGracePeriod(this.#entry);
+    if (notice !== undefined) await this.#write({ ...this.#entry, notice });
   }
 
   /** Returns how the commands have ended. Throws if a process survives SIGKILL, and then no job gets its GPUs. */
@@ -528,7 +552,7 @@ export class PartRunner implements GpuHolder {
     this.#watchDirectory();
     await this.#operations.run(() => this.#write({ ...this.#entry, killAt: this.#killAt }));
     await writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, this.#killAt);
-    this.#context.storage.checkpoints.beginGracePeriod(this.#entry);
+    await this.#operations.run(() => this.#beginGracePeriod());
     await this.runRemote(ON_PREEMPT, withPreemptLog(commandLine));
     await this.waitRemote(ON_PREEMPT, signal);
     await this.#context.storage.checkpoints.settle(this.#entry);

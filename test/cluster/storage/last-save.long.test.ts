@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { TestMesh } from "../../harness/test-mesh.ts";
 
-// The guarantee holds while no node is lost, so a daemon has 8.6 s to restart. Beside other suites it can take longer.
+// So young an attempt waits only briefly for a lost node. Beside other suites a restart can take longer.
 it("keeps a gang's last save while the daemon of its first node restarts, and then that of its second", async () => {
   const mesh = await TestMesh.start({ daemons: 3 });
   onTestFinished(() => mesh.stop());
