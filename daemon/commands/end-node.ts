@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findProcesses } from "../../runtime/find-processes.ts";
+import { removeLayers } from "../agent/part/code-setup/setup-layer.ts";
 import { cgroupFolders, killCgroup, removeCgroup } from "../executor/processes/cgroup.ts";
 import { sendSignal } from "../executor/processes/processes.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";
@@ -31,6 +32,7 @@ export async function endNode(folder: DataFolder): Promise<void> {
     await sleep(LOOK_INTERVAL_MS);
   }
   for (const group of groups) await removeCgroup(group);
+  await removeLayers(folder.scratch, () => true);
   const parent = findTmpfs() ?? tmpdir();
   rmSync(join(parent, cgroupBaseName), { recursive: true, force: true });
   removeShortPaths(folder.scratch, parent);

@@ -6,7 +6,14 @@ import type { FolderMount } from "./containers/folder-mount.ts";
 export interface JobView {
   /** A folder directly in /run. It holds the targets, and commands find nothing else in it. */
   readonly root: string;
-  readonly mounts: readonly FolderMount[];
+  readonly mounts: readonly ViewMount[];
+}
+
+interface ViewMount extends FolderMount {
+  /** What the node mounts on the source later must reach a container that runs already. */
+  readonly receivesMounts?: boolean;
+  /** For a target that several jobs have: where it leads outside them. That link stays. */
+  readonly outside?: string;
 }
 
 /** The daemon's own path for one that the commands see. */
@@ -21,9 +28,9 @@ export function pathOnNode(path: string, view: JobView | undefined): string {
  */
 export async function linkView({ root, mounts }: JobView): Promise<void> {
   await mkdir(root, { recursive: true, mode: 0o755 });
-  for (const { source, target } of mounts) {
+  for (const { source, target, outside = source } of mounts) {
     await rm(target, { force: true });
-    await symlink(source, target).catch((error: unknown) => {
+    await symlink(outside, target).catch((error: unknown) => {
       if (!hasErrorCode(error, "EEXIST")) throw error;
     });
   }

@@ -18,28 +18,33 @@ const ADD_PROGRAMS = `for program in /usr/bin/flock /usr/bin/comm; do
   cp -L --parents $program $(ldd $program | grep -o '/[^ ]*') "$1"
 done
 mkdir -p "$1/root" "$1/workspace" "$1/etc"; mkdir -m 1777 "$1/tmp"; chmod 777 "$1/workspace"`;
+const MOVE_TO_SMALL_DISK = `mv "$1" "$1.old"; mkdir "$1"; mount -t tmpfs -o "size=$2" none "$1"; cp -a "$1.old/." "$1"`;
 
 /** A mesh of one node with its own Docker, and the homes of its users' clients. They start with empty caches. */
 export class NodeAndClient {
-  readonly #mesh: TestMesh;
+  readonly mesh: TestMesh;
   readonly #engine: PrivateEngine | null;
   readonly #nodeHome: string;
   #imageVersion = "";
 
   private constructor(mesh: TestMesh, engine: PrivateEngine | null, nodeHome: string) {
     this.#nodeHome = nodeHome;
-    this.#mesh = mesh;
+    this.mesh = mesh;
     this.#engine = engine;
   }
 
   /** A node that cannot mount runs no containers. */
-  static async start(canMount: boolean): Promise<NodeAndClient> {
+  static async start(canMount: boolean, diskMiB?: number): Promise<NodeAndClient> {
     const engine = canMount ? await PrivateEngine.open() : null;
     if (engine !== null) execFileSync("sh", ["-ec", ADD_PROGRAMS, "sh", join(engine.root, "small")]);
     const nodeHome = mkdtempSync(join(tmpdir(), "gm-home-"));
     const mesh = await TestMesh.start({
       daemons: 1,
       slots: 16,
+      beforeStart: ({ folder }) => {
+        if (diskMiB !== undefined)
+          execFileSync("sh", ["-ec", MOVE_TO_SMALL_DISK, "sh", folder, `${diskMiB}m`]);
+      },
       wrap: () => (canMount ? [] : WITHOUT_MOUNTS),
       environment: () => ({ DOCKER_HOST: `unix://${engine?.root}/sock`, HOME: nodeHome }),
     });
@@ -53,8 +58,8 @@ export class NodeAndClient {
   }
 
   async type(user: User, cwd: string, ...words: string[]): Promise<string> {
-    const home = join(this.#mesh.dir, user);
-    const context = user === "root" ? this.#mesh.contextDir : join(home, "context");
+    const home = join(this.mesh.dir, user);
+    const context = user === "root" ? this.mesh.contextDir : join(home, "context");
     const env = { ...process.env, HOME: home, GPUMESH_CONTEXT: context };
     return (await promisify(execFile)(process.execPath, [cliProgram, ...words], { cwd, env })).stdout;
   }
@@ -69,7 +74,7 @@ export class NodeAndClient {
   }
 
   async stop(): Promise<void> {
-    await this.#mesh.stop();
+    await this.mesh.stop();
     await this.#engine?.close();
     rmSync(this.#nodeHome, { recursive: true });
   }

@@ -1,5 +1,8 @@
-import { expect, it, onTestFinished } from "vitest";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { Random } from "../sim/random.ts";
+import { Neighbours } from "./neighbours.ts";
 import { IMAGE, NodeAndClient, USERS, type User } from "./node-and-client.ts";
 import { Project } from "./project.ts";
 
@@ -86,3 +89,75 @@ it.each([false, true])(
     }
   },
 );
+
+describe.each([false, true])("jobs at the same time on a small disk; the node can mount: %s", (canMount) => {
+  const DISK_MIB = 600;
+  const PACKAGE_MIB = 30;
+  /** Beside the stored data set and the node's cache, only two copies fit. */
+  const DATA_MIB = 105;
+  const ways: readonly (readonly [User, readonly string[]])[] = [
+    ["root", []],
+    ["contributor", canMount ? ["--image", IMAGE] : []],
+  ];
+  let place: NodeAndClient;
+  let jobs: Neighbours;
+
+  beforeAll(async () => {
+    place = await NodeAndClient.start(canMount, DISK_MIB);
+    jobs = new Neighbours(place);
+    await place.buildImage("1");
+  });
+  afterAll(() => place.stop());
+
+  it.each(ways)("each sees its own build: %s %j", async (user, image) => {
+    jobs.write("install", 'cp solver "$GPUMESH_SETUP_DIR"');
+    const ids: number[] = [];
+    for (const version of ["old", "new"]) {
+      jobs.write("solver", version);
+      ids.push(await jobs.start(user, ["--setup", "sh install", ...image], "cat $GPUMESH_SETUP_DIR/solver"));
+    }
+    expect(await Promise.all(ids.map((id) => jobs.finish(id)))).toEqual(["old", "new"]);
+  });
+
+  it.each(canMount ? ways : [])("each sees only its own writes: %s %j", async (user, image) => {
+    const file = "$GPUMESH_SETUP_DIR/built-by";
+    const options = ["--setup", `echo $GPUMESH_JOB_ID >${file}`, ...image];
+    const writer = await jobs.start(user, options, `echo spoilt >${file}; cat ${file}`);
+    const reader = await jobs.start(user, options, `cat ${file}`);
+    expect(await jobs.finish(writer)).toBe("spoilt");
+    expect(await jobs.finish(reader)).toBe(String(writer));
+  });
+
+  it("one environment stays of those that jobs have written to", async () => {
+    const { mesh } = place;
+    const before = jobs.usedMiB();
+    const file = "$GPUMESH_SETUP_DIR/package";
+    const job = { setup: `head -c ${PACKAGE_MIB}M /dev/zero >${file}`, command: `echo >>${file}` };
+    for (let count = 0; count < 3; count++) await mesh.succeeded(await mesh.submit(job));
+    await expect.poll(() => jobs.usedMiB() - before).toBeLessThan(1.5 * PACKAGE_MIB);
+  });
+
+  it("copies of a data set leave space for a running job, and go with their jobs", async () => {
+    const { mesh } = place;
+    await jobs.putDataSet("images", DATA_MIB);
+    const reader = { slotsPerNode: 1, data: [{ name: "images" }] };
+    await mesh.succeeded(await mesh.submit({ ...reader, command: "true" }));
+    const before = jobs.usedMiB();
+    const neighbour = await jobs.start("root", [], "head -c 5M /dev/zero >$TMPDIR/file && echo written");
+    const gate = join(mesh.dir, "gate");
+    const command = `until [ -e ${gate} ]; do sleep 0.1; done; wc -c <$GPUMESH_DATA_images/file`;
+    const readers = await Promise.all([1, 2, 3, 4].map(() => mesh.submit({ ...reader, command })));
+    for (const id of readers) {
+      const show = async (): Promise<string> => JSON.stringify(await mesh.client.job(id));
+      await expect.poll(show).toMatch(/"state":"running"|other jobs free|No space left/);
+      expect(await show()).not.toContain("No space left");
+    }
+    expect(await jobs.finish(neighbour)).toBe("written");
+    writeFileSync(gate, "");
+    for (const id of readers) {
+      await mesh.succeeded(id);
+      expect(Number(await mesh.log(id))).toBe(DATA_MIB * 2 ** 20);
+    }
+    await expect.poll(() => jobs.usedMiB() - before).toBeLessThan(DATA_MIB / 2);
+  });
+});

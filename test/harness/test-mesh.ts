@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectMesh, type Job, type LogStreamName, type Mesh } from "../../cli/client/client.ts";
+import { mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
 import { LOST_RACE } from "../../scheduler/launch/lost-race.fixture.ts";
 import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
 import { TestDaemon, untilOrThrow } from "./test-daemon.ts";
@@ -289,5 +290,6 @@ async function writeAddresses(
 async function endAll(daemons: readonly TestDaemon[], dir: string): Promise<void> {
   await Promise.all(daemons.map((daemon) => daemon.killNode()));
   await Promise.all(daemons.map((daemon) => daemon.removeTraces()));
+  for (const mount of mountsBelow(dir)) await unmount(mount);
   rmSync(dir, { recursive: true, force: true });
 }

@@ -39,7 +39,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import { attemptKey, entryKey } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import type { PartContext } from "./part-context.ts";
-import { planStablePaths, withWarning, type StablePaths } from "./stable-paths.ts";
+import { planStablePaths, withSetupLayer, withWarning, type StablePaths } from "./stable-paths.ts";
 import { constrainGpus, type MigFiles } from "./constrain-gpus.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { LaunchInput, NodePaths } from "../../../scheduler/launch/launch-input.ts";
@@ -135,7 +135,9 @@ export function planPart(
   };
   const { launch, volumes } = planLaunch(input, written, forbidden);
   const firstDir = partIndex === 0 ? dir : join(mountRoot, FIRST_PART_FOLDER);
-  const { view, ...stable } = planStablePaths(input, launch, isCut ? undefined : viewRoot, firstDir);
+  const root = isCut ? undefined : viewRoot;
+  const ownPaths = planStablePaths(input, launch, root, firstDir);
+  const { view, ...stable } = withSetupLayer(ownPaths, input, root, setups);
   const { readable, grafts, links } = planReadOnlyMounts(spec, paths);
   const isInVolume = (path: string): boolean => path.startsWith(`${mountRoot}/`);
   // The code arrives while the container is made, and is inside the attempt's folder, which the container has.

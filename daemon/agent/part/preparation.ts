@@ -20,6 +20,7 @@ import { filesOf } from "./hooks/files.ts";
 import { inputsOf } from "./hooks/inputs.ts";
 import { JobCommands } from "./hooks/job-commands.ts";
 import { freePorts } from "./hooks/ports.ts";
+import { protectSetupCache, useSetupCache } from "./hooks/setup-cache.ts";
 import { linkCode, offerCode, reportOnCode } from "./hooks/shared-code.ts";
 import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
@@ -107,6 +108,7 @@ export class Preparation {
           plan.hasPoolSettings
             ? inTurn(freeGpus, applyPool(context, plan), together(...own))
             : together(freeGpus, ...own),
+          useSetupCache(context, plan),
           together(
             fetching(containerOf(context, plan, () => secrets.login, dataIsThere.promise)),
             workingDirectory,
@@ -115,6 +117,7 @@ export class Preparation {
       ),
       together(linkFolders(context, plan), copyData(context, plan)),
       commands.setup,
+      protectSetupCache(context, plan),
       linkCode(plan, this.#volumes, "after setup"),
       commands,
       // The cache of a setup must not take up the files that other nodes write.

@@ -1,4 +1,4 @@
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { LaunchInput, LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
@@ -7,6 +7,7 @@ import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { POOL_FOLDER } from "../../../scheduler/model/job/volume.ts";
 import type { JobView } from "../../executor/job-view.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
+import { LAYERS_FOLDER_NAME, mountPointOf } from "./code-setup/setup-layer.ts";
 
 /**
  * How a part gets the resolved paths that all attempts of its job have. Frameworks store them in checkpoints: after a
@@ -20,6 +21,8 @@ export interface StablePaths {
   readonly view?: JobView;
   /** Where the attempt's folder is while it runs, on a node that cannot mount it. */
   readonly jobFolder?: string;
+  /** The folder of the attempt's overlay on its user's setups, and the path at which the job finds these. */
+  readonly setupLayer?: { readonly folder: string; readonly path: string };
 }
 
 /**
@@ -75,6 +78,22 @@ export function planStablePaths(
     setupLaunch: own,
     view: { root, mounts: [...mounts, { source: firstDir, target: sharedDir }] },
   };
+}
+
+/** Adds the overlay on `cache` for a job with a setup, if the part can have mounts. */
+export function withSetupLayer(
+  stable: StablePaths,
+  { spec, paths }: LaunchInput,
+  root: string | undefined,
+  cache: string,
+): StablePaths {
+  if (spec.setup === undefined || root === undefined || !canMount() || !canHaveView(spec)) return stable;
+  const dataDir = dirname(dirname(paths.attemptDir));
+  const folder = join(dataDir, LAYERS_FOLDER_NAME, basename(paths.attemptDir));
+  const path = join(root, `setups-${basename(cache)}`);
+  const mount = { source: mountPointOf(folder), target: path, receivesMounts: true, outside: cache };
+  const mounts = [...(stable.view?.mounts ?? []), mount];
+  return { ...stable, view: { root, mounts }, setupLayer: { folder, path } };
 }
 
 /** A preparation may mount something for the tasks. Where a view would hide that, only a checkpoint is worth it. */

@@ -357,8 +357,8 @@ export function containerOptions(
     ...asked.map((mount) => ({ ...mount, ReadOnly: true })),
     ...(setup.mounts ?? []).map(({ readOnly, ...mount }) => ({ ...mount, ReadOnly: readOnly })),
     ...volumes,
-    ...(setup.view?.mounts ?? []).map((mount) =>
-      mount.source === mountRoot ? { ...mount, ...changing } : mount,
+    ...(setup.view?.mounts ?? []).map(({ source, target, receivesMounts = false }) =>
+      receivesMounts || source === mountRoot ? { source, target, ...changing } : { source, target },
     ),
   ];
   const devices = new Set([...findFabricDevices(gpus.length > 0), ...(setup.devices ?? [])]);

@@ -100,7 +100,14 @@ describe.each([
     const found = spawnSync("grep", ["-rl", CANARY, ...folders, `/proc/${pid}/environ`], {
       encoding: "utf8",
     }).stdout;
-    for (const kind of ["/code/file", "/out/copy", "/setups/", "/data-sets/", "/block-store/", "/environ"])
+    for (const kind of [
+      "/code/file",
+      "/out/copy",
+      "/setup-layers/",
+      "/data-sets/",
+      "/block-store/",
+      "/environ",
+    ])
       expect(found).toContain(kind);
     const tries = `for file in ${found.replaceAll("\n", " ")}; do grep -l ${CANARY} $file; test -w $file && echo $file; done`;
     const curious = {

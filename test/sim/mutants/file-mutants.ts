@@ -77,6 +77,38 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     unitTests: "test/caches/used-node.test.ts",
   },
   {
+    bug: "setup-under-a-job",
+    what: "a setup runs on top of an environment that a job uses",
+    edits: [{ file: "daemon/agent/part/code-setup/setup.sh", find: "if is_in_use;", put: "if false;" }],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
+    bug: "shared-environment",
+    what: "jobs write to the cached environment of their setup",
+    edits: [{ file: "daemon/agent/part/preparation.ts", find: "protectSetupCache(context, plan),", put: "" }],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
+    bug: "environments-pile-up",
+    what: "a replaced environment stays after its last job",
+    edits: [
+      { file: "daemon/agent/part/code-setup/clean-setups.ts", find: "is_used || is_current", put: "true" },
+    ],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
+    bug: "unreserved-copies",
+    what: "copies of a data set begin without the space for them",
+    edits: [
+      {
+        file: "daemon/disk-space/copy-space.ts",
+        find: "!this.#fits([wanted, ...this.#reserved.values()])",
+        put: "false",
+      },
+    ],
+    unitTests: "test/caches/used-node.test.ts",
+  },
+  {
     bug: "trusted-tmpfs",
     what: "an upload trusts the time stamps of tmpfs",
     edits: [{ file: "transfer/digest-cache.ts", find: "[0xef53, ", put: "[0x01021994, 0xef53, " }],

@@ -10,6 +10,7 @@ const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
  * The command line that sets up what a job's code needs, or finds that its node has the result.
  *
  * @param results the folder where the job's user has all results
+ * @param attempt the name of the attempt's folder
  */
 export function setupWords(
   {
@@ -19,13 +20,14 @@ export function setupWords(
     data = [],
   }: Pick<JobSpec, "setup" | "environment" | "data"> & { readonly imageId?: string | undefined },
   results: string,
+  attempt: string,
   own: readonly string[],
 ): readonly string[] {
   const variables = environment.map(({ name }) => name).join(" ");
   const { opaque, words } = parseSetup(setup);
   const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
   const inputs = [imageId, setup, words.join("\n"), opaque ?? "", variables, versions.join("\n")];
-  return ["/bin/sh", "-c", SCRIPT, "setup", results, ...inputs, ...own];
+  return ["/bin/sh", "-c", SCRIPT, "setup", results, attempt, ...inputs, ...own];
 }
 
 export function setupFailure(job: JobId, { command, code, reason }: ReportedExit): string {

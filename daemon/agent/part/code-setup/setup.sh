@@ -1,23 +1,25 @@
 # Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
-#     setup.sh RESULTS IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
+#     setup.sh RESULTS ATTEMPT IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
 #
-# RESULTS is the cache, IMAGE the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
+# RESULTS is the cache, and ATTEMPT the name of the attempt's folder on the node.
+# IMAGE is the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
 # come from parse-setup.ts. VARIABLES are the names of the job's own variables. DATA has a line for each data set: its
 # variable, its content id, and its path if it has one.
 #
 # Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
-# on top of that folder's result. The folder holds:
+# on top of that folder's result, unless an attempt uses it. The folder holds:
 #
 #     env.*       environments; they never move, because their programs name their path, and jobs may still use older ones
 #     current     a link to the newest of them
+#     used-by.*   for each attempt that is not over, the name of its environment; the daemon removes it
 #     built.tar   the files that COMMAND added to the job's code, and their names in `built`
 #     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
 set -u
-results=$1 image=$2 text=$3 words=$4 opaque=$5 variables=$6 data=$7
-shift 7
+results=$1 attempt_name=$2 image=$3 text=$4 words=$5 opaque=$6 variables=$7 data=$8
+shift 8
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 for list in key stamp files covered; do : >"$work/$list"; done
@@ -25,7 +27,7 @@ for list in key stamp files covered; do : >"$work/$list"; done
 NEWLINE='
 '
 # Raise it when the results of earlier versions of this script must not be used.
-CACHE_VERSION=4
+CACHE_VERSION=5
 BUILD_VARIABLES='(PIP|UV|POETRY|CONDA|MAMBA|CMAKE|HOROVOD|DS_BUILD)_.*|CC|CXX|(C|CXX|CPP|LD)FLAGS|CUDA_HOME|FORCE_CUDA|TORCH_CUDA_ARCH_LIST'
 
 resolve() (cd -- "$1" 2>/dev/null && pwd -P)
@@ -208,9 +210,16 @@ PYTHON
   fi
 }
 
+# The link comes first: clean-setups.ts removes the record of an attempt that has none.
+use_environment() {
+  ln -sfn "$env" "$GPUMESH_ATTEMPT_DIR/setup" && echo "${env##*/}" >"$folder/used-by.$attempt_name"
+}
+
+is_in_use() { grep -qsxF "${env##*/}" "$folder"/used-by.*; }
+
 # Runs the command in the environment $env, which may not exist yet.
 run() (
-  ln -sfn "$env" "$GPUMESH_ATTEMPT_DIR/setup" || exit
+  use_environment || exit
   if [ "${CONDA_PREFIX-}" = "$link" ]; then
     export CONDA_PREFIX="$env"
   else
@@ -324,7 +333,7 @@ left_all_else_unchanged() {
   [ "$(list_outside_inputs)" = "$before" ]
 }
 
-# Jobs can write to their environment, as with `pip install`. Python's bytecode follows from its sources.
+# Without an overlay, jobs can write to their environment, as with `pip install`. Python's bytecode follows from its sources.
 digest_environment() {
   find "$env" -name __pycache__ -prune -o ! -type d -exec stat -c '%y %s %a %n' {} + | sorted | digest
 }
@@ -346,7 +355,11 @@ explain_rerun() {
 
 # Fails for a command that cannot run twice, such as a `git clone` into the environment.
 run_on_top() {
-  # `conda create --yes` would first delete the environment, under the jobs that use it.
+  if is_in_use; then
+    echo "gpumesh: another job uses the last result, so the setup runs from scratch"
+    return 1
+  fi
+  # conda makes an environment only where nothing is yet.
   [ ! -d "$env/conda-meta" ] || return
   run "$@" && restore_built && return
   echo "gpumesh: the setup failed on top of the last result, and runs from scratch" >&2
@@ -392,8 +405,8 @@ if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
   [ "$(digest_environment)" = "$(cat "$folder/left")" ] || reason="a job has changed its result" env=
   if [ -z "$reason" ]; then
     echo "job $(cat "$folder/done") has set up the same on this node"
-    touch "$folder/done" "$env"
-    ln -sfn "$env" "$GPUMESH_ATTEMPT_DIR/setup" && restore_built
+    touch "$folder/done"
+    use_environment && restore_built
     exit
   fi
   printf '%s\n' "gpumesh: the setup runs again: $reason"
@@ -409,7 +422,7 @@ ls -A "$attempt" | sorted >"$work/attempt"
 list_transient >"$work/transient"
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
 if save_built && left_all_else_unchanged; then echo "$stamp" >"$folder/stamp"; fi
-digest_environment >"$folder/left" && touch "$env" && ln -sfn "$env" "$folder/current" || exit
+digest_environment >"$folder/left" && ln -sfn "$env" "$folder/current" || exit
 
 # After a crash of the machine, `done` must not be there without the files.
 sync -f "$env" 2>/dev/null || sync

@@ -44,7 +44,7 @@ function call(line: string, job = 1, variables: Texts = {}, data: readonly JobDa
   const attempt = join(home, "jobs", `${job}.1`);
   mkdirSync(attempt, { recursive: true });
   const link = join(attempt, "setup");
-  const [program = "", ...words] = setupWords({ setup: line, environment, data }, results(), [
+  const [program = "", ...words] = setupWords({ setup: line, environment, data }, results(), `${job}.1`, [
     "/bin/sh",
     "-c",
     failFast(line),
@@ -57,6 +57,11 @@ function call(line: string, job = 1, variables: Texts = {}, data: readonly JobDa
 function setUp(line: string, job = 1) {
   const { program, words, options, link } = call(line, job);
   return { ...spawnSync(program, words, options), link };
+}
+
+async function end({ link }: { readonly link: string }): Promise<void> {
+  rmSync(link);
+  await cleanSetups(home);
 }
 
 const INSTALL = 'cat needs.txt; mkdir -p "$GPUMESH_SETUP_DIR/bin"; echo made >"$GPUMESH_SETUP_DIR/made"';
@@ -219,12 +224,13 @@ it.each([
 
 const RECORD = 'mkdir -p "$GPUMESH_SETUP_DIR"; echo $GPUMESH_JOB_ID >>"$GPUMESH_SETUP_DIR/runs"';
 
-it("begins anew for a variable of the build, runs on top for any other, and names them", () => {
-  const jobs = [{}, { LR: "1" }, { LR: "1" }, { CFLAGS: "-O3" }].map((variables, job) =>
-    upload(`cat a.txt; ${RECORD}`, job, { "a.txt": "" }, variables),
+it("begins anew for a variable of the build, runs on top for any other, and names them", async () => {
+  await end(upload(`cat a.txt; ${RECORD}`, 0, { "a.txt": "" }));
+  const jobs = [{ LR: "1" }, { LR: "1" }, { CFLAGS: "-O3" }].map((variables, index) =>
+    upload(`cat a.txt; ${RECORD}`, index + 1, { "a.txt": "" }, variables),
   );
-  expect(jobs.slice(2).map(({ read }) => read("../setup/runs"))).toEqual(["0\n1\n", "3\n"]);
-  expect(jobs[3]?.stdout).toBe(
+  expect(jobs.slice(1).map(({ read }) => read("../setup/runs"))).toEqual(["0\n1\n", "3\n"]);
+  expect(jobs[2]?.stdout).toBe(
     "gpumesh: the setup's cache key covers: the command, Python, $CFLAGS, a.txt\n",
   );
 });
@@ -237,12 +243,22 @@ it("runs from scratch after a change of a variable for builds that a secret or t
   expect(outputs.map((output) => output.includes("-r more.txt"))).toEqual([true, false, true]);
 });
 
-it("runs from scratch if it cannot run on top of its own result", () => {
+it("runs from scratch if it cannot run on top of its own result", async () => {
   const files = { install: 'mkdir build && mkdir "$GPUMESH_SETUP_DIR"' };
-  const first = upload("sh install", 1, files);
+  await end(upload("sh install", 1, files));
   const second = upload("sh install", 2, files);
   expect(second.stdout).toContain("the inputs of `sh install` cannot be known");
-  expect([second.status, existsSync(first.link)]).toEqual([0, true]);
+  expect(second.stderr).toContain("failed on top");
+  expect(second.status).toBe(0);
+});
+
+it.each([
+  ["a script", "sh install", () => ({})],
+  ["a variable", RECORD, (job: number) => ({ LR: `${job}` })],
+  ["an editable package", `: -e .; ${RECORD}`, () => ({})],
+])("never runs on top of an environment in use, for %s", (_, line, variables) => {
+  const jobs = [1, 2].map((job) => upload(line, job, { install: RECORD, source: `${job}` }, variables(job)));
+  expect(jobs.map(({ read }) => read("../setup/runs"))).toEqual(["1\n", "2\n"]);
 });
 
 it("refreshes once for all later jobs, and keeps the old result while a job uses it", async () => {
@@ -254,7 +270,6 @@ it("refreshes once for all later jobs, and keeps the old result while a job uses
   const old = realpathSync(link);
   for (const isUsed of [true, false]) {
     if (!isUsed) rmSync(link);
-    utimesSync(old, 0, 0);
     await cleanSetups(home);
     expect(existsSync(old)).toBe(isUsed);
   }

@@ -129,7 +129,9 @@ export class JobCommands implements PreparationHook {
     this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
     const image =
       entry.spec.container && (await this.#context.executor.openContainer(this.#plan.handle, signal));
-    const argv = setupWords({ ...entry.spec, imageId: image?.resolved?.id }, this.#plan.setups, setup.argv);
+    const { handle, setupLayer, setups } = this.#plan;
+    const inputs = { ...entry.spec, imageId: image?.resolved?.id };
+    const argv = setupWords(inputs, setupLayer?.path ?? setups, handle.id, setup.argv);
     const exit = await this.#endOf({ ...setup, argv }, signal, this.#setupLaunch);
     return exit.code === 0 ? null : setupFailure(entry.job, exit);
   }
