@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import type { PartRunner } from "../agent/part/part-runner.ts";
 import type { PartContext } from "../agent/part/part-context.ts";
+import { upperFolderOf } from "../agent/part/code-setup/setup-layer.ts";
 import { planPart } from "../agent/part/part-plan.ts";
 import { pathOnNode, type JobView } from "../executor/job-view.ts";
 import type { BlamingExecutor } from "../executor/blaming-executor.ts";
@@ -59,10 +60,11 @@ export function diskUsers(
   return parts
     .filter(({ entry, isEnding }) => entry.kind === "started" && !isEnding)
     .map(({ name, entry }) => {
-      const { handle, launch, setup } = planPart(jobs, entry);
+      const { handle, launch, setup, setupLayer } = planPart(jobs, entry);
+      const overlay = setupLayer ? [upperFolderOf(setupLayer.folder)] : [];
       return {
         name: `job ${entry.job}`,
-        folders: [handle.dir, ...(launch.kind === "launch" ? launch.directories : [])],
+        folders: [handle.dir, ...(launch.kind === "launch" ? launch.directories : []), ...overlay],
         view: setup.view,
         freeBefore: new PartFolder(folder.executor, name).record()?.freeBefore,
         processes: () => executor.processesOf(handle),

@@ -26,6 +26,11 @@ export function mountPointOf(layer: string): string {
   return join(layer, "merged");
 }
 
+/** The folder that takes the job's writes. */
+export function upperFolderOf(layer: string): string {
+  return join(layer, "upper");
+}
+
 /** Shows the cache at the mount point. Like the next two, it is safe to repeat, and returns why it failed, or null. */
 export function openLayer(layer: string, cache: string): Promise<string | null> {
   return runScript(OPEN, [layer, cache], undefined);
