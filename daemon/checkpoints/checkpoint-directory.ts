@@ -40,6 +40,7 @@ import {
 } from "./restore-directory.ts";
 import { isKnownLog, isNamedAsLog, SaveDetector, type Sampler } from "./save-detector.ts";
 import { showsSave } from "./save-on-notice.ts";
+import { checkUnreadable } from "./unreadable-entries.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 import ignore from "ignore";
@@ -132,7 +133,7 @@ export class CheckpointDirectory {
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
   #hasMaps = false;
-  #unreadablePath = "";
+  #unreadable: string[] = [];
   #listing: Listing = new Map();
   /** These have changed during a copy since the last snapshot. */
   readonly #unsteady = new Set<string>();
@@ -346,7 +347,7 @@ export class CheckpointDirectory {
         new CaptureLanes(target, lanes, onBytes),
       );
       this.#unsteady.clear();
-      return { ...capture, isSaving, grownPath, unreadablePath: this.#unreadablePath };
+      return { ...capture, isSaving, grownPath, unreadablePath: shownPath(this.#unreadable[0] ?? "") };
     } catch (error) {
       if (error instanceof FileChanged) this.#unsteady.add(error.path);
       this.#snapshot?.discard();
@@ -485,13 +486,14 @@ export class CheckpointDirectory {
     snapshot: DirectorySnapshot,
   ): { readonly entries: readonly Scanned[]; readonly isSaving: boolean } | null {
     const listing = this.#rescan();
+    const wasThere = (path: string): boolean => snapshot.before(path) !== undefined;
+    checkUnreadable(this.#unreadable, wasThere);
     if (at !== "mark") {
       const isOver = at === "quiet" && this.#detector.activity.at !== version;
       return isOver ? null : { entries: [...listing.values()], isSaving: false };
     }
     const { isLog } = this.#detector;
     const { markedAt } = this.#scan;
-    const wasThere = (path: string): boolean => snapshot.before(path) !== undefined;
     const entries = finishedAtMark(listing, markedAt, isLog, wasThere);
     // A scan is no instant: the job may just be deleting an old checkpoint.
     const again = this.#rescan();
@@ -504,10 +506,9 @@ export class CheckpointDirectory {
     // The mark comes first, because the job may touch it again meanwhile.
     const markedAt = statSync(this.#options.mark, { throwIfNoEntry: false })?.ctimeMs ?? 0;
     const cpu = process.cpuUsage();
-    this.#unreadablePath = "";
-    // The job's user could not load such a file either.
+    this.#unreadable = [];
     const listing = scanFolder(this.#ownFolder(), this.#isExcluded, this.#listing, (path) => {
-      this.#unreadablePath ||= shownPath(path);
+      this.#unreadable.push(path);
     });
     const { user, system } = process.cpuUsage(cpu);
     const at = this.#now();
