@@ -1,12 +1,22 @@
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { indexesOf } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
+import type { JobId } from "../../../scheduler/model/ids.ts";
 import { listNodeWarnings } from "../../../scheduler/state/job-warnings.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 
 export function presentWarnings(...warnings: readonly (string | undefined)[]): Pick<Job, "warning"> {
   const warning = warnings.filter(Boolean).join("\n");
   return warning === "" ? {} : { warning };
+}
+
+/** What nodes have reported about a sweep's first trial with a warning, and how many trials have one. */
+export function listTrialWarnings(view: StateView, sweep: JobId): readonly string[] {
+  const warned = [...view.trialsOf(sweep).values()].filter(({ warnings }) => warnings !== undefined);
+  const [first] = warned;
+  if (first === undefined) return [];
+  const lines = listNodeWarnings(first).map((text) => `job ${first.id}, ${text}`);
+  return warned.length === 1 ? lines : [...lines, `${warned.length} trials have warnings`];
 }
 
 /** What nodes have reported about the first task with a warning, and how many tasks have one. Reads every task. */

@@ -35,6 +35,7 @@ import { ExportCheck } from "./export-check.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
+import { listTrialWarnings } from "./present-warnings.ts";
 import { joinWarnings } from "./warnings.ts";
 
 const SWEEPS_LISTED_MAX = 200;
@@ -259,6 +260,8 @@ export function presentSweep(
       metric: { name: metric.name, goal: metric.goal },
       ...results,
     }),
-    ...defined({ warning: joinWarnings(results?.warning, sweep.imageWarning) }),
+    ...defined({
+      warning: joinWarnings(results?.warning, sweep.imageWarning, ...listTrialWarnings(view, sweep.id)),
+    }),
   };
 }
