@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { opendir } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { asUser, findUser } from "../../executor/run-as.ts";
 import type { WrittenFolder } from "./made-results.ts";
@@ -9,8 +10,9 @@ const SILENT_MS_MAX = 60_000;
 const RECORD = /(\d+) (\d+) (-?[\d.]+) ([^\0]*)\0([^\0]*)\0/gy;
 const IS_LOCKED_FOLDER = "-type d ( ! -readable -o ! -executable ) ! -empty".split(" ");
 const PRINT_FILE = ["-printf", String.raw`%s %m %T@ %P\0%l\0`];
-/** With a size of 1, because nobody asks for the bytes of an empty file. */
-const PRINT_FOLDER = ["-printf", String.raw`1 %m %T@ %P\0\0`, "-prune"];
+/** 1, because nobody asks for the bytes of an empty file. The zero tells it from a file's size. */
+const LOCKED_SIZE = "01";
+const PRINT_FOLDER = ["-printf", String.raw`${LOCKED_SIZE} %m %T@ %P\0\0`, "-prune"];
 
 /** The only entry of a listed folder that is locked itself. */
 export const LOCKED_CONTENTS = "*";
@@ -80,6 +82,7 @@ export async function* findFiles(
     for await (const text of child.stdout.setEncoding(encoding) as AsyncIterable<string>) {
       clearTimeout(silence);
       const files: FoundFile[] = [];
+      const locked = new Map<string, FoundFile>();
       rest = (rest + text).replaceAll(
         RECORD,
         (_, ...[size, mode = "", seconds, path, link = ""]: string[]) => {
@@ -87,12 +90,21 @@ export async function* findFiles(
             changedAtMs: Math.floor(Number(seconds) * 1_000),
             mode: Number.parseInt(mode, 8) & 0o777,
           };
-          const isLockedRoot = path === "" && link === "" && size === "1";
-          const name = isLockedRoot ? LOCKED_CONTENTS : path;
-          if (name) files.push({ path: prefix + name, size: link === "" ? Number(size) : 0, link, ...facts });
+          const file = {
+            path: prefix + (path || LOCKED_CONTENTS),
+            size: link === "" ? Number(size) : 0,
+            link,
+            ...facts,
+          };
+          if (size === LOCKED_SIZE) locked.set(path ?? "", file);
+          else if (path) files.push(file);
           return "";
         },
       );
+      for (const [path, file] of locked) {
+        const onDisk = Buffer.concat([Buffer.from(`${folder.path}/`), Buffer.from(path, encoding)]);
+        if (!(await isKnownEmpty(onDisk))) files.push(file);
+      }
       if (files.length > 0) yield files;
       await nextTurn();
       silence = setTimeout(giveUp, SILENT_MS_MAX);
@@ -102,5 +114,15 @@ export async function* findFiles(
   } finally {
     clearTimeout(silence);
     child.kill("SIGKILL");
+  }
+}
+
+/** With the daemon's rights, since find takes any folder that it cannot open for one with entries. */
+async function isKnownEmpty(folder: Buffer): Promise<boolean> {
+  try {
+    await using entries = await opendir(folder);
+    return (await entries.read()) === null;
+  } catch {
+    return false;
   }
 }

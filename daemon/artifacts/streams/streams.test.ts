@@ -243,6 +243,14 @@ describe("a copy of results", () => {
       onBytes,
     );
 
+  it("does not fail for an empty folder of another owner", async ({ skip }) => {
+    skip(process.getuid?.() !== 0, "only root can look into another user's folder");
+    write("model", 100);
+    sh("chmod 711 .; chown -R nobody from; mkdir -m 700 from/empty");
+    await copy(dial(offer(serveResults({ ...results(), user: "nobody" }))));
+    expect(sh("ls to/code")).toBe("model\n");
+  });
+
   it.each([
     ["code/secret", "echo x >from/secret; chmod 0 from/secret"],
     ["code/locked", "mkdir from/locked; echo x >from/locked/trace; chmod 0 from/locked"],

@@ -97,7 +97,7 @@ async function findUnreadable(
 
 function describeUnreadable([first, ...others]: readonly string[], attemptDir: string): string {
   const names = JSON.stringify(first) + (others.length > 0 ? " and more" : "");
-  return `the job's user cannot read ${names}, which copies and downloads may lack; to fetch such files, fix their owner and mode in ${attemptDir}`;
+  return `the job's user cannot read ${names}, which copies and downloads may lack; to fetch such files, fix their owner and mode in ${attemptDir}. A rented machine stays for them until you remove the job`;
 }
 
 /** Has the results in an attempt's own folder hashed in the background. Others may write to any other folder. */
