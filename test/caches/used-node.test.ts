@@ -128,6 +128,18 @@ describe.each([false, true])("jobs at the same time on a small disk; the node ca
     expect(await jobs.finish(reader)).toBe(String(writer));
   });
 
+  it.each(canMount ? ways : [])(
+    "jobs with one script share what it has installed: %s %j",
+    async (user, image) => {
+      const file = "$GPUMESH_SETUP_DIR/package";
+      jobs.write("install", `[ -e ${file} ] || echo $GPUMESH_JOB_ID >${file}`);
+      const start = (): Promise<number> =>
+        jobs.start(user, ["--setup", "sh install", ...image], `cat ${file}`);
+      const ids = [await start(), await start()];
+      for (const id of ids) expect(await jobs.finish(id)).toBe(String(ids[0]));
+    },
+  );
+
   it("one environment stays of those that jobs have written to", async () => {
     const { mesh } = place;
     const before = jobs.usedMiB();

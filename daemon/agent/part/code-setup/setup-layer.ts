@@ -1,5 +1,6 @@
 // An attempt finds its user's setups at a mount point of its own. While its setup runs, that shows the cache itself. Then an
 // overlay covers it, which takes all that the job writes. The path is the same for each attempt, because programs name it.
+// A setup that must not change the cache asks for the overlay earlier (setup-requests.ts).
 import { join, relative } from "node:path";
 import { listNames } from "../../../../runtime/list-names.ts";
 import { runScript } from "../hooks/run-script.ts";

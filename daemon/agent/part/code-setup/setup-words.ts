@@ -11,6 +11,7 @@ const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");
  *
  * @param results the folder where the job's user has all results
  * @param attempt the name of the attempt's folder
+ * @param request the name of the link that the caller serves with `serveSetup`
  */
 export function setupWords(
   {
@@ -22,12 +23,13 @@ export function setupWords(
   results: string,
   attempt: string,
   own: readonly string[],
+  request = "",
 ): readonly string[] {
   const variables = environment.map(({ name }) => name).join(" ");
   const { opaque, words } = parseSetup(setup);
   const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
   const inputs = [imageId, setup, words.join("\n"), opaque ?? "", variables, versions.join("\n")];
-  return ["/bin/sh", "-c", SCRIPT, "setup", results, attempt, ...inputs, ...own];
+  return ["/bin/sh", "-c", SCRIPT, "setup", results, attempt, request, ...inputs, ...own];
 }
 
 export function setupFailure(job: JobId, { command, code, reason }: ReportedExit): string {

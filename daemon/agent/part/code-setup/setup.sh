@@ -1,14 +1,15 @@
 # Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
-#     setup.sh RESULTS ATTEMPT IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
+#     setup.sh RESULTS ATTEMPT REQUEST IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
 #
 # RESULTS is the cache, and ATTEMPT the name of the attempt's folder on the node.
+# REQUEST is the name of the link of setup-requests.ts, or empty if nobody serves one.
 # IMAGE is the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
 # come from parse-setup.ts. VARIABLES are the names of the job's own variables. DATA has a line for each data set: its
 # variable, its content id, and its path if it has one.
 #
 # Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
-# on top of that folder's result, unless an attempt uses it. The folder holds:
+# on top of that folder's result: in this attempt's overlay, if another attempt uses the result. The folder holds:
 #
 #     env.*       environments; they never move, because their programs name their path, and jobs may still use older ones
 #     current     a link to the newest of them
@@ -18,8 +19,8 @@
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
 set -u
-results=$1 attempt_name=$2 image=$3 text=$4 words=$5 opaque=$6 variables=$7 data=$8
-shift 8
+results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9
+shift 9
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 for list in key stamp files covered; do : >"$work/$list"; done
@@ -215,7 +216,21 @@ use_environment() {
   ln -sfn "$env" "$GPUMESH_ATTEMPT_DIR/setup" && echo "${env##*/}" >"$folder/used-by.$attempt_name"
 }
 
-is_in_use() { grep -qsxF "${env##*/}" "$folder"/used-by.*; }
+is_in_use() { [ -d "$newest" ] && grep -qsxF "${newest##*/}" "$folder"/used-by.*; }
+
+ask_daemon() {
+  [ -n "$request" ] || return 0
+  ln -s "$1" "$attempt/$request" || exit
+  while [ -L "$attempt/$request" ]; do sleep 0.1; done
+}
+
+# From here on, no write reaches the cache. Fails if the attempt can have no overlay.
+enter_overlay() {
+  use_environment || exit
+  device=$(stat -c %d "$folder")
+  ask_daemon overlay
+  [ "$(stat -c %d "$folder")" != "$device" ]
+}
 
 # Runs the command in the environment $env, which may not exist yet.
 run() (
@@ -355,12 +370,6 @@ explain_rerun() {
 
 # Fails for a command that cannot run twice, such as a `git clone` into the environment.
 run_on_top() {
-  if is_in_use; then
-    echo "gpumesh: another job uses the last result, so the setup runs from scratch"
-    return 1
-  fi
-  # conda makes an environment only where nothing is yet.
-  [ ! -d "$env/conda-meta" ] || return
   run "$@" && restore_built && return
   echo "gpumesh: the setup failed on top of the last result, and runs from scratch" >&2
   list_copy ! -path "*$NEWLINE*" | except "$work/names" | while IFS= read -r name; do rm -rf "${copy:?}/$name"; done
@@ -398,9 +407,10 @@ flock -n 9 || wait_for_lock || exit
 refreshed=$folder/refreshed.$(printf %s "${SETUP_REFRESH-}" | digest)
 if [ -n "${SETUP_REFRESH-}" ] && [ ! -e "$refreshed" ]; then rm -f "$folder/done" && : >"$refreshed"; fi
 
+newest=$(readlink "$folder/current")
 env=
 if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
-  env=$(readlink "$folder/current")
+  env=$newest
   reason=$(explain_rerun)
   [ "$(digest_environment)" = "$(cat "$folder/left")" ] || reason="a job has changed its result" env=
   if [ -z "$reason" ]; then
@@ -412,6 +422,21 @@ if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
   printf '%s\n' "gpumesh: the setup runs again: $reason"
 fi
 
+# conda makes an environment only where nothing is yet.
+[ ! -d "$env/conda-meta" ] || env=
+is_in_overlay=false
+if is_in_use; then
+  # Even a run on top may write each file anew.
+  ask_daemon "$(du -sk "$newest" | cut -f 1)"
+  if [ -n "$env" ] && enter_overlay; then
+    echo "gpumesh: another job uses the last result, so the setup runs in this job's overlay"
+    is_in_overlay=true
+  elif [ -n "$env" ]; then
+    echo "gpumesh: another job uses the last result, so the setup runs from scratch"
+    env=
+  fi
+fi
+
 rm -f "$folder/done" "$folder/stamp"
 # A power cut must not bring `done` back beside a half-changed environment.
 [ ! -d "$folder/current" ] || sync "$folder"
@@ -421,6 +446,7 @@ list_versions >"$work/versions"
 ls -A "$attempt" | sorted >"$work/attempt"
 list_transient >"$work/transient"
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
+if $is_in_overlay; then exit 0; fi
 if save_built && left_all_else_unchanged; then echo "$stamp" >"$folder/stamp"; fi
 digest_environment >"$folder/left" && ln -sfn "$env" "$folder/current" || exit
 

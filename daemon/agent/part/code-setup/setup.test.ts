@@ -17,8 +17,10 @@ import { failFast } from "../../../../scheduler/launch/fail-fast.ts";
 import { jobId } from "../../../../scheduler/model/ids.ts";
 import type { JobData } from "../../../../scheduler/model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../testing/agent.fixture.ts";
+import type { JobStorage } from "../job-storage.ts";
 import { setupsFolder } from "../part-plan.ts";
 import { cleanSetups } from "./clean-setups.ts";
+import { REQUEST_LINK_NAME, serveSetup } from "./setup-requests.ts";
 import { setupFailure, setupWords } from "./setup-words.ts";
 
 type Texts = Readonly<Record<string, string>>;
@@ -39,16 +41,18 @@ afterEach(cleanUp);
 const results = (): string => join(home, setupsFolder(null));
 
 /** The words and options of a set-up for this attempt. It begins as job `job`. */
-function call(line: string, job = 1, variables: Texts = {}, data: readonly JobData[] = []) {
+function call(line: string, job = 1, variables: Texts = {}, data: readonly JobData[] = [], request = "") {
   const environment = Object.entries(variables).map(([name, value]) => ({ name, value }));
   const attempt = join(home, "jobs", `${job}.1`);
   mkdirSync(attempt, { recursive: true });
   const link = join(attempt, "setup");
-  const [program = "", ...words] = setupWords({ setup: line, environment, data }, results(), `${job}.1`, [
-    "/bin/sh",
-    "-c",
-    failFast(line),
-  ]);
+  const [program = "", ...words] = setupWords(
+    { setup: line, environment, data },
+    results(),
+    `${job}.1`,
+    ["/bin/sh", "-c", failFast(line)],
+    request,
+  );
   const own = { GPUMESH_ATTEMPT_DIR: attempt, GPUMESH_SETUP_DIR: link, GPUMESH_JOB_ID: String(job) };
   const env = { ...own, CONDA_PREFIX: link, PATH: `${link}/bin:/usr/bin:/bin`, ...variables };
   return { program, words, link, options: { cwd: project, env, encoding: "utf8" as const } };
@@ -259,6 +263,26 @@ it.each([
 ])("never runs on top of an environment in use, for %s", (_, line, variables) => {
   const jobs = [1, 2].map((job) => upload(line, job, { install: RECORD, source: `${job}` }, variables(job)));
   expect(jobs.map(({ read }) => read("../setup/runs"))).toEqual(["1\n", "2\n"]);
+});
+
+it.each([
+  [1, { kind: "refused", outage: "storage" }, "1\n"],
+  [3, { kind: "prepared" }, "1\n2\n"],
+])("needs the space of an environment in use, 2 MiB; %i are free", async (freeMiB, readiness, runs) => {
+  const line = `echo $GPUMESH_JOB_ID >>../ran; ${RECORD}; head -c 2M /dev/urandom >"$GPUMESH_SETUP_DIR/lib"`;
+  setUp(line, 1);
+  const { program, words, options, link } = call(line, 2, {}, [], REQUEST_LINK_NAME);
+  const child = spawn(program, words, { ...options, stdio: "ignore" });
+  const ended = once(child, "exit");
+  const withSpace: JobStorage["withSpace"] = async ({ bytes }, build) =>
+    bytes <= freeMiB * 2 ** 20 ? build() : { kind: "refused", reason: "full" };
+  const handle = { id: "2.1", dir: dirname(link) };
+  const setup = { handle, ended, storage: { withSpace }, mountOverlay: () => Promise.resolve() };
+  const served = await serveSetup(setup, new AbortController().signal);
+  child.kill();
+  await ended;
+  expect(served).toMatchObject(readiness);
+  expect(readFileSync(join(home, "ran"), "utf8")).toBe(runs);
 });
 
 it("refreshes once for all later jobs, and keeps the old result while a job uses it", async () => {

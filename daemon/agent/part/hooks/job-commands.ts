@@ -1,5 +1,6 @@
 import { ImageError } from "../../../executor/containers/outage.ts";
 import type { ReportedExit } from "../../../../scheduler/model/job/job.ts";
+import { REQUEST_LINK_NAME, serveSetup } from "../code-setup/setup-requests.ts";
 import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
 import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
 import { ExecutorError, noDeadlineAhead } from "../../../executor/executor.ts";
@@ -11,13 +12,16 @@ import { outputFilesOf, type PartPlan } from "../part-plan.ts";
 import type { PartSecrets } from "../part-secrets.ts";
 import { toCommandSpec, type Command } from "../command-spec.ts";
 import { toRefusal } from "./container.ts";
-import { readyUnless, type Readiness, type PreparationHook } from "./hook.ts";
+import { protectSetupCache } from "./setup-cache.ts";
+import { READY, readyUnless, type Readiness, type PreparationHook } from "./hook.ts";
 import {
   IMAGE_STARTUP,
   planImageStartup,
   readStartupEnvironment,
   STARTUP_SECONDS_MAX,
 } from "../image-startup.ts";
+
+type Context = Pick<PartContext, "executor" | "deadlineMs" | "storage" | "jobsDir" | "log">;
 
 /** The command that checks whether the programs of a job exist. */
 export const PROGRAM_CHECK = "programs";
@@ -32,7 +36,7 @@ done
  * earlier daemon of this node began it.
  */
 export class JobCommands implements PreparationHook {
-  readonly #context: Pick<PartContext, "executor" | "deadlineMs">;
+  readonly #context: Context;
   readonly #plan: PartPlan;
   readonly #launch: PartLaunch;
   readonly #setupLaunch: PartLaunch;
@@ -42,12 +46,7 @@ export class JobCommands implements PreparationHook {
   #wereBegun = false;
   #work: WorkWatch | null = null;
 
-  constructor(
-    context: Pick<PartContext, "executor" | "deadlineMs">,
-    plan: PartPlan,
-    launch: PartLaunch,
-    secrets: PartSecrets,
-  ) {
+  constructor(context: Context, plan: PartPlan, launch: PartLaunch, secrets: PartSecrets) {
     this.#context = context;
     this.#plan = plan;
     this.#launch = plan.jobLaunch.kind === "launch" ? plan.jobLaunch : launch;
@@ -80,17 +79,17 @@ export class JobCommands implements PreparationHook {
     begin: (entry, signal) =>
       this.#run(entry, async () => {
         await this.#startImage(entry, signal);
-        return this.#setupFailure(entry, signal);
+        return this.#setUp(entry, signal);
       }),
   };
 
   readonly begin = (entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> =>
-    this.#run(entry, () => this.#failure(signal));
+    this.#run(entry, async () => readyUnless(await this.#failure(signal)));
 
   /** @throws ExecutorError `no-deadline-ahead` while the part has no lease: call again */
-  async #run({ attempt }: AssignedEntry, findFailure: () => Promise<string | null>): Promise<Readiness> {
+  async #run({ attempt }: AssignedEntry, step: () => Promise<Readiness>): Promise<Readiness> {
     try {
-      return readyUnless(await findFailure());
+      return await step();
     } catch (error) {
       if (error instanceof ExecutorError && error.code === "no-deadline-ahead") throw error;
       return toRefusal(error, attempt);
@@ -123,17 +122,27 @@ export class JobCommands implements PreparationHook {
     );
   }
 
-  async #setupFailure(entry: AssignedEntry, signal: AbortSignal): Promise<string | null> {
+  async #setUp(entry: AssignedEntry, signal: AbortSignal): Promise<Readiness> {
     const { setup } = this.#setupLaunch;
-    if (setup === null) return null;
+    if (setup === null) return READY;
     this.#activity = `is running the job's set-up command; see gpumesh job logs ${entry.job} --command ${setup.name}`;
     const image =
       entry.spec.container && (await this.#context.executor.openContainer(this.#plan.handle, signal));
     const { handle, setupLayer, setups } = this.#plan;
     const inputs = { ...entry.spec, imageId: image?.resolved?.id };
-    const argv = setupWords(inputs, setupLayer?.path ?? setups, handle.id, setup.argv);
-    const exit = await this.#endOf({ ...setup, argv }, signal, this.#setupLaunch);
-    return exit.code === 0 ? null : setupFailure(entry.job, exit);
+    const argv = setupWords(inputs, setupLayer?.path ?? setups, handle.id, setup.argv, REQUEST_LINK_NAME);
+    const { executor, storage } = this.#context;
+    const ended = this.#endOf({ ...setup, argv }, signal, this.#setupLaunch);
+    const mountOverlay = (): Promise<Readiness> =>
+      protectSetupCache(this.#context, this.#plan).begin(entry, signal);
+    const served = await serveSetup({ handle, ended, storage, mountOverlay }, signal);
+    if (served.kind === "refused") {
+      await executor.stop(handle, setup.name, 0);
+      await ended;
+      return served;
+    }
+    const exit = await ended;
+    return readyUnless(exit.code === 0 ? null : setupFailure(entry.job, exit));
   }
 
   /** Runs the others one after the other. Returns why one failed, or null. */
