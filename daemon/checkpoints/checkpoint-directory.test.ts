@@ -150,7 +150,7 @@ describe("between saves", () => {
 
   it.each([
     [false, "replaced"],
-    [true, ""],
+    [true, "read"],
   ])("notices whether the program has read a save before replacing it: %s", (reads, use) => {
     using gang = new TestGang(1);
     gang.write(0, "model", "1");

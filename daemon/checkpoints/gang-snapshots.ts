@@ -88,7 +88,7 @@ export class GangSnapshots {
   #lastReport: { readonly step: CheckpointRecord; readonly problem: string } | null = null;
   #isUnreadReported = false;
   /** As the leader knows it; null before the first report. */
-  #awaitsRead: boolean | null = null;
+  #reading: { readonly awaitsRead: boolean; readonly hasRead: boolean } | null = null;
   /** As from `findStraySave`. */
   #straySave = "";
   #isCopying = false;
@@ -168,22 +168,25 @@ export class GangSnapshots {
   async #observeAll(): Promise<readonly NodeObservation[]> {
     const nodes = await Promise.all(this.#nodes.map((node) => this.#observe(node)));
     const uses = new Set(nodes.map(({ restored }) => restored));
+    const mayHaveRead = uses.has("read") || uses.has("");
     // This comes before the snapshots that would push that checkpoint out.
-    if (this.#format.canForce && uses.has("replaced") && !uses.has("") && !this.#isUnreadReported) {
+    if (this.#format.canForce && uses.has("replaced") && !mayHaveRead && !this.#isUnreadReported) {
       await reportCheckpoint(this.#mesh, this.#own.entry, { isUnread: true });
       this.#isUnreadReported = true;
     }
-    await this.#reportReading(!uses.has("") && (uses.has("unread") || uses.has("replaced")));
+    const awaitsRead = !mayHaveRead && (uses.has("unread") || uses.has("replaced"));
+    await this.#reportReading(awaitsRead, uses.has("read"));
     return nodes;
   }
 
   /** A job that saves only at SIGTERM would otherwise be found out only by losing its work a second time. */
-  async #reportReading(awaitsRead: boolean): Promise<void> {
+  async #reportReading(awaitsRead: boolean, hasRead: boolean): Promise<void> {
     const { entry } = this.#own;
-    if (entry.attempt.from === undefined || awaitsRead === this.#awaitsRead) return;
+    const isKnown = awaitsRead === this.#reading?.awaitsRead && hasRead === this.#reading.hasRead;
+    if (entry.attempt.from === undefined || isKnown) return;
     try {
-      await reportCheckpoint(this.#mesh, entry, { awaitsRead });
-      this.#awaitsRead = awaitsRead;
+      await reportCheckpoint(this.#mesh, entry, { awaitsRead, hasRead });
+      this.#reading = { awaitsRead, hasRead };
     } catch (error) {
       // The next look tries again.
       if (!isLeaderless(error)) throw error;

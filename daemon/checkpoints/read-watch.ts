@@ -10,9 +10,9 @@ const HELD_MAX = 256;
 
 /**
  * `unread`: the program has read no restored file so far. `replaced`: nor will it, because it has saved as much again.
- * `none`: there was nothing to read. Empty if it has read one, or if that cannot be known.
+ * `none`: there was nothing to read. `read`: it has read one. Empty if that cannot be known.
  */
-export type RestoredUse = "unread" | "replaced" | "none" | "";
+export type RestoredUse = "unread" | "replaced" | "none" | "read" | "";
 
 /** Sees from access times whether a program reads what was restored. Under relatime, the first read moves that time. */
 export class ReadWatch {
@@ -46,7 +46,7 @@ export class ReadWatch {
       this.#held.some(([file, atimeMs]) => fs.fstatSync(file).atimeMs !== atimeMs) ||
       this.#files.values().some(wasRead)
     )
-      this.#use = "";
+      this.#use = "read";
     else if (savedBytes >= this.#largest / 2) this.#use = "replaced";
     else return;
     for (const [file] of this.#held.splice(0)) fs.closeSync(file);

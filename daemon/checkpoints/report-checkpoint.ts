@@ -19,6 +19,7 @@ export async function reportCheckpoint(
     readonly isDamaged?: boolean;
     readonly isUnread?: boolean;
     readonly awaitsRead?: boolean;
+    readonly hasRead?: boolean;
     /** As for `choosePartners`. */
     readonly savedBytes?: number[];
   },

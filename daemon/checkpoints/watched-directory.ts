@@ -149,7 +149,8 @@ export class WatchedDirectory {
     return {
       ...seen,
       ranks,
-      restored,
+      // An older first node takes only the empty text for a read.
+      restored: restored === "read" && !supports(this.entry.attempt, "resumeTests") ? "" : restored,
       onNotice: ranks === "running" ? "" : await this.#findSaveOnNotice(seen),
       cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt,
     };

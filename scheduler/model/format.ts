@@ -111,6 +111,7 @@ const FEATURES = {
   jobWarnings: 8,
   newestSaves: 8,
   noRequeue: 8,
+  resumeTests: 8,
   unreadableResults: 8,
 } as const;
 

@@ -25,9 +25,9 @@ export async function takeCheckpointReport(
     const change = { kind: "unread", attempt: attempt.number } as const;
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
   }
-  const { awaitsRead } = request;
+  const { awaitsRead, hasRead = false } = request;
   if (awaitsRead !== undefined && supports(store.view(), "declaredSaves")) {
-    const change = { kind: "reading", attempt: attempt.number, awaitsRead } as const;
+    const change = { kind: "reading", attempt: attempt.number, awaitsRead, hasRead } as const;
     await resultOf(store.propose({ kind: "noteCheckpoint", at: context.now(), job: job.id, change }));
   }
   if (request.problem !== "") {

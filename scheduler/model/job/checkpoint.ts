@@ -78,8 +78,13 @@ export type CheckpointChange =
   | { readonly kind: "replicated"; readonly id: string; readonly nodes: readonly string[] }
   /** Format 4. The attempt has not read the checkpoint that was restored for it. */
   | { readonly kind: "unread"; readonly attempt: number }
-  /** Format 8. Whether the attempt has yet to read that checkpoint. False also if its nodes cannot tell. */
-  | { readonly kind: "reading"; readonly attempt: number; readonly awaitsRead: boolean }
+  /** Format 8. Whether the attempt has yet to read that checkpoint. Both are false if its nodes cannot tell. */
+  | {
+      readonly kind: "reading";
+      readonly attempt: number;
+      readonly awaitsRead: boolean;
+      readonly hasRead: boolean;
+    }
   /** Format 8. The stop at this mark (Unix ms) is called off, because the next save may have begun. */
   | { readonly kind: "passed"; readonly attempt: number; readonly markedAt: number; readonly why: string }
   /** Format 4. A node has a checkpoint that the state lacks after a restore or a recovery. `ended` is of format 8. */

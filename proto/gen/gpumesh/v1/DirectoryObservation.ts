@@ -40,7 +40,7 @@ export interface DirectoryObservation {
    */
   'hasMaps'?: (boolean);
   /**
-   * The use of the restored files: unread, replaced or none; empty if they were read, or if that is not known.
+   * The use of the restored files: unread, replaced, none or read; empty if that is not known, and for read before format 8.
    */
   'restored'?: (string);
   /**
@@ -88,7 +88,7 @@ export interface DirectoryObservation__Output {
    */
   'hasMaps': (boolean);
   /**
-   * The use of the restored files: unread, replaced or none; empty if they were read, or if that is not known.
+   * The use of the restored files: unread, replaced, none or read; empty if that is not known, and for read before format 8.
    */
   'restored': (string);
   /**

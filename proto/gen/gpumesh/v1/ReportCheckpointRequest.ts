@@ -37,7 +37,12 @@ export interface ReportCheckpointRequest {
    * From any node of the attempt: a line for each kind of warning on the job. Format 8.
    */
   'warnings'?: ({[key: string]: string});
+  /**
+   * With `awaits_read`: a node has seen the program read a restored file.
+   */
+  'hasRead'?: (boolean);
   '_awaitsRead'?: "awaitsRead";
+  '_hasRead'?: "hasRead";
 }
 
 export interface ReportCheckpointRequest__Output {
@@ -75,5 +80,10 @@ export interface ReportCheckpointRequest__Output {
    * From any node of the attempt: a line for each kind of warning on the job. Format 8.
    */
   'warnings': ({[key: string]: string});
+  /**
+   * With `awaits_read`: a node has seen the program read a restored file.
+   */
+  'hasRead'?: (boolean);
   '_awaitsRead'?: "awaitsRead";
+  '_hasRead'?: "hasRead";
 }
