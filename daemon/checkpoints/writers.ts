@@ -1,7 +1,5 @@
-import { constants, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { basename } from "node:path";
-import { hasErrorCode } from "../../runtime/errors.ts";
-import { withDaemonRights } from "../artifacts/trees/rights.ts";
+import { constants, readFileSync } from "node:fs";
+import { askProc, listWritable } from "../agent/part/writable-files.ts";
 
 /*
  * The files that a job's processes can write without opening them again. They are known by their last name, because the job has
@@ -20,35 +18,16 @@ export function findMapped(pids: readonly number[]): ReadonlySet<string> {
 const ACCESSES = ["append", "write", "update"] as const;
 type Access = (typeof ACCESSES)[number];
 
-/** See proc_pid_fd(5) and proc_pid_fdinfo(5). */
 export function findOpenForWriting(pids: readonly number[]): ReadonlyMap<string, Access> {
   const open = new Map<string, Access>();
-  for (const pid of pids)
-    for (const file of askProc(() => readdirSync(`/proc/${pid}/fd`)) ?? [])
-      askProc(() => {
-        const link = `/proc/${pid}/fd/${file}`;
-        const path = lstatSync(link).mode & constants.S_IWUSR ? readlinkSync(link, "latin1") : "";
-        if (!path.startsWith("/")) return;
-        const [name, access] = [
-          basename(path),
-          parseAccess(readFileSync(`/proc/${pid}/fdinfo/${file}`, "latin1")),
-        ];
-        if (ACCESSES.indexOf(access) >= ACCESSES.indexOf(open.get(name) ?? access)) open.set(name, access);
-      });
+  for (const { name, fdinfo } of pids.flatMap(listWritable)) {
+    const access = parseAccess(fdinfo);
+    if (ACCESSES.indexOf(access) >= ACCESSES.indexOf(open.get(name) ?? access)) open.set(name, access);
+  }
   return open;
 }
 
 function parseAccess(fdinfo: string): Access {
   const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(fdinfo)?.[1] ?? "", 8);
   return flags & constants.O_APPEND ? "append" : flags & constants.O_RDWR ? "update" : "write";
-}
-
-/** Null if the process has ended, or hides from this user. */
-function askProc<T>(read: () => T): T | null {
-  try {
-    return withDaemonRights(read);
-  } catch (error) {
-    if (hasErrorCode(error, "ENOENT", "ESRCH", "EACCES", "EPERM")) return null;
-    throw error;
-  }
 }

@@ -1,10 +1,14 @@
 import { every } from "../../../runtime/periodic.ts";
+import { shareThread } from "../../../runtime/turns.ts";
 import { fileSize, type CommandLog } from "../../artifacts/logs/output-file.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import type { Work } from "./idle-detector.ts";
 import { isUserCommand } from "./part-plan.ts";
+import { sumWriteOffsets } from "./writable-files.ts";
 
 const MEASURE_INTERVAL_MS = 2_000;
+/** Ranks may have thousands of open files, so only one in so many measurements reads them. */
+const MEASUREMENTS_PER_FILE_SCAN = 5;
 
 type LogPaths = Pick<CommandLog, "stdoutPath" | "stderrPath">;
 
@@ -43,14 +47,19 @@ export function watchWork(measure: () => Promise<Work>): WorkWatch {
   return { idleMs: () => (stopped.signal.aborted ? 0 : idleMs), stop: () => stopped.abort() };
 }
 
-/** Watches the output of a part's ranks until the signal aborts. CPU time does not count: a rank that hangs may spin. */
+/** Watches the output of a part's ranks, also to their own files, until the signal aborts. CPU time does not count: a rank that hangs may spin. */
 export function watchOutput(
   signal: AbortSignal,
   commands: ReadonlySet<string>,
   logOf: (command: string) => LogPaths | null,
+  pids: () => readonly number[],
 ): WorkWatch {
+  let measurements = 0;
+  let fileBytes = 0;
   const watch = watchWork(async () => {
-    let outputBytes = 0;
+    if (measurements % MEASUREMENTS_PER_FILE_SCAN === 0) fileBytes = await measureOpenFiles(pids());
+    measurements += 1;
+    let outputBytes = fileBytes;
     for (const command of commands) {
       const log = isUserCommand(command) ? null : logOf(command);
       if (log !== null) outputBytes += await measureOutput(log);
@@ -60,4 +69,13 @@ export function watchOutput(
   if (signal.aborted) watch.stop();
   signal.addEventListener("abort", watch.stop, { once: true });
   return watch;
+}
+
+async function measureOpenFiles(pids: readonly number[]): Promise<number> {
+  let bytes = 0;
+  for (const pid of pids) {
+    bytes += sumWriteOffsets(pid);
+    await shareThread();
+  }
+  return bytes;
 }

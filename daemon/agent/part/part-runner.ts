@@ -241,7 +241,13 @@ export class PartRunner implements GpuHolder {
       const { launch, watching, started } = this.#commands;
       if (launch.kind === "refused" || this.#entry.kind !== "started") return;
       this.#hangs.begin(watching, started, (name) => this.log(name));
-      if (this.gpus.length > 0) this.#output ??= watchOutput(watching, started, (name) => this.log(name));
+      if (this.gpus.length > 0)
+        this.#output ??= watchOutput(
+          watching,
+          started,
+          (name) => this.log(name),
+          () => this.pids(),
+        );
       this.marks.begin(watching);
       this.#limits.begin(watching);
       this.#usage.begin(watching);
