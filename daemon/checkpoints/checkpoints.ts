@@ -10,7 +10,12 @@ import { bucketUrl } from "../../scheduler/model/job/export.ts";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { resultsKey } from "../../scheduler/model/job/results.ts";
 import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
-import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
+import type {
+  CheckpointLocation,
+  JobCheckpoints,
+  JobStorage,
+  RestoreProgress,
+} from "../agent/part/job-storage.ts";
 import { findResumeBucket } from "../agent/part/hooks/checkpoint.ts";
 import { READY, readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
 import { PREFETCHED, type Cache } from "../artifacts/cache.ts";
@@ -37,7 +42,7 @@ const STATUS_MS_MAX = 4_000;
 /** SIGTERM waits no longer for a look at the directory. */
 const STOP_DELAY_MS_MAX = 500;
 
-interface CheckpointsOptions extends MeshAccess {
+interface CheckpointsOptions extends MeshAccess, Pick<JobStorage, "withSpace"> {
   readonly transfers: Transfers;
   readonly coverage: CoverageRecords;
   /** For attempts that were placed before format 3, and for their checkpoints. */
@@ -147,8 +152,8 @@ export class Checkpoints implements JobCheckpoints {
     };
     const noManifest = await transfers.fetch(manifest, { signal }).then(() => null, refuse);
     if (noManifest !== null) return noManifest;
-    if (!(await directory.layOut({ ...from, earlier: await this.#findReusable(entry) }, { signal })))
-      return READY;
+    const earlier = await this.#findReusable(entry);
+    if (!(await directory.layOut({ ...from, earlier }, { signal }))) return READY;
 
     // All nodes take the parts in the same order, so that they can pass blocks on.
     const parts = step.parts.entries().filter(([, { bytes }]) => bytes > 0);
@@ -170,11 +175,19 @@ export class Checkpoints implements JobCheckpoints {
           progress,
         );
     };
-    const unfilled = await Promise.all(Array.from({ length: PARTS_AT_ONCE }, fillNext))
-      .finally(() => failed.abort())
-      .then(() => null, refuse);
-    if (unfilled === null) await directory.prepare(from, { signal });
-    return unfilled ?? READY;
+    let filling: Promise<Readiness> | undefined;
+    const fill = (): Promise<Readiness> =>
+      (filling ??= Promise.all(Array.from({ length: PARTS_AT_ONCE }, fillNext))
+        .finally(() => failed.abort())
+        .then(() => READY, refuse));
+    const reusableBytes = earlier.flatMap(({ files }) => files).reduce((sum, [, size]) => sum + size, 0);
+    const allBytes = step.parts.reduce((sum, part) => sum + part.bytes, 0);
+    const wanted = { part: attempt, what: "its checkpoint", bytes: Math.max(0, allBytes - reusableBytes) };
+    const reserved = await this.#options.withSpace(wanted, fill, signal);
+    // Sparse files may fit although their size does not.
+    const filled = "outage" in reserved ? reserved : await fill();
+    if (filled.kind === "prepared") await directory.prepare(from, { signal });
+    return filled;
   }
 
   /** A job with output directories may read those of its previous attempt, so they stay whole. */

@@ -8,13 +8,18 @@ import { CopySpace } from "./copy-space.ts";
 const BLOCK = 2 ** 16;
 
 /** A disk of 100 blocks, of which 70 are free. Copies leave 5. */
-function makeDisk() {
+function makeDisk(...parts: readonly string[]) {
   const { root } = makeFileTree({});
   const disk = { bsize: BLOCK, blocks: 100, bavail: 70 };
   const statfs = vi.spyOn(fs, "statfsSync").mockImplementation(() => ({ ...disk }) as fs.StatsFs);
   onTestFinished(() => statfs.mockRestore());
   const onShort = vi.fn<(bytes: number) => void>();
-  const space = new CopySpace({ folder: root, listOtherCopies: () => [root], onShort });
+  const space = new CopySpace({
+    folder: root,
+    running: () => new Set(parts),
+    listOtherCopies: () => [root],
+    onShort,
+  });
   const copy = (
     blocks: number,
     work: Promise<unknown> = Promise.resolve(),
@@ -28,7 +33,7 @@ function makeDisk() {
     };
     return space.reserve({ part: "1.1", what: "its code", bytes: blocks * BLOCK }, write, signal);
   };
-  return { disk, copy, onShort };
+  return { disk, copy, onShort, space };
 }
 
 it("lets a job wait for the space of copies that began with its own", async () => {
@@ -73,4 +78,21 @@ it("takes the space of evicted caches, but evicts none for a copy larger than th
   expect(onShort).not.toHaveBeenCalled();
   onShort.mockImplementation(() => queueMicrotask(() => (disk.bavail = 90)));
   expect(await copy(80)).toEqual(READY);
+});
+
+it("leaves a quarter of the disk to a running job, but holds up no small copy", async () => {
+  const { disk, copy } = makeDisk("1.1", "2.1");
+  expect(await copy(46)).toMatchObject({ outage: "storage" });
+  expect(await copy(45)).toEqual(READY);
+  disk.bavail = 11;
+  expect(await copy(1)).toEqual(READY);
+});
+
+it("starts one of two jobs that each fit only alone", async () => {
+  const parts = ["1.1", "2.1"];
+  const { space } = makeDisk(...parts);
+  const { signal } = new AbortController();
+  const start = (part: string) =>
+    space.reserve({ part, what: "its code", bytes: 60 * BLOCK }, async () => READY, signal);
+  expect(await Promise.all(parts.map(start))).toMatchObject([{ outage: "storage" }, READY]);
 });

@@ -5,12 +5,14 @@ import { unlessAborted } from "../../runtime/unless-aborted.ts";
 import type { Readiness } from "../agent/part/hooks/hook.ts";
 import { runScript } from "../agent/part/hooks/run-script.ts";
 import type { WantedCopy } from "../agent/part/job-storage.ts";
-import { hasSpace, keptFreeBytes } from "../artifacts/trees/block-store.ts";
+import { hasSpace, keptFreeBytes, neighboursBytes } from "../artifacts/trees/block-store.ts";
 import { diskUseOf } from "./disk-use.ts";
 
 /** The collector evicts at most every 30 s. */
 const EVICTION_MS_MAX = 45_000;
 const LOOK_MS = 1_000;
+/** Beside other jobs, a copy leaves this multiple of its size free, up to `neighboursBytes`. So a small copy does not wait. */
+const FREE_PER_COPIED_BYTE = 10;
 
 /** Succeeds if a file of $1 can be cloned into the folder $2. */
 const TRY_REFLINK = `probe=$(mktemp -p "$2") || exit
@@ -20,6 +22,8 @@ cp --reflink=always "$(find "$1" -type f -size +0 -print -quit)" "$probe"`;
 interface CopySpaceOptions {
   /** Any folder on the disk of the jobs. */
   readonly folder: string;
+  /** The parts that have not stopped on this node. */
+  readonly running: () => ReadonlySet<string>;
   /** The copies that are deleted when all parts but this one have ended. */
   readonly listOtherCopies: (part: string) => readonly string[];
   /** Asks the collector to evict caches until so many bytes are free. */
@@ -31,6 +35,8 @@ export class CopySpace {
   readonly #options: CopySpaceOptions;
   /** The copies in progress. A finished one shows in the disk's free space. */
   readonly #reserved = new Map<Promise<Readiness>, WantedCopy>();
+  /** Parts that go back to the queue. No space is kept for them, or jobs that start together would all wait for each other. */
+  #leaving = new Set<string>();
 
   constructor(options: CopySpaceOptions) {
     this.#options = options;
@@ -47,7 +53,7 @@ export class CopySpace {
   /** As `JobStorage.withSpace`. */
   async reserve(wanted: WantedCopy, copy: () => Promise<Readiness>, signal: AbortSignal): Promise<Readiness> {
     let hasAwaitedEviction = false;
-    while (!this.#fits([wanted, ...this.#reserved.values()])) {
+    while (!this.#fits(wanted)) {
       if (this.#reserved.size > 0) {
         // The written part of a copy in progress counts twice, so the shortage is certain only after its end.
         await unlessAborted(Promise.allSettled(this.#reserved.keys()), signal);
@@ -55,10 +61,13 @@ export class CopySpace {
         continue;
       }
       const isEvicting = this.#askForEviction(wanted);
+      this.#leaving = this.#leaving.intersection(this.#options.running()).add(wanted.part);
       const refusal = await this.#refuse(wanted);
-      if ("outage" in refusal || !isEvicting || hasAwaitedEviction) return refusal;
+      if ("outage" in refusal) return refusal;
+      this.#leaving.delete(wanted.part);
+      if (!isEvicting || hasAwaitedEviction) return refusal;
       const endMs = performance.now() + EVICTION_MS_MAX;
-      while (!this.#fits([wanted]) && performance.now() < endMs) await sleep(LOOK_MS, undefined, { signal });
+      while (!this.#fits(wanted) && performance.now() < endMs) await sleep(LOOK_MS, undefined, { signal });
       hasAwaitedEviction = true;
     }
     const copying: Promise<Readiness> = copy().finally(() => this.#reserved.delete(copying));
@@ -66,25 +75,35 @@ export class CopySpace {
     return copying;
   }
 
-  #fits(copies: readonly WantedCopy[]): boolean {
-    const bytes = copies.reduce((sum, copy) => sum + copy.bytes, 0);
-    return hasSpace(fs.statfsSync(this.#options.folder), bytes);
+  #fits(wanted: WantedCopy): boolean {
+    const disk = fs.statfsSync(this.#options.folder);
+    const reservedBytes = this.#reserved.values().reduce((sum, copy) => sum + copy.bytes, 0);
+    return disk.bavail * disk.bsize - reservedBytes >= this.#freeBytesMin(disk, wanted);
+  }
+
+  #freeBytesMin(disk: fs.StatsFs, { part, bytes }: WantedCopy): number {
+    const hasNeighbours = [...this.#options.running()].some(
+      (other) => other !== part && !this.#leaving.has(other),
+    );
+    const forNeighbours = hasNeighbours ? Math.min(bytes * FREE_PER_COPIED_BYTE, neighboursBytes(disk)) : 0;
+    return bytes + Math.max(keptFreeBytes(disk), forNeighbours);
   }
 
   /** False if even an empty disk is too small. */
-  #askForEviction({ bytes }: WantedCopy): boolean {
+  #askForEviction(wanted: WantedCopy): boolean {
     const disk = fs.statfsSync(this.#options.folder);
-    const freeBytesMin = bytes + keptFreeBytes(disk);
+    const freeBytesMin = this.#freeBytesMin(disk, wanted);
     if (freeBytesMin > disk.blocks * disk.bsize) return false;
     this.#options.onShort(freeBytesMin);
     return true;
   }
 
   /** An outage lets the job wait without a limit. Any other refusal sends it to another node, and fails it in the end. */
-  async #refuse({ part, what, bytes }: WantedCopy): Promise<Readiness> {
+  async #refuse(wanted: WantedCopy): Promise<Readiness> {
+    const { part, what, bytes } = wanted;
     const { folder, listOtherCopies } = this.#options;
     const disk = fs.statfsSync(folder);
-    const freeBytesMin = bytes + keptFreeBytes(disk);
+    const freeBytesMin = this.#freeBytesMin(disk, wanted);
     const uses = await diskUseOf(listOtherCopies(part));
     const heldBytes = uses.reduce((sum, use) => sum + use, 0);
     const free = formatBytes(disk.bavail * disk.bsize);
@@ -94,7 +113,7 @@ export class CopySpace {
         kind: "refused",
         reason: `${shortage}: enlarge the disk, or free space with gpumesh job remove`,
       };
-    const reason = `${shortage}; other jobs free ${formatBytes(heldBytes)} when they end`;
+    const reason = `${shortage}; other jobs free ${formatBytes(heldBytes)} when they end, and then ${formatBytes(bytes + keptFreeBytes(disk))} will do`;
     return { kind: "refused", reason, outage: "storage" };
   }
 }

@@ -22,7 +22,8 @@ export interface WantedCode extends Wanted {
   readonly user: string | undefined;
 }
 
-export interface WantedInput extends Pick<WantedCode, "folder" | "user" | "onBytes"> {
+export interface WantedInput
+  extends Pick<WantedCode, "folder" | "user" | "onBytes">, Pick<WantedCopy, "part"> {
   readonly input: JobResults;
 }
 

@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
-import fs, { mkdtempSync, rmSync } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
+import type { JobStorage } from "../part/job-storage.ts";
 import { bringInput } from "./bring-input.ts";
 
 let root: string;
@@ -38,17 +38,20 @@ const copy: Transfers["copy"] = async (from, _, { folder }, { onBytes }) => {
   onBytes?.(1);
 };
 
+const withSpace = vi.fn<JobStorage["withSpace"]>((_, write) => write());
+
 function bring(...nodes: readonly string[]) {
   const job = jobId(1);
   const parts = nodes.map(nodeId).map((node) => ({ job, attempt: 1, node, holders: [node] }));
   const wanted = {
+    part: "2.1",
     input: { job, parts },
     folder: join(root, "code"),
     user: undefined,
     onBytes: () => undefined,
   };
   return bringInput(
-    { directory: mesh.directory, transfers: { copy }, drafts: root },
+    { directory: mesh.directory, transfers: { copy, measure: async () => 7 }, withSpace, drafts: root },
     wanted,
     new AbortController().signal,
   );
@@ -90,16 +93,21 @@ it("refuses to start without inputs", async () => {
   expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("job 1 left no files"));
 });
 
-it("stops before the disk is full, and leaves no files", async () => {
+it("waits for the space of other jobs before it copies a file", async () => {
   sh("touch n1/model");
   await serve("n1");
-  const disk = Object.assign(fs.statfsSync(root), { blocks: 100, bavail: 4 });
-  const statfs = vi.spyOn(fs, "statfsSync").mockReturnValue(disk);
-  syncBuiltinESMExports();
-  onTestFinished(() => {
-    statfs.mockRestore();
-    syncBuiltinESMExports();
-  });
-  expect(await bring("n1")).toHaveProperty("reason", expect.stringContaining("the disk is full"));
+  withSpace.mockResolvedValueOnce({ kind: "refused", reason: "no space", outage: "storage" });
+  expect(await bring("n1")).toMatchObject({ outage: "storage" });
+  expect(withSpace.mock.lastCall?.[0]).toMatchObject({ part: "2.1", bytes: 7 });
   expect(sh("find . -name model")).toBe("./n1/model\n");
+});
+
+it.each([
+  [null, { kind: "prepared" }],
+  [Object.assign(new Error(), { name: "DiskFull" }), { reason: "no space" }],
+])("tries files that look too large, because they may be sparse: %s", async (fault, outcome) => {
+  sh("touch n1/model");
+  await serve("n1", fault);
+  withSpace.mockResolvedValueOnce({ kind: "refused", reason: "no space" });
+  expect(await bring("n1")).toMatchObject(outcome);
 });

@@ -1,12 +1,12 @@
 import { hash } from "node:crypto";
-import { chown, mkdir, stat } from "node:fs/promises";
+import { chown, mkdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { ResultPart } from "../../../scheduler/model/job/results.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { LIST_TREE, TREE_CHANGES_NAME } from "../../artifacts/results/find-files.ts";
-import type { WantedInput } from "../part/job-storage.ts";
+import type { JobStorage, WantedInput } from "../part/job-storage.ts";
 import { runScript } from "../part/hooks/run-script.ts";
 import { READY, readyUnless, type Readiness } from "../part/hooks/hook.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
@@ -14,12 +14,12 @@ import { runAs } from "../../executor/run-as.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
-import { needSpace } from "../../artifacts/trees/block-store.ts";
-import type { Transfers } from "../../artifacts/streams/transfers.ts";
+import { keptFreeBytes, neighboursBytes } from "../../artifacts/trees/block-store.ts";
+import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
 
-interface Mesh {
+interface Mesh extends Pick<JobStorage, "withSpace"> {
   readonly directory: Directory;
-  readonly transfers: Pick<Transfers, "copy">;
+  readonly transfers: Pick<Transfers, "copy" | "measure">;
   /** A folder that all users can pass through, and whose old entries are removed. */
   readonly drafts: string;
 }
@@ -88,14 +88,13 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
 async function fromAnyHolder(
   { directory }: Mesh,
   part: ResultPart,
-  fetch: (source: string) => Promise<void>,
+  fetch: (source: string) => Promise<Readiness>,
 ): Promise<Readiness> {
   const away: string[] = [];
   let fault = `no node has the files that the job wrote on ${part.node}`;
   for (const source of resultSources(directory, part)) {
     try {
-      await fetch(source);
-      return READY;
+      return await fetch(source);
     } catch (error) {
       const { code, details } = blameSource(error);
       if (code === status.FAILED_PRECONDITION) fault = `${source} cannot read them: ${details}`;
@@ -118,32 +117,38 @@ function blameSource(error: unknown): CallError {
 
 /** Copies one node's working directory to `FOLDER/code`, and then hands the folder to the user. */
 async function download(
-  { transfers, drafts }: Mesh,
+  { transfers, drafts, withSpace }: Mesh,
   source: string,
   { job: jobId, attempt, node }: ResultPart,
-  { folder, user: name, onBytes }: WantedInput,
+  { part, folder, user: name, onBytes }: WantedInput,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Readiness> {
   const as = runAs(name);
   const user = as.kind === "user" ? as.user : null;
   await mkdir(drafts, { recursive: true, mode: 0o711 });
   // An earlier daemon has handed it over already.
   if (user !== null && (await stat(folder).catch(() => null))?.uid === user.uid) await removeFolder(folder);
-  // The size of results is not known beforehand, so no space can be reserved.
-  const full = new AbortController();
-  const countAndCheck = (bytes: number): void => {
-    onBytes(bytes);
-    try {
-      needSpace(drafts, 0);
-    } catch (error) {
-      full.abort(error);
-    }
+  const results = { jobId, attempt, node, names: ["code"] };
+  const copy = async (freeBytesMin: number): Promise<Readiness> => {
+    await transfers.copy(
+      source,
+      results,
+      { names: results.names, folder, user, freeBytesMin },
+      { signal, onBytes },
+    );
+    if (user !== null) await chown(folder, user.uid, user.gid);
+    return READY;
   };
-  const progress = { signal: AbortSignal.any([signal, full.signal]), onBytes: countAndCheck };
-  await transfers
-    .copy(source, { jobId, attempt, node }, { names: ["code"], folder, user }, progress)
-    .finally(() => full.signal.throwIfAborted());
-  if (user !== null) await chown(folder, user.uid, user.gid);
+  const disk = await statfs(drafts);
+  const bytes = await transfers.measure(source, results, signal);
+  const wanted = { part, what: `the inputs from job ${jobId}`, bytes };
+  const reserved = await withSpace(wanted, () => copy(keptFreeBytes(disk)), signal);
+  if (reserved.kind === "prepared" || "outage" in reserved) return reserved;
+  // Sparse files may fit although their size does not.
+  return copy(neighboursBytes(disk)).catch((error: unknown) => {
+    if (isDiskFull(error)) return reserved;
+    throw error;
+  });
 }
 
 function gone(job: number, why: string): Readiness {

@@ -34,6 +34,8 @@ export interface Copy {
   /** Both as in CopyResultsRequest. */
   readonly unchecked?: boolean;
   readonly skipsUnreadable?: boolean;
+  /** The copy fails as on a full disk as soon as a block leaves less space. */
+  readonly freeBytesMin?: number;
 }
 
 /**
@@ -43,7 +45,7 @@ export interface Copy {
  */
 export async function copyResults(
   stream: TransferStream,
-  { names, folder, user, manifest: manifestPath, unchecked, skipsUnreadable }: Copy,
+  { names, folder, user, manifest: manifestPath, unchecked, skipsUnreadable, freeBytesMin }: Copy,
   onBytes: (bytes: number) => void,
 ): Promise<void> {
   const own = (path: fs.PathLike): void => void (user && fs.lchownSync(path, user.uid, user.gid));
@@ -66,21 +68,23 @@ export async function copyResults(
   const skipped = new ManifestWriter((block) => block);
   const links: FoundFile[] = [];
   async function* downloads(): AsyncGenerator<FoundFile & Download, void> {
-    for (let page; (page = await stream.request({ verb: "list" })).length > 0;)
-      for (const file of JSON.parse(page.toString()) as FoundFile[])
-        if (file.link === "")
-          yield {
-            ...file,
-            to: prepare(file.path),
-            blocks: unchecked ? undefined : manifest.find(file.path, file)?.blocks,
-          };
-        else links.push(file);
+    for await (const file of listFiles(stream))
+      if (file.link === "")
+        yield {
+          ...file,
+          to: prepare(file.path),
+          blocks: unchecked ? undefined : manifest.find(file.path, file)?.blocks,
+        };
+      else links.push(file);
   }
 
   fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
   names.forEach(makeFolder);
   await downloadFiles(stream, downloads(), {
-    onBytes,
+    onBytes: (bytes) => {
+      onBytes(bytes);
+      if (freeBytesMin !== undefined) needFree(folder, freeBytesMin);
+    },
     onComplete: ({ to, changedAtMs, mode }) => {
       own(to);
       stampFile(to, changedAtMs, mode);
@@ -100,6 +104,23 @@ export async function copyResults(
     stampFile(to, changedAtMs, undefined);
   }
   if (manifestPath !== undefined) writeManifest(manifestPath, [...manifest.blocks, ...skipped.end()]);
+}
+
+/** The size of the files that a stream lists, with their holes. */
+export async function measureResults(stream: TransferStream): Promise<number> {
+  let bytes = 0;
+  for await (const { size } of listFiles(stream)) bytes += size;
+  return bytes;
+}
+
+async function* listFiles(stream: TransferStream): AsyncGenerator<FoundFile, void> {
+  for (let page; (page = await stream.request({ verb: "list" })).length > 0;)
+    yield* JSON.parse(page.toString()) as FoundFile[];
+}
+
+function needFree(folder: string, bytes: number): void {
+  const { bavail, bsize } = fs.statfsSync(folder);
+  if (bavail * bsize < bytes) throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });
 }
 
 /** With this entry in its manifest, a copy lists the file and refuses it. So no reader takes the rest for the whole. */

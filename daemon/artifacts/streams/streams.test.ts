@@ -22,7 +22,7 @@ import { readManifest } from "../results/manifest-file.ts";
 import { StoredTree } from "../trees/block-store.ts";
 import { PLACED, PlannedFolder } from "../trees/placed-blocks.ts";
 import { beginUnpack } from "../trees/unpack-tree.ts";
-import { copyResults } from "./copy-results.ts";
+import { copyResults, measureResults } from "./copy-results.ts";
 import { chooseUpstream } from "./fan-out.ts";
 import { fetchTree } from "./fetch-tree.ts";
 import { fillFiles } from "./fill-files.ts";
@@ -242,6 +242,14 @@ describe("a copy of results", () => {
       { names: ["code"], folder: join(root, "to"), user: null, manifest: results("to/code").manifest },
       onBytes,
     );
+
+  it("is measured beforehand, and stops at the first block that leaves too little space", async () => {
+    write("model", 3 * BLOCK_BYTES);
+    expect(await measureResults(open())).toBe(3 * BLOCK_BYTES);
+    const to = { names: ["code"], folder: join(root, "to"), user: null, freeBytesMin: Infinity };
+    await expect(copyResults(open(), to, ignore)).rejects.toThrow("the disk is full");
+    expect(Number(sh("stat -c %s to/code/model"))).toBe(BLOCK_BYTES);
+  });
 
   it("does not fail for an empty folder of another owner", async ({ skip }) => {
     skip(process.getuid?.() !== 0, "only root can look into another user's folder");

@@ -28,7 +28,7 @@ import { verifyUnpacked, type Unpacked } from "../trees/verify-unpacked.ts";
 import type { CallContext } from "../../workers/worker-calls.ts";
 import type { Lane } from "./block-sources.ts";
 import { checkOutTree, type CheckOut } from "./check-out-tree.ts";
-import { copyResults, type Copy } from "./copy-results.ts";
+import { copyResults, measureResults, type Copy } from "./copy-results.ts";
 import { fetchTree, followSnapshot, type Fetch } from "./fetch-tree.ts";
 import { fillFiles, type Fill } from "./fill-files.ts";
 import { Grants, type GrantedTransfer, type Service } from "./grants.ts";
@@ -155,6 +155,11 @@ export const calls = {
   copy: (input: Copy & Network & { readonly source: Grant }, { signal, onBytes }: CallContext) => {
     const stream = dial(input.source, input, signal);
     return copyResults(stream, input, onBytes).finally(() => stream.close());
+  },
+
+  measure: (input: Network & { readonly source: Grant }, { signal }: CallContext) => {
+    const stream = dial(input.source, input, signal);
+    return measureResults(stream).finally(() => stream.close());
   },
 
   /** These three block their process. False if the folder is there and has no known damage. */

@@ -282,6 +282,14 @@ export class Transfers {
     return this.#worker.call("repairResults", { ...repair, ...this.network(), source }, progress);
   }
 
+  /** As `measureResults`. */
+  measure(from: string, part: GrantFilesRequest, signal: AbortSignal): Promise<number> {
+    return resuming(async () => {
+      const source = await this.askForFiles(from, part);
+      return this.#worker.call("measure", { ...this.network(), source }, { signal });
+    });
+  }
+
   /** Makes a folder of a tree whose manifest is here. Its layout takes a process of its own, which leaves the streams running. */
   async unpack(wanted: Unpack, fill: () => Promise<void>, progress: Progress): Promise<void> {
     const worker = new WorkerProcess<typeof calls>("unpack");

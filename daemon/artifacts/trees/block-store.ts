@@ -256,6 +256,11 @@ export function keptFreeBytes({ blocks, bsize }: fs.StatsFs): number {
   return Math.min(FREE_BYTES_MIN, Math.ceil((blocks * bsize) / 20));
 }
 
+/** The space that large copies leave for the saves of other jobs. */
+export function neighboursBytes({ blocks, bsize }: fs.StatsFs): number {
+  return Math.ceil((blocks * bsize) / 4);
+}
+
 export function needSpace(folder: string, bytes: number): void {
   if (!hasSpace(fs.statfsSync(folder), bytes))
     throw Object.assign(new Error("the disk is full"), { code: "ENOSPC" });

@@ -78,7 +78,22 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     log: options.log,
     ending,
   });
-  const checkpoints = new Checkpoints({ ...options, coverage, isUnpacked, transfers, steps, ending });
+  const space = new CopySpace({
+    folder: folders.scratch,
+    running: options.running,
+    listOtherCopies: (part) => listOtherCopies(folders.jobs, options.running(), part),
+    onShort: (bytes) => (results.wantedBytes = Math.max(results.wantedBytes, bytes)),
+  });
+  const withSpace = space.reserve.bind(space);
+  const checkpoints = new Checkpoints({
+    ...options,
+    coverage,
+    isUnpacked,
+    transfers,
+    steps,
+    withSpace,
+    ending,
+  });
   const served = new FolderServer({
     ...options,
     dataFolder: folders.path,
@@ -89,17 +104,12 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
         .then(({ ended, removed }) => [...ended, ...removed]),
     signal: ending,
   });
-  const sources = { ...options, transfers, drafts: folders.dataSets };
+  const sources = { ...options, transfers, withSpace, drafts: folders.dataSets };
   const batches = new ItemBatches((wanted, signal) =>
     wanted.items.content.tree
       ? fetchItems(sources, wanted, signal)
       : fetchItemChunks(blobStore, wanted, signal),
   );
-  const space = new CopySpace({
-    folder: folders.scratch,
-    listOtherCopies: (part) => listOtherCopies(folders.jobs, options.running(), part),
-    onShort: (bytes) => (results.wantedBytes = Math.max(results.wantedBytes, bytes)),
-  });
   return {
     folders: served,
     blobStore,
@@ -128,7 +138,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       },
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       measureCopy: (source) => space.measure(source),
-      withSpace: (wanted, copy, signal) => space.reserve(wanted, copy, signal),
+      withSpace,
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
       folders: served,

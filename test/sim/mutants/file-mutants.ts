@@ -102,8 +102,8 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "daemon/disk-space/copy-space.ts",
-        find: "!this.#fits([wanted, ...this.#reserved.values()])",
-        put: "false",
+        find: "while (!this.#fits(wanted)) {",
+        put: "while (false) {",
       },
     ],
     unitTests: "test/caches/used-node.test.ts",

@@ -30,7 +30,7 @@ export function inputsOf(
           activity = `is fetching inputs from job ${input.job}: ${formatBytes(bytes)} so far`;
         };
         const brought = await storage
-          .bringInput({ input, folder, user, onBytes }, signal)
+          .bringInput({ part: handle.id, input, folder, user, onBytes }, signal)
           .finally(() => (activity = null));
         if (brought.kind === "refused") return brought;
       }
