@@ -31,6 +31,7 @@ export interface ResumeFlags {
   readonly shared?: boolean;
   readonly resumeArgs?: string;
   readonly checkpointExclude?: readonly string[];
+  readonly savesOnNotice?: true;
   readonly resumeFrom?: string;
   /** False for `--no-export`. */
   readonly export?: string | false;
@@ -69,6 +70,12 @@ export const RESUME_OPTIONS: readonly JobOption[] = [
     heading: "Restarts",
     sets: ["checkpointExclude"],
     parse: another,
+  },
+  {
+    flags: "--saves-on-notice",
+    help: "the program saves when it gets SIGTERM, and resumes from that save",
+    heading: "Restarts",
+    sets: ["savesOnNotice"],
   },
   {
     flags: "--resume-from <job>",
@@ -198,6 +205,7 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     resumeArgs,
     onTimeLimit,
     shared: flags.shared,
+    savesOnNotice: flags.savesOnNotice,
     checkpointExclude: flags.checkpointExclude,
     resumeFrom: given(flags.resumeFrom, (word) => (isUrl(word) ? parseStorage(word, "--resume-from") : word)),
     export: flags.export && parseStorage(flags.export),
