@@ -11,8 +11,9 @@ function advise(more: Partial<JobSpec>, pool = new FairPool(1)): string | undefi
 }
 
 it("offers marks only where they let a job start on reserved GPUs", () => {
-  expect(advise({})).toMatch(/savesOnNotice=true, or have it touch/);
-  expect(advise({ workingDirectory: "/home/ann" })).toMatch(/savesOnNotice=true\. The job/);
+  expect(advise({})).toMatch(/--saves-on-notice, or name .* --checkpoint-mark/);
+  expect(advise({ checkpointMark: "last.pt" })).toBeUndefined();
+  expect(advise({ workingDirectory: "/home/ann" })).toMatch(/--saves-on-notice\. The job/);
 });
 
 it("says nothing in a pool without fair preemption", () => {

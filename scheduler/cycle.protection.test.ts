@@ -34,7 +34,7 @@ describe("a job is not preempted", () => {
   it.each([
     [
       { checkpoint: undefined, savesOnNotice: undefined },
-      "has not said that it resumes, by a mark or savesOnNotice",
+      "has not said that it resumes, by --checkpoint-mark or --saves-on-notice",
     ],
     [{ toolkit: shell }, "is a shell"],
     [{ requeue: false }, "must not be restarted (requeue: false)"],

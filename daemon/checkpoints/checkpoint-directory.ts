@@ -28,6 +28,7 @@ import { CaptureLanes } from "./capture-lanes.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
 import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./merge.ts";
+import { NamedMarks, type NamedObservation } from "./named-marks.ts";
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
 import { ReadWatch, type RestoredUse } from "./read-watch.ts";
 import { RenameWatch } from "./rename-watch.ts";
@@ -69,6 +70,8 @@ export interface DirectoryOptions {
   readonly attemptDir: string;
   readonly folder: string;
   readonly mark: string;
+  /** The job's `checkpointMark`. */
+  readonly namedMark?: string | undefined;
   /** Patterns as in .gitignore. */
   readonly exclude?: readonly string[] | undefined;
   /** Other nodes have their own copies of it. */
@@ -94,11 +97,17 @@ export interface Observation {
   readonly savedBytes: number;
   /** The time of the mark, by the node's clock; 0 for none. */
   readonly markedAt: number;
+  readonly named?: NamedObservation | null;
+}
+
+export interface Ranks {
+  readonly pids: readonly number[];
+  readonly hasSucceeded: boolean;
 }
 
 export interface CaptureRequest {
   readonly generation: number;
-  readonly at: "mark" | "quiet" | "forced" | "exit";
+  readonly at: "mark" | "named" | "quiet" | "forced" | "exit";
   /** As observed. A quiet point is over if it has changed. */
   readonly version: number;
 }
@@ -124,6 +133,9 @@ export class CheckpointDirectory {
   readonly #options: DirectoryOptions;
   readonly #now: () => number;
   readonly #detector: SaveDetector;
+  readonly #named: NamedMarks | null;
+  /** The job's processes at the last observation. */
+  #pids: readonly number[] = [];
   #scan = { at: 0, nextAt: 0, markedAt: 0 };
   readonly #isExcluded: Exclusion | undefined;
   #reads: { readonly watch: ReadWatch; readonly savedBytes: number } | null = null;
@@ -145,6 +157,7 @@ export class CheckpointDirectory {
     const rules =
       options.exclude && ignore({ ignorecase: false, allowRelativePaths: true }).add(options.exclude);
     this.#isExcluded = rules && ((path) => rules.ignores(shownPath(path)));
+    this.#named = options.namedMark === undefined ? null : new NamedMarks(options.namedMark);
     this.#detector = new SaveDetector(this.#sample, now());
   }
 
@@ -245,7 +258,8 @@ export class CheckpointDirectory {
   }
 
   /** @param isFresh scans now, however long that takes */
-  observe(isFresh: boolean): Observation {
+  observe(isFresh: boolean, ranks?: Ranks): Observation {
+    this.#pids = ranks?.pids ?? [];
     if (isFresh || this.#now() >= this.#scan.nextAt) this.#rescan();
     const { activity, savedBytes, changedAt: revision } = this.#detector;
     const { at, markedAt } = this.#scan;
@@ -256,6 +270,7 @@ export class CheckpointDirectory {
       busyPath,
       savedBytes: savedBytes - (this.#reads?.savedBytes ?? 0),
       markedAt,
+      named: this.#named?.observe(ranks?.hasSucceeded) ?? null,
       revision,
       hasMaps: this.#hasMaps,
       restored: this.#reads?.watch.use ?? "",
@@ -333,6 +348,7 @@ export class CheckpointDirectory {
         this.#hold(snapshot, chosen.entries, null);
       }
       if (this.#pin === null || this.#snapshot?.generation !== request.generation) return null;
+      if (request.at === "named") grownPath = this.#named?.grownPath ?? "";
       const { store, attempt, hash: name = "sha256", lanes = 1 } = this.#options;
       const target = {
         store,
@@ -488,6 +504,7 @@ export class CheckpointDirectory {
     const listing = this.#rescan();
     const wasThere = (path: string): boolean => snapshot.before(path) !== undefined;
     checkUnreadable(this.#unreadable, wasThere);
+    if (at === "named" && this.#named?.observe().version !== version) return null;
     if (at !== "mark") {
       const isOver = at === "quiet" && this.#detector.activity.at !== version;
       return isOver ? null : { entries: [...listing.values()], isSaving: false };
@@ -513,6 +530,7 @@ export class CheckpointDirectory {
     const { user, system } = process.cpuUsage(cpu);
     const at = this.#now();
     this.#detector.take(listing, at, markedAt);
+    this.#named?.take(listing, at, this.#pids);
     this.#listing = listing;
     if (this.#options.hasPeers) this.#renames.follow(this.#options.folder, listing);
     this.#reads?.watch.take(listing, this.#detector.savedBytes - this.#reads.savedBytes);

@@ -8,6 +8,7 @@ import {
   CheckpointDirectory,
   type DirectoryOptions,
   type PinRequest,
+  type Ranks,
   type StoreRequest,
 } from "./checkpoint-directory.ts";
 import { compareNodes, type Comparison } from "./compare-nodes.ts";
@@ -63,7 +64,8 @@ export const calls = {
     directory.prepare(new DownloadedCheckpoint(input, input.node));
   },
 
-  observe: (input: WorkerDirectory & { readonly isFresh: boolean }) => open(input).observe(input.isFresh),
+  observe: (input: WorkerDirectory & Ranks & { readonly isFresh: boolean }) =>
+    open(input).observe(input.isFresh, input),
 
   lastWriteAt: (
     input: WorkerDirectory & {

@@ -16,6 +16,7 @@ import type {
   JobStorage,
   RestoreProgress,
 } from "../agent/part/job-storage.ts";
+import type { NamedMark } from "../agent/part/checkpoint-watch.ts";
 import { findResumeBucket } from "../agent/part/hooks/checkpoint.ts";
 import { READY, readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
 import { PREFETCHED, type Cache } from "../artifacts/cache.ts";
@@ -24,6 +25,7 @@ import { PLACED } from "../artifacts/trees/placed-blocks.ts";
 import { toFailure } from "../buckets/bucket-client.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
+import { warnJob } from "../mesh/warn-job.ts";
 import { CheckpointDownloads } from "./checkpoint-downloads.ts";
 import type { LegacyCheckpoints } from "./legacy/legacy-checkpoints.ts";
 import { isDamage, isDiskFull, type Transfers } from "../artifacts/streams/transfers.ts";
@@ -217,8 +219,9 @@ export class Checkpoints implements JobCheckpoints {
       this.#adopted.add(entryKey(entry));
   }
 
-  watch(place: CheckpointLocation): void {
-    if (place.kind === "external") return this.#shared.watch(place);
+  watch(place: CheckpointLocation, onMark: (mark: NamedMark) => void = () => undefined): void {
+    const warn = (text: string): Promise<void> => warnJob(this.#options, place.entry, "namedMark", text);
+    if (place.kind === "external") return this.#shared.watch(place, { onMark, warn });
     if (!hasSnapshots(place.entry)) return this.#options.steps.copy(place);
     const watch = this.#watch(place);
     // All nodes have restored by now. `finish` deletes it in any case.

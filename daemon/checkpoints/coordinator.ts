@@ -42,6 +42,7 @@ export interface CoordinatorOptions {
  */
 export async function coordinateSnapshots(options: CoordinatorOptions, signal: AbortSignal): Promise<void> {
   let taken: readonly NodeObservation[] = [];
+  let marked: typeof taken | undefined;
   let [idleAt, sameAt] = [performance.now(), performance.now()];
   let [failures, retryAt, isReported] = [0, 0, false];
   const report = async (problem: string): Promise<void> => {
@@ -62,15 +63,17 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       automatic: options.automatic,
       nodes,
       taken,
+      marked,
       pendingMs: Math.min(now - idleAt, runningMs),
       staleMs,
     });
     if (decision.kind === "idle") [idleAt, failures] = [now, 0];
     else if (decision.kind === "wait") {
       if (decision.problem !== null) await report(decision.problem);
-    } else if (await options.snapshot(nodes, decision))
+    } else if (await options.snapshot(nodes, decision)) {
+      if (decision.at.includes("named")) marked = nodes;
       [taken, idleAt, sameAt, failures, isReported] = [nodes, performance.now(), now, 0, false];
-    else if (decision.isForced) {
+    } else if (decision.isForced) {
       retryAt = now + Math.min(RETRY_MS_MAX, RETRY_FACTOR * (performance.now() - now));
       if (Math.min(now - sameAt, runningMs) > OVERDUE_MS) await report(OVERDUE);
     }

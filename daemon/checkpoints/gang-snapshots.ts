@@ -12,6 +12,7 @@ import { entryKey } from "../agent/ledger.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
+import { warnJob } from "../mesh/warn-job.ts";
 import type { PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
 import type { MergedTree } from "./checkpoint-worker.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
@@ -87,6 +88,7 @@ export class GangSnapshots {
   /** The report of the last snapshot, once one that is not minor has been taken in the grace period. */
   #lastReport: { readonly step: CheckpointRecord; readonly problem: string } | null = null;
   #isUnreadReported = false;
+  #hasWarnedOfMark = false;
   /** As the leader knows it; null before the first report. */
   #reading: { readonly awaitsRead: boolean; readonly hasRead: boolean } | null = null;
   /** As from `findStraySave`. */
@@ -176,7 +178,18 @@ export class GangSnapshots {
     }
     const awaitsRead = !mayHaveRead && (uses.has("unread") || uses.has("replaced"));
     await this.#reportReading(awaitsRead, uses.has("read"));
+    await this.#warnOfNamedMark(nodes);
     return nodes;
+  }
+
+  /** One node's match is enough for the gang. */
+  async #warnOfNamedMark(nodes: readonly NodeObservation[]): Promise<void> {
+    const all = nodes.flatMap(({ named }) => named ?? []);
+    const matching = all.filter(({ matchedAt }) => matchedAt > 0);
+    const text = (matching.length > 0 ? matching : all).find(({ warning }) => warning !== "")?.warning;
+    if (text === undefined || this.#hasWarnedOfMark) return;
+    this.#hasWarnedOfMark = true;
+    await warnJob(this.#mesh, this.#own.entry, "namedMark", text);
   }
 
   /** A job that saves only at SIGTERM would otherwise be found out only by losing its work a second time. */
@@ -213,7 +226,8 @@ export class GangSnapshots {
     using replication = this.#openReplication(plan);
     const captured = await this.#captureAll(plan, replication);
     if (captured === null) return false;
-    if (!captured.captures.some(({ isNew }) => isNew)) return true;
+    // A guess may have stored the same files, but has not declared them.
+    if (!captured.captures.some(({ isNew }) => isNew) && !decision.at.includes("named")) return true;
 
     const ofFailedTry = this.#uncommitted;
     // This list grows with each copy that is begun.
@@ -317,7 +331,8 @@ export class GangSnapshots {
   ): Promise<Captured | null> {
     const { at, isForced } = decision;
     const requests = this.#nodes.map((node, index) => {
-      const { version = 0, revision = 0 } = seen[index] ?? {};
+      const { revision = 0, named } = seen[index] ?? {};
+      const { version = 0 } = (at[index] === "named" ? named : seen[index]) ?? {};
       return { node, generation, at: at[index] ?? "quiet", version, revision };
     });
     const needsPin = this.#format.canForce && !at.includes("mark") && !at.includes("exit");
@@ -385,10 +400,15 @@ export class GangSnapshots {
     const { entry } = this.#own;
     const { decision, generation, isFirstAfterRestore } = plan;
     const { isForced = false } = decision;
+    const isNamed = decision.at.includes("named");
     const kind = decision.at.includes("mark")
       ? "marked"
-      : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
-    const marks = plan.seen.map(({ markedAt }) => markedAt).filter((at) => at > 0);
+      : isNamed
+        ? "quiet"
+        : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
+    const marks = plan.seen
+      .map(({ markedAt, named }) => (isNamed && named ? named.matchedAt : markedAt))
+      .filter((at) => at > 0);
     const markedAt = Math.floor(Math.min(plan.at, ...marks));
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
     return {
@@ -396,7 +416,7 @@ export class GangSnapshots {
       name: `${entryKey(entry)}.${generation}`,
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
-      ...(this.#format.recordsMarkTime && kind === "marked" && { declaredAt: markedAt }),
+      ...(this.#format.recordsMarkTime && (kind === "marked" || isNamed) && { declaredAt: markedAt }),
       ...(this.#format.recordsMarkTime && grown && { grown }),
       ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
       ...(this.#format.recordsOneSave && hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),

@@ -6,7 +6,7 @@ const LOG_GROWTH = { bytes: 1e6, ms: 3_000 };
 /** A binary file that grows slowly is a slow save at first, and a log after this time. */
 const SLOW_SAVE_MS_MAX = 20_000;
 /** A small file that is rewritten so often without a new mark only shows progress. */
-const STATUS_REWRITES = 3;
+export const STATUS_REWRITES = 3;
 /** So does one that is rewritten for so long, without a longer gap. */
 const BUSY = { forMs: 5_000, gapMs: 1_500 };
 const SAMPLES_PER_SCAN_MAX = 10_000;

@@ -4,10 +4,17 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { findChangeNearby, findLastChange, findOpenSave, readStorageClock } from "./shared-changes.ts";
+import {
+  findChangeNearby,
+  findLastChange,
+  findOpenSave,
+  listDirectory,
+  readStorageClock,
+} from "./shared-changes.ts";
 
 const { signal } = new AbortController();
 const directory = { folder: "", user: undefined, pids: () => [process.pid] };
+const lastChange = async () => findLastChange(await listDirectory(directory, signal), directory.pids());
 const inside = (path: string): string => join(directory.folder, path);
 
 beforeEach(() => {
@@ -21,14 +28,14 @@ it.each([
   ["step-1/model.pt", () => writeFileSync(inside("step-1/model.pt"), "weights")],
   ["step-1", () => rmSync(inside("step-1/model.pt"))],
 ])("finds a change of %s, and ignores a later one of a log", async (changedPath, change) => {
-  const before = await findLastChange(directory, signal);
+  const before = await lastChange();
   await expect.poll(Date.now).toBeGreaterThan(before.changedAt + 20);
   change();
-  const after = await findLastChange(directory, signal);
+  const after = await lastChange();
   expect(after).toMatchObject({ changedPath });
   expect(after.changedAt).toBeGreaterThan(before.changedAt);
   writeFileSync(inside("train.log"), "loss");
-  expect(await findLastChange(directory, signal)).toEqual(after);
+  expect(await lastChange()).toEqual(after);
 });
 
 it.each([
@@ -36,7 +43,7 @@ it.each([
   ["a", ""],
 ])("a file that is opened with %s gives the open save '%s'", async (flags, openPath) => {
   await using _ = await open(inside("modèle"), flags);
-  expect(await findLastChange(directory, signal)).toMatchObject({ openPath });
+  expect(await lastChange()).toMatchObject({ openPath });
 });
 
 it.each([
@@ -62,7 +69,7 @@ it("without a directory, a deletion in the working directory after the mark may 
 
 it("does not take a missing directory for an unchanged one", async () => {
   rmSync(directory.folder, { recursive: true });
-  await expect(findLastChange(directory, signal)).rejects.toThrow("No such file");
+  await expect(lastChange()).rejects.toThrow("No such file");
 });
 
 it("finds that a local disk has the node's clock, and leaves no file", async () => {

@@ -1,8 +1,10 @@
 /** The last change of a checkpoint directory on shared storage, and the clock that has stamped it. */
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
+import { shownPath } from "../../transfer/manifest.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { asUser, findUser } from "../executor/run-as.ts";
+import type { Listed } from "./named-marks.ts";
 import { isKnownLog, WEIGHTS } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
@@ -13,7 +15,9 @@ const TICKS_MS = 20;
 const SECOND_MS = 1_000;
 
 /** A folder's ctime shows that an entry was created, renamed or deleted there. */
-const LIST = String.raw`exec find -H "$1" -printf '%y %C@ %P\0'`;
+const PRINT = String.raw`-printf '%y %C@ %T@ %s %P\0'`;
+const LIST = `exec find -H "$1" ${PRINT}`;
+const LIST_CHANGING = `[ ! -e "$1" ] || exec find -H "$1" -ignore_readdir_race -mindepth 1 ${PRINT}`;
 /** Only a new file gets the server's time everywhere: sshfs sends the client's time for a touch. */
 const STAMP_A_FILE = String.raw`set -eC; file=$1/.gpumesh-clock.$$
 date +%s.%N; true >"$file"; trap 'rm "$file"' EXIT; date +%s.%N; find "$file" -printf %C@`;
@@ -25,18 +29,30 @@ const NO_SAVE = /^\/(?:dev|proc|sys)\/| \(deleted\)$|\.(?:out|err)$/;
 
 type Directory = Pick<CheckpointLocation, "folder" | "user" | "pids">;
 
-/** As in `MarkObservation`. Known logs do not count. Throws unless the whole directory can be listed. */
-export async function findLastChange(
+/** The directory itself has the empty path. Throws unless all of it can be listed. */
+export async function listDirectory(directory: Directory, signal: AbortSignal): Promise<readonly Listed[]> {
+  return parseListing(await runScript(LIST, directory, signal, "latin1"));
+}
+
+/** The entries of a directory that running ranks may change, or have yet to create. */
+export async function listChangingDirectory(
   directory: Directory,
   signal: AbortSignal,
-): Promise<{ changedAt: number; changedPath: string; openPath: string }> {
-  const listing = await runScript(LIST, directory, signal);
-  const written = namesBeingWritten(directory.pids());
+): Promise<readonly Listed[]> {
+  return parseListing(await runScript(LIST_CHANGING, directory, signal, "latin1"));
+}
+
+/** As in `MarkObservation`. Known logs do not count. */
+export function findLastChange(
+  listing: readonly Listed[],
+  pids: readonly number[],
+): { changedAt: number; changedPath: string; openPath: string } {
+  const written = namesBeingWritten(pids);
   const found = { changedAt: 0, changedPath: "", openPath: "" };
-  for (const [, type, seconds, path = ""] of listing.matchAll(/(.) (\S+) ([^\0]*)\0/g)) {
+  for (const { kind, ctimeMs: at, path: rawPath } of listing) {
+    const path = shownPath(rawPath);
     if (isKnownLog(path)) continue;
-    if (type === "f" && written.has(basename(path))) found.openPath = path;
-    const at = Number(seconds) * SECOND_MS;
+    if (kind === "file" && written.has(basename(path))) found.openPath = path;
     if (at < found.changedAt) continue;
     found.changedAt = at;
     found.changedPath = path;
@@ -89,6 +105,19 @@ export async function readStorageClock(
   return { aheadMsMax: stamp + resolutionMs - before, errorMs: after - before + 2 * resolutionMs };
 }
 
+function parseListing(output: string): readonly Listed[] {
+  return Array.from(
+    output.matchAll(/(.) (\S+) (\S+) (\d+) ([^\0]*)\0/g),
+    ([, type, ctime, mtime, size, path = ""]) => ({
+      path,
+      kind: type === "d" ? "folder" : type === "f" ? "file" : "link",
+      size: Number(size),
+      ctimeMs: Number(ctime) * SECOND_MS,
+      mtimeMs: Number(mtime) * SECOND_MS,
+    }),
+  );
+}
+
 /** A file that is open to append is a log, whatever its name. */
 function namesBeingWritten(pids: readonly number[]): ReadonlySet<string> {
   const open = [...findOpenForWriting(pids)].filter(([, access]) => access !== "append");
@@ -101,13 +130,19 @@ function runScript(
   script: string,
   { folder, user }: Omit<Directory, "pids">,
   signal: AbortSignal,
+  encoding: BufferEncoding = "utf8",
 ): Promise<string> {
   const account = user === undefined ? undefined : findUser(user);
   if (user !== undefined && account === undefined) throw new Error(`there is no user ${user}`);
   const argv = ["/bin/sh", "-c", script, "sh", folder];
   const isOwn = account === undefined || account.uid === process.getuid?.();
   const [program = "", ...words] = isOwn ? argv : asUser(account, argv);
-  const options = { env: { LC_ALL: "C", PATH: "/usr/bin:/bin" }, maxBuffer: LISTING_BYTES_MAX, signal };
+  const options = {
+    env: { LC_ALL: "C", PATH: "/usr/bin:/bin" },
+    maxBuffer: LISTING_BYTES_MAX,
+    signal,
+    encoding,
+  };
   return new Promise((resolve, reject) => {
     execFile(program, words, options, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);

@@ -5,10 +5,12 @@ import { findFiles } from "../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { files } from "../guarded-fs/files.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
+import { SHORT_QUIET_MS } from "./quiet-times.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { isKnownLog, mayBeSave } from "./save-detector.ts";
 import { isAfterNotice, showsSave } from "./save-on-notice.ts";
-import { haveRanksExited, SHORT_QUIET_MS, usesLauncher } from "./snapshot-policy.ts";
+import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
+import { haveRanksExited, usesLauncher } from "./snapshot-policy.ts";
 import { findOpenForWriting } from "./writers.ts";
 
 const LOOK_EVERY_MS = 30_000;
@@ -18,6 +20,7 @@ const LOOK_SHARE = 0.01;
 interface Watch {
   readonly place: CheckpointLocation;
   readonly over: AbortController;
+  readonly stopped: AbortController;
   /** Only for a job with `savesOnNotice`. */
   notice?: StopNotice;
   wasQuietAtStop?: Promise<boolean>;
@@ -37,10 +40,11 @@ export class SharedDirectories {
     this.#ending = ending;
   }
 
-  watch(place: CheckpointLocation): void {
+  watch(place: CheckpointLocation, listener: MarkListener): void {
     if (place.entry.partIndex > 0 || this.#watches.has(entryKey(place.entry))) return;
     const over = new AbortController();
-    this.#watches.set(entryKey(place.entry), { place, over });
+    const stopped = new AbortController();
+    this.#watches.set(entryKey(place.entry), { place, over, stopped });
     const signal = AbortSignal.any([over.signal, this.#ending]);
     const repeat = async (): Promise<never> => {
       for (let [known, tookMs] = [0, 0]; ;) {
@@ -51,6 +55,12 @@ export class SharedDirectories {
       }
     };
     repeat().catch(() => undefined);
+    const pattern = place.entry.spec.checkpointMark;
+    if (pattern === undefined) return;
+    // After SIGTERM, a file may be closed and the directory quiet because the save was cut off.
+    followNamedMarks(place, pattern, listener, AbortSignal.any([signal, stopped.signal])).catch(
+      () => undefined,
+    );
   }
 
   beginGracePeriod(entry: AssignedEntry): StopNotice | undefined {
@@ -63,6 +73,7 @@ export class SharedDirectories {
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off; undefined if nobody asks. */
   stopping(entry: AssignedEntry): Promise<unknown> | undefined {
     const watch = this.#watches.get(entryKey(entry));
+    watch?.stopped.abort();
     if (watch?.notice === undefined) return undefined;
     const quietFrom = Date.now() - SHORT_QUIET_MS / 2;
     watch.wasQuietAtStop ??= findLastWrite(watch.place, mayBeSave).then(

@@ -85,3 +85,30 @@ it.each([
     expect(haveRanksExited(exits, { wasQuietAtStop, hasLauncher })).toBe(has);
   },
 );
+
+const MATCH = {
+  matchedAt: 2,
+  isPassed: false,
+  version: 1,
+  quietMs: 3_000,
+  quietMsNeeded: 3_000,
+  warning: "",
+};
+const named = (more: Partial<typeof MATCH> = {}) => ({ named: { ...MATCH, ...more } });
+const OLD = named({ matchedAt: 1 });
+it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
+  ["nothing has matched", { at: ["quiet"] }, [named({ matchedAt: 0 })]],
+  ["one node has a match", { at: ["named", "named"] }, [named(), named({ matchedAt: 0 })]],
+  ["the other still writes", { kind: "wait" }, [named(), named({ matchedAt: 0, quietMs: 0 })]],
+  ["the other is a save behind", { kind: "wait" }, [named(), OLD]],
+  ["the next save has begun", { kind: "wait" }, [named({ isPassed: true })]],
+  ["that goes on", { at: ["quiet"] }, [named({ isPassed: true })], { pendingMs: 40_000 }],
+  ["only other files change", { kind: "idle" }, [OLD], { staleMs: 99_000 }],
+  ["the silence follows SIGTERM", { at: ["quiet"] }, [{ ...named(), ending: "stopped" }]],
+  ["a kill has closed the file", { kind: "idle" }, [{ ...named(), ranks: "killed", cutOffMs: 3_000 }]],
+  ["the job was stopped", { kind: "idle" }, [{ ...OLD, ranks: "exited", ending: "stopped" }]],
+  ["the job has succeeded", { at: ["exit"] }, [{ ...OLD, ranks: "exited", ending: "succeeded" }]],
+])("with a named mark, %s: %j", (_, decision, nodes, more) => {
+  const marked = nodes.map(() => ({ ...taken[0], ...OLD }));
+  expect(decide(nodes, { marked, staleMs: 0, ...more })).toMatchObject(decision);
+});

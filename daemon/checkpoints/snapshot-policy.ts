@@ -1,14 +1,8 @@
 import type { JobSpec, ReportedExit } from "../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
 import type { Capture } from "./directory-snapshot.ts";
+import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
 
-const QUIET_MS = 3_000;
-/** Large saves pause for longer, for example between shards. */
-const QUIET_MS_PER_GB = 1_000;
-const QUIET_MS_MAX = 15_000;
-/** A job that saves every few seconds is never quiet for long. After `BUSY_MS`, a shorter pause will do. */
-export const SHORT_QUIET_MS = 1_000;
-const BUSY_MS = 10_000;
 const NEVER_QUIET_MS = 60_000;
 /** Any change is in a snapshot after `between`, if no save is in progress then, and else after `forced`. */
 const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
@@ -20,6 +14,8 @@ export interface NodeObservation extends Observation {
   readonly cutOffMs: number;
   /** What the ended ranks of a job with `savesOnNotice` did after the order to stop. */
   readonly onNotice?: "marked" | "written" | "";
+  /** `succeeded`: the ranks have exited with 0 by themselves. `stopped`: they have got SIGTERM, or have failed. */
+  readonly ending?: "succeeded" | "stopped" | "";
 }
 
 export type Decision =
@@ -35,6 +31,8 @@ export interface PolicyInput {
   readonly nodes: readonly NodeObservation[];
   /** As they were at the last snapshot; empty before the first. */
   readonly taken: readonly NodeObservation[];
+  /** As they were at the last snapshot of a named mark; absent before the first. */
+  readonly marked?: readonly NodeObservation[] | undefined;
   /** For how long the answer has not been `idle`. */
   readonly pendingMs: number;
   /** The age of the oldest change that no snapshot has. Null for an attempt before format 4, whose nodes cannot force one. */
@@ -48,9 +46,38 @@ export function hasChanged({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken"
 
 /** Decides when a gang's directories are snapshotted: between two saves if possible, and after any change in any case. */
 export function decideSnapshot(input: PolicyInput): Decision {
-  const { automatic, nodes, taken, pendingMs, staleMs } = input;
+  const { automatic, nodes } = input;
+  if (hasUnmarkedSaveOnNotice(nodes)) return decideByGuess(input);
   const goesByMarks = !automatic || nodes.some(({ markedAt }) => markedAt > 0);
-  if (goesByMarks && !hasUnmarkedSaveOnNotice(nodes)) return decideByMarks(input);
+  if (goesByMarks) return decideByMarks(input);
+  return nodes.some(({ named }) => named?.matchedAt) ? decideByNamedMarks(input) : decideByGuess(input);
+}
+
+/** Guesses go on while matches take no effect, so that a job that never pauses still has checkpoints. */
+function decideByNamedMarks(input: PolicyInput): Decision {
+  const { nodes, marked, pendingMs } = input;
+  const matches = nodes.flatMap(({ named }, node) =>
+    named?.matchedAt ? { ...named, isNew: named.matchedAt !== marked?.[node]?.named?.matchedAt } : [],
+  );
+  const isAtMatch = matches.every(({ isNew, isPassed }) => isNew && !isPassed);
+  const quietMs = provenQuietMs(nodes.map((node) => ({ ...node, quietMs: node.named?.quietMs ?? 0 })));
+  const isQuiet = matches.every(({ quietMsNeeded: neededMs }) => quietMs >= neededMs);
+  const endings = new Set(nodes.map(({ ending }) => ending));
+
+  if (nodes.every(({ ranks }) => ranks !== "running")) {
+    const seemsWhole = isAtMatch && (isQuiet || nodes.every(({ ranks }) => ranks === "exited"));
+    const needsLast = marked === undefined || endings.has("succeeded") || seemsWhole;
+    return needsLast ? decideByGuess(input) : { kind: "idle" };
+  }
+  if (!matches.some(({ isNew }) => isNew)) return { kind: "idle" };
+  if (isAtMatch && isQuiet)
+    // A signal may be the cause of the silence.
+    return endings.has("stopped") ? decideByGuess(input) : { kind: "snapshot", at: nodes.map(() => "named") };
+  return pendingMs < STALE_MS_MAX.between ? { kind: "wait", problem: null } : decideByGuess(input);
+}
+
+function decideByGuess(input: PolicyInput): Decision {
+  const { nodes, taken, pendingMs, staleMs } = input;
   const snapshot = (at: CaptureRequest["at"], isForced = false): Decision => ({
     kind: "snapshot",
     at: nodes.map(() => at),
@@ -109,9 +136,7 @@ function provenQuietMs(nodes: readonly NodeObservation[]): number {
 function quietMsNeeded({ nodes, taken, pendingMs }: PolicyInput): number {
   const bytes = Math.max(...nodes.map(({ savedBytes }, node) => savedBytes - (taken[node]?.savedBytes ?? 0)));
   if (bytes < 1e9) return pendingMs > BUSY_MS ? SHORT_QUIET_MS : QUIET_MS;
-  return pendingMs > NEVER_QUIET_MS
-    ? QUIET_MS
-    : Math.min(QUIET_MS_MAX, QUIET_MS + (bytes / 1e9) * QUIET_MS_PER_GB);
+  return pendingMs > NEVER_QUIET_MS ? QUIET_MS : quietMsAfter(bytes);
 }
 
 const EXIT_TERMINATED = 143;

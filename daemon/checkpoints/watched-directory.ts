@@ -22,9 +22,10 @@ import type { Observation, PinOutcome, PinRequest, StoreRequest } from "./checkp
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "./pin-gang.ts";
+import { SHORT_QUIET_MS } from "./quiet-times.ts";
 import type { Restore } from "./restore-directory.ts";
 import { isAfterNotice } from "./save-on-notice.ts";
-import { usesLauncher, haveRanksExited, SHORT_QUIET_MS, type NodeObservation } from "./snapshot-policy.ts";
+import { usesLauncher, haveRanksExited, type NodeObservation } from "./snapshot-policy.ts";
 import { findOpenForWriting } from "./writers.ts";
 import { listExclusions } from "./exclusions.ts";
 
@@ -50,6 +51,7 @@ export class WatchedDirectory {
   #thawsAt: number | null = null;
   #hasEndedByItself = false;
   #hasExitedWithZero = false;
+  #hasSucceeded = false;
   #notice: StopNotice | undefined;
   readonly #lanes: Lanes;
   /** From the order to stop on, nothing yields to the ranks. */
@@ -84,6 +86,7 @@ export class WatchedDirectory {
       attemptDir,
       folder,
       mark,
+      namedMark: spec.checkpointMark,
       exclude: listExclusions(entry.spec, attemptDir, folder),
       ...own,
     };
@@ -146,8 +149,10 @@ export class WatchedDirectory {
     const seen = await this.#look(ranks !== "running");
     const isIgnored = seen.restored === "unread" && ranks !== "running" && this.#hasEndedByItself;
     const restored = this.place.kind === "stand-in" ? "none" : isIgnored ? "replaced" : seen.restored;
+    const isStopped = this.isStopping || ranks !== "running";
     return {
       ...seen,
+      ending: this.#hasSucceeded ? "succeeded" : isStopped ? "stopped" : "",
       ranks,
       // An older first node takes only the empty text for a read.
       restored: restored === "read" && !supports(this.entry.attempt, "resumeTests") ? "" : restored,
@@ -244,6 +249,7 @@ export class WatchedDirectory {
     const now = performance.now();
     this.#hasEndedByItself = exits.some(({ endedBy }) => endedBy === "itself");
     this.#hasExitedWithZero = exits.every(({ code }) => code === 0);
+    this.#hasSucceeded = this.#hasEndedByItself && this.#hasExitedWithZero;
     this.#cutOffAt = haveExited ? null : (this.#cutOffAt ?? now);
     // Without an order of the leader, the other nodes go on until this one has reported.
     const isAlone = exits.some(({ endedBy }) => endedBy === "shim-lost");
@@ -272,7 +278,16 @@ export class WatchedDirectory {
 
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */
   async #look(isFresh: boolean): Promise<Observation> {
-    const seen = await this.#worker.call("observe", { ...this.#directory, isFresh });
-    return { ...seen, quietMs: Math.min(seen.quietMs, this.runningMs()) };
+    const pids = this.#directory.namedMark === undefined ? [] : this.place.pids();
+    const seen = await this.#worker.call("observe", {
+      ...this.#directory,
+      isFresh,
+      pids,
+      hasSucceeded: this.#hasSucceeded,
+    });
+    const named = seen.named
+      ? { ...seen.named, quietMs: Math.min(seen.named.quietMs, this.runningMs()) }
+      : null;
+    return { ...seen, named, quietMs: Math.min(seen.quietMs, this.runningMs()) };
   }
 }

@@ -12,6 +12,7 @@ const AT_MARK = {
   changedAt: MARK - 1,
   changedPath: "",
   openPath: "",
+  named: null,
 };
 
 function check(
@@ -60,4 +61,17 @@ it.each([-90_000, 90_000])(
 it("a job without a directory must be frozen within a tenth of the time between its marks", async () => {
   expect(await check([{ frozenAt: MARK + 6_000 }], { directory: undefined })).toBeNull();
   expect(await check([{ frozenAt: MARK + 6_001 }], { directory: undefined })).toContain("may have begun");
+});
+
+it.each([
+  [{ newestFiles: { "best.pt": 50, "eta.json": 90 } }, null],
+  [{ newestFiles: { "shard-1": 51 } }, "out/shard-1 has changed since its mark"],
+  [{ openPath: "shard-1" }, "out/shard-1 is open for writing"],
+])("after a named mark, another node sees %j: %s", async (seen, why) => {
+  const none = { savedAt: 0, statusPaths: [], changedPath: "", newestFiles: {}, openPath: "" };
+  const checks = [
+    { ...none, savedAt: 50, statusPaths: ["eta.json"] },
+    { ...none, ...seen },
+  ];
+  expect(await check(checks.map((named) => ({ markedAt: 0, named })))).toBe(why);
 });

@@ -1,6 +1,7 @@
 /** Decides whether a frozen gang is still at its mark. Each node has its own clock, and so has the storage. */
 import { posix } from "node:path";
 import type { MarkObservation__Output } from "../../proto/gen/gpumesh/v1/MarkObservation.ts";
+import type { NamedMarkCheck__Output } from "../../proto/gen/gpumesh/v1/NamedMarkCheck.ts";
 import type { StorageClock__Output } from "../../proto/gen/gpumesh/v1/StorageClock.ts";
 
 /** The next save does not begin within this share of the time between two marks. */
@@ -22,6 +23,11 @@ export interface FrozenGang {
 /** Null if a stop cuts no save off. */
 export async function whyNotAtMark(gang: FrozenGang): Promise<string | null> {
   const { directory } = gang;
+  const checks = gang.nodes.flatMap(({ named }) => named ?? []);
+  const namedMark = checks.find(({ savedAt }) => savedAt > 0);
+  if (namedMark !== undefined && gang.nodes.every(({ markedAt }) => markedAt === 0))
+    return whyNotAtNamedMark(namedMark, checks, directory ?? "");
+
   const nodes = withRecordedMark(gang);
   const newest = nodes.reduce((a, b) => (markAgeMs(b) < markAgeMs(a) ? b : a));
   const saving = nodes.find((node) => isSaving(node, newest));
@@ -44,6 +50,20 @@ export async function whyNotAtMark(gang: FrozenGang): Promise<string | null> {
   if (changed !== undefined)
     return `${posix.join(directory, changed.changedPath)} has changed since its mark`;
   return errorMs > safeMs ? `its marks are too close together for the time stamps of ${directory}` : null;
+}
+
+/** The storage has stamped both the mark and the changes, so no clock is needed. */
+function whyNotAtNamedMark(
+  mark: NamedMarkCheck__Output,
+  checks: readonly NamedMarkCheck__Output[],
+  directory: string,
+): string | null {
+  const writer = checks.find(({ openPath }) => openPath !== "");
+  if (writer !== undefined) return `${posix.join(directory, writer.openPath)} is open for writing`;
+  const files = checks.flatMap(({ newestFiles }) => Object.entries(newestFiles));
+  const later = files.find(([path, at]) => at > mark.savedAt && !mark.statusPaths.includes(path));
+  const changedPath = later?.[0] ?? mark.changedPath;
+  return changedPath === "" ? null : `${posix.join(directory, changedPath)} has changed since its mark`;
 }
 
 function withRecordedMark({ nodes, recorded: { ageMs, gapMs } }: FrozenGang): readonly FrozenNode[] {

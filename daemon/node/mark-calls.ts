@@ -7,8 +7,10 @@ import {
   findChangeNearby,
   findLastChange,
   findOpenSave,
+  listDirectory,
   readStorageClock,
 } from "../checkpoints/shared-changes.ts";
+import { checkNamedMark } from "../checkpoints/shared-marks.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 
 /** Long enough for the leader's check, and for a new leader to send the order to stop. */
@@ -34,10 +36,14 @@ export function markPeerCalls(
       const frozenAt = Date.now();
       const marks = await part.marks.read();
       const directory = part.checkpointLocation;
-      const change = directory
-        ? await findLastChange(directory, signal)
-        : await findSaveAnywhere(part.pids(), marks.markedAt, signal);
-      return { askedAt, frozenAt, ...marks, ...change };
+      const seen = { askedAt, frozenAt, ...marks };
+      if (directory === null)
+        return { ...seen, ...(await findSaveAnywhere(part.pids(), marks.markedAt, signal)) };
+      const listing = await listDirectory(directory, signal);
+      const pids = directory.pids();
+      const pattern = directory.entry.spec.checkpointMark;
+      const named = pattern === undefined ? null : checkNamedMark(listing, pattern, part.marks.named, pids);
+      return { ...seen, ...findLastChange(listing, pids), named };
     }),
     ReadStorageClock: unary(({ request }, signal) => {
       const directory = findPart(request).checkpointLocation;

@@ -9,11 +9,12 @@ export function adviseDeclaringSaves({ mesh }: Pick<StateView, "mesh">, spec: Jo
   const { checkpoint, pool, savesOnNotice } = spec;
   if (checkpoint?.automatic !== true || savesOnNotice === true || hasDirectoryOfSbatch(spec))
     return undefined;
+  if (spec.checkpointMark !== undefined) return undefined;
   const wouldGain = fairPreemptionOf(mesh, pool) !== undefined && whyNotRestarted(spec) === null;
   if (!wouldGain) return undefined;
-  const onNotice = "have it save on SIGTERM and set savesOnNotice=true";
+  const onNotice = "have it save on SIGTERM and add --saves-on-notice";
   const byMarks =
-    "have it touch $GPUMESH_CHECKPOINT_MARK after each save, which counts from its first mark on";
+    "name the file that ends each save with --checkpoint-mark, which counts from its first match on";
   const ways = isOnSharedStorage(spec) ? onNotice : `${onNotice}, or ${byMarks}`;
   return `a checkpoint directory alone does not say that the job resumes. Only if the program loads its own saves: ${ways}. The job may then start sooner, on reserved GPUs of pool ${pool}, and may be preempted`;
 }

@@ -10,7 +10,7 @@ export function resumeRules(job: DocumentView, report: Report): void {
   const allowed = "only with a checkpoint directory: --checkpoint out, or checkpoint: out in a job file";
   const resumeArgs = job.text("resumeArgs");
   if (resumeArgs !== undefined) report("resumeArgs", shownText(resumeArgs), allowed);
-  for (const name of ["resumeFrom", "checkpointExclude"])
+  for (const name of ["resumeFrom", "checkpointExclude", "checkpointMark"])
     if (job.has(name)) report(name, "a job without checkpoint", allowed);
   if (job.text("onTimeLimit") === "requeue") report("onTimeLimit", '"requeue"', allowed);
 }
@@ -46,6 +46,12 @@ export function reportForeignFolders(
       "checkpoint",
       `${shownText(directory)}, which is outside the shared folder`,
       "a relative path such as out",
+    );
+  if (job.checkpointMark !== undefined && typeof checkpoint === "object" && checkpoint.shared !== true)
+    report(
+      "checkpointMark",
+      "checkpoint.path, which promises the mark file",
+      `only with the short form, checkpoint: ${directory}, or with checkpoint.shared`,
     );
   if (typeof checkpoint !== "string") return;
   const place = locatePath(checkpoint);

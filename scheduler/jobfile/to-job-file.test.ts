@@ -142,6 +142,7 @@ const VALUES = {
     { path: "out", shared: true },
     { path: "/nfs/out", shared: true, savedBy: "firstNode" },
   ),
+  checkpointMark: oneOf("step-*/state.json"),
   checkpointExclude: oneOf([], ["*.tmp"]),
   resumeArgs: text,
   resumeFrom: oneOf(3, bucket),

@@ -109,6 +109,7 @@ const FEATURES = {
   missingTools: 7,
   declaredSaves: 8,
   jobWarnings: 8,
+  namedMarks: 8,
   newestSaves: 8,
   noRequeue: 8,
   resumeTests: 8,

@@ -1,7 +1,12 @@
 import { supports } from "../model/format.ts";
 import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import { NO_SAVE_BYTES_MAX, type CheckpointChange, type CheckpointRecord } from "../model/job/checkpoint.ts";
+import {
+  isMarked,
+  NO_SAVE_BYTES_MAX,
+  type CheckpointChange,
+  type CheckpointRecord,
+} from "../model/job/checkpoint.ts";
 import { isDeclared } from "../model/job/declared-saves.ts";
 import { classifySave, NEWEST_KEPT, pickSaves } from "../model/job/saves.ts";
 import { formatInstant } from "../model/text/instant.ts";
@@ -189,11 +194,9 @@ function mayHoldNoSave(
 }
 
 /** It has only logs and uploaded files, or besides those a few small files that the program has not looked at. */
-function cannotHoldSave(
-  { snapshot, verdict, unusedBy, parts, savedBytes }: CheckpointRecord,
-  isUnread: boolean,
-): boolean {
-  if (snapshot?.kind === "marked" || (verdict === "resumed" && unusedBy === undefined)) return false;
+function cannotHoldSave(step: CheckpointRecord, isUnread: boolean): boolean {
+  const { verdict, unusedBy, parts, savedBytes } = step;
+  if (isMarked(step) || (verdict === "resumed" && unusedBy === undefined)) return false;
   // The size of a directory on shared storage is unknown.
   const bytes = savedBytes ?? parts[0]?.bytes ?? Infinity;
   return bytes === 0 || (isUnread && bytes < NO_SAVE_BYTES_MAX);

@@ -161,7 +161,10 @@ export function whyNotRestarted(spec: JobSpec): string | null {
 /** Why the job might not resume, or must not be disturbed. */
 export function whyNeverPreempted(job: JobRecord, now: number): string | null {
   const { spec, state } = job;
-  if (!saysItResumes(job)) return "has not said that it resumes, by a mark or savesOnNotice";
+  if (!saysItResumes(job))
+    return spec.checkpointMark === undefined
+      ? "has not said that it resumes, by --checkpoint-mark or --saves-on-notice"
+      : "has not finished a save that matches its --checkpoint-mark yet";
   const why = whyNotRestarted(spec);
   if (why !== null) return why;
   if (job.held !== undefined) return "is held, and would not start again";

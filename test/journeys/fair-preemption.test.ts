@@ -34,7 +34,8 @@ it("a gang is preempted for a colleague, moved for a wide job, and ends with the
       `gpumesh run -d --name ${name} --set 'nodeNames.only=["${node}"]' --gpus ${gpus} -- sleep 1h`,
     );
   // Without a choice about sharing, the job gets a checkpoint warning, which protects it from preemption.
-  const options = "--nodes 2 --gpus 1 --no-shared --checkpoint . --env STEP_SECONDS=2";
+  const options =
+    "--nodes 2 --gpus 1 --no-shared --checkpoint . --checkpoint-mark 'out/step-*/.metadata' --env STEP_SECONDS=2";
   const training = new Training(shell, `gpumesh run --name train ${options} -- torchrun train.py`);
   onTestFailed(async () => console.error(`${training.output}\n${await lab.diagnose("train")}`));
   expect(await training.firstStep(1)).toBe(0);

@@ -16,6 +16,8 @@ const WRITE_TO_HOME = "mkdir -p $HOME$CONTROL && cp a $HOME$CONTROL/built";
 const TWO_NODES: Setting = ["--nodes 2", { nodes: 2 }];
 const SHARED: Setting = ["--shared", { shared: true }];
 const SAVES_IN_OUT: Setting = ["--checkpoint out", { checkpoint: "out" }];
+const STATE_FILES = "**/state{,-[0-9]}";
+const NAMES_ITS_MARK: Setting = [`--checkpoint-mark '${STATE_FILES}'`, { checkpointMark: STATE_FILES }];
 
 /** A row of the table has one value of each factor. Its length is about the product of the two longest lists. */
 export const CHOICES = {
@@ -31,7 +33,7 @@ export const CHOICES = {
       settings: [["--time 30s --on-time-limit requeue", { time: "30s", onTimeLimit: "requeue" }]],
     },
     preemption: {},
-    "fair preemption": {},
+    "fair preemption": { settings: [NAMES_ITS_MARK] },
     prefetch: {},
     "daemon restart": {},
     "resume from a job": {},
@@ -92,6 +94,7 @@ export const CHOICES = {
   save: {
     out: { settings: [SAVES_IN_OUT] },
     all: { settings: [["--checkpoint .", { checkpoint: "." }]] },
+    named: { settings: [SAVES_IN_OUT, NAMES_ITS_MARK] },
     kept: { settings: [SAVES_IN_OUT, ["--set outputs.keep=2", { outputs: { keep: 2 } }]] },
   },
   export: {
@@ -118,6 +121,8 @@ const NO_MOUNTS = { event: "requeue without mounts" } as const;
 /** Nobody can ask for these. */
 export const IMPOSSIBLE: readonly Partial<Row>[] = [
   { event: "resume from an export", export: "none" },
+  // The newest release has no named marks.
+  { event: "upgrade", save: "named" },
   // These need a mount. Rented machines get their daemon from the archive, with all rights.
   { ...NO_MOUNTS, software: "image" },
   { ...NO_MOUNTS, volume: "bucket" },

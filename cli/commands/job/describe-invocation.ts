@@ -9,10 +9,12 @@ type Invocation = NonNullable<Job["invocation"]>;
 export function invocationFacts({ invocation, specJson }: Job): Readonly<Record<string, string>> {
   if (invocation === null) return {};
   const { command, resumeArgs, inputsFrom, git } = invocation;
+  const spec = JSON.parse(specJson) as JobSpec;
   return {
     command: command.replace(OPTIONAL_DIRECTORY, ""),
     "resume args": resumeArgs,
-    directory: describeDirectory(invocation, JSON.parse(specJson) as JobSpec),
+    mark: spec.checkpointMark ?? "",
+    directory: describeDirectory(invocation, spec),
     "inputs from": inputsFrom.join(", "),
     environment: describeEnvironment(invocation),
     digest: invocation.imageDigest ?? "",

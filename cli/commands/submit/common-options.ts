@@ -31,6 +31,7 @@ export interface ResumeFlags {
   readonly shared?: boolean;
   readonly resumeArgs?: string;
   readonly checkpointExclude?: readonly string[];
+  readonly checkpointMark?: string;
   readonly savesOnNotice?: true;
   readonly resumeFrom?: string;
   /** False for `--no-export`. */
@@ -70,6 +71,12 @@ export const RESUME_OPTIONS: readonly JobOption[] = [
     heading: "Restarts",
     sets: ["checkpointExclude"],
     parse: another,
+  },
+  {
+    flags: "--checkpoint-mark <pattern>",
+    help: "the file in the checkpoint directory that ends each save: 'checkpoint-*/trainer_state.json'",
+    heading: "Restarts",
+    sets: ["checkpointMark"],
   },
   {
     flags: "--saves-on-notice",
@@ -205,6 +212,7 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
     resumeArgs,
     onTimeLimit,
     shared: flags.shared,
+    checkpointMark: flags.checkpointMark,
     savesOnNotice: flags.savesOnNotice,
     checkpointExclude: flags.checkpointExclude,
     resumeFrom: given(flags.resumeFrom, (word) => (isUrl(word) ? parseStorage(word, "--resume-from") : word)),

@@ -9,7 +9,7 @@ import type { ResumeFlags } from "./common-options.ts";
 /** The options that `--resume-from` implies: the job's number, and its checkpoint directory unless another is given. */
 export async function resolveResumeFlags(
   mesh: Mesh,
-  { resumeFrom = "", checkpoint, resumeArgs, shared: typed }: ResumeFlags,
+  { resumeFrom = "", checkpoint, checkpointMark, resumeArgs, shared: typed }: ResumeFlags,
 ): Promise<ResumeFlags> {
   if (isUrl(resumeFrom)) return { needsCopy: true };
   const [word = "", ...attempt] = resumeFrom.split("@");
@@ -20,12 +20,14 @@ export async function resolveResumeFlags(
       `job ${job.id} has no checkpoint: ${job.checkpoint?.whyNone ?? "give a single job that has not been removed"}`,
       EXIT.failed,
     );
+  const spec = JSON.parse(job.specJson) as JobSpec;
   return {
     resumeFrom: [job.id, ...attempt].join("@"),
     checkpoint: checkpoint ?? directory,
     ...defined({
       resumeArgs: (resumeArgs ?? job.invocation?.resumeArgs) || undefined,
-      shared: typed ?? (JSON.parse(job.specJson) as JobSpec).shared,
+      shared: typed ?? spec.shared,
+      checkpointMark: checkpointMark ?? spec.checkpointMark,
     }),
     ...(!shared && { needsCopy: true }),
   };

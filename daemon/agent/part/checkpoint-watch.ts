@@ -25,6 +25,17 @@ interface Marks {
   readonly hasMarkedBefore: boolean;
 }
 
+/** A save on shared storage that has ended with the file of `checkpointMark`. */
+export interface NamedMark {
+  /** Unix ms by the node's clock. */
+  readonly at: number;
+  /** Its last change, by the storage's clock. */
+  readonly savedAt: number;
+  /** The entries of the directory then, without logs and status files. */
+  readonly paths: ReadonlySet<string>;
+  readonly statusPaths: readonly string[];
+}
+
 /** Knows when a job last touched the file that says that its work is saved, and reports that. */
 export class CheckpointWatch {
   readonly #folder: string;
@@ -35,6 +46,8 @@ export class CheckpointWatch {
   /** The first and last mark of the newest save, and the last mark before those. */
   #save = { first: 0, last: 0, previous: 0 };
   #reported = 0;
+  #named: NamedMark | null = null;
+  #watching: AbortSignal | null = null;
 
   /** @param folder the folder of the attempt */
   constructor(folder: string, onSaved: (saved: Saved) => void, pace: Pace, everyMs = LOOK_EVERY_MS[pace]) {
@@ -48,9 +61,21 @@ export class CheckpointWatch {
   begin(signal: AbortSignal): void {
     if (this.#watchedSince !== null || signal.aborted) return;
     this.#watchedSince = Date.now();
+    this.#watching = signal;
     const timer = setInterval(() => this.#look(signal, true), this.#everyMs).unref();
     signal.addEventListener("abort", () => clearInterval(timer));
     if (this.#pace === "prompt") this.#followTouches(signal);
+  }
+
+  get named(): NamedMark | null {
+    return this.#named;
+  }
+
+  /** The mark file takes over once the job touches it. */
+  noteNamed(mark: NamedMark): void {
+    if (this.#watching?.aborted !== false || this.#save.last > 0) return;
+    this.#named = mark;
+    if (mark.at >= this.#reported + this.#everyMs) this.#report({ markedAt: mark.at, beganAt: 0 });
   }
 
   async read(): Promise<Marks> {
@@ -93,7 +118,7 @@ export class CheckpointWatch {
     );
   }
 
-  #report({ markedAt: at, beganAt }: Marks): void {
+  #report({ markedAt: at, beganAt }: Pick<Marks, "markedAt" | "beganAt">): void {
     if (at <= this.#reported) return;
     // Otherwise it is the beginning of an earlier save, or of the next one.
     const isTimed = beganAt > this.#reported && beganAt <= at;

@@ -6,6 +6,7 @@ import type { AssignedEntry, StopNotice } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
 import type { VolumeMounts } from "./hooks/volumes.ts";
 import type { JobResults } from "../../../scheduler/model/job/results.ts";
+import type { NamedMark } from "./checkpoint-watch.ts";
 import type { CheckpointFolder } from "./checkpoint-folder.ts";
 
 interface Wanted {
@@ -136,8 +137,8 @@ export interface JobCheckpoints {
   restore(place: CheckpointLocation, progress: RestoreProgress, password?: string): Promise<Readiness>;
   /** An earlier daemon has left the attempt. Its gang waits for the last snapshot until `finish`. */
   adopt(place: CheckpointLocation): void;
-  /** Replicates what the attempt saves, until `finish`. */
-  watch(place: CheckpointLocation): void;
+  /** Replicates what the attempt saves, until `finish`. Named marks on shared storage go to `onMark`. */
+  watch(place: CheckpointLocation, onMark?: (mark: NamedMark) => void): void;
   /** The progress of a large save of the attempt, such as `12.1`, on its way off this node; null for none. */
   activity(attempt: string): string | null;
   /** Waits for up to a second, so that `stopping` does not take a save that has just ended for one in progress. */

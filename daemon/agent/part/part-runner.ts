@@ -567,7 +567,7 @@ export class PartRunner implements GpuHolder {
   /** Safe to repeat. */
   #watchDirectory(): void {
     const place = this.checkpointLocation;
-    if (place !== null) this.#context.storage.checkpoints.watch(place);
+    if (place !== null) this.#context.storage.checkpoints.watch(place, (mark) => this.marks.noteNamed(mark));
   }
 
   #exited(exit: ReportedExit): void {

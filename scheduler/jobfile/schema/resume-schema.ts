@@ -6,6 +6,7 @@ import { bucketAddress, bucketShape, checkS3Settings } from "../volumes/volume-s
 import { anyPath, duration, filledText, list, record } from "./schema-parts.ts";
 
 const RESUME_ALLOWED = "a job's number, JOB@ATTEMPT as printed by gpumesh job show, or the URL of an export";
+const MARK_ALLOWED = "a pattern for files, relative to the checkpoint directory, such as step-*/state.json";
 
 const checkpointSettings = record({
   path: anyPath("the checkpoint directory"),
@@ -33,6 +34,12 @@ export const resumeShape = {
   checkpointExclude: list(filledText("a pattern such as *.tmp"))
     .describe(
       "Patterns as in .gitignore, relative to the checkpoint directory, for files that are left out of checkpoints.",
+    )
+    .optional(),
+  checkpointMark: filledText(MARK_ALLOWED)
+    .refine((pattern) => !/^\/|\/$|(?:^|\/)\.\.(?:\/|$)/.test(pattern), MARK_ALLOWED)
+    .describe(
+      "The file that ends each save, as a shell pattern relative to the checkpoint directory. A finished write of such a file is a mark. See docs/jobs/checkpoints.md.",
     )
     .optional(),
   resumeFrom: z

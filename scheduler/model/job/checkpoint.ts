@@ -118,6 +118,11 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
 export const checkpointLabel = z.object({ job: z.int().min(1), step: checkpointRecord });
 export type CheckpointLabel = z.infer<typeof checkpointLabel>;
 
+/** A named mark gives a `quiet` snapshot with `declaredAt`, so that a failed start still falls back to an older one. */
+export function isMarked({ snapshot, declaredAt, onNotice }: CheckpointRecord): boolean {
+  return snapshot?.kind === "marked" || (declaredAt !== undefined && onNotice !== true);
+}
+
 /** How many nodes of the gang save a part of each step. */
 export function savingNodes({ savedBy }: Checkpoint, nodeCount: number): number {
   return savedBy === "firstNode" ? 1 : nodeCount;

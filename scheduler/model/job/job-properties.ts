@@ -200,6 +200,7 @@ export const JOB_PROPERTIES = {
     ],
   },
   checkpointExclude: { shown: "as it is", needs: [{ feature: "snapshots", what: "exclude patterns" }] },
+  checkpointMark: { shown: "as it is", needs: [{ feature: "namedMarks", what: "a named mark" }] },
   resumeArgs: { shown: "as it is", needs: [{ feature: "resume", what: "arguments for resuming" }] },
   resumes: {
     shown: { leftOut: "resumeFrom" },

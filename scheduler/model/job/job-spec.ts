@@ -348,6 +348,8 @@ export const jobSpec = z.object({
     .exactOptional(),
   /** Patterns as in .gitignore, for entries of the checkpoint directory that no snapshot has. Format 4. */
   checkpointExclude: listOf(text).exactOptional(),
+  /** A shell pattern below the checkpoint directory, for the file that ends each save. Format 8. */
+  checkpointMark: text.exactOptional(),
   /** At its time limit the job is requeued if the attempt has made a checkpoint; absent if it fails. Format 3. */
   onTimeLimit: z.literal("requeue").exactOptional(),
   /** The jobs whose output files are laid over the working directory, in this order. `after` has them too. Format 3. */

@@ -1,4 +1,10 @@
-export const JOB_WARNING_KINDS = ["emptyVolume", "limitReached", "droppedSave", "unreadableResults"] as const;
+export const JOB_WARNING_KINDS = [
+  "emptyVolume",
+  "limitReached",
+  "droppedSave",
+  "namedMark",
+  "unreadableResults",
+] as const;
 
 export type JobWarningKind = (typeof JOB_WARNING_KINDS)[number];
 

@@ -1,4 +1,4 @@
-import { NO_SAVE_BYTES_MAX, type CheckpointRecord } from "./checkpoint.ts";
+import { isMarked, NO_SAVE_BYTES_MAX, type CheckpointRecord } from "./checkpoint.ts";
 
 /** `small`: the directory was quiet, but may hold only settings. `forced`: it was still changing, and may hold half a save. */
 export const SAVE_KINDS = ["finished", "small", "forced"] as const;
@@ -7,9 +7,10 @@ export type SaveKind = (typeof SAVE_KINDS)[number];
 /** The newest may hold half a save, all of its holders may be lost, or a reader may still fetch the one before. */
 export const NEWEST_KEPT = 2;
 
-export function classifySave({ snapshot, savedBytes = Infinity }: CheckpointRecord): SaveKind {
+export function classifySave(step: CheckpointRecord): SaveKind {
+  const { snapshot, savedBytes = Infinity } = step;
   if (snapshot?.kind === "forced") return "forced";
-  return snapshot?.kind === "marked" || savedBytes >= NO_SAVE_BYTES_MAX ? "finished" : "small";
+  return isMarked(step) || savedBytes >= NO_SAVE_BYTES_MAX ? "finished" : "small";
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Programs that a stop inside a save would ruin. Each marks its saves, and ends one epoch after it has resumed. */
+/** Programs that a stop inside a save would ruin. Each marks its saves or has a named mark, and ends one epoch after it has resumed. */
 import { execFile } from "node:child_process";
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 const PREEMPTED_MS_MAX = 180_000;
 const TEST_MS_MAX = 420_000;
 /** By node. The last one does not vote. */
-const POOLS = ["two-files", "status", "gang", "gang"];
+const POOLS = ["two-files", "status", "named", "named-shared", "gang", "gang"];
 
 /** The weights count the epochs that were trained into them. */
 const TWO_FILES = `
@@ -31,15 +31,22 @@ load() { read -r weights epoch <out/model.pt; }
 train() { for step in 1 2; do sleep 3; echo $step >out/progress.json; done; }
 save() { exec 3>out/model.pt; echo $weights $epoch >&3; [ -e early ] || exec 3>&-; }`;
 
+/** It knows nothing of gpumesh. The best model follows the named file, and a status file and a log change all the time. */
+const UNCHANGED = `${TWO_FILES}
+load() { weights=$(cat out/model.pt); epoch=$(cat out/optimizer.pt); cmp out/model.pt out/best.pt; }
+train() { for step in $(seq 12); do sleep 1; put eta.json $step; echo $step >>out/log.txt; done; }
+afterSave() { sleep 1; put best.pt $weights; }`;
+
 const training = (functions: string): string => `set -e
 if [ "$GPUMESH_NODE_INDEX" != 0 ]; then until [ -e finished ]; do sleep 1; done; exit; fi
 train() { sleep 4; }
+afterSave() { touch "$GPUMESH_CHECKPOINT_MARK"; }
 ${functions}
 weights=0 epoch=0 last=100
 if [ -e out/model.pt ]; then load; last=$((epoch + 1)); echo resumed; fi
 while [ $epoch -lt $last ]; do
   train; weights=$((weights + 1)) epoch=$((epoch + 1))
-  save; touch "$GPUMESH_CHECKPOINT_MARK"
+  save; afterSave
 done
 echo "weights $weights, epoch $epoch"; touch finished`;
 
@@ -96,20 +103,31 @@ it.concurrent(
   TEST_MS_MAX,
 );
 
+it.concurrent.for([
+  ["named", "--upload"],
+  ["named-shared", "--no-upload"],
+] as const)(
+  "an unchanged program is preempted after its named mark, and keeps its best model: %s",
+  { timeout: TEST_MS_MAX },
+  async ([pool, upload], { expect }) => {
+    await endsRight(expect, await compete(pool, UNCHANGED, `${upload} --checkpoint-mark optimizer.pt`));
+  },
+);
+
 interface Jobs {
   readonly victim: number;
   readonly waiting: number;
 }
 
 /** Ada fills the pool with the training and a job that never saves. Then Bob asks for one slot. */
-async function compete(pool: string, functions: string, upload: string): Promise<Jobs> {
+async function compete(pool: string, functions: string, options: string): Promise<Jobs> {
   const folder = join(mesh.dir, pool);
   writeFileSync(join(folder, "train.sh"), training(functions));
   const submit = async (user: string, words: string): Promise<number> =>
     Number(await gpumesh(user, folder, `run --detach --pool ${pool} --slots 1 ${words}`.split(" ")));
   const nodes = `--nodes ${POOLS.filter((name) => name === pool).length}`;
   await mesh.inState(await submit("ada", `${nodes} --no-upload -- sleep 900`), "running");
-  const victim = await submit("ada", `${nodes} ${upload} --checkpoint out -- sh train.sh`);
+  const victim = await submit("ada", `${nodes} ${options} --checkpoint out -- sh train.sh`);
   await mesh.inState(victim, "running");
   return { victim, waiting: await submit("bob", "--no-upload -- true") };
 }

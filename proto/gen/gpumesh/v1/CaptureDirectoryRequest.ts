@@ -9,7 +9,7 @@ export interface CaptureDirectoryRequest {
    */
   'generation'?: (number);
   /**
-   * mark, quiet, forced or exit.
+   * mark, named, quiet, forced or exit.
    */
   'at'?: (string);
   /**
@@ -42,7 +42,7 @@ export interface CaptureDirectoryRequest__Output {
    */
   'generation': (number);
   /**
-   * mark, quiet, forced or exit.
+   * mark, named, quiet, forced or exit.
    */
   'at': (string);
   /**

@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/checkpoints.proto
 
+import type { NamedMarkObservation as _gpumesh_v1_NamedMarkObservation, NamedMarkObservation__Output as _gpumesh_v1_NamedMarkObservation__Output } from '../../gpumesh/v1/NamedMarkObservation.ts';
 
 /**
  * One node's copy of a checkpoint directory.
@@ -47,6 +48,14 @@ export interface DirectoryObservation {
    * What the ended ranks of a job with savesOnNotice did after the order to stop: marked or written; else empty.
    */
   'onNotice'?: (string);
+  /**
+   * Only for a job with checkpointMark.
+   */
+  'named'?: (_gpumesh_v1_NamedMarkObservation | null);
+  /**
+   * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM, or have failed. Else empty.
+   */
+  'ending'?: (string);
 }
 
 /**
@@ -95,4 +104,12 @@ export interface DirectoryObservation__Output {
    * What the ended ranks of a job with savesOnNotice did after the order to stop: marked or written; else empty.
    */
   'onNotice': (string);
+  /**
+   * Only for a job with checkpointMark.
+   */
+  'named': (_gpumesh_v1_NamedMarkObservation__Output | null);
+  /**
+   * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM, or have failed. Else empty.
+   */
+  'ending': (string);
 }

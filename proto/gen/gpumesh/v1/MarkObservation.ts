@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/checkpoints.proto
 
+import type { NamedMarkCheck as _gpumesh_v1_NamedMarkCheck, NamedMarkCheck__Output as _gpumesh_v1_NamedMarkCheck__Output } from '../../gpumesh/v1/NamedMarkCheck.ts';
 
 /**
  * What a node sees while its ranks are frozen. Instants are Unix ms by the node's clock, and 0 for never.
@@ -26,6 +27,10 @@ export interface MarkObservation {
    * A file there, or anywhere without a directory, that a rank has open for writing; empty for none.
    */
   'openPath'?: (string);
+  /**
+   * Only for a job with checkpointMark.
+   */
+  'named'?: (_gpumesh_v1_NamedMarkCheck | null);
 }
 
 /**
@@ -53,4 +58,8 @@ export interface MarkObservation__Output {
    * A file there, or anywhere without a directory, that a rank has open for writing; empty for none.
    */
   'openPath': (string);
+  /**
+   * Only for a job with checkpointMark.
+   */
+  'named': (_gpumesh_v1_NamedMarkCheck__Output | null);
 }

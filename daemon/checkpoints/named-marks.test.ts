@@ -1,0 +1,140 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { NamedMarks, type Listed } from "./named-marks.ts";
+import { checkNamedMark } from "./shared-marks.ts";
+
+const LOOK_MS = 250;
+
+/** A directory in virtual time. */
+class Directory {
+  readonly marks: NamedMarks;
+  readonly entries = new Map<string, Listed>();
+  /** For each mark, the file that was written last before it took effect. */
+  readonly marked = new Map<number, string>();
+  pids: readonly number[] = [];
+  now = 1e6;
+  #last = "";
+
+  constructor(pattern: string, restored: readonly string[] = []) {
+    this.marks = new NamedMarks(pattern);
+    for (const path of restored) this.write(path);
+    this.play("1");
+  }
+
+  write(path: string, size = 100): void {
+    this.now += 1;
+    const kind = path.endsWith("/") ? "folder" : "file";
+    this.#last = path.replace(/\/$/, "");
+    this.entries.set(this.#last, { path: this.#last, kind, size, mtimeMs: this.now, ctimeMs: this.now });
+  }
+
+  /** A number lets so many seconds pass, `-PATH` deletes, and any other word is written. Returns the values of `marked`. */
+  play(script: string): string {
+    for (const word of script.trim().split(" "))
+      if (word.startsWith("-")) this.entries.delete(word.slice(1));
+      else if (Number.isNaN(Number(word))) this.write(word);
+      else for (let ms = 0; ms < Number(word) * 1_000; ms += LOOK_MS) this.#look();
+    return [...this.marked.values()].join(" ");
+  }
+
+  #look(): void {
+    this.now += LOOK_MS;
+    this.marks.take(new Map(this.entries), this.now, this.pids);
+    const { matchedAt, isPassed, quietMs, quietMsNeeded } = this.marks.observe();
+    const isAtMark = matchedAt > 0 && !isPassed && quietMs >= quietMsNeeded;
+    if (isAtMark && !this.marked.has(matchedAt)) this.marked.set(matchedAt, this.#last);
+  }
+}
+
+it.each([
+  ["a pause inside a save is no mark", "model.pt 9 last.pt 4 model.pt 9", "last.pt"],
+  ["the best model may follow", "last.pt 2 best.pt 4 last.pt 2 best.pt 4", "best.pt best.pt"],
+  [
+    "ranks may finish in any order",
+    "rng.pt last.pt 9 last.pt 1 rng.pt 9 rng.pt last.pt 9",
+    "last.pt rng.pt last.pt",
+  ],
+  ["the next save may follow sooner than its own end", "model.pt 4 last.pt 1 ".repeat(4), ""],
+  ["it may begin with a deletion", "model.pt last.pt 1 -model.pt 9", ""],
+  ["it may begin with a new folder", "s1/ s1/model.pt s1/last.pt 1 s2/ 9", ""],
+  ["another rank writes into the same folder", "s1/ s1/rng0.pt s1/last.pt 1 s1/rng1.pt 4", "s1/rng1.pt"],
+  [
+    "an old save is deleted",
+    "s1/a.pt s1/last.pt 9 s2/a.pt s2/last.pt 1 -s1/a.pt -s1/last.pt 4",
+    "s1/last.pt s2/last.pt",
+  ],
+  ["a status file delays nothing", `${"eta 1 ".repeat(3)}last.pt ${"eta 1 ".repeat(4)}`, "eta"],
+  ["nor do logs and samples", `last.pt ${"log.txt a.png 1 ".repeat(4)}`, "a.png"],
+  ["a job that saves nonstop needs a shorter pause", "last.pt 2 ".repeat(7), "last.pt"],
+  ["a folder is no match", "last.pt/ last.pt/shard 9", ""],
+])("%s", (_, script, marked) => {
+  expect(new Directory("**/last.pt").play(script)).toBe(marked);
+});
+
+it("a restored file marks only when it is written again", () => {
+  const directory = new Directory("./last.pt", ["last.pt"]);
+  expect(directory.play("9")).toBe("");
+  expect(directory.play("last.pt 4")).toBe("last.pt");
+});
+
+it("a mark whose pause nobody saw does not take effect inside the next save", () => {
+  const directory = new Directory("last.pt");
+  directory.play("model.pt last.pt");
+  directory.now += 60_000;
+  expect(directory.play("model.pt 9")).toBe("");
+});
+
+it.each([
+  ["closes it", [process.pid], 2],
+  ["dies", [], 1],
+])("a named file is open for long, and then its writer %s", async (_, pids, count) => {
+  const folder = mkdtempSync(join(tmpdir(), "gpumesh-named-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = new Directory("open.pt");
+  directory.play("open.pt 4");
+  directory.pids = [process.pid];
+  const file = await open(join(folder, "open.pt"), "w");
+  directory.write("open.pt", 50);
+  expect(directory.play("20")).toBe("open.pt");
+  await file.close();
+  directory.pids = pids;
+  directory.play("4");
+  expect(directory.marked.size).toBe(count);
+});
+
+it("rows that are appended after the mark are no status", () => {
+  const directory = new Directory("last.pt");
+  for (const size of [1, 2, 3, 4]) {
+    directory.write("rows.csv", size);
+    directory.play(size === 3 ? "eta last.pt 1" : "eta 1");
+  }
+  expect(directory.marks).toMatchObject({ grownPath: "rows.csv", statusPaths: ["eta"] });
+});
+
+it("warns of a pattern without a match once the job has saved, and names likely files", () => {
+  const directory = new Directory("state.json");
+  directory.play("config.json 99");
+  expect(directory.marks.observe().warning).toBe("");
+  directory.play("step-7/model.pt step-7/state.json train.log 21");
+  expect(directory.marks.observe().warning).toContain("'step-*/state.json', 'step-*/model.pt'");
+});
+
+it("warns of matches that never take effect", () => {
+  const directory = new Directory("last.pt");
+  directory.play("model.pt 4 last.pt 1 ".repeat(14));
+  expect(directory.marks.observe().warning).toContain("were no marks");
+});
+
+it.each([
+  ["train.log", ""],
+  ["-model.pt", "model.pt"],
+  ["step-2/", "step-2"],
+])("before a stop on shared storage, %s gives the changed entry '%s'", (script, changedPath) => {
+  const directory = new Directory("last.pt", ["model.pt", "last.pt"]);
+  const mark = { at: 1, savedAt: 1, paths: new Set(directory.entries.keys()), statusPaths: [] };
+  directory.play(script);
+  expect(checkNamedMark([...directory.entries.values()], "last.pt", mark, [])).toMatchObject({ changedPath });
+});

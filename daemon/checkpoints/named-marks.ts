@@ -1,0 +1,265 @@
+import { basename, dirname, matchesGlob, normalize } from "node:path";
+import { NO_SAVE_BYTES_MAX } from "../../scheduler/model/job/checkpoint.ts";
+import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shownPath } from "../../transfer/manifest.ts";
+import type { Scanned } from "../artifacts/trees/scan-folder.ts";
+import { mayBeSave, STATUS_REWRITES, WEIGHTS } from "./save-detector.ts";
+import { SaveOrder, toSeries } from "./save-order.ts";
+import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
+import { findOpenForWriting } from "./writers.ts";
+
+/** Samples, locks and status files. */
+const BYPRODUCT =
+  /\.(?:png|jpe?g|gif|wav|mp4|lock)$|(?:^|\/)\.?(?:progress|status|heartbeat)(?:\.(?:json|txt|tmp))*$/;
+/** Programs keep such a file open from their start to their end. */
+const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
+/** Two whole saves differ a little in size. */
+const WHOLE_SHARE_MIN = 0.99;
+const WARN_AFTER = { quietMs: 20_000, busyMs: 60_000, matches: 5 };
+const LIKELY_FILES_MAX = 3;
+
+export type Listed = Pick<Scanned, "path" | "kind" | "size" | "mtimeMs" | "ctimeMs">;
+type Listing = ReadonlyMap<string, Listed>;
+
+/** `NamedMarkObservation` in checkpoints.proto describes the fields. */
+export interface NamedObservation {
+  readonly matchedAt: number;
+  readonly isPassed: boolean;
+  readonly version: number;
+  readonly quietMs: number;
+  readonly quietMsNeeded: number;
+  readonly warning: string;
+}
+
+/** Finds the marks of `checkpointMark` in successive listings of a checkpoint directory. Files of the first listing do not mark. */
+export class NamedMarks {
+  readonly #pattern: string;
+  readonly #order = new SaveOrder();
+  #listing: Listing | null = null;
+  #listedAt = 0;
+  #match: Listed | null = null;
+  #isPassed = false;
+  #quietMsNeeded = QUIET_MS;
+  #savedBytes = 0;
+  #activity = { at: 0, path: "" };
+  /** The entries that have changed since the last long pause. */
+  readonly #recent = new Set<string>();
+  /** Those that are open, each with the job's processes at the time. */
+  readonly #open = new Map<string, { readonly isNew: boolean; readonly pids: readonly number[] }>();
+  /** The small changes of each file since the last match. A status file keeps its count. */
+  readonly #edits = new Map<string, { readonly count: number; readonly hasOnlyGrown: boolean }>();
+  /** The matches since the last one that a pause has followed. */
+  #unsettled: { readonly since: number; count: number } | null = null;
+  /** Until the first match: the series that were written last, and when weights were first among them. */
+  #likely: readonly string[] = [];
+  #weightsAt = Infinity;
+
+  constructor(pattern: string) {
+    this.#pattern = normalize(pattern);
+  }
+
+  /** Files that change a little again and again, except those to which the job appends. */
+  get statusPaths(): readonly string[] {
+    return [...this.#edits].flatMap(([path, { hasOnlyGrown }]) =>
+      this.isBusy(path) && !hasOnlyGrown ? path : [],
+    );
+  }
+
+  /** A file, not named as a log, to which the job appends all the time and has done so after the match; empty for none. */
+  get grownPath(): string {
+    for (const [path, { hasOnlyGrown }] of this.#edits) {
+      const isLater = (this.#listing?.get(path)?.ctimeMs ?? 0) > (this.#match?.ctimeMs ?? Infinity);
+      if (this.isBusy(path) && hasOnlyGrown && isLater) return shownPath(path);
+    }
+    return "";
+  }
+
+  /** Whether the file changes too often to be a part of a save. */
+  isBusy(path: string): boolean {
+    // A listing only seldom meets the draft of a status file.
+    const names = [path, path.replace(/\.tmp$/, "")];
+    return names.some((name) => (this.#edits.get(name)?.count ?? 0) >= STATUS_REWRITES);
+  }
+
+  observe(hasSucceeded = false): NamedObservation {
+    return {
+      matchedAt: this.#match?.ctimeMs ?? 0,
+      isPassed: this.#isPassed,
+      version: this.#activity.at,
+      quietMs: this.#quietMs,
+      quietMsNeeded: this.#quietMsNeeded,
+      warning: this.#match === null ? this.#describeNoMatch(hasSucceeded) : this.#describeNoPause(),
+    };
+  }
+
+  /**
+   * @param now ms by a monotonic clock
+   * @param pids the job's processes on this node
+   */
+  take(listing: Listing, now: number, pids: readonly number[]): void {
+    const before = this.#listing ?? listing;
+    const wasAway = now - this.#listedAt > QUIET_MS;
+    this.#listing = listing;
+    this.#listedAt = now;
+    for (const path of before.keys()) if (!listing.has(path)) this.#noteDeleted(path);
+    for (const entry of listing.values()) this.#noteIfChanged(entry, before.get(entry.path));
+    const writes = this.#takeFinished(listing, pids);
+
+    const match = writes.findLast((write) => this.#isNamed(write));
+    const others = writes.filter((write) => !this.#isNamed(write));
+    const markedAt = match?.ctimeMs ?? (this.#match === null ? Infinity : -Infinity);
+    const { earlier = [], later = [] } = Object.groupBy(others, ({ path, ctimeMs }) => {
+      const isEarlier = ctimeMs === markedAt ? !this.#order.leadsNextSave(path) : ctimeMs < markedAt;
+      return isEarlier ? "earlier" : "later";
+    });
+    for (const { path, ctimeMs } of earlier) this.#order.noteBeforeMark(path, ctimeMs < markedAt);
+    if (match?.isCutOff) this.#isPassed = true;
+    else if (match !== undefined) this.#noteMatch(match, wasAway);
+    for (const write of later) this.#noteLater(write, wasAway);
+
+    if (this.#match === null) this.#noteLikely(others);
+    if (!this.#isPassed && this.#quietMs >= this.#quietMsNeeded) this.#unsettled = null;
+    if (this.#quietMs > QUIET_MS_MAX) this.#recent.clear();
+  }
+
+  get #quietMs(): number {
+    return this.#listedAt - this.#activity.at;
+  }
+
+  #isNamed({ kind, path }: Listed): boolean {
+    return kind !== "folder" && matchesGlob(shownPath(path), this.#pattern);
+  }
+
+  #noteDeleted(path: string): void {
+    this.#recent.delete(path);
+    this.#open.delete(path);
+    if (isByproduct(path, this.#pattern) || this.isBusy(path)) return;
+    this.#activity = { at: this.#listedAt, path };
+    this.#isPassed ||= path === this.#match?.path || this.#order.leadsMarkedSave(path);
+  }
+
+  #noteIfChanged(entry: Listed, old: Listed | undefined): void {
+    const { path, kind, size, mtimeMs } = entry;
+    // A new hard link or mode changes only the ctime, and is no write.
+    const isSame =
+      old?.kind === kind && (kind === "folder" || (old.size === size && old.mtimeMs === mtimeMs));
+    if (isSame || isByproduct(path, this.#pattern)) return;
+    this.#countEdit(entry, size - (old?.size ?? -1));
+    if (this.isBusy(path)) {
+      this.#recent.delete(path);
+      this.#open.delete(path);
+      return;
+    }
+    this.#activity = { at: this.#listedAt, path };
+    this.#recent.add(path);
+    if (!this.#open.has(path)) this.#open.set(path, { isNew: old === undefined, pids: [] });
+  }
+
+  #countEdit(entry: Listed, addedBytes: number): void {
+    const { path, kind, size } = entry;
+    const isSmall = size < NO_SAVE_BYTES_MAX || (addedBytes > 0 && TABLE.test(path));
+    const { count = 0, hasOnlyGrown = true } = this.#edits.get(path) ?? {};
+    if (kind !== "file" || !isSmall || WEIGHTS.test(path) || this.#isNamed(entry)) this.#edits.delete(path);
+    else this.#edits.set(path, { count: count + 1, hasOnlyGrown: hasOnlyGrown && addedBytes > 0 });
+  }
+
+  /** The changed entries that are closed by now, the oldest first. */
+  #takeFinished(listing: Listing, pids: readonly number[]): readonly Write[] {
+    if (this.#recent.size === 0) return [];
+    const openNames = findOpenForWriting(pids);
+    const writes: Write[] = [];
+    for (const path of this.#recent) {
+      const entry = listing.get(path);
+      const begun = this.#open.get(path);
+      if (entry === undefined) continue;
+      if (openNames.has(basename(path)) && !staysOpen(path, this.#pattern)) {
+        this.#open.set(path, { isNew: begun?.isNew ?? false, pids });
+      } else if (begun !== undefined) {
+        // Only its parent learns how a process has ended, and a launcher may outlive it for long.
+        const hasLostProcess = begun.pids.some((pid) => !pids.includes(pid));
+        const isShort = entry.size < WHOLE_SHARE_MIN * (this.#match?.size ?? 1);
+        writes.push({
+          ...entry,
+          isNew: begun.isNew,
+          wasOpen: begun.pids.length > 0,
+          isCutOff: hasLostProcess && isShort,
+        });
+        this.#open.delete(path);
+        this.#savedBytes += entry.size;
+      } else continue;
+      this.#activity = { at: this.#listedAt, path };
+    }
+    return sortByTime(writes);
+  }
+
+  #noteMatch(match: Listed, wasAway: boolean): void {
+    const mayBeSameSave = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity) < QUIET_MS;
+    this.#order.noteMark(match.path, wasAway || mayBeSameSave);
+    this.#match = match;
+    this.#isPassed = false;
+    this.#unsettled ??= { since: this.#listedAt, count: 0 };
+    this.#unsettled.count += 1;
+    const savesNonstop = this.#unsettled.count > 2 && this.#listedAt - this.#unsettled.since > BUSY_MS;
+    this.#quietMsNeeded = quietMsAfter(this.#savedBytes) * (savesNonstop ? SHORT_QUIET_MS / QUIET_MS : 1);
+    this.#savedBytes = 0;
+    for (const path of this.#edits.keys()) if (!this.isBusy(path)) this.#edits.delete(path);
+  }
+
+  /** @param wasAway the directory may have been quiet since the listing before */
+  #noteLater({ path, ctimeMs, isNew, wasOpen }: Write, wasAway: boolean): void {
+    const isLate =
+      !wasOpen && ctimeMs - (this.#match?.ctimeMs ?? 0) > Math.max(QUIET_MS, this.#quietMsNeeded);
+    const beginsNextSave = this.#order.noteAfterMark(path, { isNew, isLate });
+    const followsPause = this.#unsettled === null || (isLate && wasAway);
+    this.#isPassed ||= beginsNextSave || (followsPause && isLate);
+  }
+
+  #noteLikely(writes: readonly Write[]): void {
+    const files = writes.filter(({ kind }) => kind !== "folder");
+    const series = files.map(({ path }) => toSeries(shownPath(path))).toReversed();
+    this.#likely = [...new Set([...series, ...this.#likely])].slice(0, LIKELY_FILES_MAX);
+    if (files.some(({ path, size }) => WEIGHTS.test(path) || size >= NO_SAVE_BYTES_MAX))
+      this.#weightsAt = Math.min(this.#weightsAt, this.#listedAt);
+  }
+
+  #describeNoMatch(hasSucceeded: boolean): string {
+    const savedForMs = this.#listedAt - this.#weightsAt;
+    const hasPaused = Math.min(savedForMs, this.#quietMs) >= WARN_AFTER.quietMs;
+    const isOverdue = savedForMs >= WARN_AFTER.busyMs && this.#open.size === 0;
+    if (this.#likely.length === 0 || !(hasSucceeded || hasPaused || isOverdue)) return "";
+    return `the job has written into its checkpoint directory, but no file that matches --checkpoint-mark ${shellWord(this.#pattern)}. Name the file that ends a save, relative to that directory. The newest files were: ${this.#likely.map((series) => shellWord(series)).join(", ")}`;
+  }
+
+  #describeNoPause(): string {
+    const { count = 0, since = 0 } = this.#unsettled ?? {};
+    if (count < WARN_AFTER.matches || this.#listedAt - since < WARN_AFTER.busyMs) return "";
+    return `${count} writes of ${shellWord(this.#pattern)} in a row were no marks, because the checkpoint directory did not fall quiet before the next save (last change: ${shownPath(this.#activity.path)}): save less often, or touch $GPUMESH_CHECKPOINT_MARK after each save`;
+  }
+}
+
+/** Whether the entry's name says that it is no part of a save. */
+export function isByproduct(path: string, pattern: string): boolean {
+  return (!mayBeSave(path) || BYPRODUCT.test(path)) && !matchesGlob(shownPath(path), normalize(pattern));
+}
+
+/** Whether the file may be open between two saves. */
+export function staysOpen(path: string, pattern: string): boolean {
+  return TABLE.test(path) && !matchesGlob(shownPath(path), normalize(pattern));
+}
+
+interface Write extends Listed {
+  readonly isNew: boolean;
+  /** An earlier listing has found it unfinished. */
+  readonly wasOpen: boolean;
+  readonly isCutOff: boolean;
+}
+
+/** A new folder is as old as its oldest entry. Its own ctime is that of the newest. */
+function sortByTime(writes: readonly Write[]): readonly Write[] {
+  const times = new Map(writes.map(({ path, ctimeMs }) => [path, ctimeMs]));
+  for (const { path, ctimeMs } of writes)
+    for (let folder = dirname(path); times.has(folder); folder = dirname(folder))
+      times.set(folder, Math.min(ctimeMs, times.get(folder) ?? ctimeMs));
+  const dated = writes.map((write) => ({ ...write, ctimeMs: times.get(write.path) ?? write.ctimeMs }));
+  return dated.toSorted((a, b) => a.ctimeMs - b.ctimeMs);
+}
