@@ -113,7 +113,7 @@ export class CopySpace {
         kind: "refused",
         reason: `${shortage}: enlarge the disk, or free space with gpumesh job remove`,
       };
-    const reason = `${shortage}; other jobs free ${formatBytes(heldBytes)} when they end, and then ${formatBytes(bytes + keptFreeBytes(disk))} will do`;
+    const reason = `${shortage}; other jobs free up to ${formatBytes(heldBytes)} when they end, and then ${formatBytes(bytes + keptFreeBytes(disk))} will do`;
     return { kind: "refused", reason, outage: "storage" };
   }
 }

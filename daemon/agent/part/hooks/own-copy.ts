@@ -1,7 +1,8 @@
 // Only a read-only mount keeps a job of the daemon's own user from changing the node's cache. Without one, it gets a copy.
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join, parse } from "node:path";
-import { CODE_FOLDER_NAME, dataFolderOf } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, dataFolderOf, SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
+import { LAYERS_FOLDER_NAME, upperFolderOf } from "../code-setup/setup-layer.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook, type Readiness } from "./hook.ts";
@@ -78,5 +79,15 @@ export function listOtherCopies(
     const isUser = (part: string): boolean => existsSync(join(links, parse(copy).name, part));
     return others.some(isUser) && !isUser(own);
   });
-  return [...unshared, ...shared.map((copy) => join(links, copy))];
+  return [...unshared, ...shared.map((copy) => join(links, copy)), ...listSetups(jobsDir, others)];
+}
+
+/** The whole cache stands for the environments of these parts, because a job can change the link that names its own. */
+function listSetups(jobsDir: string, parts: readonly string[]): readonly string[] {
+  const dataDir = dirname(jobsDir);
+  const users = parts.filter((part) =>
+    lstatSync(join(jobsDir, part, SETUP_LINK_NAME), { throwIfNoEntry: false }),
+  );
+  const overlays = users.map((part) => upperFolderOf(join(dataDir, LAYERS_FOLDER_NAME, part)));
+  return users.length === 0 ? [] : [join(dataDir, "setups"), ...overlays];
 }
