@@ -138,3 +138,31 @@ it.each([
   directory.play(script);
   expect(checkNamedMark([...directory.entries.values()], "last.pt", mark, [])).toMatchObject({ changedPath });
 });
+
+// The patterns that the manual gives for common programs. N is the step.
+it.each([
+  [
+    "checkpoint-*/trainer_state.json",
+    "checkpoint-N/ checkpoint-N/optimizer.pt 4 checkpoint-N/trainer_state.json",
+  ],
+  [
+    "run/last.pth.tar",
+    "run/tmp.pth.tar 4 -run/tmp.pth.tar run/last.pth.tar run/checkpoint-N.pth.tar 1 run/model_best.pth.tar",
+  ],
+  ["latest_checkpointed_iteration.txt", "iter_N/ iter_N/common.pt 4 latest_checkpointed_iteration.txt"],
+  ["latest", "global_stepN/ global_stepN/rank_0.pt 4 latest 1 global_stepN/rank_1.pt"],
+  ["checkpoint/step-*/.metadata", "checkpoint/step-N/__0_0.distcp 4 checkpoint/step-N/.metadata"],
+  [
+    "step-*/random_states_*.pkl",
+    "step-N/optimizer.bin 4 step-N/random_states_0.pkl 1 step-N/random_states_1.pkl",
+  ],
+  ["backup/training_metadata.json", "backup/latest.weights.h5 4 backup/training_metadata.json"],
+  [
+    "*[0-9]/_CHECKPOINT_METADATA",
+    "N.tmp/_CHECKPOINT_METADATA 4 -N.tmp/_CHECKPOINT_METADATA N/_CHECKPOINT_METADATA",
+  ],
+])("%s marks each save once, after its last file", (pattern, save) => {
+  const saves = ["5", "10", "15"].map((step) => save.replaceAll(/N\b/g, step));
+  const lastFiles = saves.map((words) => words.split(" ").at(-1));
+  expect(new Directory(pattern).play(`${saves.join(" 9 ")} 9`)).toBe(lastFiles.join(" "));
+});
