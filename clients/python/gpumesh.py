@@ -11,21 +11,27 @@
 connect() uses the login of the command gpumesh. Elsewhere it needs a URL, a token and a CA file, as arguments or in
 $GPUMESH_URL, $GPUMESH_TOKEN and $GPUMESH_CA_FILE. `gpumesh --output json api-token create NAME` prints the three.
 
-Inside a job, report(), saving() and checkpointed() need no connection.
+Inside a job, report(), saving() and checkpointed() need no connection. Nor do trainer_callback(), lightning_callback(),
+checkpointing() and last_checkpoint(), with which a training saves at SIGTERM and resumes.
 """
 
 from __future__ import annotations
 
+import atexit
 import base64
 import contextlib
 import datetime
+import functools
 import hashlib
 import http.client
+import importlib
 import json
+import math
 import numbers
 import os
 import re
 import shutil
+import signal
 import ssl
 import subprocess
 import sys
@@ -36,11 +42,23 @@ import unicodedata
 import urllib.parse
 import uuid
 import warnings
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-__all__ = ["GpumeshError", "JobRefused", "Mesh", "checkpointed", "connect", "report", "saving"]
+__all__ = [
+    "GpumeshError",
+    "JobRefused",
+    "Mesh",
+    "checkpointed",
+    "checkpointing",
+    "connect",
+    "last_checkpoint",
+    "lightning_callback",
+    "report",
+    "saving",
+    "trainer_callback",
+]
 
 ENDED = ("succeeded", "failed", "cancelled")
 _RETRY_SECONDS = 60
@@ -52,6 +70,13 @@ _CHUNK_BYTES = 256 * 1024
 _UPLOAD_BYTES_MAX = 1024**3
 _DEFAULT_SECRETS = ("VOLUME_PASSWORD", "REGISTRY_PASSWORD", "AZURE_BATCHAI_STORAGE_KEY")
 _NUMBER = r"[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|nan\b|inf\b)"
+_VOTE_SECONDS = 1
+_VOTE_STEPS_MAX = 50
+_EXIT_TERMINATED = 143
+_COMPLETE = ".complete-"
+_LIGHTNING_FILE = "lightning.ckpt"
+# torchrun, DeepSpeed, Open MPI and MPICH give these to their ranks.
+_RANK_VARIABLES = ("TORCHELASTIC_RUN_ID", "CROSS_RANK", "OMPI_COMM_WORLD_RANK", "PMI_RANK")
 
 
 class GpumeshError(Exception):
@@ -132,6 +157,74 @@ def _touch_mark(ending):
     if mark:
         with open(mark + ending, "a"):
             os.utime(mark + ending)
+
+
+def last_checkpoint(folder: str | os.PathLike[str]) -> str | None:
+    """The newest complete checkpoint that a callback or checkpointing() has saved there. None unless this attempt resumes."""
+    if not os.environ.get("GPUMESH_RESUMED"):
+        return None
+    _refuse_second_training(folder)
+    found = _list_checkpoints(folder, _complete_name())
+    # A checkpoint from a bucket has another run's id.
+    if not found and os.environ.get("GPUMESH_CONTINUES"):
+        found = _list_checkpoints(folder, _COMPLETE + "*")
+    if found:
+        lightning_file = found[-1] / _LIGHTNING_FILE
+        return str(lightning_file if lightning_file.exists() else found[-1])
+    unconfirmed = _list_checkpoints(folder, "trainer_state.json")
+    if unconfirmed and not _list_checkpoints(folder, _COMPLETE + "*"):
+        raise ValueError(
+            f"gpumesh.trainer_callback() has not confirmed {unconfirmed[-1]}: "
+            "give that path as resume_from_checkpoint, or delete the checkpoints there to start from scratch"
+        )
+    return None
+
+
+@contextlib.contextmanager
+def checkpointing(
+    folder: str | os.PathLike[str], save: Callable[[str], object], every: int
+) -> Iterator[Callable[[int], None]]:
+    """Surrounds a training loop, and yields a function that each rank calls with its step count after each step.
+
+    All ranks call `save` with a new folder: each `every` steps, after the last step, and when the job must stop. In
+    that case the process then exits. The newest two checkpoints stay. Outside a job, SIGTERM keeps its meaning.
+    """
+    if every < 1:
+        raise ValueError(f"every is {every}; it must be at least 1")
+    training = _Training(folder)
+    unsaved_step = None
+
+    def step_done(step):
+        nonlocal unsaved_step
+        unsaved_step = step
+        if training.poll() or step % every == 0:
+            training.save(step, save)
+            unsaved_step = None
+
+    try:
+        yield step_done
+        if unsaved_step is not None:
+            training.save(unsaved_step, save)
+        training.finish()
+    finally:
+        training.release_signal()
+
+
+def trainer_callback() -> Any:
+    """Makes Hugging Face's Trainer mark its saves, and save and exit when the job must stop. Does nothing outside a job."""
+    from transformers import TrainerCallback
+
+    hooks = [_TrainerHooks] if _can_resume() else []
+    return type("GpumeshCallback", (*hooks, TrainerCallback), {})()
+
+
+def lightning_callback(folder: str | os.PathLike[str], *, sets_epoch: bool = False) -> Any:
+    """Makes Lightning save there after each epoch, and exit when the job must stop. Saves nothing outside a job.
+
+    With a stateful loader it also saves at the step of the stop. If that loader has a DistributedSampler that shuffles,
+    train_dataloader() must call the sampler's set_epoch(), and `sets_epoch` says that it does.
+    """
+    return _with_lightning_base(_LightningSetup, "Callback")(folder, sets_epoch)
 
 
 class Mesh:
@@ -679,3 +772,377 @@ def _translate(piece):
     if piece.startswith("[") and len(piece) > 1:
         return "(?!/)" + re.sub(r"^\[!", "[^", piece)
     return {"**/": "(?:.*/)?", "**": ".+", "*": "[^/]*", "?": "[^/]"}.get(piece, re.escape(piece[-1]))
+
+
+class _Training:
+    """One rank's part in the saves of one training. All ranks make the same calls in the same order."""
+
+    def __init__(self, folder):
+        self.folder = Path(folder)
+        # The ranks agree on these three.
+        self.is_stopping = False
+        self.step_seconds = 0.0
+        self.grace_seconds = 0.0
+        self._in_job = _can_resume()
+        self._kill_at = None
+        self._steps_between_votes = 1
+        self._steps_since_vote = 0
+        self._voted_at = time.monotonic()
+        if self._in_job:
+            _refuse_outside_checkpoint_directory(folder)
+            _refuse_second_training(folder)
+        distributed = sys.modules.get("torch.distributed")
+        is_gang = distributed and distributed.is_available() and distributed.is_initialized()
+        self._is_first = not is_gang or distributed.get_rank() == 0
+        # A vote on the CPU does not wait for the GPU's queue.
+        self._group = distributed.new_group(backend="gloo") if is_gang else None
+        if self._in_job:
+            self._previous_handler = signal.signal(signal.SIGTERM, self._on_sigterm) or signal.SIG_DFL
+            os.register_at_fork(after_in_child=self.release_signal)
+
+    def poll(self):
+        """Counts a step, and says whether the ranks have agreed to stop. Each vote fixes the step of the next."""
+        self._steps_since_vote += 1
+        if self._in_job and self._steps_since_vote >= self._steps_between_votes:
+            now = time.monotonic()
+            self.step_seconds = self._vote((now - self._voted_at) / self._steps_since_vote)
+            self._steps_between_votes = min(_VOTE_STEPS_MAX, _VOTE_SECONDS // max(self.step_seconds, 1e-6))
+            self._steps_since_vote = 0
+            self._voted_at = now
+        return self.is_stopping
+
+    def save(self, step, write, is_last=False):
+        self.begin_save()
+        self._path(step).mkdir(parents=True, exist_ok=True)
+        write(str(self._path(step)))
+        self.confirm(step, is_last)
+        if self._is_first:
+            complete = _list_checkpoints(self.folder, _complete_name())
+            older = [path for path in complete if _read_step(path) < step]
+            for path in older[:-1]:
+                (path / _complete_name()).unlink()
+                shutil.rmtree(path)
+        self.mark()
+
+    def begin_save(self):
+        if self._in_job:
+            _touch_mark(".begin")
+
+    def confirm(self, step, is_last):
+        """Waits until all ranks have saved, and records that in the checkpoint."""
+        self._vote()
+        if not self._is_first:
+            return
+        for stale in self._path(step).glob(_COMPLETE + "*"):
+            stale.unlink()
+        # Neither file is empty, because a snapshot omits an empty file that has the time of the mark.
+        if is_last:
+            self._end_file(step).write_text("\n")
+        (self._path(step) / _complete_name()).write_text("\n")
+
+    def mark(self):
+        """Reports a confirmed save to the mesh, and exits if the job must stop."""
+        if not self._in_job:
+            return
+        self._vote()
+        _claim_file(self.folder).touch()
+        if not self.is_stopping:
+            checkpointed()
+            return
+        self._await_sigterm()
+        checkpointed()
+        self._vote()
+        _exit_now(_EXIT_TERMINATED if _would_parent_continue() else 0)
+
+    def abandon(self):
+        """Exits without a save, once the ranks have agreed to stop."""
+        self._await_sigterm()
+        _exit_now(_EXIT_TERMINATED)
+
+    def has_ended_at(self, step):
+        """Whether an earlier attempt of this job ended the training with that checkpoint."""
+        return self._end_file(step).exists()
+
+    def finish(self):
+        if not self._in_job:
+            return
+        self.release_signal()
+        if self._kill_at is not None:
+            _exit_now(_EXIT_TERMINATED)
+        _claim_file(self.folder).touch()
+        # Only marks cause snapshots now, and the script may still write its final model.
+        atexit.register(_mark_unless_failed)
+
+    def release_signal(self):
+        if signal.getsignal(signal.SIGTERM) == self._on_sigterm:
+            signal.signal(signal.SIGTERM, self._previous_handler)
+
+    def _on_sigterm(self, number, frame):
+        kill_at = Path(os.environ["GPUMESH_STOP_FILE"]).read_text().strip()
+        if kill_at:
+            self._kill_at = float(kill_at)
+        elif callable(self._previous_handler):
+            self._previous_handler(number, frame)
+        elif self._previous_handler == signal.SIG_DFL:
+            self.release_signal()
+            signal.raise_signal(number)
+
+    def _await_sigterm(self):
+        """The vote may outrun the order to stop. This rank's node would then take an exit for the job's own end."""
+        while self._kill_at is None:
+            time.sleep(0.05)
+
+    def _vote(self, step_seconds=0.0):
+        """Waits for all ranks, and learns whether any of them must stop. Returns their longest `step_seconds`."""
+        overdue_seconds = -math.inf if self._kill_at is None else time.time() - self._kill_at
+        if self._group is not None:
+            torch = sys.modules["torch"]
+            votes = torch.tensor([overdue_seconds, step_seconds], dtype=torch.float64, device="cpu")
+            torch.distributed.all_reduce(votes, torch.distributed.ReduceOp.MAX, self._group)
+            overdue_seconds, step_seconds = votes.tolist()
+        self.is_stopping = math.isfinite(overdue_seconds)
+        self.grace_seconds = -overdue_seconds
+        return step_seconds
+
+    def _path(self, step):
+        return self.folder / f"checkpoint-{step}"
+
+    def _end_file(self, step):
+        return self._path(step) / (".ended-" + os.environ.get("GPUMESH_JOB_ID", ""))
+
+
+class _TrainerHooks:
+    """The order of these calls is that of Trainer._run_epoch in transformers 5.17."""
+
+    def on_train_begin(self, args, state, control, model, optimizer, **_):
+        _refuse_trainer_settings(args, state)
+        self._training = _Training(args.output_dir)
+        self._saved_step = state.global_step
+        self._is_save_deferred = False
+        self._has_ended = state.global_step >= state.max_steps or self._training.has_ended_at(state.global_step)
+        # From a final checkpoint the Trainer takes one more step, which no callback can skip. It must change nothing.
+        if self._has_ended:
+            self._buffers = {name: buffer.clone() for name, buffer in model.named_buffers()}
+            for group in optimizer.param_groups:
+                group["lr"] *= 0
+
+    def on_step_end(self, args, state, control, model, **_):
+        if self._has_ended:
+            for name, buffer in model.named_buffers():
+                buffer.data = self._buffers.get(name, buffer)
+            state.global_step = self._saved_step
+            control.should_training_stop = True
+            control.should_save = control.should_evaluate = control.should_log = False
+            return
+        is_due = self._training.poll() or control.should_save
+        # A resume from an epoch's last step would skip the epoch's evaluation, and with it early stopping.
+        ends_epoch = control.should_training_stop or float(state.epoch).is_integer()
+        self._is_save_deferred = is_due and ends_epoch
+        self._request_save(control, is_due and not ends_epoch)
+
+    def on_epoch_end(self, args, state, control, **_):
+        if self._has_ended:
+            control.should_save = control.should_evaluate = control.should_log = False
+            return
+        is_due = self._is_save_deferred or control.should_training_stop
+        is_unsaved = state.global_step > self._saved_step
+        self._request_save(control, control.should_save or (is_due and is_unsaved))
+
+    def on_save(self, args, state, control, **_):
+        self._saved_step = state.global_step
+        self._training.confirm(state.global_step, is_last=control.should_training_stop)
+        self._training.mark()
+
+    def on_train_end(self, args, state, control, **_):
+        self._training.finish()
+
+    def _request_save(self, control, is_due):
+        control.should_save = is_due
+        if is_due:
+            self._training.begin_save()
+
+
+def _refuse_trainer_settings(args, state):
+    if args.save_only_model:
+        raise ValueError("a checkpoint without its optimizer cannot resume: set save_only_model=False")
+    if getattr(args, "enable_jit_checkpoint", False):
+        raise ValueError("gpumesh.trainer_callback() saves at SIGTERM itself: set enable_jit_checkpoint=False")
+    if state.is_hyper_param_search:
+        raise ValueError("hyperparameter_search() cannot resume: remove gpumesh.trainer_callback()")
+    stops_early = "EarlyStoppingCallback" in getattr(state, "stateful_callbacks", {})
+    if stops_early and not args.restore_callback_states_from_checkpoint:
+        raise ValueError("a resume would reset early stopping: set restore_callback_states_from_checkpoint=True")
+
+
+class _LightningSetup:
+    """Adds the hooks as the last Checkpoint, so that their saves hold the new state of all other callbacks.
+
+    Among the user's callbacks, a Checkpoint would replace the default ModelCheckpoint (callback_connector.py).
+    """
+
+    def __init__(self, folder, sets_epoch):
+        self._folder = folder
+        self._sets_epoch = sets_epoch
+
+    def __reduce__(self):
+        return functools.partial(lightning_callback, sets_epoch=self._sets_epoch), (self._folder,)
+
+    def setup(self, trainer, module, stage):
+        self.teardown(trainer, module, stage)
+        if stage == "fit" and _can_resume():
+            hooks = _with_lightning_base(_LightningHooks, "Checkpoint")
+            trainer.callbacks.append(hooks(self._folder, self._sets_epoch))
+
+    def teardown(self, trainer, module, stage):
+        trainer.callbacks[:] = [other for other in trainer.callbacks if not isinstance(other, _LightningHooks)]
+
+    def on_exception(self, trainer, module, exception):
+        # Lightning exits with 0 at SIGTERM, so half a training would count as a success.
+        if trainer.received_sigterm and isinstance(exception, SystemExit):
+            exception.code = _EXIT_TERMINATED
+
+
+class _LightningHooks:
+    """The order of these calls is that of fit_loop.py and training_epoch_loop.py in Lightning 2.6."""
+
+    def __init__(self, folder, sets_epoch):
+        self._folder = folder
+        self._sets_epoch = sets_epoch
+        self._training = None
+        self._has_lightning_saved = False
+
+    def on_sanity_check_start(self, trainer, module):
+        # No earlier hook follows the registration of Lightning's own handler, which can hang a gang.
+        self._training = _Training(self._folder)
+
+    def on_train_start(self, trainer, module):
+        self._training = self._training or _Training(self._folder)
+        self._step = self._saved_step = trainer.global_step
+        if self._training.has_ended_at(trainer.global_step):
+            trainer.should_stop = True
+        # Lightning reads one batch ahead of a loader without a length, and a resume would skip that batch.
+        has_length = math.isfinite(trainer.num_training_batches)
+        self._saves_mid_epoch = has_length and self._keeps_position(trainer.train_dataloader)
+        if not self._saves_mid_epoch and os.environ.get("GPUMESH_SAVES_ON_NOTICE") and trainer.is_global_zero:
+            warnings.warn(
+                "the job has savesOnNotice, but its loader cannot resume in mid-epoch, so a stop may lose an epoch: "
+                "drop --saves-on-notice, or use a stateful loader as in help(gpumesh.lightning_callback)",
+                stacklevel=1,
+            )
+
+    def on_save_checkpoint(self, trainer, module, checkpoint):
+        self._has_lightning_saved = True
+
+    def on_train_batch_end(self, trainer, module, outputs, batch, index):
+        training = self._training
+        must_stop = training.poll()
+        has_stepped = trainer.global_step > self._step
+        self._step = trainer.global_step
+        batches_left = trainer.num_training_batches - index - 1
+        if batches_left == 0:
+            return
+        if not self._saves_mid_epoch:
+            if must_stop and batches_left * training.step_seconds > training.grace_seconds / 2:
+                training.abandon()
+            return
+        # A checkpoint holds no accumulated gradients, and a resume skips a validation that was due.
+        validates_next = trainer.enable_validation and (index + 1) % (trainer.val_check_batch or math.inf) == 0
+        if has_stepped and not validates_next and (must_stop or self._has_lightning_saved):
+            self._save(trainer)
+
+    def on_train_epoch_end(self, trainer, module):
+        if trainer.global_step > self._saved_step:
+            self._save(trainer)
+
+    def on_train_end(self, trainer, module):
+        self._training.finish()
+
+    def _save(self, trainer):
+        def write(path):
+            trainer.save_checkpoint(os.path.join(path, _LIGHTNING_FILE), weights_only=False)
+
+        self._training.save(trainer.global_step, write, is_last=trainer.should_stop)
+        self._saved_step = trainer.global_step
+        self._has_lightning_saved = False
+
+    def _keeps_position(self, loader):
+        # A resume positions the loader before Lightning calls set_epoch(), and so in the order of epoch 0 (setup_data).
+        batch_sampler = getattr(loader, "batch_sampler", None)
+        samplers = (getattr(loader, "sampler", None), getattr(batch_sampler, "sampler", None))
+        needs_epoch = any(hasattr(one, "set_epoch") and getattr(one, "shuffle", True) for one in samplers)
+        return hasattr(loader, "load_state_dict") and (self._sets_epoch or not needs_epoch)
+
+
+def _with_lightning_base(hooks, base):
+    """Lightning has two package names, each with classes of its own."""
+    imported = [name for name in ("lightning.pytorch", "pytorch_lightning") if name in sys.modules]
+    modules = [importlib.import_module(f"{name}.callbacks") for name in imported or ["lightning.pytorch"]]
+    return type(f"Gpumesh{base}", (hooks, *(getattr(module, base) for module in modules)), {})
+
+
+def _can_resume():
+    has_directory = "GPUMESH_CHECKPOINT_DIR" in os.environ
+    if "GPUMESH_STOP_FILE" in os.environ and not has_directory:
+        warnings.warn("the job has no checkpoint directory, so it cannot resume: add --checkpoint DIR", stacklevel=1)
+    return has_directory
+
+
+def _refuse_outside_checkpoint_directory(folder):
+    directory = Path(os.environ["GPUMESH_CHECKPOINT_DIR"]).resolve()
+    path = Path(folder).resolve()
+    if directory not in (path, *path.parents):
+        raise ValueError(f"{folder} is outside the job's checkpoint directory: submit with --checkpoint {folder}")
+
+
+def _refuse_second_training(folder):
+    if _claim_file(folder).exists():
+        raise ValueError(
+            f"another training of this job has saved in {folder}, and a resume would confuse the two: "
+            f"give each its own folder, such as {folder}/fold-2"
+        )
+
+
+def _claim_file(folder):
+    """Exists once a training of this attempt has used the folder. A restart by torchrun repeats the same training."""
+    digest = hashlib.sha256(os.fsencode(Path(folder).resolve())).hexdigest()
+    restart = os.environ.get("TORCHELASTIC_RESTART_COUNT", "0")
+    return Path(os.environ["GPUMESH_ATTEMPT_DIR"], "tmp", f".training-{digest}-{restart}")
+
+
+def _complete_name():
+    """The name has the run's id, because shared storage may hold the checkpoints of an earlier run."""
+    return _COMPLETE + os.environ.get("GPUMESH_RUN_ID", "local")
+
+
+def _list_checkpoints(folder, pattern):
+    """The checkpoints that hold such a file, oldest first."""
+    paths = {file.parent for file in Path(folder).glob(f"checkpoint-*/{pattern}")}
+    return sorted((path for path in paths if re.fullmatch(r"checkpoint-\d+", path.name)), key=_read_step)
+
+
+def _read_step(checkpoint):
+    return int(checkpoint.name.partition("-")[2])
+
+
+def _mark_unless_failed():
+    if not hasattr(sys, "last_value"):
+        checkpointed()
+
+
+def _would_parent_continue():
+    """Whether a script of the job, and no launcher, waits for this process. It would take code 0 for a finished training."""
+    try:
+        entries = Path(f"/proc/{os.getppid()}/environ").read_bytes().split(b"\0")
+    except OSError:  # The parent has ended, or belongs to another user.
+        return False
+    names = {os.fsdecode(entry).partition("=")[0] for entry in entries}
+    is_launcher = any(name in os.environ and name not in names for name in _RANK_VARIABLES)
+    return "GPUMESH_STOP_FILE" in names and not is_launcher
+
+
+def _exit_now(code):
+    """SystemExit would run the script's `finally` blocks, which may publish half a model."""
+    for stream in (sys.stdout, sys.stderr):
+        with contextlib.suppress(OSError, ValueError):
+            stream.flush()
+    os._exit(code)

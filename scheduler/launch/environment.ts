@@ -4,6 +4,7 @@ import { expander, toDefinition } from "../model/text/expand.ts";
 import type { Definition, Expanded, Expander } from "../model/text/expand.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
+import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
@@ -210,6 +211,8 @@ function gangFacts(input: LaunchInput, layout: Layout): Readonly<Record<string, 
     GPUMESH_JOB_TEMP: layout.jobTemp,
     GPUMESH_CHECKPOINT_MARK: layout.checkpointMark,
     GPUMESH_STOP_FILE: layout.stopFile,
+    ...(declaresSaveOnNotice(spec) && { GPUMESH_SAVES_ON_NOTICE: "1" }),
+    ...((spec.resumes ?? spec.resumeBucket) && { GPUMESH_CONTINUES: "1" }),
     GPUMESH_HOSTFILE: layout.hostFile,
     GPUMESH_MOUNT_ROOT: mountsOfPool,
     GPUMESH_JOB_MOUNT_ROOT: mounts,
