@@ -7,7 +7,7 @@ export const EXIT = {
   usage: 2,
   /** No daemon answers, or the mesh has no leader. Trying again later may help. */
   unreachable: 3,
-  /** `doctor` has found something that may become a failure. */
+  /** `doctor` has found something that may become a failure, or `job test-resume` cannot tell. */
   warned: 4,
   /** Ctrl-C, or a job that was cancelled: 128 + SIGINT, as in shells. */
   interrupted: 130,

@@ -64,6 +64,7 @@ const API_CALLS = {
   // A transfer needs a certificate.
   GrantJobFiles: { role: "reader", scope: { jobId: "job" }, route: "local", tokens: false },
   ExplainJob: { role: "reader", scope: { jobId: "job" }, dashboard: true },
+  GetResumeTest: { role: "reader", scope: { jobId: "job" } },
   PlanJob: { role: "reader", scope: "handler" },
   GetJobSchema: { role: "reader", scope: "shared" },
   GetSweep: { role: "reader", scope: { sweepId: "job" }, dashboard: true },
@@ -102,6 +103,8 @@ const API_CALLS = {
     changesJobs: true,
   },
   ExportJob: { role: "contributor", scope: { jobId: "job" }, changesJobs: true },
+  PlanResumeTest: { role: "contributor", scope: { jobId: "job" }, audit: false, changesJobs: true },
+  TestResume: { role: "contributor", scope: { jobId: "job" }, changesJobs: true },
   RemoveJobs: { role: "contributor", scope: { jobIds: "job" }, changesJobs: true },
   NoteCheckpoint: { role: "contributor", scope: { jobId: "job" }, audit: false, changesJobs: true },
   // An upload is audited through the call that uses it.

@@ -34,6 +34,7 @@ import { historyCalls, type HistoryCalls } from "./calls/history-calls.ts";
 import { poolCalls, type PoolCalls } from "./calls/pool-calls.ts";
 import { dataCalls, type DataCalls } from "./calls/data-calls.ts";
 import { removalCalls, type RemovalCalls } from "./calls/removal-calls.ts";
+import { resumeTestCalls, type ResumeTestCalls } from "./calls/resume-test-calls.ts";
 import { secretCalls, type SecretCalls } from "./calls/secret-calls.ts";
 import { submitCalls, type SubmitCalls, type SubmitOptions } from "./calls/submit-calls.ts";
 import { subscriptionCalls, type SubscriptionCalls } from "./calls/subscription-calls.ts";
@@ -70,6 +71,7 @@ export { hasEnded } from "./watch-job.ts";
 export type { Fault };
 export type { Attempt__Output as Attempt } from "../../proto/gen/gpumesh/v1/Attempt.ts";
 export type { AttemptPart__Output as AttemptPart } from "../../proto/gen/gpumesh/v1/AttemptPart.ts";
+export type { ResumeTest__Output as ResumeTest } from "../../proto/gen/gpumesh/v1/ResumeTest.ts";
 export type { Gpu__Output as Gpu } from "../../proto/gen/gpumesh/v1/Gpu.ts";
 export type { HeldShare__Output as HeldShare } from "../../proto/gen/gpumesh/v1/HeldShare.ts";
 
@@ -134,6 +136,7 @@ export interface Mesh
   extends
     BackupCalls,
     ChangeCalls,
+    ResumeTestCalls,
     ContentCalls,
     DataCalls,
     EventCalls,
@@ -306,6 +309,7 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     },
     ...backupCalls(connection),
     ...changeCalls(connection),
+    ...resumeTestCalls(connection),
     ...contentCalls(connection),
     ...dataCalls(connection),
     ...eventCalls(connection),

@@ -3,6 +3,8 @@ import type { PrefetchStatus } from "../orders/prefetch-status.ts";
 import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
 import { supports, type Feature } from "../../scheduler/model/format.ts";
 import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
+import type { JobRecord } from "../../scheduler/model/job/job.ts";
+import type { TestResume } from "../../scheduler/model/job/resume-test.ts";
 import type { Finding } from "../../scheduler/model/node/finding.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { ProviderCheck, ProviderSetup } from "../../scheduler/model/pool/provider.ts";
@@ -35,6 +37,8 @@ export interface ApiContext {
   readonly activityOf: (node: NodeId, job: JobId, attempt: number) => PartActivity | null;
   /** The prefetches for the job's next attempt; empty while this daemon does not lead. */
   readonly prefetchOf: (job: JobId) => readonly PrefetchStatus[];
+  /** Proposes the command while the job is frozen at its mark. Does nothing if the job has left the mark, or this daemon does not lead. */
+  readonly stopAtMark: (command: TestResume, job: JobRecord) => Promise<void>;
   /** The readings of the node's GPUs, and their sums for its attempts. Only the leader has them. */
   readonly gpuMeterOf: (node: NodeId) => {
     readingOf(uuid: string): GpuReading | undefined;
@@ -117,7 +121,8 @@ export async function resultOf(
   return result;
 }
 
-async function settled<T>(work: Promise<T>): Promise<T> {
+/** Turns a StoreError into a CallError. */
+export async function settled<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {

@@ -119,6 +119,7 @@ export function contextOf(store: MemoryStore | null, over: Partial<ApiContext> =
     gpuMeterOf: () => null,
     activityOf: () => null,
     prefetchOf: () => [],
+    stopAtMark: () => Promise.resolve(),
     version: "0.0.0",
     joinToken: ({ id, secret }) => `token/${id}/${secret}`,
     installer: () => null,

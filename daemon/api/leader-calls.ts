@@ -25,6 +25,7 @@ import * as exportJob from "./jobs/export-job.ts";
 import * as jobCalls from "./jobs/job-calls.ts";
 import * as removalCalls from "./jobs/removal-calls.ts";
 import * as resubmitJob from "./jobs/resubmit-job.ts";
+import * as resumeTestCalls from "./jobs/resume-test-calls.ts";
 import * as searchJobs from "./jobs/search-jobs.ts";
 import * as submitCalls from "./jobs/submit-calls.ts";
 import * as sweepCalls from "./jobs/sweep-calls.ts";
@@ -76,6 +77,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...jobCalls,
     ...removalCalls,
     ...resubmitJob,
+    ...resumeTestCalls,
     ...searchJobs,
     ...submitCalls,
     ...sweepCalls,

@@ -65,6 +65,7 @@ export class Leader {
     readonly sessions: Sessions;
     readonly leases: Leases;
     readonly prefetching: Prefetching | undefined;
+    readonly markStops: MarkStops | undefined;
     readonly stops: readonly (() => void)[];
   } | null = null;
 
@@ -106,6 +107,11 @@ export class Leader {
   /** Empty while this daemon does not lead. */
   prefetchOf(job: JobId): ReturnType<Prefetching["statusOf"]> {
     return this.#term?.prefetching?.statusOf(job) ?? [];
+  }
+
+  /** Undefined while this daemon does not lead. */
+  get markStops(): MarkStops | undefined {
+    return this.#term?.markStops;
   }
 
   #follow(leadership: Leadership): void {
@@ -152,7 +158,7 @@ export class Leader {
       startWitnesses({ store, leases, now, log }),
       startBootstrap({ store, commands: meshBootstrap ?? [], log }),
     ];
-    this.#term = { number: term, sessions, leases, prefetching, stops };
+    this.#term = { number: term, sessions, leases, prefetching, markStops, stops };
   }
 
   #end(): void {

@@ -27,6 +27,7 @@ export class MarkStops {
   readonly #options: MarkStopsOptions;
   /** Why the last stop of each job in back-off was called off. */
   readonly #backoffs = new Map<JobId, string>();
+  #lastStop: Promise<unknown> = Promise.resolve();
 
   constructor(options: MarkStopsOptions) {
     this.#options = options;
@@ -36,8 +37,16 @@ export class MarkStops {
    * Freezes the jobs, and proposes the command that stops them if all are still at their marks. Otherwise they run on, and
    * their records say why. If the proposal throws they stay frozen, because it may yet be committed.
    */
-  async propose(command: Command, jobs: readonly JobRecord[]): Promise<void> {
+  propose(command: Command, jobs: readonly JobRecord[]): Promise<void> {
+    // One at a time: a stop that is called off would thaw a job that another has just found at its mark.
+    const stop = this.#lastStop.then(() => this.#stop(command, jobs));
+    this.#lastStop = Promise.allSettled([stop]);
+    return stop;
+  }
+
+  async #stop(command: Command, jobs: readonly JobRecord[]): Promise<void> {
     const { store, now } = this.#options;
+    if (jobs.some(({ id }) => store.view().job(id)?.state.kind !== "running")) return;
     const stopId = randomUUID();
     let whys = await Promise.all(jobs.map((job) => this.#findObstacle(job, stopId)));
     if (whys.every((why) => why === null)) {

@@ -536,6 +536,7 @@ export class Daemon {
       silentMs: (node) => this.#raft.replica?.leader.silentMs(node) ?? null,
       gpuMeterOf: (node) => this.#raft.replica?.leader.gpuMeterOf(node) ?? null,
       prefetchOf: (job) => this.#raft.replica?.leader.prefetchOf(job) ?? [],
+      stopAtMark: async (command, job) => this.#raft.replica?.leader.markStops?.propose(command, [job]),
       activityOf: (...which) => this.#raft.replica?.leader.activityOf(...which) ?? null,
       version: VERSION,
       joinToken: (parts) => formatJoinToken({ address: this.#config.advertise, digest: digest(), ...parts }),

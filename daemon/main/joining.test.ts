@@ -78,6 +78,7 @@ beforeEach(async () => {
     gpuMeterOf: unknown,
     activityOf: unknown,
     prefetchOf: () => [],
+    stopAtMark: () => Promise.resolve(),
     version: "0",
     joinToken,
     installer: () => null,

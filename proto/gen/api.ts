@@ -229,6 +229,9 @@ import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobR
 import type { ResultsFolder as _gpumesh_v1_ResultsFolder, ResultsFolder__Output as _gpumesh_v1_ResultsFolder__Output } from './gpumesh/v1/ResultsFolder.ts';
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from './gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from './gpumesh/v1/ResumeNodesRequest.ts';
+import type { ResumeTest as _gpumesh_v1_ResumeTest, ResumeTest__Output as _gpumesh_v1_ResumeTest__Output } from './gpumesh/v1/ResumeTest.ts';
+import type { ResumeTestPlan as _gpumesh_v1_ResumeTestPlan, ResumeTestPlan__Output as _gpumesh_v1_ResumeTestPlan__Output } from './gpumesh/v1/ResumeTestPlan.ts';
+import type { ResumeTestStop as _gpumesh_v1_ResumeTestStop, ResumeTestStop__Output as _gpumesh_v1_ResumeTestStop__Output } from './gpumesh/v1/ResumeTestStop.ts';
 import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiTokenReply__Output as _gpumesh_v1_RevokeApiTokenReply__Output } from './gpumesh/v1/RevokeApiTokenReply.ts';
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from './gpumesh/v1/RevokeApiTokenRequest.ts';
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from './gpumesh/v1/RevokeJoinTokenReply.ts';
@@ -277,6 +280,8 @@ import type { SweepMetric as _gpumesh_v1_SweepMetric, SweepMetric__Output as _gp
 import type { TakeBackupRequest as _gpumesh_v1_TakeBackupRequest, TakeBackupRequest__Output as _gpumesh_v1_TakeBackupRequest__Output } from './gpumesh/v1/TakeBackupRequest.ts';
 import type { TaskIndexes as _gpumesh_v1_TaskIndexes, TaskIndexes__Output as _gpumesh_v1_TaskIndexes__Output } from './gpumesh/v1/TaskIndexes.ts';
 import type { Terminal as _gpumesh_v1_Terminal, Terminal__Output as _gpumesh_v1_Terminal__Output } from './gpumesh/v1/Terminal.ts';
+import type { TestResumeReply as _gpumesh_v1_TestResumeReply, TestResumeReply__Output as _gpumesh_v1_TestResumeReply__Output } from './gpumesh/v1/TestResumeReply.ts';
+import type { TestResumeRequest as _gpumesh_v1_TestResumeRequest, TestResumeRequest__Output as _gpumesh_v1_TestResumeRequest__Output } from './gpumesh/v1/TestResumeRequest.ts';
 import type { ThawAtMarkReply as _gpumesh_v1_ThawAtMarkReply, ThawAtMarkReply__Output as _gpumesh_v1_ThawAtMarkReply__Output } from './gpumesh/v1/ThawAtMarkReply.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from './gpumesh/v1/TransferGrant.ts';
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from './gpumesh/v1/TransferLeaderReply.ts';
@@ -537,6 +542,9 @@ export interface ProtoGrpcType {
       ResultsFolder: MessageTypeDefinition<_gpumesh_v1_ResultsFolder, _gpumesh_v1_ResultsFolder__Output>
       ResumeJobRequest: MessageTypeDefinition<_gpumesh_v1_ResumeJobRequest, _gpumesh_v1_ResumeJobRequest__Output>
       ResumeNodesRequest: MessageTypeDefinition<_gpumesh_v1_ResumeNodesRequest, _gpumesh_v1_ResumeNodesRequest__Output>
+      ResumeTest: MessageTypeDefinition<_gpumesh_v1_ResumeTest, _gpumesh_v1_ResumeTest__Output>
+      ResumeTestPlan: MessageTypeDefinition<_gpumesh_v1_ResumeTestPlan, _gpumesh_v1_ResumeTestPlan__Output>
+      ResumeTestStop: MessageTypeDefinition<_gpumesh_v1_ResumeTestStop, _gpumesh_v1_ResumeTestStop__Output>
       RevokeApiTokenReply: MessageTypeDefinition<_gpumesh_v1_RevokeApiTokenReply, _gpumesh_v1_RevokeApiTokenReply__Output>
       RevokeApiTokenRequest: MessageTypeDefinition<_gpumesh_v1_RevokeApiTokenRequest, _gpumesh_v1_RevokeApiTokenRequest__Output>
       RevokeJoinTokenReply: MessageTypeDefinition<_gpumesh_v1_RevokeJoinTokenReply, _gpumesh_v1_RevokeJoinTokenReply__Output>
@@ -585,6 +593,8 @@ export interface ProtoGrpcType {
       TakeBackupRequest: MessageTypeDefinition<_gpumesh_v1_TakeBackupRequest, _gpumesh_v1_TakeBackupRequest__Output>
       TaskIndexes: MessageTypeDefinition<_gpumesh_v1_TaskIndexes, _gpumesh_v1_TaskIndexes__Output>
       Terminal: MessageTypeDefinition<_gpumesh_v1_Terminal, _gpumesh_v1_Terminal__Output>
+      TestResumeReply: MessageTypeDefinition<_gpumesh_v1_TestResumeReply, _gpumesh_v1_TestResumeReply__Output>
+      TestResumeRequest: MessageTypeDefinition<_gpumesh_v1_TestResumeRequest, _gpumesh_v1_TestResumeRequest__Output>
       ThawAtMarkReply: MessageTypeDefinition<_gpumesh_v1_ThawAtMarkReply, _gpumesh_v1_ThawAtMarkReply__Output>
       TransferGrant: MessageTypeDefinition<_gpumesh_v1_TransferGrant, _gpumesh_v1_TransferGrant__Output>
       TransferLeaderReply: MessageTypeDefinition<_gpumesh_v1_TransferLeaderReply, _gpumesh_v1_TransferLeaderReply__Output>

@@ -2467,6 +2467,89 @@ interface KeptUpload__Output {
    */
   'untilMs': (number);
 }
+interface ResumeTestStop__Output {
+  /**
+   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, or `lost` with a node.
+   */
+  'ending': (string);
+  /**
+   * The job has saved between the order to stop and its own exit.
+   */
+  'savedOnNotice': (boolean);
+  /**
+   * Roughly the time from the order to the end of that save; 0 without one.
+   */
+  'saveMs': (number);
+  /**
+   * When the newest save was made; 0 if there is none.
+   */
+  'savedAtMs': (number);
+  /**
+   * That save is declared, as in CheckpointStatus.
+   */
+  'declared': (boolean);
+  /**
+   * The size of its snapshot, without uploaded files and known logs; absent without a snapshot.
+   */
+  'savedBytes'?: (number);
+  /**
+   * The run time after the attempt's last declared save.
+   */
+  'unsavedMs': (number);
+  '_savedBytes'?: "savedBytes";
+}
+/**
+ * The evidence of a job's newest test so far.
+ */
+interface ResumeTest__Output {
+  /**
+   * The attempt that the test has stopped.
+   */
+  'attempt': (number);
+  /**
+   * `replicated`, `shared` for a checkpoint directory on shared storage, or `none` without a directory.
+   */
+  'storage': (string);
+  /**
+   * The job has declared that it saves at SIGTERM.
+   */
+  'savesOnNotice': (boolean);
+  /**
+   * The job's grace period.
+   */
+  'graceMs': (number);
+  /**
+   * Absent until the attempt has ended.
+   */
+  'stop'?: (ResumeTestStop__Output | null);
+  /**
+   * The next attempt's use of the restored files: `read`, `unread` so far, `ignored` once it has saved again or ended
+   * without a read, or `unseen` if its nodes cannot tell. Empty before their first report.
+   */
+  'reading': (string);
+  /**
+   * Why fair preemption spares the running job now; empty if nothing always protects it.
+   */
+  'spared': (string);
+  '_stop'?: "stop";
+}
+/**
+ * What TestResume would do now.
+ */
+interface ResumeTestPlan__Output {
+  /**
+   * The attempt that it would stop.
+   */
+  'attempt': (number);
+  /**
+   * The work at risk, in sentences.
+   */
+  'risks': (string)[];
+  /**
+   * Why the job cannot be stopped yet; empty if it can.
+   */
+  'waitsFor': (string);
+}
 interface SetPersonReply__Output {
   'person': (Person__Output | null);
   /**
@@ -3134,6 +3217,18 @@ interface RemovalCalls {
     readonly onProgress?: (jobs: number) => void;
   }): Promise<FreedRoom>;
 }
+interface ResumeTestCalls {
+  /** The work that `testResume` would put at risk now. Throws for a job that cannot be tested. */
+  planResumeTest(id: number): Promise<ResumeTestPlan__Output>;
+  /** Stops the attempt as fair preemption would, and restarts the job on its nodes. A job that is not at its mark runs on. */
+  testResume(id: number, attempt: number, options?: {
+    readonly requestId?: string;
+  }): Promise<{
+    readonly isStopped: boolean;
+  }>;
+  /** The evidence of the job's newest test so far. */
+  resumeTest(id: number): Promise<ResumeTest__Output>;
+}
 interface SecretCalls {
   /**
    * Stores a value that jobs and set-up tasks refer to by this name; null removes it. With a workspace, users who have a
@@ -3438,7 +3533,7 @@ export interface QuotaLimits {
  * call, with `MeshUnreachable` if no daemon could carry it out in time, and with the signal's reason if a signal was
  * aborted.
  */
-export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, HistoryCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
+export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, ContentCalls, DataCalls, EventCalls, FileCalls, FileServerCalls, MembershipCalls, CaRotationCalls, NodeCalls, PeopleCalls, HistoryCalls, PoolCalls, RemovalCalls, SecretCalls, SubmitCalls, SubscriptionCalls, SweepCalls {
   readonly meshId: string;
   /** The name by which the mesh knows the caller, as in `Job.submittedBy`. */
   readonly user: string;
@@ -3554,4 +3649,4 @@ export interface Mesh extends BackupCalls, ChangeCalls, ContentCalls, DataCalls,
 }
 /** Reads the context and makes a client for its mesh. The first call connects. Rejects with `ContextError`. */
 export declare function connectMesh(options?: ConnectOptions): Promise<Mesh>;
-export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, SweepOptions, TriedAddress, UserCommand };
+export type { ApiErrorCode, Attempt__Output as Attempt, AttemptPart__Output as AttemptPart, ClientContext, CommandOptions, DrainOptions, EndedJobsOptions, ExecOptions, Fault, Forward, ForwardOptions, FreedRoom, Gpu__Output as Gpu, HeldShare__Output as HeldShare, JobFile, JobFileList, JobList, JobUpdate, JobsOptions, JoinToken, JoinTokenOptions, LogPiece, LogStreamName, LogsOptions, PutProgress, RemovalOptions, RerunOptions, ReserveOptions, ResumeTest__Output as ResumeTest, SubmitOptions, Submitted, SubmittedSweep, SubmittedTogether, SweepList, SweepOptions, TriedAddress, UserCommand };

@@ -8,6 +8,7 @@ import { applyCloud } from "./apply/cloud.ts";
 import { clearNodes, drainNodes, moveGang, resumeNodes } from "./apply/drain.ts";
 import { noteExport, setExport } from "./apply/export.ts";
 import { noteExecSession } from "./apply/exec-session.ts";
+import { testResume } from "./apply/resume-test.ts";
 import { noteIdle } from "./apply/idle-limit.ts";
 import { cancelJob, cancelLate, leaveSpot, submitJob } from "./apply/jobs.ts";
 import { noteBackup, setBackupSchedule } from "./apply/backups.ts";
@@ -188,6 +189,8 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return noteIdle(state, command);
     case "noteExecSession":
       return noteExecSession(state, command);
+    case "testResume":
+      return testResume(state, command);
     case "noteExport":
       return noteExport(state, command);
     case "setExport":

@@ -19,10 +19,10 @@ const LOAD_MS_MAX = 5 * 60_000;
 
 /**
  * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last declared and the last finished one, the last one that was not
- * forced, the last one from which the job has resumed well, the last one that it has passed over, and some that it has not used.
+ * forced, the last one from which the job has resumed well, the last one that it has passed over, that of its resume test, and some that it has not used.
  */
 export function withCheckpoint(
-  job: Pick<JobRecord, "state" | "steps">,
+  job: Pick<JobRecord, "state" | "steps" | "resumeTest">,
   step: CheckpointRecord,
   alsoKept?: CheckpointRecord,
 ): readonly CheckpointRecord[] {
@@ -41,6 +41,7 @@ export function withCheckpoint(
     ),
     all.find(({ name }) => name === alsoKept?.name),
     attempt && supports(attempt, "declaredSaves") ? all.findLast(isDeclared) : undefined,
+    all.find(({ name }) => name === job.resumeTest?.kept),
     unused[0],
     ...unused.slice(-NEWEST_KEPT),
     ...pickSaves(saves, classifySave, place).kept,

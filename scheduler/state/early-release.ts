@@ -1,6 +1,7 @@
 import { supports } from "../model/format.ts";
 import type { NodeId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import { isResumeTest } from "../model/job/preemption.ts";
 import { hasNotice } from "../model/node/node.ts";
 import { representatives } from "./indexes/order-index.ts";
 import type { StateView } from "./state-view.ts";
@@ -17,6 +18,7 @@ export function mayReleaseEarly(view: StateView, job: JobRecord, node: NodeId): 
   if (!supports(state.attempt, "earlyRelease") || (spec.outputs?.keep ?? 1) > 1) return false;
   if (isAboutToGo(view, node)) return false;
   const { outcome } = state;
+  if (isResumeTest(outcome)) return false;
   if (outcome.kind === "retry") return outcome.cause.kind === "preemption" && isReserved(view, node);
   const hasDependents = [job.id, spec.member?.array ?? job.id].some((id) => isAwaited(view, id));
   return outcome.kind !== "fail" && !hasDependents;

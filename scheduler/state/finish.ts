@@ -30,6 +30,8 @@ import { tallyItems } from "./item-tally.ts";
 import { isInLastAttempt } from "../model/job/no-requeue.ts";
 import { withoutRetry } from "./last-attempt.ts";
 import { reviewAbsences } from "./pause.ts";
+import { isResumeTest } from "../model/job/preemption.ts";
+import { withStopEvidence } from "./resume-test.ts";
 import { warnOfDroppedSave } from "./last-save.ts";
 
 /** A job keeps the details of at most this many past attempts. */
@@ -69,7 +71,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 
   charge(state, job, at);
-  const ended = concludePreemption(state, { ...job, state: next });
+  const ended = withStopEvidence(concludePreemption(state, { ...job, state: next }), at);
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
@@ -178,7 +180,7 @@ function spentBy(
   const allSavedMs = Math.max(savedRunMs, ranMs - lostRunMs);
   // The lost time measures evictions, and a job's own time limit is none.
   if (kind === "timeLimit") return { used, savedRunMs: allSavedMs };
-  if (kind === "requeue") return { used };
+  if (kind === "requeue" || isResumeTest(outcome)) return { used };
   // A job that saves its work on notice loses nothing when it is told to leave its nodes.
   return hasSavedAll && (kind === "move" || kind === "preemption")
     ? { used, savedRunMs: allSavedMs, savingAttempts: used.evictions }
@@ -191,6 +193,7 @@ function usedAfter(job: JobRecord, { startedAt, endedAt, outcome }: PastAttempt,
   const spent = spentInAttempt(job, endedAt);
   const isEvicted =
     !hasCrashed &&
+    !isResumeTest(outcome) &&
     outcome.kind === "retry" &&
     startedAt !== null &&
     !["failure", "timeLimit", "hang", "requeue"].includes(outcome.cause.kind);
@@ -225,7 +228,7 @@ export function hasStarted(state: ActiveState): boolean {
  * What the end of an attempt adds to the job's counters. A failure of the job itself shows that its nodes can run it.
  */
 function tally(job: JobRecord, outcome: Outcome): Partial<JobRecord> {
-  if (outcome.kind !== "retry") return {};
+  if (outcome.kind !== "retry" || isResumeTest(outcome)) return {};
   switch (outcome.cause.kind) {
     case "failure":
       return { failures: job.failures + 1, interruptions: 0 };

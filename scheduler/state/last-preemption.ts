@@ -1,9 +1,10 @@
 import { supports } from "../model/format.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
+import { isDeclared, lastDeclaredAt, saysItResumes, takesSnapshots } from "../model/job/declared-saves.ts";
 import type { JobRecord, Outcome, ReservedPart } from "../model/job/job.ts";
 import { SIGKILL_EXIT_CODE, hasHandledSignal } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
+import type { ResumeTest } from "../model/job/resume-test.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
@@ -13,22 +14,33 @@ import type { StateView } from "./state-view.ts";
 
 type View = Pick<StateView, "mesh">;
 
-/** The preemption for which the job is leaving its nodes, if it is recorded and still decides what follows. */
-function findOngoing({ state, preempted }: JobRecord): LastPreemption | undefined {
-  if (state.kind !== "terminating" || preempted?.attempt !== state.attempt.number) return undefined;
-  return state.outcome.kind === "retry" && state.outcome.cause.kind === "preemption" ? preempted : undefined;
+/** A resume test is a preemption without a rule, and with a record of its own. */
+type Stop = LastPreemption | ResumeTest;
+
+/** The recorded preemption or test that has stopped the job's terminating attempt. */
+function findStop({ state, preempted, resumeTest }: JobRecord): Stop | undefined {
+  if (state.kind !== "terminating") return undefined;
+  return [preempted, resumeTest].find((stop) => stop?.attempt === state.attempt.number);
+}
+
+/** The same, if it still decides what follows. */
+function findOngoing(job: JobRecord): Stop | undefined {
+  const outcome = job.state.kind === "terminating" ? job.state.outcome : undefined;
+  return outcome?.kind === "retry" && outcome.cause.kind === "preemption" ? findStop(job) : undefined;
 }
 
 /** The job whose attempt has just ended, with what its preemption has cost in the end. */
 export function concludePreemption(view: View, job: JobRecord): JobRecord {
-  const { state, preempted } = job;
-  if (state.kind !== "terminating" || preempted?.attempt !== state.attempt.number) return job;
-  if (!supports(view, "declaredSaves")) return concludeBefore8(job, preempted);
+  const { state } = job;
+  const preempted = findStop(job);
+  if (state.kind !== "terminating" || preempted === undefined) return job;
+  if ("rule" in preempted && !supports(view, "declaredSaves")) return concludeBefore8(job, preempted);
   const savedAt = hasSavedOnNotice(job) ? preempted.at : lastDeclaredAt(job);
   const lostMs = Math.max(0, preempted.at - (savedAt ?? state.startedAt ?? preempted.at));
+  const resuming = resumesFromMark(job, preempted) ? withoutLaterGuesses(job) : job;
+  if (!("rule" in preempted)) return { ...resuming, resumeTest: { ...preempted, lostMs } };
   const unsavedInARow = savedAt === undefined ? preempted.unsavedInARow : 0;
-  const concluded = { ...job, preempted: { ...preempted, lostMs, unsavedInARow } };
-  return resumesFromMark(job, preempted) ? withoutLaterGuesses(concluded) : concluded;
+  return { ...resuming, preempted: { ...preempted, lostMs, unsavedInARow } };
 }
 
 /** Whether the attempt that has just ended has kept its promise to save at SIGTERM. */
@@ -42,8 +54,9 @@ export function hasSavedOnNotice(job: JobRecord): boolean {
   return isSeen && (takesSnapshots(spec) || hasHandledSignal(job, [SIGKILL_EXIT_CODE]));
 }
 
-function resumesFromMark({ spec }: JobRecord, { rule }: LastPreemption): boolean {
-  return rule !== "priority" && !declaresSaveOnNotice(spec);
+function resumesFromMark(job: JobRecord, stop: Stop): boolean {
+  const isFair = "rule" in stop ? stop.rule !== "priority" : saysItResumes(job);
+  return isFair && !declaresSaveOnNotice(job.spec);
 }
 
 /** An attempt on a reservation may be stopped before its first mark, and its snapshots may then hold half a save. */
@@ -65,7 +78,7 @@ export function withLoss(view: View, job: JobRecord, outcome: Outcome): Outcome 
   return { ...outcome, reason: `${outcome.reason}; ${describe(job, preempted)}` };
 }
 
-function describeLoss(job: JobRecord, preempted: LastPreemption): string {
+function describeLoss(job: JobRecord, preempted: Stop): string {
   const { spec, steps, attempts, ignoresCheckpoint } = job;
   const { lostMs } = preempted;
   if (ignoresCheckpoint) return "its work is lost unless the program reads its checkpoint this time";
@@ -83,7 +96,7 @@ function describeLoss(job: JobRecord, preempted: LastPreemption): string {
   return `${undeclared}, and the last ${event} ${spec.checkpoint?.path} was at ${formatInstant(newest.at)}`;
 }
 
-/** The reservation to which a job moves for consolidation, while it leaves its nodes. */
+/** The reservation to which a job moves for consolidation, or returns after a test, while it leaves its nodes. */
 export function destinationOf(job: JobRecord): readonly ReservedPart[] | undefined {
   return job.held === undefined ? findOngoing(job)?.destination : undefined;
 }

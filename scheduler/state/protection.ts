@@ -194,8 +194,11 @@ function hasWarning(job: JobRecord): boolean {
 /** Each cycle asks about the same records, which never change. */
 const warnings = new WeakMap<JobRecord, boolean>();
 
-function hasMissedItsSave({ spec, preempted }: JobRecord): boolean {
-  if (!declaresSaveOnNotice(spec) || preempted === undefined) return false;
+function hasMissedItsSave({ spec, preempted, resumeTest }: JobRecord): boolean {
+  if (!declaresSaveOnNotice(spec)) return false;
+  if (resumeTest?.stop && resumeTest.attempt > (preempted?.attempt ?? 0))
+    return !resumeTest.stop.savedOnNotice;
+  if (preempted === undefined) return false;
   const mayComeEarly = preempted.rule === "backfill" || preempted.rule === "priority";
   return preempted.lostMs > (mayComeEarly ? STARTUP_MS_MAX : 0);
 }

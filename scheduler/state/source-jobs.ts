@@ -1,7 +1,7 @@
 // A new job may start from the files of earlier ones. An ended job may be in memory only in short (see `inShort`), so
 // these checks read none of its details.
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isLive, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { isLive, isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { awaitsReports, listUnreported } from "./artifacts/awaited-reports.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
@@ -16,9 +16,9 @@ export function missingSource(view: StateView, spec: JobSpec, at: number): strin
 
 /** The checkpoints with which a new job enters the queue. None of its own attempts made them, so they have attempt 0. */
 export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pick<JobRecord, "steps"> {
-  const steps = resumes && view.job(resumes.job)?.steps;
-  if (steps === undefined) return {};
-  const chosen = steps.filter((step) => isChosen(step, resumes?.attempt));
+  const job = resumes && view.job(resumes.job);
+  if (job?.steps === undefined) return {};
+  const chosen = job.steps.filter((step) => isChosen(job, step, resumes?.attempt));
   return { steps: chosen.map(inherit) };
 }
 
@@ -27,8 +27,13 @@ function inherit(checkpoint: CheckpointRecord): CheckpointRecord {
   return { ...step, attempt: 0, ...(verdict && verdict !== "noSave" && { verdict }) };
 }
 
-function isChosen({ unusedBy = [] }: CheckpointRecord, attempt: number | undefined): boolean {
-  return attempt === undefined || unusedBy.includes(attempt);
+function isChosen(
+  { resumeTest }: JobSummary,
+  { name, unusedBy = [] }: CheckpointRecord,
+  attempt: number | undefined,
+): boolean {
+  const isTested = name === resumeTest?.kept && attempt === resumeTest.attempt + 1;
+  return attempt === undefined || isTested || unusedBy.includes(attempt);
 }
 
 function whyNotResumable(
@@ -47,7 +52,7 @@ function whyNotResumable(
   }
   const fromScratch = `to start from scratch: gpumesh job rerun ${id}`;
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
-  if (!job.steps.some((step) => isChosen(step, attempt)))
+  if (!job.steps.some((step) => isChosen(job, step, attempt)))
     return `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
   if (at >= retainedUntil(view, job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(view, job))}; ${fromScratch}`;

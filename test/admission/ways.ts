@@ -123,6 +123,8 @@ export const WAYS: Readonly<Record<string, Way>> = {
 export const OTHER_ENTRIES = [
   "CancelJob",
   "NoteCheckpoint",
+  "PlanResumeTest",
+  "TestResume",
   "PutContent",
   "PutTree",
   "RemoveJobs",

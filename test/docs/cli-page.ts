@@ -7,7 +7,8 @@ const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   failed: "The operation failed, or the job, node or other thing that it needs does not exist.",
   usage: "Wrong usage, or faults in a job file. Nothing was done.",
   unreachable: "No daemon answers, or the mesh has no leader. Trying again later may help.",
-  warned: "`gpumesh doctor` has found something that may become a failure.",
+  warned:
+    "`gpumesh doctor` has found something that may become a failure, or `gpumesh job test-resume` cannot tell.",
   interrupted: "Ctrl-C, or the job was cancelled.",
 };
 

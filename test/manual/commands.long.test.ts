@@ -98,6 +98,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/shell --gpu /, /pool research has no node yet/],
   [/simulate queue/, /has no job that ran on GPUs/],
   [/job rerun .*--resume/, /submitted without --checkpoint/],
+  [/job test-resume/, /has no checkpoint directory/],
   [/--resume-from s3/, /cannot resume from s3/],
   [/job export 12$/, /has no export to try again/],
   [/--data mnist:/, /no data set mnist/],

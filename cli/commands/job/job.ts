@@ -26,6 +26,7 @@ import { addStacksCommand } from "./stacks.ts";
 import { addChangeCommands } from "./change.ts";
 import { addHoldCommands } from "./hold.ts";
 import { addExportCommand } from "./export.ts";
+import { addTestResumeCommand } from "./test-resume/test-resume.ts";
 
 /** `gpumesh job validate|schema|layout|submit|rerun|plan|list|show|why|logs|files|export|exec|forward|stacks|wait|checkpointed|hold|release|cancel|remove` */
 export function addJobCommands(program: Command, bind: Bind): void {
@@ -47,6 +48,7 @@ export function addJobCommands(program: Command, bind: Bind): void {
   addCheckpointedCommand(group, bind);
   addHoldCommands(group, bind);
   addChangeCommands(group, bind);
+  addTestResumeCommand(group, bind);
   addCancelCommand(group, bind);
   addRemoveCommand(group, bind);
 }

@@ -72,6 +72,10 @@ export function findDisplacement(outcome: Outcome): Displacement | undefined {
   return cause.kind === "move" ? "moved" : undefined;
 }
 
+export function isResumeTest(outcome: Outcome): boolean {
+  return outcome.kind === "retry" && outcome.cause.kind === "preemption" && outcome.cause.isTest === true;
+}
+
 /** The command of `gpumesh shell --detach` begins so in every release. Nothing else marks such a job. */
 export const DETACHED_SHELL_START = "mark=$GPUMESH_JOB_TEMP/.idle ";
 

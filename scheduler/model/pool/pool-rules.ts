@@ -43,10 +43,6 @@ export function fairPreemptionOf(mesh: Pools, pool: PoolId): FairPreemption | un
   return mesh?.pools?.[pool]?.rules?.preemption;
 }
 
-export function hasFairPool(mesh: Pools): boolean {
-  return Object.values(mesh?.pools ?? {}).some((pool) => pool?.rules?.preemption !== undefined);
-}
-
 /** Gives the defaults of the pool of this name. */
 export type DefaultsLookup = (pool: string) => JobDefaults;
 

@@ -1,5 +1,6 @@
 import { isAboutToGo } from "../early-release.ts";
 import { withLastSaveBefore8 } from "../legacy/preemption-loss.ts";
+import { withReadEvidence } from "../resume-test.ts";
 import { withEarlierWorkLost } from "../unread-checkpoint.ts";
 import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
 import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
@@ -134,7 +135,7 @@ export function noteCheckpoint(
   if (change?.kind === "adopted" && !isLive(job) && supports(state, "newestSaves"))
     return adoptAfterEnd(state, job, change.step, change.ended);
   if (change !== undefined) {
-    const changed = isLive(job) ? withChange(job, change) : null;
+    const changed = isLive(job) ? withChange(withReadEvidence(job, change), change) : null;
     if (changed === null) return stale(`job ${id} is ${job.state.kind}, at attempt ${job.attempts}`);
     const hasLostWork = change.kind === "unread" && supports(state, "declaredSaves");
     moveJob(state, hasLostWork ? withEarlierWorkLost(changed) : changed);

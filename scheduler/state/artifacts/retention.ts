@@ -30,10 +30,14 @@ export function retainedUntil(view: View, job: JobSummary): number {
 }
 
 /** The newest, the one with which the job would go on, the last whole save, and those that are kept for the user. */
-export function lastCheckpoints({ steps = [] }: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
+export function lastCheckpoints({
+  steps = [],
+  resumeTest,
+}: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
   const usable = steps.filter(({ verdict }) => verdict !== "skipped");
   const unused = steps.filter(({ unusedBy }) => unusedBy !== undefined);
-  return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused]);
+  const tested = steps.filter(({ name }) => name === resumeTest?.kept);
+  return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused, ...tested]);
 }
 
 /** Names an upload of the job that the mesh no longer keeps; null for none. */

@@ -31,7 +31,7 @@ export function concludeBefore8(job: JobRecord, preempted: LastPreemption): JobR
   return mayHaveSaved && hasHandledSignal(job) ? withLost(0) : job;
 }
 
-export function describeLossBefore8(job: JobRecord, { lostMs }: LastPreemption): string {
+export function describeLossBefore8(job: JobRecord, { lostMs }: Pick<LastPreemption, "lostMs">): string {
   const loss = lostMs === 0 ? "no work was lost" : `${span(lostMs)} of work was not saved`;
   const save = job.steps?.findLast(isSave);
   const isSmall = save !== undefined && classifySave(save) === "small";

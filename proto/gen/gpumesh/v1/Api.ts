@@ -125,6 +125,8 @@ import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest
 import type { ResubmitJobRequest as _gpumesh_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _gpumesh_v1_ResubmitJobRequest__Output } from '../../gpumesh/v1/ResubmitJobRequest.ts';
 import type { ResumeJobRequest as _gpumesh_v1_ResumeJobRequest, ResumeJobRequest__Output as _gpumesh_v1_ResumeJobRequest__Output } from '../../gpumesh/v1/ResumeJobRequest.ts';
 import type { ResumeNodesRequest as _gpumesh_v1_ResumeNodesRequest, ResumeNodesRequest__Output as _gpumesh_v1_ResumeNodesRequest__Output } from '../../gpumesh/v1/ResumeNodesRequest.ts';
+import type { ResumeTest as _gpumesh_v1_ResumeTest, ResumeTest__Output as _gpumesh_v1_ResumeTest__Output } from '../../gpumesh/v1/ResumeTest.ts';
+import type { ResumeTestPlan as _gpumesh_v1_ResumeTestPlan, ResumeTestPlan__Output as _gpumesh_v1_ResumeTestPlan__Output } from '../../gpumesh/v1/ResumeTestPlan.ts';
 import type { RevokeApiTokenReply as _gpumesh_v1_RevokeApiTokenReply, RevokeApiTokenReply__Output as _gpumesh_v1_RevokeApiTokenReply__Output } from '../../gpumesh/v1/RevokeApiTokenReply.ts';
 import type { RevokeApiTokenRequest as _gpumesh_v1_RevokeApiTokenRequest, RevokeApiTokenRequest__Output as _gpumesh_v1_RevokeApiTokenRequest__Output } from '../../gpumesh/v1/RevokeApiTokenRequest.ts';
 import type { RevokeJoinTokenReply as _gpumesh_v1_RevokeJoinTokenReply, RevokeJoinTokenReply__Output as _gpumesh_v1_RevokeJoinTokenReply__Output } from '../../gpumesh/v1/RevokeJoinTokenReply.ts';
@@ -160,6 +162,8 @@ import type { SubmitJobsReply as _gpumesh_v1_SubmitJobsReply, SubmitJobsReply__O
 import type { SubmitJobsRequest as _gpumesh_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _gpumesh_v1_SubmitJobsRequest__Output } from '../../gpumesh/v1/SubmitJobsRequest.ts';
 import type { Sweep as _gpumesh_v1_Sweep, Sweep__Output as _gpumesh_v1_Sweep__Output } from '../../gpumesh/v1/Sweep.ts';
 import type { TakeBackupRequest as _gpumesh_v1_TakeBackupRequest, TakeBackupRequest__Output as _gpumesh_v1_TakeBackupRequest__Output } from '../../gpumesh/v1/TakeBackupRequest.ts';
+import type { TestResumeReply as _gpumesh_v1_TestResumeReply, TestResumeReply__Output as _gpumesh_v1_TestResumeReply__Output } from '../../gpumesh/v1/TestResumeReply.ts';
+import type { TestResumeRequest as _gpumesh_v1_TestResumeRequest, TestResumeRequest__Output as _gpumesh_v1_TestResumeRequest__Output } from '../../gpumesh/v1/TestResumeRequest.ts';
 import type { TransferGrant as _gpumesh_v1_TransferGrant, TransferGrant__Output as _gpumesh_v1_TransferGrant__Output } from '../../gpumesh/v1/TransferGrant.ts';
 import type { TransferLeaderReply as _gpumesh_v1_TransferLeaderReply, TransferLeaderReply__Output as _gpumesh_v1_TransferLeaderReply__Output } from '../../gpumesh/v1/TransferLeaderReply.ts';
 import type { TransferLeaderRequest as _gpumesh_v1_TransferLeaderRequest, TransferLeaderRequest__Output as _gpumesh_v1_TransferLeaderRequest__Output } from '../../gpumesh/v1/TransferLeaderRequest.ts';
@@ -607,6 +611,21 @@ export interface ApiClient extends grpc.Client {
   getPoolHistory(argument: _gpumesh_v1_GetPoolHistoryRequest, callback: grpc.requestCallback<_gpumesh_v1_PoolHistory__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The evidence of the job's newest TestResume.
+   */
+  GetResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  GetResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  GetResumeTest(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  GetResumeTest(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  /**
+   * The evidence of the job's newest TestResume.
+   */
+  getResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  getResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  getResumeTest(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  getResumeTest(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ResumeTest__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * The space that artifacts take, and those that lack a copy.
    */
   GetStorage(argument: _gpumesh_v1_GetStorageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Storage__Output>): grpc.ClientUnaryCall;
@@ -1017,6 +1036,21 @@ export interface ApiClient extends grpc.Client {
   planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
   planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
   planPoolDeletion(argument: _gpumesh_v1_PlanPoolDeletionRequest, callback: grpc.requestCallback<_gpumesh_v1_PlanPoolDeletionReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Says what TestResume would put at risk, or fails as that call would.
+   */
+  PlanResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  PlanResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  PlanResumeTest(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  PlanResumeTest(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  /**
+   * Says what TestResume would put at risk, or fails as that call would.
+   */
+  planResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  planResumeTest(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  planResumeTest(argument: _gpumesh_v1_GetJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
+  planResumeTest(argument: _gpumesh_v1_GetJobRequest, callback: grpc.requestCallback<_gpumesh_v1_ResumeTestPlan__Output>): grpc.ClientUnaryCall;
   
   /**
    * Stores a folder that travels with a job, on two nodes if the mesh has two. Safe to repeat.
@@ -1495,6 +1529,21 @@ export interface ApiClient extends grpc.Client {
   takeBackup(argument: _gpumesh_v1_TakeBackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_gpumesh_v1_BackupPiece__Output>;
   
   /**
+   * Stops a running job as fair preemption would, and starts it again on its nodes.
+   */
+  TestResume(argument: _gpumesh_v1_TestResumeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  TestResume(argument: _gpumesh_v1_TestResumeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  TestResume(argument: _gpumesh_v1_TestResumeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  TestResume(argument: _gpumesh_v1_TestResumeRequest, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Stops a running job as fair preemption would, and starts it again on its nodes.
+   */
+  testResume(argument: _gpumesh_v1_TestResumeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  testResume(argument: _gpumesh_v1_TestResumeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  testResume(argument: _gpumesh_v1_TestResumeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  testResume(argument: _gpumesh_v1_TestResumeRequest, callback: grpc.requestCallback<_gpumesh_v1_TestResumeReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Makes another voter the leader. Safe to repeat with the same term.
    */
   TransferLeader(argument: _gpumesh_v1_TransferLeaderRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_TransferLeaderReply__Output>): grpc.ClientUnaryCall;
@@ -1713,6 +1762,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   GetPoolHistory: grpc.handleUnaryCall<_gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory>;
   
   /**
+   * The evidence of the job's newest TestResume.
+   */
+  GetResumeTest: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_ResumeTest>;
+  
+  /**
    * The space that artifacts take, and those that lack a copy.
    */
   GetStorage: grpc.handleUnaryCall<_gpumesh_v1_GetStorageRequest__Output, _gpumesh_v1_Storage>;
@@ -1851,6 +1905,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * Says which files and exports depend on the machines of pools. Nothing changes.
    */
   PlanPoolDeletion: grpc.handleUnaryCall<_gpumesh_v1_PlanPoolDeletionRequest__Output, _gpumesh_v1_PlanPoolDeletionReply>;
+  
+  /**
+   * Says what TestResume would put at risk, or fails as that call would.
+   */
+  PlanResumeTest: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_ResumeTestPlan>;
   
   /**
    * Stores a folder that travels with a job, on two nodes if the mesh has two. Safe to repeat.
@@ -2021,6 +2080,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   TakeBackup: grpc.handleServerStreamingCall<_gpumesh_v1_TakeBackupRequest__Output, _gpumesh_v1_BackupPiece>;
   
   /**
+   * Stops a running job as fair preemption would, and starts it again on its nodes.
+   */
+  TestResume: grpc.handleUnaryCall<_gpumesh_v1_TestResumeRequest__Output, _gpumesh_v1_TestResumeReply>;
+  
+  /**
    * Makes another voter the leader. Safe to repeat with the same term.
    */
   TransferLeader: grpc.handleUnaryCall<_gpumesh_v1_TransferLeaderRequest__Output, _gpumesh_v1_TransferLeaderReply>;
@@ -2077,6 +2141,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   GetLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   GetMesh: MethodDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_Mesh, _gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh__Output>
   GetPoolHistory: MethodDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_PoolHistory, _gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory__Output>
+  GetResumeTest: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_ResumeTest, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_ResumeTest__Output>
   GetStorage: MethodDefinition<_gpumesh_v1_GetStorageRequest, _gpumesh_v1_Storage, _gpumesh_v1_GetStorageRequest__Output, _gpumesh_v1_Storage__Output>
   GetSweep: MethodDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_Sweep, _gpumesh_v1_GetSweepRequest__Output, _gpumesh_v1_Sweep__Output>
   GetUsage: MethodDefinition<_gpumesh_v1_GetUsageRequest, _gpumesh_v1_GetUsageReply, _gpumesh_v1_GetUsageRequest__Output, _gpumesh_v1_GetUsageReply__Output>
@@ -2105,6 +2170,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>
   PlanPool: MethodDefinition<_gpumesh_v1_PlanPoolRequest, _gpumesh_v1_PlanPoolReply, _gpumesh_v1_PlanPoolRequest__Output, _gpumesh_v1_PlanPoolReply__Output>
   PlanPoolDeletion: MethodDefinition<_gpumesh_v1_PlanPoolDeletionRequest, _gpumesh_v1_PlanPoolDeletionReply, _gpumesh_v1_PlanPoolDeletionRequest__Output, _gpumesh_v1_PlanPoolDeletionReply__Output>
+  PlanResumeTest: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_ResumeTestPlan, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_ResumeTestPlan__Output>
   PutContent: MethodDefinition<_gpumesh_v1_PutContentInput, _gpumesh_v1_PutContentOutput, _gpumesh_v1_PutContentInput__Output, _gpumesh_v1_PutContentOutput__Output>
   PutTree: MethodDefinition<_gpumesh_v1_PutTreeRequest, _gpumesh_v1_PutTreeOutput, _gpumesh_v1_PutTreeRequest__Output, _gpumesh_v1_PutTreeOutput__Output>
   ReadJobFile: MethodDefinition<_gpumesh_v1_ReadJobFileRequest, _gpumesh_v1_FilePiece, _gpumesh_v1_ReadJobFileRequest__Output, _gpumesh_v1_FilePiece__Output>
@@ -2137,6 +2203,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   SubmitJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   SubmitJobs: MethodDefinition<_gpumesh_v1_SubmitJobsRequest, _gpumesh_v1_SubmitJobsReply, _gpumesh_v1_SubmitJobsRequest__Output, _gpumesh_v1_SubmitJobsReply__Output>
   TakeBackup: MethodDefinition<_gpumesh_v1_TakeBackupRequest, _gpumesh_v1_BackupPiece, _gpumesh_v1_TakeBackupRequest__Output, _gpumesh_v1_BackupPiece__Output>
+  TestResume: MethodDefinition<_gpumesh_v1_TestResumeRequest, _gpumesh_v1_TestResumeReply, _gpumesh_v1_TestResumeRequest__Output, _gpumesh_v1_TestResumeReply__Output>
   TransferLeader: MethodDefinition<_gpumesh_v1_TransferLeaderRequest, _gpumesh_v1_TransferLeaderReply, _gpumesh_v1_TransferLeaderRequest__Output, _gpumesh_v1_TransferLeaderReply__Output>
   Tunnel: MethodDefinition<_gpumesh_v1_TunnelInput, _gpumesh_v1_TunnelOutput, _gpumesh_v1_TunnelInput__Output, _gpumesh_v1_TunnelOutput__Output>
   UsedContents: MethodDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsRequest__Output, _gpumesh_v1_UsedContentsReply__Output>

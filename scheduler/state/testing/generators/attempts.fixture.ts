@@ -61,6 +61,14 @@ export const ATTEMPT_GENERATORS = {
       return { ...someAttempt(draw, running), isOpen: draw.b % 2 === 0 };
     },
   },
+  testResume: {
+    weight: 8,
+    needs: "resumeTests",
+    make: (draw) => {
+      const running = [...draw.state.activeJobs()].filter(({ state }) => state.kind === "running");
+      return { ...someAttempt(draw, running), requestId: draw.requestId, by: draw.by };
+    },
+  },
   noteRungs: {
     weight: 3,
     needs: "sweepRules",

@@ -87,7 +87,7 @@ export const JOB_GENERATORS = {
     }),
   },
   resubmitSweep: {
-    weight: 2,
+    weight: 8,
     make: ({ state, requestId, a }) => ({ requestId, sweep: someJob(state, a, state.sweeps.values()) }),
   },
 } satisfies Partial<Generators>;
