@@ -39,8 +39,8 @@ export const NODE_GENERATORS = {
     },
   },
   confirmDead: { make: ({ requestId, by, ...draw }) => ({ requestId, by, node: someNode(draw) }) },
-  removeNode: { weight: 2, make: ({ requestId, by }) => ({ requestId, by, node: GUEST }) },
-  forgetNode: { weight: 2, make: () => ({ node: GUEST }) },
+  removeNode: { weight: 6, make: ({ requestId, by }) => ({ requestId, by, node: GUEST }) },
+  forgetNode: { weight: 6, make: () => ({ node: GUEST }) },
   setVote: {
     make: (draw) => ({
       requestId: `vote-${draw.d % 10}`,
