@@ -1,5 +1,5 @@
 import { execFileSync as run } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeChecksums } from "../../package/digest.ts";
 import { repositoryRoot } from "../machine.ts";
@@ -8,6 +8,8 @@ import type { CleanMachine } from "./clean-machines.ts";
 /** Makes the unpacked archive of a checkout in a new folder below `parent`. */
 export function makeArchive(checkout = repositoryRoot, parent = "/var/tmp"): string {
   const folder = mkdtempSync(join(parent, "gm-archive-"));
+  // A copy keeps this mode, and a contributor runs the CLI from one.
+  chmodSync(folder, 0o755);
   run(process.execPath, ["package/main.ts", "--folder", folder], { cwd: checkout });
   return folder;
 }
