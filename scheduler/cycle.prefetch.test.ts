@@ -196,6 +196,6 @@ test("in any history, only jobs that may start get guesses, and only nodes that 
       expect([...new Set(open)]).toEqual(known);
     }
   });
-  fc.assert(check, { seed: 92, numRuns: 80 });
+  fc.assert(check, { seed: 92, numRuns: 120 });
   expect(guessed).toBeGreaterThan(20);
 });
