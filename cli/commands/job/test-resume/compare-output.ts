@@ -3,6 +3,8 @@ import { countMetricNames, OutputReader } from "../../../../scheduler/model/metr
 
 const LINES_SHOWN = 4;
 const METRICS_SHOWN = 6;
+/** A number that is printed less often is a setting. */
+const METRIC_COUNT_MIN = 3;
 const LINE_LENGTH_MAX = 300;
 const COUNTERS = ["epoch", "(?:global_)?step", "iter(?:ation)?"];
 const SAVE = /checkpoint|ckpt|resum|\bsaved?\b|\.(?:pth?|safetensors)\b/i;
@@ -35,7 +37,7 @@ export function compareOutput(
   );
   return {
     before: Object.values(excerpts.end).flatMap((text) => toLines(text).slice(-LINES_SHOWN)),
-    after: Object.values(excerpts.next).flatMap((text) => toLines(text).slice(0, LINES_SHOWN)),
+    after: Object.values(excerpts.next).flatMap((text) => withoutBanner(toLines(text)).slice(0, LINES_SHOWN)),
     metrics: compareMetrics(end, next),
     // Steps may count within an epoch, so one counter that continues is enough.
     counting:
@@ -58,7 +60,8 @@ function readCounter(name: string, text: string): readonly number[] {
 }
 
 function compareMetrics(end: string, next: string): OutputComparison["metrics"] {
-  const byCount = [...countMetricNames(end)].toSorted(([, a], [, b]) => b - a);
+  const repeated = [...countMetricNames(end)].filter(([, count]) => count >= METRIC_COUNT_MIN);
+  const byCount = repeated.toSorted(([, a], [, b]) => b - a);
   // `loss 2.1` is a metric too, but only a known name tells that form from prose.
   const names = new Set([
     "step",
@@ -81,6 +84,12 @@ function readMetric(name: string, text: string): readonly number[] {
   reader.push(text);
   reader.end();
   return values;
+}
+
+/** From the line before the first step on, which may say what was loaded. */
+function withoutBanner(lines: readonly string[]): readonly string[] {
+  const firstStep = lines.findIndex((line) => COUNTERS.some((name) => readCounter(name, line).length > 0));
+  return lines.slice(Math.max(0, firstStep - 1));
 }
 
 function toText({ stdout, stderr }: Excerpt): string {

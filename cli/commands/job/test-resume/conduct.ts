@@ -70,7 +70,7 @@ async function awaitRestart({ mesh, id, attempt, signal, onProgress }: Test): Pr
     const job = await mesh.job(id);
     if (job.attempts.some(({ number, startedAtMs }) => number > attempt && startedAtMs > 0)) return job;
     if (hasEnded(job)) throw new CliError(`the job did not start again: ${describeEnd(job)}`, EXIT.failed);
-    onProgress(`job ${id} is ${job.state}: ${job.reason}`);
+    onProgress(`job ${id} is ${job.state}${job.reason && `: ${job.reason}`}`);
     await pause(POLL_MS, signal);
   }
 }

@@ -81,6 +81,13 @@ it("puts the last metrics beside the first ones", () => {
   ]);
 });
 
+it("leaves out a framework's banner and its settings", () => {
+  const banner = "GPUs: 8\nparams: 2\n";
+  const { after, metrics } = outputOf(`${banner}loaded\nstep 3`, `${banner}step 1\nstep 2`);
+  expect(after).toEqual(["loaded", "step 3"]);
+  expect(metrics).toMatchObject([{ name: "step" }]);
+});
+
 it("takes the first step of a later epoch for no new beginning", () => {
   expect(outputOf("Epoch 3, step 1", "Epoch 0, step 1\nEpoch 3, step 9").counting).toBe("continues");
 });
