@@ -113,7 +113,7 @@ function* listRisks(job: JobRecord, now: number): Generator<string> {
   const { id, spec, submittedBy, resumeTest } = job;
   yield `Job ${id} of ${submittedBy} has ${describeUnsavedWork([job], now)}.`;
   if (awaitsMark(job, now)) yield "The test waits for its next mark.";
-  yield `If the program does not resume, it repeats all ${span(ranUntil(job, now))} of its work.`;
+  yield `If the program does not resume, it fails or repeats all ${span(ranUntil(job, now))} of its work.`;
   if (takesSnapshots(spec)) {
     yield `Its newest save stays available${resumeTest?.kept ? ", instead of that of the last test" : ""}.`;
     return;

@@ -43,7 +43,8 @@ export function compareOutput(
     counting:
       (["continues", "restarts"] as const).find((counting) => countings.includes(counting)) ?? "unknown",
     hasAdvanced: COUNTERS.some((name) => new Set(readCounter(name, next)).size > 1),
-    notFound: toLines(next).find((line) => NOT_FOUND.test(line) && SAVE.test(line)) ?? "",
+    // A traceback has the line of source first, and then the message with the path.
+    notFound: toLines(next).findLast((line) => NOT_FOUND.test(line) && SAVE.test(line)) ?? "",
   };
 }
 
