@@ -6,7 +6,11 @@ const METRICS_SHOWN = 6;
 /** A number that is printed less often is a setting. */
 const METRIC_COUNT_MIN = 3;
 const LINE_LENGTH_MAX = 300;
-const COUNTERS = ["epoch", "(?:global_)?step", "iter(?:ation)?"];
+const EPOCH = counterNamed("epoch");
+/** A bar of tqdm without a label; those with one mostly load files. It shows 0 also before a resume. */
+const BAR = /^ *\d+%\|[^|\r\n]*\| *([1-9]\d*)\//gm;
+const STEPS = [counterNamed("(?:global_)?step"), counterNamed("iter(?:ation)?")];
+const COUNTERS = [EPOCH, ...STEPS, BAR];
 const SAVE = /checkpoint|ckpt|resum|\bsaved?\b|\.(?:pth?|safetensors)\b/i;
 const NOT_FOUND =
   /no such file|not found|not exist|(?:can't|cannot|could not) (?:find|open)|\bno (?:\w+ )?(?:checkpoint|save)/i;
@@ -21,6 +25,8 @@ export interface OutputComparison {
   readonly metrics: readonly { readonly name: string; readonly before: number; readonly after: number }[];
   /** By the printed steps or epochs: whether the new attempt begins where the old one ended, or where that began. */
   readonly counting: "continues" | "restarts" | "unknown";
+  /** The new attempt begins more than one step before the end of the old one. */
+  readonly repeatsSteps: boolean;
   /** The new attempt has printed a step or an epoch beyond its first. */
   readonly hasAdvanced: boolean;
   /** Its line that says that a save was not found; empty for none. */
@@ -32,8 +38,12 @@ export function compareOutput(
   excerpts: Readonly<Record<"start" | "end" | "next", Excerpt>>,
 ): OutputComparison {
   const [start, end, next] = [toText(excerpts.start), toText(excerpts.end), toText(excerpts.next)];
-  const countings = COUNTERS.map((name) =>
-    compareCounter(readCounter(name, start)[0], readCounter(name, end).at(-1), readCounter(name, next)[0]),
+  const countings = COUNTERS.map((counter) =>
+    compareCounter(
+      readCounter(counter, start)[0],
+      readCounter(counter, end).at(-1),
+      readCounter(counter, next)[0],
+    ),
   );
   return {
     before: Object.values(excerpts.end).flatMap((text) => toLines(text).slice(-LINES_SHOWN)),
@@ -42,7 +52,8 @@ export function compareOutput(
     // Steps may count within an epoch, so one counter that continues is enough.
     counting:
       (["continues", "restarts"] as const).find((counting) => countings.includes(counting)) ?? "unknown",
-    hasAdvanced: COUNTERS.some((name) => new Set(readCounter(name, next)).size > 1),
+    repeatsSteps: repeatsSteps(end, next),
+    hasAdvanced: COUNTERS.some((counter) => new Set(readCounter(counter, next)).size > 1),
     // A traceback has the line of source first, and then the message with the path.
     notFound: toLines(next).findLast((line) => NOT_FOUND.test(line) && SAVE.test(line)) ?? "",
   };
@@ -55,9 +66,22 @@ function compareCounter(first?: number, last?: number, next?: number): OutputCom
   return next >= (first + last) / 2 ? "continues" : "unknown";
 }
 
-function readCounter(name: string, text: string): readonly number[] {
-  const pattern = new RegExp(String.raw`(?<![\w./-]|per |best )${name}[ "'=:[]{1,9}(\d+(?:\.\d+)?)`, "gi");
-  return [...text.matchAll(pattern)].map(([, value]) => Number(value));
+/** Steps may count within an epoch, and a program may repeat the step in which it was stopped. */
+function repeatsSteps(end: string, next: string): boolean {
+  const change = (counter: RegExp): number => {
+    const last = readCounter(counter, end).at(-1);
+    const [first] = readCounter(counter, next);
+    return last === undefined || first === undefined ? 0 : first - last;
+  };
+  return change(EPOCH) <= 0 && STEPS.some((counter) => change(counter) < -1);
+}
+
+function counterNamed(name: string): RegExp {
+  return new RegExp(String.raw`(?<![\w./-]|per |best )${name}[ "'=:[]{1,9}(\d+(?:\.\d+)?)`, "gi");
+}
+
+function readCounter(counter: RegExp, text: string): readonly number[] {
+  return [...text.matchAll(counter)].map(([, value]) => Number(value));
 }
 
 function compareMetrics(end: string, next: string): OutputComparison["metrics"] {
@@ -89,7 +113,9 @@ function readMetric(name: string, text: string): readonly number[] {
 
 /** From the line before the first step on, which may say what was loaded. */
 function withoutBanner(lines: readonly string[]): readonly string[] {
-  const firstStep = lines.findIndex((line) => COUNTERS.some((name) => readCounter(name, line).length > 0));
+  const firstStep = lines.findIndex((line) =>
+    COUNTERS.some((counter) => readCounter(counter, line).length > 0),
+  );
   return lines.slice(Math.max(0, firstStep - 1));
 }
 

@@ -34,7 +34,11 @@ export async function stopJob({ mesh, id, attempt, signal, onProgress }: Test): 
     if (waitsFor === "") {
       const { isStopped } = await mesh.testResume(id, attempt, { requestId });
       if (isStopped) return;
-    } else onProgress(`waiting for ${waitsFor}`);
+    } else {
+      // A pattern that matches nothing never marks.
+      const warnings = listWarnings(await mesh.job(id));
+      onProgress([`waiting for ${waitsFor}`, ...warnings].join("; "));
+    }
     await pause(MARK_POLL_MS, signal);
   }
 }

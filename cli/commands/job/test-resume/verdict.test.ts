@@ -32,6 +32,7 @@ const RESUMED: Evidence = {
 };
 const missed = { ...stop, savedOnNotice: false };
 const SHARED = { storage: "shared", reading: "unseen" };
+const bars = (...steps: number[]) => steps.map((step) => `\r ${step}%|#  | ${step}/100 [00:10]`).join("");
 const ANEW = outputOf("step 1\nstep 2\n");
 
 it.each<[string, string, Partial<Evidence>]>([
@@ -54,6 +55,17 @@ it.each<[string, string, Partial<Evidence>]>([
     { reading: "ignored", output: outputOf("no checkpoint in runs") },
   ],
   ["fails on its save", "failed restartFailed", { next: { ...next, outcome: "failed" } }],
+  ["loads an older save", "inconclusive repeatsSteps", { output: outputOf("step 50\nstep 51\n") }],
+  [
+    "draws its bar from the start",
+    "inconclusive countsAgain",
+    { output: outputOf(bars(0, 1), bars(0, 1, 93)) },
+  ],
+  [
+    "moves its bar to the saved step",
+    "passed resumed",
+    { ...SHARED, output: outputOf(bars(0, 94), bars(0, 1, 93)) },
+  ],
   ["reads only its settings", "inconclusive countsAgain", { output: ANEW }],
   ["begins anew on shared storage", "inconclusive countsAgain", { ...SHARED, output: ANEW }],
   ["prints by the clock on shared storage", "inconclusive unseen", { ...SHARED, output: outputOf("step 2") }],

@@ -76,7 +76,7 @@ function explainMissedSave({ stop, graceMs, directory }: Evidence): Verdict {
       result: "failed",
       cause: "noHandler",
       finding: `${promise} SIGTERM ended it without a save`,
-      advice: cure,
+      advice: `${cure} If it has one, the signal may have come during a periodic save: test again.`,
     };
   return {
     result: "failed",
@@ -136,6 +136,13 @@ function weighResume({ reading, output, stop, next }: Evidence): Verdict {
       finding: `${attempt} counts its steps from the start again`,
       advice:
         "Unless the save is that early, make the program load all its state, and pass any flag for that with --resume-args.",
+    };
+  if (stop.savedOnNotice && output.repeatsSteps)
+    return {
+      result: "inconclusive",
+      cause: "repeatsSteps",
+      finding: `${attempt} repeats steps from before the save at SIGTERM`,
+      advice: "Check that the program loads its newest save: sorted as text, step-9 comes after step-62.",
     };
   const signs = [
     ...(reading === "read" ? ["has read from its save"] : []),
