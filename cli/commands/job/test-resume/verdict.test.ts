@@ -68,7 +68,11 @@ it.each<[string, string, Partial<Evidence>]>([
   ],
   ["reads only its settings", "inconclusive countsAgain", { output: ANEW }],
   ["begins anew on shared storage", "inconclusive countsAgain", { ...SHARED, output: ANEW }],
-  ["prints by the clock on shared storage", "inconclusive unseen", { ...SHARED, output: outputOf("step 2") }],
+  [
+    "prints by the clock on shared storage",
+    "inconclusive unseen",
+    { ...SHARED, savesOnNotice: false, stop: missed, output: outputOf("step 2") },
+  ],
   [
     "declares no save",
     "inconclusive undeclared",
