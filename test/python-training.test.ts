@@ -99,13 +99,30 @@ it.each([
   { who: "a first attempt", step: 0, variables: {} },
   { who: "another run", step: 0, variables: { ...RESUMED, GPUMESH_RUN_ID: "mesh-2" } },
   {
-    who: "a run that continues it",
+    who: "a run that got it from a bucket",
     step: 200,
-    variables: { ...RESUMED, GPUMESH_RUN_ID: "mesh-2", GPUMESH_CONTINUES: "1" },
+    variables: { ...RESUMED, GPUMESH_RUN_ID: "mesh-2", GPUMESH_FROM_BUCKET: "1" },
   },
 ])("in the folder of a finished training, $who starts at step $step", ({ step, variables }) => {
   attempt({});
   expect(attempt(variables).stdout).toContain(`from ${step}\n`);
+});
+
+it.each([
+  { source: "a job", variables: RESUMED },
+  { source: "a bucket", variables: { ...RESUMED, GPUMESH_RUN_ID: "mesh-2", GPUMESH_FROM_BUCKET: "1" } },
+])("a resume from $source does not take the fold that an unrelated run has left", ({ variables }) => {
+  run({}, `${TRAIN}/2`);
+  attempt({}, `${TRAIN}/1`);
+  const { stdout, stderr } = attempt(variables, `${TRAIN}/1 && ${TRAIN}/2`);
+  expect(stdout).toBe("from 200\nended\nfrom 0\nended\n");
+  expect(stderr).toContain("the checkpoints in out/2 are another run's");
+});
+
+it("a job that resumes a job keeps the folds which that one got from a bucket", () => {
+  run({}, `${TRAIN}/1`);
+  attempt({ ...RESUMED, GPUMESH_FROM_BUCKET: "1" }, `${TRAIN}/2`);
+  expect(attempt(RESUMED, `${TRAIN}/1`).stdout).toContain("from 200\n");
 });
 
 it("the end of the script is a mark, unless it fails", () => {
@@ -123,4 +140,65 @@ it("each training needs its own folder in the checkpoint directory", () => {
 it("a checkpoint of the Trainer that no callback has confirmed is an error, not a start from scratch", () => {
   run({}, "mkdir -p out/checkpoint-5 && touch out/checkpoint-5/trainer_state.json");
   expect(attempt(RESUMED).stderr).toContain("has not confirmed out/checkpoint-5");
+});
+
+/** Calls the hooks as Lightning does for a stream, with a ModelCheckpoint that saves every 10 steps. */
+const LIGHTNING_STREAM = `
+import math, sys
+from pathlib import Path
+from types import SimpleNamespace
+import gpumesh
+
+sys.modules["lightning.pytorch.callbacks"] = SimpleNamespace(Callback=object, Checkpoint=object)
+print(gpumesh.last_checkpoint("out"))
+trainer = SimpleNamespace(
+    callbacks=[], global_step=0, num_training_batches=math.inf, is_global_zero=True, is_last_batch=False,
+    enable_validation=False, should_stop=False, save_checkpoint=lambda path, **_: Path(path).touch(),
+)
+gpumesh.lightning_callback("out").setup(trainer, None, "fit")
+[hooks] = trainer.callbacks
+hooks.on_train_start(trainer, None)
+for index in range(25):
+    trainer.global_step += 1
+    if trainer.global_step % 10 == 0:
+        hooks.on_save_checkpoint(trainer, None, {})
+    hooks.on_train_batch_end(trainer, None, None, None, index)
+`;
+
+it("Lightning with a stream gets a warning, and resumes at the step of its own last save", () => {
+  writeFileSync(join(cwd, "train.py"), LIGHTNING_STREAM);
+  const first = attempt({});
+  expect(first).toMatchObject({ status: 0, hasMarked: true });
+  expect(first.stderr).toContain("repeats or skips samples");
+  expect(attempt(RESUMED).stdout).toBe("out/checkpoint-20/lightning.ckpt\n");
+});
+
+/** Calls the Trainer's first hook, after the statement $SETTING. */
+const TRAINER_START = `
+import os, sys
+from types import SimpleNamespace
+import gpumesh
+
+sys.modules["transformers"] = SimpleNamespace(TrainerCallback=object)
+args = SimpleNamespace(
+    output_dir="out", save_only_model=False, load_best_model_at_end=True, save_strategy="steps", ignore_data_skip=False,
+)
+state = SimpleNamespace(
+    global_step=0, max_steps=12, save_steps=4, eval_steps=4, is_hyper_param_search=False, is_world_process_zero=True,
+)
+loader = []
+exec(os.environ["SETTING"])
+gpumesh.trainer_callback().on_train_begin(args, state, None, model=None, optimizer=None, train_dataloader=loader)
+`;
+
+it.each([
+  { setting: "pass", status: 0, message: /^$/ },
+  { setting: "state.eval_steps = 2", status: 1, message: /set save_steps=2/ },
+  { setting: "loader = iter([])", status: 0, message: /has no length/ },
+  { setting: "args.ignore_data_skip = True", status: 0, message: /set ignore_data_skip=False/ },
+])("after $setting, the Trainer's callback says $message at the start", ({ setting, status, message }) => {
+  writeFileSync(join(cwd, "train.py"), TRAINER_START);
+  const started = attempt({ SETTING: setting });
+  expect(started.stderr).toMatch(message);
+  expect(started.status).toBe(status);
 });

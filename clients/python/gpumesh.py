@@ -74,6 +74,8 @@ _VOTE_SECONDS = 1
 _VOTE_STEPS_MAX = 50
 _EXIT_TERMINATED = 143
 _COMPLETE = ".complete-"
+_LOCAL_RUN = "local"
+_LINEAGE_FILE = ".lineage"
 _LIGHTNING_FILE = "lightning.ckpt"
 # torchrun, DeepSpeed, Open MPI and MPICH give these to their ranks.
 _RANK_VARIABLES = ("TORCHELASTIC_RUN_ID", "CROSS_RANK", "OMPI_COMM_WORLD_RANK", "PMI_RANK")
@@ -164,15 +166,15 @@ def last_checkpoint(folder: str | os.PathLike[str]) -> str | None:
     if not os.environ.get("GPUMESH_RESUMED"):
         return None
     _refuse_second_training(folder)
-    found = _list_checkpoints(folder, _complete_name())
-    # A checkpoint from a bucket has another run's id.
-    if not found and os.environ.get("GPUMESH_CONTINUES"):
-        found = _list_checkpoints(folder, _COMPLETE + "*")
+    found = [path for run in _read_lineage() for path in _list_checkpoints(folder, _COMPLETE + run)]
     if found:
         lightning_file = found[-1] / _LIGHTNING_FILE
         return str(lightning_file if lightning_file.exists() else found[-1])
+    if _list_checkpoints(folder, _COMPLETE + "*"):
+        warnings.warn(f"the checkpoints in {folder} are another run's, so this training starts from scratch", stacklevel=2)
+        return None
     unconfirmed = _list_checkpoints(folder, "trainer_state.json")
-    if unconfirmed and not _list_checkpoints(folder, _COMPLETE + "*"):
+    if unconfirmed:
         raise ValueError(
             f"gpumesh.trainer_callback() has not confirmed {unconfirmed[-1]}: "
             "give that path as resume_from_checkpoint, or delete the checkpoints there to start from scratch"
@@ -219,10 +221,10 @@ def trainer_callback() -> Any:
 
 
 def lightning_callback(folder: str | os.PathLike[str], *, sets_epoch: bool = False) -> Any:
-    """Makes Lightning save there after each epoch, and exit when the job must stop. Saves nothing outside a job.
+    """Makes Lightning save there after each epoch and whenever a ModelCheckpoint does, and exit when the job must stop.
 
     With a stateful loader it also saves at the step of the stop. If that loader has a DistributedSampler that shuffles,
-    train_dataloader() must call the sampler's set_epoch(), and `sets_epoch` says that it does.
+    train_dataloader() must call the sampler's set_epoch(), and `sets_epoch` says that it does. Saves nothing outside a job.
     """
     return _with_lightning_base(_LightningSetup, "Callback")(folder, sets_epoch)
 
@@ -833,6 +835,8 @@ class _Training:
         self._vote()
         if not self._is_first:
             return
+        if self._in_job:
+            _write_lineage()
         for stale in self._path(step).glob(_COMPLETE + "*"):
             stale.unlink()
         # Neither file is empty, because a snapshot omits an empty file that has the time of the mark.
@@ -914,8 +918,10 @@ class _Training:
 class _TrainerHooks:
     """The order of these calls is that of Trainer._run_epoch in transformers 5.17."""
 
-    def on_train_begin(self, args, state, control, model, optimizer, **_):
+    def on_train_begin(self, args, state, control, model, optimizer, train_dataloader, **_):
         _refuse_trainer_settings(args, state)
+        if state.is_world_process_zero:
+            _warn_of_trainer_data(args, train_dataloader)
         self._training = _Training(args.output_dir)
         self._saved_step = state.global_step
         self._is_save_deferred = False
@@ -969,9 +975,26 @@ def _refuse_trainer_settings(args, state):
         raise ValueError("gpumesh.trainer_callback() saves at SIGTERM itself: set enable_jit_checkpoint=False")
     if state.is_hyper_param_search:
         raise ValueError("hyperparameter_search() cannot resume: remove gpumesh.trainer_callback()")
+    # The Trainer takes its best model from the evaluated steps that have a save (_save_checkpoint), and a stop adds one.
+    if args.load_best_model_at_end and args.save_strategy == "steps" and state.save_steps != state.eval_steps:
+        raise ValueError(f"a stop could change which model load_best_model_at_end loads: set save_steps={state.eval_steps}")
     stops_early = "EarlyStoppingCallback" in getattr(state, "stateful_callbacks", {})
     if stops_early and not args.restore_callback_states_from_checkpoint:
         raise ValueError("a resume would reset early stopping: set restore_callback_states_from_checkpoint=True")
+
+
+def _warn_of_trainer_data(args, loader):
+    """The Trainer derives its position in the data from the step count and the loader's length (_init_training_state)."""
+    if args.ignore_data_skip:
+        warnings.warn("a resume will repeat the epoch's first samples: set ignore_data_skip=False", stacklevel=1)
+    try:
+        len(loader)
+    except TypeError:
+        warnings.warn(
+            "the data set has no length, so a resume after its first pass will repeat samples: "
+            "if max_steps takes more than one pass, give the data set a __len__",
+            stacklevel=1,
+        )
 
 
 class _LightningSetup:
@@ -1022,13 +1045,9 @@ class _LightningHooks:
             trainer.should_stop = True
         # Lightning reads one batch ahead of a loader without a length, and a resume would skip that batch.
         has_length = math.isfinite(trainer.num_training_batches)
-        self._saves_mid_epoch = has_length and self._keeps_position(trainer.train_dataloader)
-        if not self._saves_mid_epoch and os.environ.get("GPUMESH_SAVES_ON_NOTICE") and trainer.is_global_zero:
-            warnings.warn(
-                "the job has savesOnNotice, but its loader cannot resume in mid-epoch, so a stop may lose an epoch: "
-                "drop --saves-on-notice, or use a stateful loader as in help(gpumesh.lightning_callback)",
-                stacklevel=1,
-            )
+        self._saves_at_stop = has_length and self._keeps_position(trainer.train_dataloader)
+        if not self._saves_at_stop and trainer.is_global_zero:
+            _warn_of_lightning_loader()
 
     def on_save_checkpoint(self, trainer, module, checkpoint):
         self._has_lightning_saved = True
@@ -1039,16 +1058,18 @@ class _LightningHooks:
         has_stepped = trainer.global_step > self._step
         self._step = trainer.global_step
         batches_left = trainer.num_training_batches - index - 1
-        if batches_left == 0:
+        if batches_left == 0 or trainer.is_last_batch:
             return
-        if not self._saves_mid_epoch:
-            if must_stop and batches_left * training.step_seconds > training.grace_seconds / 2:
-                training.abandon()
+        can_finish_epoch = batches_left * training.step_seconds <= training.grace_seconds / 2
+        if must_stop and can_finish_epoch and not self._saves_at_stop:
             return
         # A checkpoint holds no accumulated gradients, and a resume skips a validation that was due.
         validates_next = trainer.enable_validation and (index + 1) % (trainer.val_check_batch or math.inf) == 0
-        if has_stepped and not validates_next and (must_stop or self._has_lightning_saved):
+        is_due = self._has_lightning_saved or (must_stop and self._saves_at_stop)
+        if is_due and has_stepped and not validates_next:
             self._save(trainer)
+        elif must_stop and not is_due:
+            training.abandon()
 
     def on_train_epoch_end(self, trainer, module):
         if trainer.global_step > self._saved_step:
@@ -1071,6 +1092,20 @@ class _LightningHooks:
         samplers = (getattr(loader, "sampler", None), getattr(batch_sampler, "sampler", None))
         needs_epoch = any(hasattr(one, "set_epoch") and getattr(one, "shuffle", True) for one in samplers)
         return hasattr(loader, "load_state_dict") and (self._sets_epoch or not needs_epoch)
+
+
+def _warn_of_lightning_loader():
+    advice = "use a stateful loader with a length, as in help(gpumesh.lightning_callback)"
+    if os.environ.get("GPUMESH_SAVES_ON_NOTICE"):
+        warnings.warn(
+            f"the job has savesOnNotice, but with this loader a stop adds no save: drop --saves-on-notice, or {advice}",
+            stacklevel=1,
+        )
+    warnings.warn(
+        "Lightning cannot restore this loader's position, so a stop loses the steps since the last epoch or ModelCheckpoint, "
+        f"and a resume in mid-epoch repeats or skips samples: {advice}",
+        stacklevel=1,
+    )
 
 
 def _with_lightning_base(hooks, base):
@@ -1111,7 +1146,29 @@ def _claim_file(folder):
 
 def _complete_name():
     """The name has the run's id, because shared storage may hold the checkpoints of an earlier run."""
-    return _COMPLETE + os.environ.get("GPUMESH_RUN_ID", "local")
+    return _COMPLETE + _run_id()
+
+
+def _run_id():
+    return os.environ.get("GPUMESH_RUN_ID", _LOCAL_RUN)
+
+
+def _read_lineage():
+    """The ids of the runs whose checkpoints this run may load, oldest first. Only a resume from a bucket changes the id."""
+    try:
+        runs = Path(os.environ["GPUMESH_CHECKPOINT_DIR"], _LINEAGE_FILE).read_text().split()
+    except FileNotFoundError:  # No job has saved here.
+        runs = [_LOCAL_RUN]
+    if _run_id() in runs:
+        return runs[: runs.index(_run_id()) + 1]
+    inherited = runs if os.environ.get("GPUMESH_FROM_BUCKET") and os.environ.get("GPUMESH_RESUMED") else []
+    return [*inherited, _run_id()]
+
+
+def _write_lineage():
+    draft = Path(os.environ["GPUMESH_CHECKPOINT_DIR"], f"{_LINEAGE_FILE}-{uuid.uuid4()}.tmp")
+    draft.write_text("\n".join(_read_lineage()))
+    draft.replace(draft.with_name(_LINEAGE_FILE))
 
 
 def _list_checkpoints(folder, pattern):

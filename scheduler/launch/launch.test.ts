@@ -325,6 +325,15 @@ describe("folders and variables", () => {
     expect([first["AZ_BATCHAI_PREV_OUTPUT_MODEL"], first["GPUMESH_PREV_OUTPUT_MODEL"]]).toEqual(["", ""]);
   });
 
+  it("tell a resume from a bucket from that of a job", () => {
+    const resumeBucket = { path: "/resumeFrom", kind: "s3", source: "bucket" } as const;
+    const resumes = { job: jobId(6), first: jobId(6) };
+    const values = [{ resumeBucket }, { resumes }].map(
+      (spec) => launched({ toolkit: custom, spec }).environment["GPUMESH_FROM_BUCKET"],
+    );
+    expect(values).toEqual(["1", undefined]);
+  });
+
   it("contain the job's index in its array", () => {
     const member = { array: jobId(6), index: 0 };
     expect(launched({ toolkit: custom, spec: { member } }).environment).toMatchObject({
