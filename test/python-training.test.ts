@@ -125,6 +125,19 @@ it("a job that resumes a job keeps the folds which that one got from a bucket", 
   expect(attempt(RESUMED, `${TRAIN}/1`).stdout).toContain("from 200\n");
 });
 
+it("ranks that torchrun has restarted resume, but only in a job", () => {
+  const restarted = `IN_SAVE='if step == 120: os._exit(1)' ${TRAIN}; TORCHELASTIC_RESTART_COUNT=1 ${TRAIN}`;
+  expect(attempt({}, restarted).stdout).toContain("from 60\nended\n");
+  expect(run({ TORCHELASTIC_RESTART_COUNT: "1" }).stdout).toBe("from 0\nended\n");
+});
+
+it("after the training there is nothing to resume, in any attempt", () => {
+  const asks = { AFTER: "print(gpumesh.last_checkpoint('out'))" };
+  expect(attempt(asks).stdout).toBe("from 0\nended\nNone\n");
+  expect(attempt({ ...RESUMED, ...asks }).stdout).toBe("from 200\nended\nNone\n");
+  expect(attempt(RESUMED, `${TRAIN} && ${TRAIN}`).stderr).toContain("give each its own folder");
+});
+
 it("the end of the script is a mark, unless it fails", () => {
   const unmark = "os.remove(os.environ['GPUMESH_CHECKPOINT_MARK'])";
   expect(attempt({ AFTER: unmark }).hasMarked).toBe(true);

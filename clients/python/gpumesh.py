@@ -162,10 +162,14 @@ def _touch_mark(ending):
 
 
 def last_checkpoint(folder: str | os.PathLike[str]) -> str | None:
-    """The newest complete checkpoint that a callback or checkpointing() has saved there. None unless this attempt resumes."""
-    if not os.environ.get("GPUMESH_RESUMED"):
+    """The newest complete checkpoint that a callback or checkpointing() has saved there.
+
+    None unless this attempt resumes or torchrun has restarted its ranks, and None after the training.
+    """
+    is_restart = "GPUMESH_CHECKPOINT_DIR" in os.environ and _restart_count() > 0
+    resumes = os.environ.get("GPUMESH_RESUMED") or is_restart
+    if not resumes or _claim_file(folder).exists():
         return None
-    _refuse_second_training(folder)
     found = [path for run in _read_lineage() for path in _list_checkpoints(folder, _COMPLETE + run)]
     if found:
         lightning_file = found[-1] / _LIGHTNING_FILE
@@ -1140,8 +1144,11 @@ def _refuse_second_training(folder):
 def _claim_file(folder):
     """Exists once a training of this attempt has used the folder. A restart by torchrun repeats the same training."""
     digest = hashlib.sha256(os.fsencode(Path(folder).resolve())).hexdigest()
-    restart = os.environ.get("TORCHELASTIC_RESTART_COUNT", "0")
-    return Path(os.environ["GPUMESH_ATTEMPT_DIR"], "tmp", f".training-{digest}-{restart}")
+    return Path(os.environ["GPUMESH_ATTEMPT_DIR"], "tmp", f".training-{digest}-{_restart_count()}")
+
+
+def _restart_count():
+    return int(os.environ.get("TORCHELASTIC_RESTART_COUNT", "0"))
 
 
 def _complete_name():
