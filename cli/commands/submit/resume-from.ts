@@ -1,6 +1,7 @@
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
+import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jobNamed } from "../job/choice/job-words.ts";
@@ -9,7 +10,7 @@ import type { ResumeFlags } from "./common-options.ts";
 /** The options that `--resume-from` implies: the job's number, and its checkpoint directory unless another is given. */
 export async function resolveResumeFlags(
   mesh: Mesh,
-  { resumeFrom = "", checkpoint, checkpointMark, resumeArgs, shared: typed }: ResumeFlags,
+  { resumeFrom = "", checkpoint, checkpointMark, savesOnNotice, resumeArgs, shared: typed }: ResumeFlags,
 ): Promise<ResumeFlags> {
   if (isUrl(resumeFrom)) return { needsCopy: true };
   const [word = "", ...attempt] = resumeFrom.split("@");
@@ -21,13 +22,15 @@ export async function resolveResumeFlags(
       EXIT.failed,
     );
   const spec = JSON.parse(job.specJson) as JobSpec;
+  // The new command may not save at SIGTERM. If it does, the pattern alone would let a preemption discard that save.
+  const keepsMark = savesOnNotice === true || !declaresSaveOnNotice(spec);
   return {
     resumeFrom: [job.id, ...attempt].join("@"),
     checkpoint: checkpoint ?? directory,
     ...defined({
       resumeArgs: (resumeArgs ?? job.invocation?.resumeArgs) || undefined,
       shared: typed ?? spec.shared,
-      checkpointMark: checkpointMark ?? spec.checkpointMark,
+      checkpointMark: checkpointMark ?? (keepsMark ? spec.checkpointMark : undefined),
     }),
     ...(!shared && { needsCopy: true }),
   };
