@@ -43,9 +43,10 @@ class Directory {
   #look(): void {
     this.now += LOOK_MS;
     this.marks.take(new Map(this.entries), this.now, this.pids);
-    const { matchedAt, isPassed, quietMs, quietMsNeeded } = this.marks.observe();
+    const { matchedAt, followedAt, isPassed, quietMs, quietMsNeeded } = this.marks.observe();
     const isAtMark = matchedAt > 0 && !isPassed && quietMs >= quietMsNeeded;
-    if (isAtMark && !this.marked.has(matchedAt)) this.marked.set(matchedAt, this.#last);
+    const stamp = Math.max(matchedAt, followedAt);
+    if (isAtMark && !this.marked.has(stamp)) this.marked.set(stamp, this.#last);
   }
 }
 
@@ -69,6 +70,13 @@ it.each([
   ["a status file delays nothing", `${"eta 1 ".repeat(3)}last.pt ${"eta 1 ".repeat(4)}`, "eta"],
   ["nor do logs and samples", `last.pt ${"log.txt a.png 1 ".repeat(4)}`, "a.png"],
   ["a job that saves nonstop needs a shorter pause", "last.pt 2 ".repeat(7), "last.pt"],
+  ["a late file renews the mark", "last.pt 7 best.pt 4", "last.pt best.pt"],
+  ["the next mark waits for it", "last.pt 7 best.pt 20 last.pt 9 best.pt 4", "last.pt best.pt best.pt"],
+  ["but not for ever", "last.pt 7 best.pt 20 last.pt 11", "last.pt best.pt last.pt"],
+  ["nor until the next save", "last.pt 20 best.pt 4 last.pt 23", "last.pt best.pt last.pt"],
+  ["nor for a file that has led a match", "last.pt 20 best.pt 1 last.pt 4", "last.pt last.pt"],
+  ["a file inside the next save renews nothing", "model.pt last.pt 9 model.pt best.pt 9", "last.pt"],
+  ["nor do new rows", "last.pt 9 rows.csv 9", "last.pt"],
   ["a folder is no match", "last.pt/ last.pt/shard 9", ""],
 ])("%s", (_, script, marked) => {
   expect(new Directory("**/last.pt").play(script)).toBe(marked);
@@ -85,6 +93,7 @@ it("a mark whose pause nobody saw does not take effect inside the next save", ()
   directory.play("model.pt last.pt");
   directory.now += 60_000;
   expect(directory.play("model.pt 9")).toBe("");
+  expect(directory.play("last.pt 9 model.pt 9")).toBe("last.pt");
 });
 
 it.each([
@@ -103,6 +112,23 @@ it.each([
   directory.pids = pids;
   directory.play("4");
   expect(directory.marked.size).toBe(count);
+});
+
+it("first saves that end with their writers are no marks, until two have one size", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "gpumesh-named-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = new Directory("open.pt");
+  const marked: string[] = [];
+  for (const size of [50, 100, 100]) {
+    directory.pids = [process.pid];
+    const file = await open(join(folder, "open.pt"), "w");
+    directory.write("open.pt", size);
+    directory.play("1");
+    await file.close();
+    directory.pids = [];
+    marked.push(directory.play("9"));
+  }
+  expect(marked).toEqual(["", "", "open.pt"]);
 });
 
 it("rows that are appended after the mark are no status", () => {

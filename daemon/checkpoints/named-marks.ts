@@ -15,6 +15,8 @@ const BYPRODUCT =
 const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
 /** Two whole saves differ a little in size. */
 const WHOLE_SHARE_MIN = 0.99;
+/** The validation between a save and its `best.pt` may take so much longer than before. */
+const DELAY_FACTOR = 1.5;
 const WARN_AFTER = { quietMs: 20_000, busyMs: 60_000, matches: 5 };
 const LIKELY_FILES_MAX = 3;
 
@@ -24,6 +26,7 @@ type Listing = ReadonlyMap<string, Listed>;
 /** `NamedMarkObservation` in checkpoints.proto describes the fields. */
 export interface NamedObservation {
   readonly matchedAt: number;
+  readonly followedAt: number;
   readonly isPassed: boolean;
   readonly version: number;
   readonly quietMs: number;
@@ -38,14 +41,23 @@ export class NamedMarks {
   #listing: Listing | null = null;
   #listedAt = 0;
   #match: Listed | null = null;
+  #matchSeenAt = 0;
+  #matchGapMs = Infinity;
+  /** The size of the last named file that was taken as cut off. */
+  #doubtedBytes = 0;
+  /** The files that have followed the match without beginning the next save, by series. */
+  readonly #followers = new Map<string, Listed>();
+  #followedAt = 0;
+  /** The longest time by which each series has followed a match. */
+  readonly #delaysMs = new Map<string, number>();
   #isPassed = false;
   #quietMsNeeded = QUIET_MS;
   #savedBytes = 0;
   #activity = { at: 0, path: "" };
   /** The entries that have changed since the last long pause. */
   readonly #recent = new Set<string>();
-  /** Those that are open, each with the job's processes at the time. */
-  readonly #open = new Map<string, { readonly isNew: boolean; readonly pids: readonly number[] }>();
+  /** Those that are open, each with its earlier state and its writers. */
+  readonly #open = new Map<string, { readonly old: Listed | undefined; readonly pids: readonly number[] }>();
   /** The small changes of each file since the last match. A status file keeps its count. */
   readonly #edits = new Map<string, { readonly count: number; readonly hasOnlyGrown: boolean }>();
   /** The matches since the last one that a pause has followed. */
@@ -82,12 +94,14 @@ export class NamedMarks {
   }
 
   observe(hasSucceeded = false): NamedObservation {
+    const waitMs = this.#followersDueAt - this.#listedAt;
     return {
       matchedAt: this.#match?.ctimeMs ?? 0,
+      followedAt: this.#followedAt,
       isPassed: this.#isPassed,
       version: this.#activity.at,
       quietMs: this.#quietMs,
-      quietMsNeeded: this.#quietMsNeeded,
+      quietMsNeeded: Math.max(this.#quietMsNeeded, waitMs > 0 ? this.#quietMs + waitMs : 0),
       warning: this.#match === null ? this.#describeNoMatch(hasSucceeded) : this.#describeNoPause(),
     };
   }
@@ -113,17 +127,36 @@ export class NamedMarks {
       return isEarlier ? "earlier" : "later";
     });
     for (const { path, ctimeMs } of earlier) this.#order.noteBeforeMark(path, ctimeMs < markedAt);
-    if (match?.isCutOff) this.#isPassed = true;
+    // The second save may have overwritten the leaders of the first before any listing saw them.
+    for (const { path, ctimeMs } of this.#match === null ? later : [])
+      if (ctimeMs - markedAt > QUIET_MS) this.#order.noteBeforeMark(path, true);
+    if (match?.isCutOff) this.#noteCutOff(match);
     else if (match !== undefined) this.#noteMatch(match, wasAway);
-    for (const write of later) this.#noteLater(write, wasAway);
+    for (const write of later) this.#noteLater(write);
 
     if (this.#match === null) this.#noteLikely(others);
-    if (!this.#isPassed && this.#quietMs >= this.#quietMsNeeded) this.#unsettled = null;
+    if (!this.#isPassed && this.#quietMs >= this.#quietMsNeeded) this.#notePause();
     if (this.#quietMs > QUIET_MS_MAX) this.#recent.clear();
   }
 
   get #quietMs(): number {
     return this.#listedAt - this.#activity.at;
+  }
+
+  /** Until when a file that has followed an earlier match may follow this one. Leaves time for a mark before the next save. */
+  get #followersDueAt(): number {
+    const awaited = [...this.#delaysMs].filter(([series]) => !this.#followers.has(series));
+    const delayMs = awaited.reduce((longest, [, ms]) => Math.max(longest, ms), 0);
+    return this.#matchSeenAt + Math.min(DELAY_FACTOR * delayMs, (delayMs + this.#matchGapMs) / 2);
+  }
+
+  /** Only a pause after a file shows that it has not led the next match. */
+  #notePause(): void {
+    for (const [series, { ctimeMs }] of this.#followers) {
+      const delayMs = ctimeMs - (this.#match?.ctimeMs ?? ctimeMs);
+      this.#delaysMs.set(series, Math.max(delayMs, this.#delaysMs.get(series) ?? 0));
+    }
+    if (this.#listedAt >= this.#followersDueAt) this.#unsettled = null;
   }
 
   #isNamed({ kind, path }: Listed): boolean {
@@ -146,13 +179,15 @@ export class NamedMarks {
     if (isSame || isByproduct(path, this.#pattern)) return;
     this.#countEdit(entry, size - (old?.size ?? -1));
     if (this.isBusy(path)) {
+      this.#followers.delete(toSeries(path));
+      this.#delaysMs.delete(toSeries(path));
       this.#recent.delete(path);
       this.#open.delete(path);
       return;
     }
     this.#activity = { at: this.#listedAt, path };
     this.#recent.add(path);
-    if (!this.#open.has(path)) this.#open.set(path, { isNew: old === undefined, pids: [] });
+    if (!this.#open.has(path)) this.#open.set(path, { old, pids: [] });
   }
 
   #countEdit(entry: Listed, addedBytes: number): void {
@@ -166,23 +201,23 @@ export class NamedMarks {
   /** The changed entries that are closed by now, the oldest first. */
   #takeFinished(listing: Listing, pids: readonly number[]): readonly Write[] {
     if (this.#recent.size === 0) return [];
-    const openNames = findOpenForWriting(pids);
+    const openNames = new Map(pids.map((pid) => [pid, findOpenForWriting([pid])]));
     const writes: Write[] = [];
     for (const path of this.#recent) {
       const entry = listing.get(path);
       const begun = this.#open.get(path);
       if (entry === undefined) continue;
-      if (openNames.has(basename(path)) && !staysOpen(path, this.#pattern)) {
-        this.#open.set(path, { isNew: begun?.isNew ?? false, pids });
+      const writers = pids.filter((pid) => openNames.get(pid)?.has(basename(path)));
+      if (writers.length > 0 && !staysOpen(path, this.#pattern)) {
+        this.#open.set(path, { old: begun === undefined ? entry : begun.old, pids: writers });
       } else if (begun !== undefined) {
         // Only its parent learns how a process has ended, and a launcher may outlive it for long.
-        const hasLostProcess = begun.pids.some((pid) => !pids.includes(pid));
-        const isShort = entry.size < WHOLE_SHARE_MIN * (this.#match?.size ?? 1);
+        const hasLostWriter = begun.pids.some((pid) => !pids.includes(pid));
         writes.push({
           ...entry,
-          isNew: begun.isNew,
+          isNew: begun.old === undefined,
           wasOpen: begun.pids.length > 0,
-          isCutOff: hasLostProcess && isShort,
+          isCutOff: hasLostWriter && !this.#hasWholeSize(entry, begun.old),
         });
         this.#open.delete(path);
         this.#savedBytes += entry.size;
@@ -192,10 +227,28 @@ export class NamedMarks {
     return sortByTime(writes);
   }
 
+  /** Before the first match, only two named files of one size show what is whole. */
+  #hasWholeSize(entry: Listed, old: Listed | undefined): boolean {
+    if (!this.#isNamed(entry)) return entry.size >= WHOLE_SHARE_MIN * (old?.size ?? 1);
+    if (this.#match !== null) return entry.size >= WHOLE_SHARE_MIN * this.#match.size;
+    const sizes = [entry.size, this.#doubtedBytes];
+    return Math.min(...sizes) > WHOLE_SHARE_MIN * Math.max(...sizes);
+  }
+
+  #noteCutOff({ path, size }: Listed): void {
+    this.#order.noteMark(path, true);
+    this.#doubtedBytes = size;
+    this.#isPassed = true;
+  }
+
   #noteMatch(match: Listed, wasAway: boolean): void {
-    const mayBeSameSave = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity) < QUIET_MS;
+    const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
+    const mayBeSameSave = gapMs < QUIET_MS;
+    if (!mayBeSameSave) this.#matchGapMs = gapMs;
     this.#order.noteMark(match.path, wasAway || mayBeSameSave);
     this.#match = match;
+    this.#matchSeenAt = this.#listedAt;
+    this.#followers.clear();
     this.#isPassed = false;
     this.#unsettled ??= { since: this.#listedAt, count: 0 };
     this.#unsettled.count += 1;
@@ -205,13 +258,17 @@ export class NamedMarks {
     for (const path of this.#edits.keys()) if (!this.isBusy(path)) this.#edits.delete(path);
   }
 
-  /** @param wasAway the directory may have been quiet since the listing before */
-  #noteLater({ path, ctimeMs, isNew, wasOpen }: Write, wasAway: boolean): void {
+  #noteLater(write: Write): void {
+    const { path, kind, ctimeMs, isNew, wasOpen, isCutOff } = write;
     const isLate =
       !wasOpen && ctimeMs - (this.#match?.ctimeMs ?? 0) > Math.max(QUIET_MS, this.#quietMsNeeded);
     const beginsNextSave = this.#order.noteAfterMark(path, { isNew, isLate });
-    const followsPause = this.#unsettled === null || (isLate && wasAway);
-    this.#isPassed ||= beginsNextSave || (followsPause && isLate);
+    this.#isPassed ||= beginsNextSave || isCutOff;
+    // A resumed job would append these rows again.
+    const hasNewRows = TABLE.test(path) && this.#edits.get(path)?.hasOnlyGrown === true;
+    if (this.#isPassed || kind === "folder" || hasNewRows) return;
+    this.#followers.set(toSeries(path), write);
+    this.#followedAt = ctimeMs;
   }
 
   #noteLikely(writes: readonly Write[]): void {

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NamedMarkCheck__Output } from "../../proto/gen/gpumesh/v1/NamedMarkCheck.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import { AT_MARK_MS } from "../../scheduler/model/job/declared-saves.ts";
+import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../scheduler/model/job/declared-saves.ts";
 import { shownPath } from "../../transfer/manifest.ts";
 import type { NamedMark } from "../agent/part/checkpoint-watch.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
@@ -31,7 +31,8 @@ export async function followNamedMarks(
   signal: AbortSignal,
 ): Promise<never> {
   const marks = new NamedMarks(pattern);
-  let match = { stamp: 0, seenAt: 0, isReported: true };
+  let match = { stamp: 0, seenAt: 0 };
+  let reportedStamp = 0;
   let failures = 0;
   let warned: Promise<void> | undefined;
 
@@ -40,10 +41,13 @@ export async function followNamedMarks(
     const listing = await listChangingDirectory(place, signal);
     failures = 0;
     marks.take(new Map(listing.map((entry) => [entry.path, entry])), performance.now(), place.pids());
-    const { matchedAt, isPassed, quietMs, quietMsNeeded, warning } = marks.observe();
-    if (matchedAt !== match.stamp) match = { stamp: matchedAt, seenAt: Date.now(), isReported: false };
-    if (match.isReported || isPassed || Math.min(quietMs, place.runningMs()) < quietMsNeeded) return warning;
-    match.isReported = true;
+    const { matchedAt, followedAt, isPassed, quietMs, quietMsNeeded, warning } = marks.observe();
+    if (matchedAt !== match.stamp) match = { stamp: matchedAt, seenAt: Date.now() };
+    const stamp = Math.max(matchedAt, followedAt);
+    // A file that follows renews the mark, but does not save the work since the match.
+    if (stamp === reportedStamp || Date.now() - match.seenAt > UNSAVED_MS_MAX) return warning;
+    if (isPassed || Math.min(quietMs, place.runningMs()) < quietMsNeeded) return warning;
+    reportedStamp = stamp;
     const saved = listing.filter(({ path }) => !isByproduct(path, pattern) && !marks.isBusy(path));
     onMark({
       // The leader needs the other half for the stop.

@@ -88,6 +88,7 @@ it.each([
 
 const MATCH = {
   matchedAt: 2,
+  followedAt: 0,
   isPassed: false,
   version: 1,
   quietMs: 3_000,
@@ -95,6 +96,7 @@ const MATCH = {
   warning: "",
 };
 const named = (more: Partial<typeof MATCH> = {}) => ({ named: { ...MATCH, ...more } });
+const followed = (more: Partial<typeof MATCH> = {}) => named({ matchedAt: 1, followedAt: 2, ...more });
 const OLD = named({ matchedAt: 1 });
 it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["nothing has matched", { at: ["quiet"] }, [named({ matchedAt: 0 })]],
@@ -104,6 +106,15 @@ it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["the next save has begun", { kind: "wait" }, [named({ isPassed: true })]],
   ["that goes on", { at: ["quiet"] }, [named({ isPassed: true })], { pendingMs: 40_000 }],
   ["only other files change", { kind: "idle" }, [OLD], { staleMs: 99_000 }],
+  ["a file follows on one node", { at: ["named", "named"] }, [followed(), OLD]],
+  ["the other is in its next save", { kind: "idle" }, [followed(), followed({ isPassed: true })]],
+  ["one without matches may be", { kind: "idle" }, [followed(), named({ matchedAt: 0, version: 2 })]],
+  [
+    "the job fails right after that file",
+    { at: ["exit"] },
+    [{ ...followed({ quietMs: 0 }), ranks: "killed", ending: "failed" }],
+  ],
+  ["the silence follows a failure", { at: ["quiet", "quiet"] }, [named(), { ...named(), ending: "failed" }]],
   ["the silence follows SIGTERM", { at: ["quiet"] }, [{ ...named(), ending: "stopped" }]],
   ["a kill has closed the file", { kind: "idle" }, [{ ...named(), ranks: "killed", cutOffMs: 3_000 }]],
   ["the job was stopped", { kind: "idle" }, [{ ...OLD, ranks: "exited", ending: "stopped" }]],

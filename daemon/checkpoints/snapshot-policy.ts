@@ -14,8 +14,8 @@ export interface NodeObservation extends Observation {
   readonly cutOffMs: number;
   /** What the ended ranks of a job with `savesOnNotice` did after the order to stop. */
   readonly onNotice?: "marked" | "written" | "";
-  /** `succeeded`: the ranks have exited with 0 by themselves. `stopped`: they have got SIGTERM, or have failed. */
-  readonly ending?: "succeeded" | "stopped" | "";
+  /** `succeeded`: the ranks have exited with 0 by themselves. `stopped`: they have got SIGTERM. `failed`: one has ended by itself, and not all with 0. */
+  readonly ending?: "succeeded" | "stopped" | "failed" | "";
 }
 
 export type Decision =
@@ -59,21 +59,34 @@ function decideByNamedMarks(input: PolicyInput): Decision {
   const matches = nodes.flatMap(({ named }, node) =>
     named?.matchedAt ? { ...named, isNew: named.matchedAt !== marked?.[node]?.named?.matchedAt } : [],
   );
-  const isAtMatch = matches.every(({ isNew, isPassed }) => isNew && !isPassed);
+  const isFollowed = isMarkFollowed(input);
+  const isAtMatch = isFollowed || matches.every(({ isNew, isPassed }) => isNew && !isPassed);
   const quietMs = provenQuietMs(nodes.map((node) => ({ ...node, quietMs: node.named?.quietMs ?? 0 })));
   const isQuiet = matches.every(({ quietMsNeeded: neededMs }) => quietMs >= neededMs);
   const endings = new Set(nodes.map(({ ending }) => ending));
 
   if (nodes.every(({ ranks }) => ranks !== "running")) {
     const seemsWhole = isAtMatch && (isQuiet || nodes.every(({ ranks }) => ranks === "exited"));
-    const needsLast = marked === undefined || endings.has("succeeded") || seemsWhole;
+    const hasResults = endings.has("succeeded") || (endings.has("failed") && isFollowed);
+    const needsLast = marked === undefined || hasResults || seemsWhole;
     return needsLast ? decideByGuess(input) : { kind: "idle" };
   }
-  if (!matches.some(({ isNew }) => isNew)) return { kind: "idle" };
+  if (!isFollowed && !matches.some(({ isNew }) => isNew)) return { kind: "idle" };
   if (isAtMatch && isQuiet)
     // A signal may be the cause of the silence.
-    return endings.has("stopped") ? decideByGuess(input) : { kind: "snapshot", at: nodes.map(() => "named") };
+    return endings.has("stopped") || endings.has("failed")
+      ? decideByGuess(input)
+      : { kind: "snapshot", at: nodes.map(() => "named") };
   return pendingMs < STALE_MS_MAX.between ? { kind: "wait", problem: null } : decideByGuess(input);
+}
+
+/** Whether the marked save has got another file since its snapshot, and no node may have begun the next save. */
+function isMarkFollowed({ nodes, marked }: PolicyInput): boolean {
+  const pairs = nodes.map(({ named }, node) => ({ now: named, before: marked?.[node]?.named }));
+  const isAtMark = pairs.every(({ now, before }) =>
+    now?.matchedAt ? now.matchedAt === before?.matchedAt && !now.isPassed : now?.version === before?.version,
+  );
+  return isAtMark && pairs.some(({ now, before }) => now?.followedAt !== before?.followedAt);
 }
 
 function decideByGuess(input: PolicyInput): Decision {

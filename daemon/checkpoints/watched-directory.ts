@@ -152,7 +152,13 @@ export class WatchedDirectory {
     const isStopped = this.isStopping || ranks !== "running";
     return {
       ...seen,
-      ending: this.#hasSucceeded ? "succeeded" : isStopped ? "stopped" : "",
+      ending: this.#hasSucceeded
+        ? "succeeded"
+        : this.#hasEndedByItself
+          ? "failed"
+          : isStopped
+            ? "stopped"
+            : "",
       ranks,
       // An older first node takes only the empty text for a read.
       restored: restored === "read" && !supports(this.entry.attempt, "resumeTests") ? "" : restored,

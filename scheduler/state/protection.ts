@@ -1,6 +1,7 @@
 import { supports } from "../model/format.ts";
 import {
   AT_MARK_MS,
+  UNSAVED_MS_MAX,
   lastDeclaredAt,
   promisesSaves,
   saysItResumes,
@@ -37,8 +38,6 @@ export interface Protection {
   readonly until?: number | "save";
 }
 
-/** A job that does not save on notice is preempted only this shortly after a mark. */
-export const UNSAVED_MS_MAX = 300_000;
 /** A job that is cancelled at once, or soon fits anyway, preempts none of its equals. */
 const WAIT_MS = 60_000;
 /** An attempt runs at least this many times as long as its save and its restore take. */

@@ -53,7 +53,7 @@ export interface DirectoryObservation {
    */
   'named'?: (_gpumesh_v1_NamedMarkObservation | null);
   /**
-   * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM, or have failed. Else empty.
+   * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM. failed: one has ended by itself, and not all with 0. Else empty.
    */
   'ending'?: (string);
 }
@@ -109,7 +109,7 @@ export interface DirectoryObservation__Output {
    */
   'named': (_gpumesh_v1_NamedMarkObservation__Output | null);
   /**
-   * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM, or have failed. Else empty.
+   * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM. failed: one has ended by itself, and not all with 0. Else empty.
    */
   'ending': (string);
 }

@@ -26,6 +26,10 @@ export interface NamedMarkObservation {
    * Why the job's saves give no marks; empty if nothing is wrong.
    */
   'warning'?: (string);
+  /**
+   * The time stamp of the newest file that has followed a match without beginning the next save; 0 for none.
+   */
+  'followedAt'?: (number | string);
 }
 
 /**
@@ -53,4 +57,8 @@ export interface NamedMarkObservation__Output {
    * Why the job's saves give no marks; empty if nothing is wrong.
    */
   'warning': (string);
+  /**
+   * The time stamp of the newest file that has followed a match without beginning the next save; 0 for none.
+   */
+  'followedAt': (number);
 }
