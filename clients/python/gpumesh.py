@@ -927,7 +927,7 @@ class _TrainerHooks:
         if state.is_world_process_zero:
             _warn_of_trainer_data(args, train_dataloader)
         self._training = _Training(args.output_dir)
-        self._saved_step = state.global_step
+        self._checkpoint_step = state.global_step
         self._is_save_deferred = False
         self._has_ended = state.global_step >= state.max_steps or self._training.has_ended_at(state.global_step)
         # From a final checkpoint the Trainer takes one more step, which no callback can skip. It must change nothing.
@@ -940,7 +940,7 @@ class _TrainerHooks:
         if self._has_ended:
             for name, buffer in model.named_buffers():
                 buffer.data = self._buffers.get(name, buffer)
-            state.global_step = self._saved_step
+            state.global_step = self._checkpoint_step
             control.should_training_stop = True
             control.should_save = control.should_evaluate = control.should_log = False
             return
@@ -955,11 +955,11 @@ class _TrainerHooks:
             control.should_save = control.should_evaluate = control.should_log = False
             return
         is_due = self._is_save_deferred or control.should_training_stop
-        is_unsaved = state.global_step > self._saved_step
+        is_unsaved = state.global_step > self._checkpoint_step
         self._request_save(control, control.should_save or (is_due and is_unsaved))
 
     def on_save(self, args, state, control, **_):
-        self._saved_step = state.global_step
+        self._checkpoint_step = state.global_step
         self._training.confirm(state.global_step, is_last=control.should_training_stop)
         self._training.mark()
 
@@ -1044,7 +1044,7 @@ class _LightningHooks:
 
     def on_train_start(self, trainer, module):
         self._training = self._training or _Training(self._folder)
-        self._step = self._saved_step = trainer.global_step
+        self._step = self._checkpoint_step = trainer.global_step
         if self._training.has_ended_at(trainer.global_step):
             trainer.should_stop = True
         # Lightning reads one batch ahead of a loader without a length, and a resume would skip that batch.
@@ -1076,7 +1076,7 @@ class _LightningHooks:
             training.abandon()
 
     def on_train_epoch_end(self, trainer, module):
-        if trainer.global_step > self._saved_step:
+        if trainer.global_step > self._checkpoint_step:
             self._save(trainer)
 
     def on_train_end(self, trainer, module):
@@ -1087,7 +1087,7 @@ class _LightningHooks:
             trainer.save_checkpoint(os.path.join(path, _LIGHTNING_FILE), weights_only=False)
 
         self._training.save(trainer.global_step, write, is_last=trainer.should_stop)
-        self._saved_step = trainer.global_step
+        self._checkpoint_step = trainer.global_step
         self._has_lightning_saved = False
 
     def _keeps_position(self, loader):

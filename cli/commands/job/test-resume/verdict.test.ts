@@ -62,7 +62,7 @@ it.each<[string, string, Partial<Evidence>]>([
     { output: outputOf(bars(0, 1), bars(0, 1, 93)) },
   ],
   [
-    "moves its bar to the saved step",
+    "moves its bar to the checkpoint",
     "passed resumed",
     { ...SHARED, output: outputOf(bars(0, 94), bars(0, 1, 93)) },
   ],
