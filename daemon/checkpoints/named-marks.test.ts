@@ -76,6 +76,7 @@ it.each([
   ["nor until the next save", "last.pt 20 best.pt 4 last.pt 23", "last.pt best.pt last.pt"],
   ["nor for a file that has led a match", "last.pt 20 best.pt 1 last.pt 4", "last.pt last.pt"],
   ["a file inside the next save renews nothing", "model.pt last.pt 9 model.pt best.pt 9", "last.pt"],
+  ["nor do weights that the first save seemed to lack", "last.pt 9 model.pt 9", "last.pt"],
   ["nor do new rows", "last.pt 9 rows.csv 9", "last.pt"],
   ["a folder is no match", "last.pt/ last.pt/shard 9", ""],
 ])("%s", (_, script, marked) => {

@@ -13,6 +13,8 @@ const BYPRODUCT =
   /\.(?:png|jpe?g|gif|wav|mp4|lock)$|(?:^|\/)\.?(?:progress|status|heartbeat)(?:\.(?:json|txt|tmp))*$/;
 /** Programs keep such a file open from their start to their end. */
 const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
+/** Weights from which no program resumes. */
+const RESULT = /best|final/i;
 /** Two whole saves differ a little in size. */
 const WHOLE_SHARE_MIN = 0.99;
 /** The validation between a save and its `best.pt` may take so much longer than before. */
@@ -263,7 +265,9 @@ export class NamedMarks {
     const isLate =
       !wasOpen && ctimeMs - (this.#match?.ctimeMs ?? 0) > Math.max(QUIET_MS, this.#quietMsNeeded);
     const beginsNextSave = this.#order.noteAfterMark(path, { isNew, isLate });
-    this.#isPassed ||= beginsNextSave || isCutOff;
+    // A daemon that starts inside a save does not learn which files lead one.
+    const mayBeHalfSave = isLate && WEIGHTS.test(path) && !RESULT.test(path);
+    this.#isPassed ||= beginsNextSave || isCutOff || mayBeHalfSave;
     // A resumed job would append these rows again.
     const hasNewRows = TABLE.test(path) && this.#edits.get(path)?.hasOnlyGrown === true;
     if (this.#isPassed || kind === "folder" || hasNewRows) return;

@@ -41,6 +41,15 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
     [{ ranks: "exited", onNotice: "written" }],
     { automatic: false },
   ],
+  [
+    "a gang has succeeded, and only one node's mark is new",
+    "snapshot",
+    [
+      { markedAt: 2, ending: "succeeded" },
+      { markedAt: 1, ending: "succeeded" },
+    ],
+    { taken: [0, 1].map(() => ({ ...quiet, ranks: "running", markedAt: 1 })) },
+  ],
   ["only rank 0 marks", "snapshot", [{ markedAt: 1, quietMs: 0 }, {}]],
   ["each node should mark, and one has not", "wait", [{ markedAt: 1 }, {}], { automatic: false }],
   ["a job that goes by marks exits without one", "idle", [{ ranks: "exited" }], { automatic: false }],

@@ -132,7 +132,9 @@ function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Dec
     node.markedAt === 0 &&
     (node.ranks === "exited" || (pendingMs >= SHORT_QUIET_MS && provenQuietMs([node]) >= SHORT_QUIET_MS));
   const late = nodes.findIndex((node, index) => isMarkNew[index] !== true && !isExcused(node));
-  if (late < 0)
+  // One node's last mark may have gone into a snapshot with another node's mark before.
+  const haveSucceeded = automatic && nodes.every(({ ending }) => ending === "succeeded");
+  if (late < 0 || haveSucceeded)
     return { kind: "snapshot", at: nodes.map(({ markedAt }) => (markedAt > 0 ? "mark" : "quiet")) };
   const problem =
     `node index ${late} has not touched $GPUMESH_CHECKPOINT_MARK, although another node has: ` +
