@@ -83,7 +83,9 @@ describe("processes", () => {
   });
 
   it("does not count a zombie as alive", async () => {
-    const parent = spawn("sh", ["-c", "sleep 0.01 & echo $!; exec sleep 100"], {
+    // The shell would reap a child that ends before the exec.
+    const child = "while grep -qx sh /proc/$$/comm; do sleep 0.01; done";
+    const parent = spawn("sh", ["-c", `${child} & echo $!; exec sleep 100`], {
       stdio: ["ignore", "pipe", "ignore"],
     });
     const [line] = (await once(parent.stdout, "data")) as [Buffer];
