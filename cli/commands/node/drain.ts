@@ -97,10 +97,10 @@ export function describeDrained(nodes: readonly Node[], { move = false }: DrainF
   const lines = nodes.map(({ name, jobs, drain }) => {
     const deadlineMs = drain?.deadlineMs ?? 0;
     const future = move
-      ? "is requeued"
+      ? "is stopped there"
       : deadlineMs === 0
         ? "finishes there"
-        : `may finish there until ${instant(deadlineMs)}, and then starts elsewhere`;
+        : `may finish there until ${instant(deadlineMs)}, and then is stopped`;
     const left = jobs.map((id) => `job ${id} ${future}`).join("; ");
     return visible(`${name} accepts no new jobs; ${left === "" ? "nothing runs there" : left}`);
   });

@@ -93,11 +93,11 @@ describe("gpumesh node show", () => {
 describe("gpumesh node drain and resume", () => {
   it.each([
     [[], 0, "job 3 finishes there"],
-    [["--move"], 1, "job 3 is requeued"],
+    [["--move"], 1, "job 3 is stopped there"],
     [
       ["--deadline", "2h"],
       7_200_000,
-      "job 3 may finish there until 2026-05-01T14:00:00Z, and then starts elsewhere",
+      "job 3 may finish there until 2026-05-01T14:00:00Z, and then is stopped",
     ],
   ])(
     "sends several nodes with one call, and says what happens to their jobs: %j",
