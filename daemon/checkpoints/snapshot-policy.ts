@@ -12,7 +12,7 @@ export interface NodeObservation extends Observation {
   readonly ranks: "running" | "exited" | "killed" | "lost";
   /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
   readonly cutOffMs: number;
-  /** What the ended ranks of a job with `savesOnNotice` did after the order to stop. */
+  /** The way in which the ended ranks of a job with `savesOnNotice` saved after the order to stop. */
   readonly onNotice?: "marked" | "written" | "";
   /** `succeeded`: the ranks have exited with 0 by themselves. `stopped`: they have got SIGTERM. `failed`: one has ended by itself, and not all with 0. */
   readonly ending?: "succeeded" | "stopped" | "failed" | "";

@@ -10,7 +10,7 @@ export interface JobView {
 }
 
 interface ViewMount extends FolderMount {
-  /** What the node mounts on the source later must reach a container that runs already. */
+  /** A later mount on the source must reach a container that runs already. */
   readonly receivesMounts?: boolean;
   /** For a target that several jobs have: where it leads outside them. That link stays. */
   readonly outside?: string;

@@ -4,7 +4,7 @@ import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { whyNotRestarted } from "../state/protection.ts";
 import type { StateView } from "../state/state-view.ts";
 
-/** What a new job of a fair pool with only a checkpoint directory can add, and what it gains; undefined for other jobs. */
+/** Tells a new job of a fair pool with only a checkpoint directory what it can add, and what it gains; undefined for other jobs. */
 export function adviseDeclaringSaves({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): string | undefined {
   const { checkpoint, pool, savesOnNotice } = spec;
   if (checkpoint?.automatic !== true || savesOnNotice === true || hasDirectoryOfSbatch(spec))

@@ -10,7 +10,7 @@ export function presentWarnings(...warnings: readonly (string | undefined)[]): P
   return warning === "" ? {} : { warning };
 }
 
-/** What nodes have reported about a sweep's first trial with a warning, and how many trials have one. */
+/** The warnings of a sweep's first trial that has any, and how many trials have one. */
 export function listTrialWarnings(view: StateView, sweep: JobId): readonly string[] {
   const warned = [...view.trialsOf(sweep).values()].filter(({ warnings }) => warnings !== undefined);
   const [first] = warned;
@@ -19,7 +19,7 @@ export function listTrialWarnings(view: StateView, sweep: JobId): readonly strin
   return warned.length === 1 ? lines : [...lines, `${warned.length} trials have warnings`];
 }
 
-/** What nodes have reported about the first task with a warning, and how many tasks have one. Reads every task. */
+/** The warnings of the first task that has any, and how many tasks have one. Reads every task. */
 export function listTaskWarnings({ jobs }: StateView, { id, indexes }: JobArray): readonly string[] {
   const warned = indexesOf(indexes)
     .map((index) => jobs.get(memberId(id, index)))

@@ -19,7 +19,7 @@ export interface Program {
   readonly declares: "nothing" | "marks" | "savesOnNotice";
 }
 
-/** What a checkpoint directory really holds. */
+/** The true content of a checkpoint directory. */
 export interface Files {
   /** The work that a program can skip with them. */
   readonly workMs: number;
@@ -39,7 +39,7 @@ export function saveEveryMs({ kind }: Program): number {
   return kind === "writes a status file" ? RARE_SAVE_EVERY_MS : SAVE_EVERY_MS;
 }
 
-/** What the program writes after this much work, a multiple of `STEP_MS`. */
+/** The program's write after this much work, a multiple of `STEP_MS`. */
 export function writeAt(program: Program, workMs: number): "save" | "fragment" | "status" | null {
   const { kind } = program;
   if (kind === "appends to its output") return "fragment";
