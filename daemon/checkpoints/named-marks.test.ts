@@ -132,6 +132,15 @@ it("first saves that end with their writers are no marks, until two have one siz
   expect(marked).toEqual(["", "", "open.pt"]);
 });
 
+it("a folder is not open because the pipe of the job's output has its name", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "gpumesh-named-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  await using _ = await open(join(folder, "out"), "w");
+  const directory = new Directory("out/last.pt");
+  directory.pids = [process.pid];
+  expect(directory.play("out/ out/last.pt 9")).toBe("out/last.pt");
+});
+
 it("rows that are appended after the mark are no status", () => {
   const directory = new Directory("last.pt");
   for (const size of [1, 2, 3, 4]) {

@@ -210,7 +210,7 @@ export class NamedMarks {
       const begun = this.#open.get(path);
       if (entry === undefined) continue;
       const writers = pids.filter((pid) => openNames.get(pid)?.has(basename(path)));
-      if (writers.length > 0 && !staysOpen(path, this.#pattern)) {
+      if (entry.kind === "file" && writers.length > 0 && !staysOpen(path, this.#pattern)) {
         this.#open.set(path, { old: begun === undefined ? entry : begun.old, pids: writers });
       } else if (begun !== undefined) {
         // Only its parent learns how a process has ended, and a launcher may outlive it for long.
