@@ -66,6 +66,8 @@ export interface SimulationOptions extends CycleOptions {
   readonly onCommand?: (command: Command, index: number) => void;
   /** Called whenever the scheduler has nothing more to do at a time (Unix ms). */
   readonly onDecided?: (view: StateView, now: number) => void;
+  /** Called after each job's end, with the number of jobs that have ended. */
+  readonly onEnded?: (jobs: number) => void;
 }
 
 type Event =
@@ -310,6 +312,7 @@ class Simulation {
     const { job, firstStartedAt, preemptions, lostGpuSeconds, attempts } = this.#of(id);
     const waitMs = (firstStartedAt ?? this.#now) - job.submitAt;
     this.#ends.push({ job, waitMs, endedAt: this.#now, preemptions, lostGpuSeconds, attempts });
+    this.#options.onEnded?.(this.#ends.length);
   }
 
   /** False if the attempt has ended in the meantime. */
