@@ -1,4 +1,6 @@
+import { parseArgs } from "node:util";
 import { table } from "../../cli/output/table.ts";
+import { ASSUMED_RESUMABLE_PERCENT } from "../../scheduler/simulate/queue/choices.ts";
 import { MESH_OPTIONS } from "../../scheduler/simulate/sharing/compare.ts";
 import type { PrefetchCounts } from "../../scheduler/simulate/sharing/prefetch.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
@@ -18,9 +20,11 @@ const LEGEND = [
 ];
 
 /** How often prefetch guesses the nodes of a start on traces of teams, and how many bytes it fetches in vain. */
-export function run(args: BenchArguments): Promise<BenchResult> {
+export function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   const worker = new URL("./sharing/prefetch-worker.ts", import.meta.url);
-  return runOnSlices(args, { worker, policies: POLICIES, summarize });
+  const { traces } = parseArgs({ args: [...flags], options: { traces: { type: "string" } } }).values;
+  const scenarios = POLICIES.map((policy) => ({ policy, resumable: ASSUMED_RESUMABLE_PERCENT, draw: 1 }));
+  return runOnSlices({ rawFile, traces, worker, scenarios, summarize });
 }
 
 function summarize(slices: readonly string[], events: readonly RawEvent[]): BenchResult {

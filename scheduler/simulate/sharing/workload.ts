@@ -14,9 +14,9 @@ export interface Workload {
 /** The costs of a preemption, in ms. A first start costs nothing. */
 export const COSTS = { saveEveryMs: 1_800_000, saveMs: 60_000, restartMs: 90_000 } as const;
 
-/** Chooses the resumable jobs at random, and always alike. Half of them save on notice, the others on a timer. */
-export function assumeResumable(jobs: readonly TraceJob[], percent: number): readonly TraceJob[] {
-  const draw = seededDraws();
+/** Chooses the resumable jobs at random, alike for one seed. Half of them save on notice, the others on a timer. */
+export function assumeResumable(jobs: readonly TraceJob[], percent: number, seed = 1): readonly TraceJob[] {
+  const draw = seededDraws(seed);
   return jobs.map((job) => {
     // The benchmark's goals were set with three draws for each job.
     const [resumable, notice] = [draw(), draw(), draw()];
@@ -56,8 +56,8 @@ function buildTask(job: TraceJob, widest: number): Task {
 }
 
 /** Numbers from 0 to 1: a linear congruential generator, whose output is mixed once more. */
-function seededDraws(): () => number {
-  let state = 7_919;
+function seededDraws(seed: number): () => number {
+  let state = 7_919 * seed;
   return () => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     const mixed = Math.imul(state ^ (state >>> 15), 2_246_822_519) >>> 0;

@@ -2,20 +2,20 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
 import { z } from "zod";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { ASSUMED_RESUMABLE_PERCENT } from "../../../scheduler/simulate/queue/choices.ts";
 import {
   assumeResumable,
   buildWorkload,
   type Workload,
 } from "../../../scheduler/simulate/sharing/workload.ts";
+import type { Cluster } from "../../../scheduler/simulate/traces/cluster.ts";
 import { readTeams } from "../../../scheduler/simulate/traces/teams.ts";
 import { describeFault, TraceFault } from "../../../scheduler/simulate/traces/trace-fault.ts";
+import type { TraceJob } from "../../../scheduler/simulate/traces/trace-job.ts";
 import { sharedData } from "../../machine.ts";
-import type { BenchArguments, BenchResult } from "../bench.ts";
+import type { BenchResult } from "../bench.ts";
 import { RawLog, readRawLog, type RawEvent } from "../raw-log.ts";
 
 const DAY_MS = 86_400_000;
@@ -28,43 +28,62 @@ const indexSchema = z
 
 interface Slice {
   readonly name: string;
-  readonly workload: Workload;
+  readonly jobs: readonly TraceJob[];
+  readonly cluster: Cluster;
+  readonly windowMs: number;
 }
 
-/** A benchmark that simulates each slice under each policy. */
+/** A policy, with one choice of the resumable jobs. */
+export interface Scenario {
+  readonly policy: string;
+  /** In percent of the jobs. */
+  readonly resumable: number;
+  /** The seed that chooses them. */
+  readonly draw: number;
+}
+
+/** A benchmark that simulates each slice in each scenario. */
 interface SliceBench {
+  readonly rawFile: string;
+  /** A folder with an index.json, and NAME.csv for each slice in it; by default the public traces. */
+  readonly traces: string | undefined;
   /** The module of the thread for one run. It gets a workload and a policy, and answers with its metrics. */
   readonly worker: URL;
-  readonly policies: readonly string[];
+  readonly scenarios: readonly Scenario[];
   /** Gets the names of the slices, and an event for each metric of each run. */
   readonly summarize: (slices: readonly string[], events: readonly RawEvent[]) => BenchResult;
 }
 
 type Metrics = Readonly<Record<string, number | null>>;
 
-/** `--traces DIR` names a folder with an index.json, and NAME.csv for each slice in it. */
-export async function runOnSlices(
-  { rawFile, flags }: BenchArguments,
-  { worker, policies, summarize }: SliceBench,
-): Promise<BenchResult> {
-  const { values } = parseArgs({ args: [...flags], options: { traces: { type: "string" } } });
+export async function runOnSlices({
+  rawFile,
+  traces,
+  worker,
+  scenarios,
+  summarize,
+}: SliceBench): Promise<BenchResult> {
   let slices: readonly Slice[];
   try {
-    slices = readSlices(values.traces ?? join(sharedData, "traces/teams"));
+    slices = readSlices(traces ?? join(sharedData, "traces/teams"));
   } catch (error) {
     const advice = "Name a folder of traces with --traces DIR; see docs/scheduling-benchmarks.md#sharing.";
     return { table: `${errorMessage(error)}\n${advice}`, result: {}, failed: true };
   }
   const raw = new RawLog(rawFile);
-  const runs = slices.flatMap((slice) => policies.map((policy) => ({ ...slice, policy })));
-  const pending = runs.values();
+  const runs = scenarios.flatMap((scenario) => slices.map((slice) => ({ ...slice, ...scenario })));
+  const pending = runs.entries();
   const work = async (): Promise<void> => {
-    for (const { name, workload, policy } of pending) {
+    for (const [index, { name, jobs, cluster, windowMs, policy, resumable, draw }] of pending) {
+      const workload = buildWorkload(assumeResumable(jobs, resumable, draw), cluster, windowMs);
       const began = performance.now();
       const metrics = await simulateInThread(worker, workload, policy);
-      console.error(`${name}, ${policy}: ${((performance.now() - began) / 1_000).toFixed(1)} s`);
+      const seconds = ((performance.now() - began) / 1_000).toFixed(1);
+      console.error(
+        `${index + 1}/${runs.length} ${name}, ${policy}, ${resumable} %, draw ${draw}: ${seconds} s`,
+      );
       for (const [metric, value] of Object.entries(metrics)) {
-        if (value !== null) raw.add("stop", { slice: name, policy, metric, value });
+        if (value !== null) raw.add("stop", { slice: name, policy, resumable, draw, metric, value });
       }
     }
   };
@@ -77,10 +96,9 @@ export async function runOnSlices(
 function readSlices(folder: string): readonly Slice[] {
   const index = readWith(join(folder, "index.json"), (text) => indexSchema.parse(JSON.parse(text)));
   return Object.entries(index).map(([name, { nodes, gpusPerNode, days }]) => {
-    const trace = readWith(join(folder, `${name}.csv`), readTeams);
-    const jobs = assumeResumable(trace.jobs, ASSUMED_RESUMABLE_PERCENT);
+    const { jobs } = readWith(join(folder, `${name}.csv`), readTeams);
     const cluster = Array<number>(nodes).fill(gpusPerNode);
-    return { name, workload: buildWorkload(jobs, cluster, days * DAY_MS) };
+    return { name, jobs, cluster, windowMs: days * DAY_MS };
   });
 }
 
