@@ -15,6 +15,7 @@ import type { QueueOrder } from "../model/queueing/need.ts";
 import type { NodeFacts } from "../model/node/node.ts";
 import type { FairPreemption } from "../model/pool/pool-rules.ts";
 import { apply } from "../state/apply.ts";
+import { SAVE_GAP_MIN_MS } from "../state/apply/reports.ts";
 import { createState } from "../state/state.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Events } from "./events.ts";
@@ -77,6 +78,11 @@ type Event =
   /** Time alone gives the scheduler something to do. */
   | { readonly kind: "due" };
 
+interface Save extends JobAttempt {
+  /** Unix ms. */
+  readonly at: number;
+}
+
 interface Progress {
   readonly job: SimulatedJob;
   /** How much of the run time (ms) a new attempt can skip, because that work is saved. */
@@ -108,6 +114,11 @@ class Simulation {
   readonly #events = new Events<Event>();
   /** When each running attempt without a checkpoint directory saves next. The scheduler hears of it before its next decision. */
   readonly #saves = new Events<JobAttempt>();
+  /**
+   * The newest two saves of each running job that it made while no job waited. Saves matter only to preemption, and
+   * to report them all would take much of the time. The scheduler learns from two how often the job saves.
+   */
+  readonly #unreported = new Map<JobId, readonly Save[]>();
   readonly #progress = new Map<JobId, Progress>();
   readonly #waiting = new Set<JobId>();
   readonly #ends: SimulatedEnd[] = [];
@@ -185,10 +196,10 @@ class Simulation {
         return this.#end(event.job);
       case "save":
         if (!this.#isAt(event)) return;
-        this.#reportSave(event);
+        this.#save(event);
         return this.#planSave(event, this.#now);
       case "left":
-        if (event.hasSaved) this.#reportSave(event, { onNotice: true });
+        if (event.hasSaved) this.#reportSave({ ...event, at: this.#now }, { onNotice: true });
         this.#waiting.add(event.job);
         return this.#leave(event.job);
       case "due":
@@ -201,7 +212,7 @@ class Simulation {
   #decide(): void {
     this.#tellCheckpoints();
     for (;;) {
-      const commands = cycle(this.#state, this.#now, this.#options);
+      const commands = this.#cycle();
       if (commands.length === 0) break;
       for (const command of commands) {
         if (command.kind === "makeRoom") {
@@ -221,6 +232,15 @@ class Simulation {
     if (due >= this.#due) return;
     this.#due = due;
     this.#events.plan(due, { kind: "due" });
+  }
+
+  /** Unless all waiting jobs simply start, the scheduler decides with all saves. */
+  #cycle(): readonly Command[] {
+    const commands = cycle(this.#state, this.#now, this.#options);
+    if (this.#unreported.size === 0 || onlyStarts(commands, this.#waiting.size)) return commands;
+    for (const saves of this.#unreported.values()) for (const save of saves) this.#reportSave(save);
+    this.#unreported.clear();
+    return cycle(this.#state, this.#now, this.#options);
   }
 
   #nextTick(): number {
@@ -263,9 +283,17 @@ class Simulation {
     this.#events.plan(after + this.#of(job).job.checkpointEveryMs, { kind: "save", job, attempt });
   }
 
+  #save({ job, attempt }: JobAttempt): void {
+    const save = { job, attempt, at: this.#now };
+    const previous = this.#unreported.get(job)?.at(-1);
+    const showsItsPeriod = this.#of(job).job.checkpointEveryMs >= SAVE_GAP_MIN_MS;
+    if (previous !== undefined) this.#unreported.set(job, [previous, save]);
+    else if (this.#waiting.size === 0 && showsItsPeriod) this.#unreported.set(job, [save]);
+    else this.#reportSave(save);
+  }
+
   /** Reports a marked snapshot. */
-  #reportSave({ job, attempt }: JobAttempt, more?: { readonly onNotice: true }): void {
-    const at = this.#now;
+  #reportSave({ job, attempt, at }: Save, more?: { readonly onNotice: true }): void {
     const snapshot = { generation: attempt, kind: "marked" } as const;
     const step = { name: `attempt-${attempt}`, at, attempt, parts: [], snapshot, ...more };
     this.#apply({ kind: "noteCheckpoint", at, job, step });
@@ -304,6 +332,7 @@ class Simulation {
   #leave(id: JobId): void {
     const { attempts, placedAt } = this.#of(id);
     const nodes = this.#attempt(id).parts.map(({ node }) => node);
+    this.#unreported.delete(id);
     attempts.push({ nodes, from: placedAt, until: this.#now });
     this.#report(id, { kind: "stopped", exits: [] });
   }
@@ -351,6 +380,12 @@ class Simulation {
 }
 
 const GOOD = { command: "task-0", code: 0, endedBy: "itself", reason: null } as const;
+
+/** Whether the commands place all of so many waiting jobs, and stop none. */
+function onlyStarts(commands: readonly Command[], waiting: number): boolean {
+  const others = commands.filter(({ kind }) => kind !== "startGang");
+  return others.length === waiting && others.every(({ kind }) => kind === "placeGang");
+}
 
 function gpusHeldBy(job: JobSummary): number {
   return (activeAttempt(job)?.parts ?? []).reduce((sum, { gpus }) => sum + gpus.length, 0);

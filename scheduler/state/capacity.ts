@@ -95,7 +95,8 @@ export interface FreePart {
 export function freeCapacity(node: NodeRecord, allocations: readonly Allocation[]): FreeCapacity {
   if (node.facts === null || allocations.some((allocation) => allocation.wholeNode))
     return { gpus: [], parts: [], slots: 0, memoryMiB: 0 };
-  const held = new Set(allocations.flatMap((allocation) => allocation.gpus));
+  const held = new Set<string>();
+  for (const { gpus } of allocations) for (const uuid of gpus) held.add(uuid);
   const slotsHeld = allocations.reduce((sum, allocation) => sum + allocation.slots, 0);
   const memoryHeld = allocations.reduce((sum, { memoryMiB }) => sum + memoryMiB, 0);
   return {
@@ -116,7 +117,8 @@ function freeParts(
     if (part?.kind !== "fraction") continue;
     for (const uuid of uuids) free.set(uuid, (free.get(uuid) ?? WHOLE_GPU) - part.thousandths);
   }
-  return gpus.filter(isOffered).flatMap(({ uuid, mig, isExclusive }): readonly FreePart[] => {
+  const divided = gpus.filter((gpu) => isOffered(gpu) && (gpu.mig !== undefined || free.has(gpu.uuid)));
+  return divided.flatMap(({ uuid, mig, isExclusive }): readonly FreePart[] => {
     const thousandths = free.get(uuid) ?? 0;
     const rest = {
       uuid,

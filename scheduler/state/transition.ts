@@ -40,16 +40,16 @@ export function reopenJob(state: State, next: JobRecord): void {
 export function moveJob(state: State, next: JobRecord): void {
   const current = state.job(next.id);
   if (current === undefined) throw new Error(`job ${next.id} moved before it entered`);
-  const move = `job ${next.id} from ${current.state.kind} to ${next.state.kind}`;
-  if (!MOVES[current.state.kind].includes(next.state.kind)) throw new Error(`illegal move of ${move}`);
+  const move = (): string => `job ${next.id} from ${current.state.kind} to ${next.state.kind}`;
+  if (!MOVES[current.state.kind].includes(next.state.kind)) throw new Error(`illegal move of ${move()}`);
 
   const before = activeAttempt(current);
   const after = activeAttempt(next);
   if (before === null && after !== null && after.number !== nextAttempt(state, current)) {
-    throw new Error(`${move}: attempt ${after.number} follows attempt ${current.attempts}`);
+    throw new Error(`${move()}: attempt ${after.number} follows attempt ${current.attempts}`);
   }
   if (before !== null && after !== null && before.number !== after.number) {
-    throw new Error(`${move}: attempt ${after.number} took the place of active attempt ${before.number}`);
+    throw new Error(`${move()}: attempt ${after.number} took the place of active attempt ${before.number}`);
   }
   state.putJob(next);
   if (next.state.kind === "failed" || (next.state.kind === "succeeded" && next.failedItems))

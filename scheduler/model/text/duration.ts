@@ -15,9 +15,12 @@ const iso = new RegExp(
  * printed it as `7 days, 0:00:00`. `24:00:00` means 24 hours, as in Slurm and unlike .NET.
  */
 const CLOCK = /^(?:(\d{1,7})(?:[-.:]| days?, ))?(\d{1,4}):(\d{1,2}):(\d{1,2})$/;
+/** The usual form of a grace period, which the scheduler reads for each job that it might preempt. */
+const PLAIN_SECONDS = /^\d{1,9}s$/;
 
 /** Whole seconds of a duration in any of these forms; null for any other text, and for fractions of a second. */
 export function durationSeconds(text: string): number | null {
+  if (PLAIN_SECONDS.test(text)) return Number.parseInt(text, 10);
   const word = text.trim().replaceAll(/\s/g, " ");
   const [, ...isoCounts] = iso.exec(word) ?? [];
   const [, ...clockCounts] = CLOCK.exec(word) ?? [];

@@ -203,7 +203,7 @@ function lastReplicated(
 }
 
 /** Saves that are closer together count as one, because several ranks or users may report the same save. */
-const SAVE_GAP_MIN_MS = 60_000;
+export const SAVE_GAP_MIN_MS = 60_000;
 
 function saved(view: State, job: JobRecord, running: Running, at: number): JobRecord {
   const gapMs = at - (running.savedAt ?? running.startedAt);

@@ -103,6 +103,7 @@ export class FileRecords implements FileView {
     this.#indexExport(job);
     if (before?.spec === job.spec && before.steps === job.steps) return;
     const [old, present] = [namedDigests(before), namedDigests(job)];
+    if (old.size === 0 && present.size === 0) return;
     for (const id of old.difference(present)) {
       const owners = this.owners.get(id) ?? [];
       owners.splice(owners.indexOf(job.id), 1);

@@ -30,12 +30,17 @@ export function allBranches({ index, unindexed }: IndexedQueue): readonly QueueB
   return [...(index?.branches() ?? []), ...unindexed];
 }
 
+export function isEmpty({ index, unindexed }: IndexedQueue): boolean {
+  return unindexed.length === 0 && (index === null || index.branches().length === 0);
+}
+
 /** One job for each branch: the bound of a group, or the first job of a line. */
 export function representatives(queue: IndexedQueue): readonly JobRecord[] {
-  return allBranches(queue).flatMap((branch) => {
+  const firsts = allBranches(queue).map((branch) => {
     const [first] = "bound" in branch ? [branch.bound] : branch.jobs();
-    return first ?? [];
+    return first;
   });
+  return firsts.filter((job) => job !== undefined);
 }
 
 /** The needs of some lines. Work is in GPU-ms. */
@@ -73,6 +78,8 @@ export class OrderIndex {
   readonly #unknown = new Forest(NEEDS);
   /** The lines without a time limit, by the kind of job whose durations give their need. */
   readonly #estimated = new Map<string, Set<Entry>>();
+  /** Computed on first use after a change. */
+  #branches: readonly QueueBranch[] | null = null;
 
   constructor(durations: Pick<DurationIndex, "meanOf">) {
     this.#durations = durations;
@@ -97,7 +104,8 @@ export class OrderIndex {
   }
 
   branches(): readonly QueueBranch[] {
-    return [...this.#groups.trees.values()].flatMap((tree) => asBranches(tree, tree.root));
+    this.#branches ??= [...this.#groups.trees.values()].flatMap((tree) => asBranches(tree, tree.root));
+    return this.#branches;
   }
 
   /** The owner's known needs from the least on, as long as their work passes the test; null if there are none. */
@@ -117,6 +125,7 @@ export class OrderIndex {
 
   #edit(action: "add" | "delete", entry: Entry): void {
     const { first, work } = entry;
+    this.#branches = null;
     this.#groups.edit(action, groupKey(entry), entry);
     (work === UNKNOWN ? this.#unknown : this.#known).edit(action, ownerOf(first), entry);
     if (first.spec.maxRunSeconds !== undefined) return;

@@ -126,7 +126,7 @@ function describe(
   freeSlots: number,
   freeMemoryMiB: number,
 ): FreeCapacity {
-  const { record, holders, freeGpus, freeParts } = node;
+  const { record, holders, freeGpus, freeParts, isIntact } = node;
   const { facts, drain, reservation } = record;
   const heads = holders.reduce((sum, { rendezvousPort }) => sum + (rendezvousPort === null ? 0 : 1), 0);
   const kind = facts === null ? null : kindOf(facts);
@@ -143,15 +143,12 @@ function describe(
     freeSlots,
     freeMemoryMiB,
     use: holders.length === 0 ? "idle" : holders.some(({ wholeNode }) => wholeNode) ? "whole" : "shared",
-    canBeTakenWhole: holders.length === 0 && node.isIntact,
+    canBeTakenWhole: holders.length === 0 && isIntact,
     canBeHead: heads < RENDEZVOUS_PORTS_MAX,
   };
   const parts = traits.parts.map(describeGpuPart);
-  return {
-    ...node,
-    traits,
-    group: Object.values({ ...traits, name: null, kind: kind?.key, parts }).join(" "),
-  };
+  const group = Object.values({ ...traits, name: null, kind: kind?.key, parts }).join(" ");
+  return { record, holders, freeGpus, freeParts, isIntact, traits, group };
 }
 
 const NO_PARTS: readonly GpuPart[] = [];

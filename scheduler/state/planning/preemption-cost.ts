@@ -1,6 +1,6 @@
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
-import { queuePositionOf, type QueuePosition } from "../../model/queueing/queue-position.ts";
+import { standsSince, type QueuePosition } from "../../model/queueing/queue-position.ts";
 import { stopGraceMs } from "../../model/job/time-limits.ts";
 import { isPreemptible } from "../preemption.ts";
 
@@ -44,7 +44,8 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
   const lostMsMax = job.spec.savesOnNotice === true ? stopGraceMs(job.spec) : Infinity;
   return {
     job,
-    ...queuePositionOf(job),
+    id: job.id,
+    standsSince: standsSince(job),
     held,
     since,
     savesNext,

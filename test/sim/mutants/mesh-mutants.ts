@@ -33,8 +33,8 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: "scheduler/state/capacity.ts",
-        find: "new Set(allocations.flatMap((allocation) => allocation.gpus))",
-        put: "new Set<string>()",
+        find: "held.add(uuid)",
+        put: "held.delete(uuid)",
       },
     ],
   },
