@@ -19,6 +19,7 @@ import { Chart } from "./chart.ts";
 import { titleBar, type Period } from "./choice.ts";
 import { GpuMap } from "./gpu-map.ts";
 import { GpuTimeline } from "./gpu-timeline.ts";
+import { describeExemptJobs, describeResumableShare } from "../scheduler/model/text/busy-gpus.ts";
 
 /** A pool: its nodes, and the machines that the mesh makes for it. */
 export class PoolPage {
@@ -143,12 +144,18 @@ function resume({ name }: Pool): Action {
 function factsView(pool: Pool, scalingPlan: ScalingPlan | null): ComponentChild {
   const { plan } = pool;
   const price = scalingPlan?.pricePerHour ?? plan?.pricePerHour ?? 0;
+  const exempt = pool.preemption ? (pool.busyGpus?.exempt ?? []) : [];
   const minRunTime = span((pool.minRunSeconds ?? 0) * 1_000);
   const limits = (least = 0, most = 0): string => (most === 0 ? "" : `${least} to ${most}`);
   return facts([
     ["GPUs allocated", gpusAllocated(pool)],
     ["Queue order", pool.order === "need" ? "smaller jobs first" : "earlier jobs first"],
     ["Preemption", pool.preemption ? `${pool.preemption}, after a run time of ${minRunTime}` : ""],
+    ["Resumable", pool.busyGpus ? describeResumableShare(pool.busyGpus) : ""],
+    [
+      "Exempt",
+      exempt.length === 0 ? "" : exempt.map((jobs) => h("div", null, withLinks(describeExemptJobs(jobs)))),
+    ],
     ["Set-up task", pool.setupTask],
     ["Health checks", pool.healthChecks.join(", ")],
     ["Volumes", pool.volumes.join(", ")],

@@ -29,7 +29,7 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
     .argument("<name>", "a name for it")
     .option(
       "--on <events...>",
-      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle. Both defaults also have job.exportFailed and job.warning",
+      "such as job.succeeded node.lost, or all of a group: job, node, pool. For users who are no owners, the default is: their job ends, hangs or is idle. Both defaults also have job.exportFailed and job.warning, and for the jobs of one user their preemptions",
       FAILURE_EVENTS,
     )
     .option("--user <name>", "of jobs, only those of this user, or me")

@@ -14,6 +14,7 @@ import type { BackupKey as _gpumesh_v1_BackupKey, BackupKey__Output as _gpumesh_
 import type { BackupPiece as _gpumesh_v1_BackupPiece, BackupPiece__Output as _gpumesh_v1_BackupPiece__Output } from './gpumesh/v1/BackupPiece.ts';
 import type { BackupSchedule as _gpumesh_v1_BackupSchedule, BackupSchedule__Output as _gpumesh_v1_BackupSchedule__Output } from './gpumesh/v1/BackupSchedule.ts';
 import type { BeginCaRotationRequest as _gpumesh_v1_BeginCaRotationRequest, BeginCaRotationRequest__Output as _gpumesh_v1_BeginCaRotationRequest__Output } from './gpumesh/v1/BeginCaRotationRequest.ts';
+import type { BusyGpus as _gpumesh_v1_BusyGpus, BusyGpus__Output as _gpumesh_v1_BusyGpus__Output } from './gpumesh/v1/BusyGpus.ts';
 import type { CaRotation as _gpumesh_v1_CaRotation, CaRotation__Output as _gpumesh_v1_CaRotation__Output } from './gpumesh/v1/CaRotation.ts';
 import type { CancelJobReply as _gpumesh_v1_CancelJobReply, CancelJobReply__Output as _gpumesh_v1_CancelJobReply__Output } from './gpumesh/v1/CancelJobReply.ts';
 import type { CancelJobRequest as _gpumesh_v1_CancelJobRequest, CancelJobRequest__Output as _gpumesh_v1_CancelJobRequest__Output } from './gpumesh/v1/CancelJobRequest.ts';
@@ -59,6 +60,7 @@ import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output 
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
 import type { Event as _gpumesh_v1_Event, Event__Output as _gpumesh_v1_Event__Output } from './gpumesh/v1/Event.ts';
 import type { Eviction as _gpumesh_v1_Eviction, Eviction__Output as _gpumesh_v1_Eviction__Output } from './gpumesh/v1/Eviction.ts';
+import type { ExemptJobs as _gpumesh_v1_ExemptJobs, ExemptJobs__Output as _gpumesh_v1_ExemptJobs__Output } from './gpumesh/v1/ExemptJobs.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from './gpumesh/v1/Explanation.ts';
 import type { ExportJobReply as _gpumesh_v1_ExportJobReply, ExportJobReply__Output as _gpumesh_v1_ExportJobReply__Output } from './gpumesh/v1/ExportJobReply.ts';
 import type { ExportJobRequest as _gpumesh_v1_ExportJobRequest, ExportJobRequest__Output as _gpumesh_v1_ExportJobRequest__Output } from './gpumesh/v1/ExportJobRequest.ts';
@@ -326,6 +328,7 @@ export interface ProtoGrpcType {
       BackupPiece: MessageTypeDefinition<_gpumesh_v1_BackupPiece, _gpumesh_v1_BackupPiece__Output>
       BackupSchedule: MessageTypeDefinition<_gpumesh_v1_BackupSchedule, _gpumesh_v1_BackupSchedule__Output>
       BeginCaRotationRequest: MessageTypeDefinition<_gpumesh_v1_BeginCaRotationRequest, _gpumesh_v1_BeginCaRotationRequest__Output>
+      BusyGpus: MessageTypeDefinition<_gpumesh_v1_BusyGpus, _gpumesh_v1_BusyGpus__Output>
       CaRotation: MessageTypeDefinition<_gpumesh_v1_CaRotation, _gpumesh_v1_CaRotation__Output>
       CancelJobReply: MessageTypeDefinition<_gpumesh_v1_CancelJobReply, _gpumesh_v1_CancelJobReply__Output>
       CancelJobRequest: MessageTypeDefinition<_gpumesh_v1_CancelJobRequest, _gpumesh_v1_CancelJobRequest__Output>
@@ -371,6 +374,7 @@ export interface ProtoGrpcType {
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
       Event: MessageTypeDefinition<_gpumesh_v1_Event, _gpumesh_v1_Event__Output>
       Eviction: MessageTypeDefinition<_gpumesh_v1_Eviction, _gpumesh_v1_Eviction__Output>
+      ExemptJobs: MessageTypeDefinition<_gpumesh_v1_ExemptJobs, _gpumesh_v1_ExemptJobs__Output>
       Explanation: MessageTypeDefinition<_gpumesh_v1_Explanation, _gpumesh_v1_Explanation__Output>
       ExportJobReply: MessageTypeDefinition<_gpumesh_v1_ExportJobReply, _gpumesh_v1_ExportJobReply__Output>
       ExportJobRequest: MessageTypeDefinition<_gpumesh_v1_ExportJobRequest, _gpumesh_v1_ExportJobRequest__Output>

@@ -2167,6 +2167,36 @@ interface PoolMachine__Output {
   '_choice'?: "choice";
   '_stays'?: "stays";
 }
+interface ExemptJobs__Output {
+  /**
+   * Empty for jobs of a hidden workspace.
+   */
+  'user': (string);
+  /**
+   * For example `has a deadline`.
+   */
+  'reason': (string);
+  'gpus': (number);
+  /**
+   * How many jobs they are, and up to three of their numbers.
+   */
+  'jobs': (number);
+  'jobIds': (number)[];
+}
+/**
+ * The GPUs that the jobs of a pool hold. Half a GPU counts as 0.5.
+ */
+interface BusyGpus__Output {
+  'total': (number);
+  /**
+   * Those of jobs that resume, and that `preemption: fair` may therefore stop.
+   */
+  'resumable': (number);
+  /**
+   * The other jobs, by user and reason: the 20 groups with the most GPUs.
+   */
+  'exempt': (ExemptJobs__Output)[];
+}
 interface Pool__Output {
   'name': (string);
   'nodes': (number);
@@ -2218,11 +2248,16 @@ interface Pool__Output {
    */
   'preemption'?: (string);
   'minRunSeconds'?: (number);
+  /**
+   * Absent while no job holds a GPU.
+   */
+  'busyGpus'?: (BusyGpus__Output | null);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
   '_preemption'?: "preemption";
   '_minRunSeconds'?: "minRunSeconds";
+  '_busyGpus'?: "busyGpus";
 }
 /**
  * See `gpumesh provider azure --help`. Empty fields have their defaults.

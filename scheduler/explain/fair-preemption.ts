@@ -1,28 +1,31 @@
-import { stopsOnlyAtMark } from "../model/job/declared-saves.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { RULE_NAMES, type FairRule } from "../model/job/preemption.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { fairPreemptionOf, MIN_RUN_SECONDS_DEFAULT, poolRules } from "../model/pool/pool-rules.ts";
 import { ownerOf } from "../model/queueing/need.ts";
+import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
-import { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
-import type { Planning } from "../preempt/candidates.ts";
 import { ATTEMPT_MS_MIN, hasOutrun } from "../preempt/long-runners.ts";
-import { PendingReleases, type Victim } from "../preempt/pending-releases.ts";
+import type { Victim } from "../preempt/pending-releases.ts";
 import { holdingOf, Shares } from "../preempt/shares.ts";
-import { VictimSearch } from "../preempt/victim-search.ts";
-import { QuotaHeadroom } from "../queue/quota-headroom.ts";
-import { overlay, type PlanView } from "../state/planning/what-if.ts";
+import { overlay } from "../state/planning/what-if.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { preemptsFrom, protectedUntil, whyNeverPreempted, whyProtected } from "../state/protection.ts";
-import type { Visibility } from "../state/visibility.ts";
+import { whyNeverPreempted, whyProtected, whyUnsaved } from "../state/protection.ts";
+import type { StateView } from "../state/state-view.ts";
+import { Visibility } from "../state/visibility.ts";
+import {
+  findComingPreemption,
+  findPreemptionAlone,
+  listMarking,
+  needsCoincidence,
+  type ComingPreemption,
+} from "./coming-preemptions.ts";
 
 const REASONS_NAMED_MAX = 3;
 const VICTIMS_NAMED_MAX = 3;
 
 interface Question {
-  readonly view: PlanView;
+  readonly view: StateView;
   readonly job: JobRecord;
   /** Unix ms. */
   readonly now: number;
@@ -34,38 +37,44 @@ interface Question {
  * `preemption: fair` it names those that it could preempt with that, or else its owner's long jobs that are spared, or gives null.
  */
 export function describeFairPreemption(question: Question): string | null {
-  const { view, job } = question;
+  const { view, job, now } = question;
   const { pool } = job.spec;
   if (fairPreemptionOf(view.mesh, pool) === undefined) {
     const rules = { ...poolRules(view.mesh, pool), preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
-    const supposed = { ...question, view: overlay(view, { kind: "rules", pool, rules }) };
-    const found = findVictims(supposed);
+    const found = findPreemptionAlone(overlay(view, { kind: "rules", pool, rules }), job, now);
     if (found === null) return describeSparedLongJobs(question);
     return `${nameAll(question, found.victims)} could ${describeFate(found.rule)}, but pool ${pool} lacks "preemption: fair": an operator can add that to its file`;
   }
-  const found = findVictims(question);
+  const coming = findComingPreemption(view, job, now);
+  const found = coming ?? findPreemptionAlone(view, job, now);
   if (found === null) return describeObstacles(question);
+  const victims = nameAll(question, found.victims);
+  if (coming === null)
+    return `${victims} could ${describeFate(found.rule)}, but earlier jobs in the queue go first`;
   const shares = found.rule === "fairShare" ? describeShares(question, found.victims) : "";
-  return `${nameAll(question, found.victims)} can ${describeFate(found.rule)}${shares} ${describeTime(question, found.victims)}`;
+  return `${victims} can ${describeFate(found.rule)}${shares} ${describeTime(question, found)}`;
 }
 
-/** The scheduler's search, as if the protections that end by themselves were over. It prefers those that end first. */
-function findVictims({ view, job, now }: Question): { rule: FairRule; victims: readonly Victim[] } | null {
-  const plan: Planning = {
-    view,
-    now,
-    draft: new Draft(view),
-    quotaHeadroom: new QuotaHeadroom(view),
-    shares: new Shares(view),
-    price: (cost) => 1 + Math.max(0, (protectedUntil(view, cost.job, now) ?? now) - now) / 1_000,
-    isOver: (protection) => protection === null || protection.until !== undefined,
-  };
-  const search = new VictimSearch(plan, new PendingReleases());
-  for (const rule of ["consolidation", "fairShare", "longJob"] as const) {
-    const victims = search.find(job, rule)?.victims ?? [];
-    if (victims.some((victim) => victim.rule === rule)) return { rule, victims };
-  }
-  return null;
+/**
+ * The short form for the queued job's reason; empty if no preemption is coming. It names an instant, because `run`
+ * prints the reason again whenever it changes.
+ */
+export function announceTurn(view: StateView, job: JobRecord, now: number): string {
+  const coming = findComingPreemption(view, job, now);
+  if (coming === null || needsCoincidence(coming)) return "";
+  const question = { view, job, now, visibility: new Visibility(view, job.spec.workspace) };
+  const victims = nameAll(question, coming.victims);
+  return `its turn comes ${describeInstant(coming, now)}, when ${victims} can ${describeFate(coming.rule)}`;
+}
+
+function describeInstant(coming: ComingPreemption, now: number): string {
+  if (coming.victims.some(({ job }) => job.state.kind === "starting")) return "after a minimum run time";
+  if (coming.at <= now) return awaitsMark(coming, now) ? "at the next mark" : "now";
+  return `at ${formatInstant(coming.at)}${listMarking(coming).length > 0 ? " or the next mark" : ""}`;
+}
+
+function awaitsMark(coming: ComingPreemption, now: number): boolean {
+  return listMarking(coming).some((victim) => whyUnsaved(victim, now) !== null);
 }
 
 function describeFate(rule: FairRule): string {
@@ -75,19 +84,15 @@ function describeFate(rule: FairRule): string {
     : `be preempted for ${RULE_NAMES[rule]}`;
 }
 
-function describeTime(question: Question, victims: readonly Victim[]): string {
+function describeTime(question: Question, coming: ComingPreemption): string {
   const { view, job, now } = question;
-  const ends = victims.map(({ job: victim, rule }) => whyProtected(view, victim, job, rule, now)?.until);
-  const at = Math.max(preemptsFrom(job), ...ends.filter((until) => typeof until === "number"));
-  const needsSave = victims.some(
-    ({ job: { spec }, rule }) => rule !== "priority" && !declaresSaveOnNotice(spec),
-  );
-  const atMarks = victims.filter((victim) => victim.rule !== "priority" && stopsOnlyAtMark(victim.job.spec));
-  if (atMarks.length > 1) return "only if they mark at the same moment, because they have no snapshots";
+  const { at, victims } = coming;
+  const needsSave = listMarking(coming).length > 0;
+  if (needsCoincidence(coming)) return "only if they mark at the same moment, because they have no snapshots";
   if (at > now) return `in ${span(at - now + 999)}${needsSave ? ", at a mark" : ""}`;
-  if (ends.includes("save")) return `at the next mark${describeCallOff(question, victims)}`;
+  if (awaitsMark(coming, now)) return `at the next mark${describeCallOff(question, victims)}`;
   const machine = view.cloud.plans.has(job.spec.pool) ? ", or a new machine takes this job" : "";
-  return `now, unless those GPUs are reserved for an earlier job${machine}`;
+  return `now${machine}`;
 }
 
 function describeCallOff({ visibility }: Question, victims: readonly Victim[]): string {

@@ -112,6 +112,7 @@ const FEATURES = {
   namedMarks: 8,
   newestSaves: 8,
   noRequeue: 8,
+  preemptionSums: 8,
   resumeTests: 8,
   unreadableResults: 8,
 } as const;

@@ -33,6 +33,7 @@ import { reviewAbsences } from "./pause.ts";
 import { isResumeTest } from "../model/job/preemption.ts";
 import { withStopEvidence } from "./resume-test.ts";
 import { warnOfDroppedSave } from "./last-save.ts";
+import { countPreemption } from "./preemption-sums.ts";
 
 /** A job keeps the details of at most this many past attempts. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -120,6 +121,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   moveJob(state, {
     ...warnOfDroppedSave(ended),
     ...tally(job, outcome),
+    ...countPreemption(state, ended, at),
     ...items,
     ...(fallback && { steps: fallback.steps }),
     ...(supports(state, "usage") ? { ...spent, used: { ...used, ...goodput } } : {}),

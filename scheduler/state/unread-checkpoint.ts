@@ -3,6 +3,7 @@ import { isDeclared } from "../model/job/declared-saves.ts";
 import type { JobRecord, PastAttempt } from "../model/job/job.ts";
 import { span } from "../model/text/span.ts";
 import { partToBlame } from "./outcome.ts";
+import { countAllAsLost } from "./preemption-sums.ts";
 
 /**
  * The job once it is known that its attempt has not read the restored checkpoint: the work of all earlier attempts counts as lost.
@@ -19,6 +20,7 @@ export function withEarlierWorkLost(job: JobRecord): JobRecord {
   const { startedAt = 0, savedAt = startedAt } = state.kind === "running" ? state : {};
   return {
     ...guarded,
+    ...countAllAsLost(job),
     used: withAllRepeated(used),
     lostRunMs: used.runSeconds * 1_000,
     savedRunMs: Math.max(0, savedAt - startedAt),

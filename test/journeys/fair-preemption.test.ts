@@ -3,6 +3,8 @@ import { Lab } from "./lab.ts";
 import { Training } from "./training.ts";
 
 const POOL_FILE = "{preemption: fair, minRunTime: 0s}";
+const POLL = { interval: 2_000, timeout: 400_000 };
+const PREEMPTED = /attempt 1 was preempted: job \d+ of colleague \(fair share\)/;
 
 /** Jobs without a checkpoint. Of three nodes with 4 GPUs, they leave one GPU on host-4 and one on host-5. */
 const FILLERS = [
@@ -41,17 +43,34 @@ it("a gang is preempted for a colleague, moved for a wide job, and ends with the
   expect(await training.firstStep(1)).toBe(0);
 
   await shell("gpumesh run -d --name wide --gpus 4 -- true");
-  await colleague("gpumesh run -d --name test --gpus 1 --time 5m -- sleep 5");
+  // The gang counts as resumable from its first mark on.
+  await expect
+    .poll(() => colleague("gpumesh pool show default"), POLL)
+    .toMatch(/resumable +2 of 12 busy GPUs/);
+  expect(await colleague("gpumesh pool show default")).toMatch(
+    /exempt +10 GPUs of .*has not said that it resumes/,
+  );
+
+  // The job runs until it is cancelled, so that both users can look.
+  await colleague("gpumesh run -d --name test --gpus 1 --time 5m -- sleep 4m");
+  expect(await colleague("gpumesh ps")).toMatch(/its turn comes at /);
+  expect(await colleague("gpumesh job why test")).toMatch(
+    /can be preempted for fair share.*Estimated start/s,
+  );
+  await expect.poll(() => shell("gpumesh ps"), POLL).toMatch(PREEMPTED);
+  expect(await shell("gpumesh job why train")).toMatch(PREEMPTED);
+  expect(await shell("gpumesh events")).toContain("(train) was preempted, and waits again");
+  await expect.poll(async () => (await lab.job("test")).state, POLL).toBe("running");
+  await colleague("gpumesh cancel test");
   const afterPreemption = await training.firstStep(2);
   expect(afterPreemption).toBeGreaterThan(0);
-  await colleague("gpumesh job wait test");
 
   // Six GPUs become free, but on no node all four.
   await shell("gpumesh cancel ends-4 ends-6");
   expect(await training.firstStep(3)).toBeGreaterThan(afterPreemption);
   await shell("gpumesh job wait wide && gpumesh cancel stays-5 stays-6");
 
-  expect(await training.ended).toMatch(/attempt 1 was preempted: job \d+ of colleague \(fair share\)/);
+  expect(await training.ended).toMatch(PREEMPTED);
   const { attempts } = await lab.job("train");
   const ends = attempts.map(({ outcome, reason, parts }) => ({
     outcome,

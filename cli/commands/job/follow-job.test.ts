@@ -238,7 +238,7 @@ it("gpumesh run says for whom its job was preempted while the job still waits", 
   const reason = "job 8 of bob (fair share) takes its place; no work was lost";
   const waiting = job({
     state: "queued",
-    reason: "needs 1 GPU",
+    reason: `attempt 1 was preempted: ${reason}; needs 1 GPU`,
     attempts: [attempt({ outcome: "preempted", reason })],
   });
   await bench.serve({
@@ -248,7 +248,9 @@ it("gpumesh run says for whom its job was preempted while the job still waits", 
     CancelJob: (_, reply) => reply(null, {}),
   });
   const run = bench.start(["run", "--no-upload", "--", "true"]);
-  await expect.poll(run.stderr).toContain(`job 7: attempt 1 was preempted: ${reason}\njob 7 waits`);
+  await expect
+    .poll(run.stderr)
+    .toContain(`job 7: attempt 1 was preempted: ${reason}\njob 7 waits: needs 1 GPU`);
   run.interrupt();
   run.interrupt();
   await run.exitCode;

@@ -70,10 +70,11 @@ export async function reportStateChanges(
       timer = setTimeout(() => {
         tellRequest(job);
         const { number, outcome, reason } = job.attempts.at(-1) ?? {};
-        if (outcome === "preempted" || outcome === "moved")
-          noteOnce(`job ${jobId}: attempt ${number} was ${outcome}: ${reason}`);
+        const ending = `attempt ${number} was ${outcome}: ${reason}`;
+        if (outcome === "preempted" || outcome === "moved") noteOnce(`job ${jobId}: ${ending}`);
         told = job.reason;
-        note(cli, `job ${jobId} waits: ${job.reason}`);
+        // Newer leaders begin each reason with that ending.
+        note(cli, `job ${jobId} waits: ${job.reason.replace(`${ending}; `, "")}`);
       }, WAIT_TOLD_AFTER_MS);
     }
     if (newest === undefined) throw new Error(`the status stream closed before job ${jobId} ended`);

@@ -57,6 +57,22 @@ it("gpumesh pool show names fair preemption only where the pool has it", async (
   expect((await bench.run(["pool", "show", "plain"])).stdout).not.toContain("preemption");
 });
 
+it("gpumesh pool show gives the resumable share, and in a fair pool the exempt jobs", async () => {
+  const exempt = [{ user: "ada", reason: "has a deadline", gpus: 4, jobs: 4, jobIds: [1, 2, 3] }];
+  const busyGpus = { total: 16, resumable: 12, exempt };
+  const pools = [
+    { name: "team", preemption: "fair", busyGpus },
+    { name: "plain", busyGpus },
+  ];
+  await bench.serve({ ListPools: (_, reply) => reply(null, { pools }) });
+  expect((await bench.run(["pool", "show", "team"])).stdout).toMatch(
+    /^exempt +4 GPUs of ada \(job 1, job 2, job 3 and 1 more\): has a deadline$/m,
+  );
+  expect((await bench.run(["pool", "show", "plain"])).stdout).toMatch(
+    /resumable +12 of 16 busy GPUs \(75%\)\n$/,
+  );
+});
+
 it("says where a power-off saves nothing", async () => {
   await bench.serve({
     ChangePool: (_, reply) => reply(null, {}),

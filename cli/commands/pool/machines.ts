@@ -18,6 +18,7 @@ import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { addDeleteCommand } from "./delete.ts";
 import { addVmFlags, describeVm, parseVmFlags, type VmFlags } from "./vm-flags.ts";
+import { describeExemptJobs, describeResumableShare } from "../../../scheduler/model/text/busy-gpus.ts";
 
 interface ShapeFlags {
   readonly provider?: string;
@@ -148,13 +149,24 @@ function describePreemption({ preemption, minRunSeconds = 0 }: Pool__Output): st
   return preemption === undefined ? "" : `${preemption}, minRunTime: ${span(minRunSeconds * 1_000)}`;
 }
 
+/** A pool without fair preemption shows the share too, because that says what it would gain. */
+function listBusyGpus({ busyGpus, preemption }: Pool__Output): readonly (readonly [string, string])[] {
+  if (!busyGpus) return [];
+  const exempt = preemption === undefined ? [] : busyGpus.exempt;
+  return [
+    ["resumable", describeResumableShare(busyGpus)],
+    ...exempt.map((jobs) => ["exempt", describeExemptJobs(jobs)] as const),
+  ];
+}
+
 function describePool(pool: Pool__Output): string {
   const { plan, machines } = pool;
   const own = `${pool.ready} of ${pool.nodes} ready, with ${count(pool.gpus, "GPU")}`;
   const defaults = describeProperties(JSON.parse(pool.defaultsJson ?? "{}") as JobDefaults);
   const preemption = describePreemption(pool);
   const limits = pool.limits ?? "";
-  const rules = Object.entries({ defaults, limits, preemption }).filter(([, text]) => text !== "");
+  const settings = Object.entries({ defaults, limits, preemption }).filter(([, text]) => text !== "");
+  const rules = [...settings, ...listBusyGpus(pool)];
   if (plan === null) return facts([["pool", pool.name], ["nodes", own], ...rules]);
   const price = describePrices(plan);
   const choices = (plan.choices?.list ?? []).map((choice, nth) => {

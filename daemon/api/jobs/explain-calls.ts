@@ -3,10 +3,11 @@ import { describePrefetch } from "./present-prefetch.ts";
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
 import { describeFairPreemption } from "../../../scheduler/explain/fair-preemption.ts";
+import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
 import { describeTurn } from "../../../scheduler/explain/turn.ts";
 import { describeLosses } from "../../../scheduler/explain/unsaved-work.ts";
-import { explainQueued, explainWait } from "../../../scheduler/explain/wait.ts";
+import { explainQueued } from "../../../scheduler/explain/wait.ts";
 import type { Explanation } from "../../../proto/gen/gpumesh/v1/Explanation.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
@@ -22,7 +23,7 @@ import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";
 import { presentAdvice } from "./present-advice.ts";
-import { nextOf } from "./present-array.ts";
+import { describeTaskStates, nextOf } from "./present-array.ts";
 import { presentWait } from "./present-job.ts";
 import { validateJob } from "./submit-calls.ts";
 
@@ -41,13 +42,13 @@ export function explainCalls(decide: Decide) {
     const job = "together" in found ? nextOf(view, found) : found;
     const prefetch = defined({ prefetch: job ? describePrefetch(context.prefetchOf(job.id)) : undefined });
     if (!isLive(job) || job.state.kind !== "queued") return { outcome, summary, ...prefetch };
-    // The summary of a running array does not mention the members that wait.
-    const next = outcome === "queued" ? "" : `; next task: ${explainWait(view, job.id, now)?.summary}`;
     const changes = suggestChanges(new Forecast(view, now, decide), job, { view, user, now }, found.id);
-    const { kind } = explainQueued(view, job, job.state, now);
+    const { kind, summary: lack } = explainQueued(view, job, job.state, now);
+    const tasks = "together" in found ? `${describeTaskStates(view, found)}; next task: ` : "";
+    const reason = tasks + [describePreempted(job), lack].filter((text) => text !== "").join("; ");
     const lacksNodes = kind === "resources" || kind === "room";
     const starts = lacksNodes ? startsOf(view, job, now) : {};
-    const cause = lacksNodes ? withVictims(summary + next, job, { view, user, now }) : summary + next;
+    const cause = lacksNodes ? withVictims(reason, job, { view, user, now }) : reason;
     return {
       outcome: "waits",
       summary: isDeferred(job) ? cause : withTurn(cause, view, job, now),

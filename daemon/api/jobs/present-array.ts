@@ -38,7 +38,6 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
   const counts = view.memberCounts(array);
   const next = state === "queued" ? nextOf(view, array) : undefined;
   const waits = next === undefined ? null : presentJob(view, next, now);
-  const told = STATES.filter((kind) => counts.has(kind)).map((kind) => `${counts.get(kind)} ${kind}`);
   const ofTasks = isTerminal({ kind: state }) ? listTaskWarnings(view, array) : [];
   return {
     id: array.id,
@@ -55,7 +54,7 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
     endedAtMs: 0,
     exitCode: state === "failed" ? 1 : 0,
     reason:
-      told.join(", ") +
+      describeTaskStates(view, array) +
       (waits === null || waits.reason === "" ? "" : `; next task: ${waits.reason}`) +
       (array.cancelled === null ? "" : `; ${array.cancelled.reason}`),
     wait: waits?.wait ?? null,
@@ -76,6 +75,13 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
       ...presentItems(array, state),
     },
   };
+}
+
+/** For example `2 running, 5 queued`. */
+export function describeTaskStates(view: StateView, array: JobArray): string {
+  const counts = view.memberCounts(array);
+  const states = STATES.filter((kind) => counts.has(kind));
+  return states.map((kind) => `${counts.get(kind)} ${kind}`).join(", ");
 }
 
 /** The tasks without a record of their own: one entry for each hold, and one for the rest. */

@@ -25,6 +25,8 @@ import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { describeExport } from "../../../scheduler/explain/export-status.ts";
+import { announceTurn } from "../../../scheduler/explain/fair-preemption.ts";
+import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { goodputUntil } from "../../../scheduler/state/goodput.ts";
 import { gpuFailure } from "../../../scheduler/state/nodes/gpu-failure.ts";
 import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
@@ -73,7 +75,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     startedAtMs: times.startedAt,
     endedAtMs: times.endedAt,
     exitCode: state.kind === "failed" ? state.exitCode : 0,
-    reason: waits === null ? reasonOf(view, record, checkpoint) : waits.summary,
+    reason: waits === null ? reasonOf(view, record, checkpoint) : describeWait(view, record, waits, now),
     wait: waits?.kind === "resources" ? presentWait(waits) : null,
     attempts: attemptsOf(view, record, now),
     specJson: JSON.stringify(withoutSealed(spec)),
@@ -184,6 +186,18 @@ function describeBackfill(view: StateView, record: JobRecord): string {
   return names.length === 0 ? "" : `preemptible backfill on the reservation of ${names.join(" and ")}`;
 }
 
+/** Preemptions come first, because lists show only the beginning of a reason. */
+function describeWait(
+  view: StateView,
+  record: JobRecord,
+  { kind, summary }: WaitReason,
+  now: number,
+): string {
+  if (record.state.kind !== "queued" && kind !== "stopping") return summary;
+  const turn = kind === "resources" || kind === "room" ? announceTurn(view, record, now) : "";
+  return [describePreempted(record), turn, summary].filter((text) => text !== "").join("; ");
+}
+
 function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStatus | null): string {
   const { state } = record;
   const cure = checkpoint?.resumableUntilMs
@@ -205,6 +219,7 @@ function reasonOf(view: StateView, record: JobRecord, checkpoint: CheckpointStat
       return [
         gpuFailure(view, state.attempt) ?? "",
         describeReplication(record, checkpoint),
+        describePreempted(record),
         describeBackfill(view, record),
         state.hasSession ? "has an open ssh or exec session" : "",
         until === null ? "" : `until ${formatInstant(until)} at the latest`,

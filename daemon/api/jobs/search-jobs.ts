@@ -5,6 +5,7 @@ import type { JobSummary } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
 import type { SearchJobsReply } from "../../../proto/gen/gpumesh/v1/SearchJobsReply.ts";
 import type { SearchJobsRequest__Output as Search } from "../../../proto/gen/gpumesh/v1/SearchJobsRequest.ts";
 import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { describeSize } from "../../../scheduler/explain/turn.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -186,9 +187,10 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
         const { reason = "", warning } = presentAny(view, record, context);
         return defined({ reason, warning });
       }
+      const preempted = isTerminal(record.state) ? "" : describePreempted(record);
       return {
         member,
-        reason: "reason" in record.state ? record.state.reason : "",
+        reason: "reason" in record.state ? record.state.reason : preempted,
         ...presentJobWarnings(view, record),
       };
     }

@@ -26,6 +26,8 @@ import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { presentBusyGpus } from "./busy-gpus.ts";
 
 export async function setPool(
   context: ApiContext,
@@ -94,6 +96,8 @@ export async function listPools(
   const { mesh, nodes, cloud } = view;
   const stays = context.explainStays(view, context.now());
   const isSeen = seenBy(user);
+  const visibility = Visibility.forUser(view, user);
+  const active = Map.groupBy(view.activeJobs(), ({ spec }) => spec.pool);
   const members = new Map<PoolId, NodeRecord[]>();
   for (const name of [...Object.keys(mesh?.pools ?? {}), ...cloud.plans.keys()])
     members.set(poolId(name), []);
@@ -111,6 +115,7 @@ export async function listPools(
       .map(([name, own]) => {
         const settings = mesh?.pools?.[name];
         const fair = settings?.rules?.preemption;
+        const busyGpus = presentBusyGpus(active.get(name) ?? [], visibility, context.now());
         return {
           name,
           nodes: own.length,
@@ -126,6 +131,7 @@ export async function listPools(
             limits: describeLimits(settings.rules.limits),
           }),
           ...(fair && { preemption: "fair", minRunSeconds: fair.minRunSeconds }),
+          ...(busyGpus && { busyGpus }),
           ...presentPlan(cloud.plans.get(name), cloud.machines.values(), stays, context.now()),
         };
       }),

@@ -1,6 +1,7 @@
 import { reportStorage, type StorageReport } from "../../../scheduler/explain/storage.ts";
 import { isOffered } from "../../../scheduler/model/node/inventory.ts";
 import { activeAttempt, isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
+import { RULE_NAMES } from "../../../scheduler/model/job/preemption.ts";
 import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../../api/api-context.ts";
@@ -32,6 +33,7 @@ export function meshMetrics(
     ]),
     ...nodeMetrics(view, consensus, visibility),
     ...jobMetrics(view, isShown),
+    ...preemptionMetrics(view, isShown),
     ...holderMetrics(view, sources, isShown),
     ...queueMetrics(view, sources.now(), isShown),
     ...storageMetrics(reportStorage(view, visibility, sources.now())),
@@ -92,6 +94,34 @@ function jobMetrics(view: StateView, isShown: JobFilter): readonly Metric[] {
     gauge("jobs", "Jobs that have not ended.", present.series()),
     counter("jobs_ended_total", "Jobs that have ended.", ended.series()),
     counter("placements_total", "Placements of jobs on nodes. Each attempt counts.", placements.series()),
+  ];
+}
+
+function preemptionMetrics(view: StateView, isShown: JobFilter): readonly Metric[] {
+  const counts = new Sums<"pool" | "rule">();
+  const losses = new Sums<"pool" | "rule">();
+  const pools = new Set<string>();
+  for (const { spec, preemptionSums = [] } of view.jobs.values().filter(isShown)) {
+    pools.add(spec.pool);
+    for (const { pool, rule, count, lostGpuSeconds } of preemptionSums) {
+      counts.add({ pool, rule }, count);
+      losses.add({ pool, rule }, lostGpuSeconds);
+    }
+  }
+  // A series that began at 1 would show no increase for its first preemption.
+  const rules = Object.keys(RULE_NAMES);
+  for (const pool of pools)
+    for (const rule of rules) {
+      counts.add({ pool, rule }, 0);
+      losses.add({ pool, rule }, 0);
+    }
+  return [
+    counter("preemptions_total", `Preempted attempts, by rule: ${rules.join(", ")}.`, counts.series()),
+    counter(
+      "preemption_lost_gpu_seconds_total",
+      "The GPU time of preempted attempts after their last declared save, or all of it if the job then began from scratch.",
+      losses.series(),
+    ),
   ];
 }
 

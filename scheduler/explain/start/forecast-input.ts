@@ -4,6 +4,8 @@ import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts"
 import { ownerOf, ageingLimitMs, workOf } from "../../model/queueing/need.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
 import { lagsAt } from "../../state/fair-share.ts";
+import { isPreemptibleBy } from "../../state/preemption.ts";
+import { backfillsFor } from "../../state/protection.ts";
 import { letsSmallerGo, needIn } from "../../state/queue-order.ts";
 import type { StateView } from "../../state/state-view.ts";
 import type { Load } from "./forecast-sample.ts";
@@ -52,7 +54,10 @@ export function forecastInputOf(view: StateView, job: JobRecord, now: number): F
   const place = placeOf(job);
   const mayGoFirst = (one: JobRecord): boolean =>
     one.id !== job.id && isOfPool(one) && (ownerOf(one) === rivals || placeOf(one) <= place);
-  const running = Iterator.from(view.activeJobs()).filter(isOfPool).take(JOBS_MAX).toArray();
+  // The job preempts the other ones as soon as that frees enough.
+  const isInTheWay = (one: JobRecord): boolean =>
+    isOfPool(one) && !backfillsFor(one, job) && !isPreemptibleBy(one, job);
+  const running = Iterator.from(view.activeJobs()).filter(isInTheWay).take(JOBS_MAX).toArray();
   const waiting = Iterator.from(view.queuedJobs()).filter(mayGoFirst).take(JOBS_MAX).toArray();
   if (running.length + waiting.length >= JOBS_MAX || ![...running, ...waiting].every(hasLimit)) return null;
 

@@ -2,6 +2,7 @@ import type { JobRecord } from "../../model/job/job.ts";
 import type { StateView } from "../../state/state-view.ts";
 import { startIn, type Load } from "./forecast-sample.ts";
 import { forecastInputOf, type Expected, type ForecastInput } from "./forecast-input.ts";
+import { findPreemptionWindow } from "./preemption-window.ts";
 
 /** Unix ms. */
 export interface Interval {
@@ -28,13 +29,32 @@ const COMING_MAX = 3_000;
 const HOUR_MS = 3_600_000;
 
 /**
- * When a job that waits for capacity will start. The queue is run forward many times, each time with other run times and other
- * jobs to come, both drawn from the past of the pool. The same state always gives the same answer.
+ * When a job that waits for capacity will start: by a preemption, or because other jobs end before that.
  *
  * @param now Unix ms
- * @returns null where too little is known: see `forecastInputOf`
+ * @returns null where too little is known: see `forecastInputOf` and `findPreemptionWindow`
  */
 export function startTimesOf(view: StateView, job: JobRecord, now: number): StartTimes | null {
+  const preemption = findPreemptionWindow(view, job, now);
+  if (preemption.kind === "unknown") return null;
+  const byEnds = simulateQueue(view, job, now);
+  if (preemption.kind === "none") return byEnds;
+  const { from, to } = preemption;
+  return {
+    half: takeEarlier({ from, to: Math.round((from + to) / 2) }, byEnds?.half),
+    nineInTen: takeEarlier({ from, to }, byEnds?.nineInTen),
+  };
+}
+
+function takeEarlier(one: Interval, other = one): Interval {
+  return { from: Math.min(one.from, other.from), to: Math.min(one.to, other.to) };
+}
+
+/**
+ * Runs the queue forward many times, each time with other run times and other jobs to come, both drawn from the past of
+ * the pool. The same state always gives the same answer.
+ */
+function simulateQueue(view: StateView, job: JobRecord, now: number): StartTimes | null {
   const forecastInput = forecastInputOf(view, job, now);
   if (forecastInput === null) return null;
   const random = seededRandom();

@@ -19,6 +19,8 @@ export interface MeshEvent {
   readonly workspace?: string;
   /** Who submitted the job. */
   readonly user?: string;
+  /** For `job.requeued`: another job has preempted it. */
+  readonly preempted?: true;
   /** An attempt with GPUs has ended: when it was placed, and the indexes of its GPUs on each of `nodes`. */
   readonly released?: {
     readonly placedAt: number;

@@ -62,7 +62,9 @@ export const OWN_JOB_EVENTS = ["job.succeeded", "job.failed", "job.cancelled", "
 
 export function isAbout({ on, user }: Pick<Subscription, "on" | "user">, event: MeshEvent): boolean {
   const isNamed = on.includes(event.kind) || on.includes(groupOf(event.kind));
-  const isImplied = event.kind === "job.warning" && isDefault(on);
+  // A preemption matters to its user, but is routine for the operator of a whole mesh.
+  const isOwnPreemption = event.preempted === true && user !== undefined;
+  const isImplied = (event.kind === "job.warning" || isOwnPreemption) && isDefault(on);
   if (!isNamed && !isImplied) return false;
   return user === undefined || event.user === undefined || event.user === user;
 }

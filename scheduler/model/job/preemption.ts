@@ -1,5 +1,12 @@
-import type { JobId } from "../ids.ts";
-import { priorityPoints, type JobRecord, type JobSpec, type Outcome, type ReservedPart } from "./job.ts";
+import type { JobId, PoolId } from "../ids.ts";
+import {
+  priorityPoints,
+  type JobRecord,
+  type JobSpec,
+  type JobSummary,
+  type Outcome,
+  type ReservedPart,
+} from "./job.ts";
 
 /**
  * The rules of a pool with `preemption: fair`. Format 7. With `longJob`, a much smaller job of the same owner waits;
@@ -70,6 +77,33 @@ export function findDisplacement(outcome: Outcome): Displacement | undefined {
   const { cause } = outcome;
   if (cause.kind === "preemption") return cause.rule === "consolidation" ? "moved" : "preempted";
   return cause.kind === "move" ? "moved" : undefined;
+}
+
+/** Whether another job has ended the attempt. */
+export function isPreemption(outcome: Outcome): boolean {
+  return outcome.kind === "retry" && outcome.cause.kind === "preemption" && !isResumeTest(outcome);
+}
+
+/** Null unless the job is queued because of a preemption. */
+export function findRequeuingPreemption({
+  state,
+  history,
+}: JobSummary): { readonly displacement: Displacement; readonly reason: string } | null {
+  const outcome = history.at(-1)?.outcome;
+  if (state.kind !== "queued" || outcome?.kind !== "retry" || !isPreemption(outcome)) return null;
+  // A user may have cancelled and requeued the job since.
+  if (state.because !== outcome.reason) return null;
+  return { displacement: findDisplacement(outcome) ?? "preempted", reason: outcome.reason };
+}
+
+/** The attempts of a job that one rule has preempted in one pool. */
+export interface PreemptionSum {
+  readonly pool: PoolId;
+  readonly rule: PreemptionRule;
+  readonly count: number;
+  readonly ranGpuSeconds: number;
+  /** The part of that after their last declared saves. */
+  readonly lostGpuSeconds: number;
 }
 
 export function isResumeTest(outcome: Outcome): boolean {

@@ -8,7 +8,7 @@ import {
   type JobSummary,
   type JobState,
 } from "../../model/job/job.ts";
-import { findDisplacement } from "../../model/job/preemption.ts";
+import { findDisplacement, findRequeuingPreemption } from "../../model/job/preemption.ts";
 import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { formatIndexes } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
@@ -35,12 +35,15 @@ export function eventOfJob(
   if (kind === null) return null;
   const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
   const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
+  const preemption = kind === "job.requeued" ? findRequeuingPreemption(job) : null;
+  const cause = preemption === null ? "" : `was ${preemption.displacement}, and `;
   return {
     kind,
     ...identifyJob(job),
+    ...(preemption !== null && { preempted: true }),
     ...(nodes.length === 0 ? {} : { nodes }),
     ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, job, attempt)),
-    text: `job ${numberOf(job)} (${job.spec.name}) ${what}`,
+    text: `job ${numberOf(job)} (${job.spec.name}) ${cause}${what}`,
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { PoolPlan as _gpumesh_v1_PoolPlan, PoolPlan__Output as _gpumesh_v1_PoolPlan__Output } from '../../gpumesh/v1/PoolPlan.ts';
 import type { PoolMachine as _gpumesh_v1_PoolMachine, PoolMachine__Output as _gpumesh_v1_PoolMachine__Output } from '../../gpumesh/v1/PoolMachine.ts';
+import type { BusyGpus as _gpumesh_v1_BusyGpus, BusyGpus__Output as _gpumesh_v1_BusyGpus__Output } from '../../gpumesh/v1/BusyGpus.ts';
 
 export interface Pool {
   'name'?: (string);
@@ -54,11 +55,16 @@ export interface Pool {
    */
   'preemption'?: (string);
   'minRunSeconds'?: (number);
+  /**
+   * Absent while no job holds a GPU.
+   */
+  'busyGpus'?: (_gpumesh_v1_BusyGpus | null);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
   '_preemption'?: "preemption";
   '_minRunSeconds'?: "minRunSeconds";
+  '_busyGpus'?: "busyGpus";
 }
 
 export interface Pool__Output {
@@ -112,9 +118,14 @@ export interface Pool__Output {
    */
   'preemption'?: (string);
   'minRunSeconds'?: (number);
+  /**
+   * Absent while no job holds a GPU.
+   */
+  'busyGpus'?: (_gpumesh_v1_BusyGpus__Output | null);
   '_gpusUsed'?: "gpusUsed";
   '_defaultsJson'?: "defaultsJson";
   '_limits'?: "limits";
   '_preemption'?: "preemption";
   '_minRunSeconds'?: "minRunSeconds";
+  '_busyGpus'?: "busyGpus";
 }
