@@ -11,8 +11,8 @@ import { runOnSlices } from "./sharing/slices.ts";
 const METRICS = SHARING_ROWS.map(([metric]) => metric);
 
 /**
- * Delays, idle GPUs and lost work on traces of teams: without and with `preemption: fair`, under Slurm's rules, and
- * under SRSF, which knows all run times.
+ * Delays, idle GPUs and lost work on traces of teams: without and with `preemption: fair`, under Slurm's rules
+ * without and with a preemptible QOS, and under SRSF, which knows all run times.
  */
 export async function run({ rawFile, flags }: BenchArguments): Promise<BenchResult> {
   let plan: Plan;

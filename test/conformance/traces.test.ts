@@ -39,7 +39,7 @@ it.each([
   (policy, expected) => {
     const jobs = assumeResumable(readTrace.teams(given("teams/theta-a.csv")).jobs, 60);
     const workload = buildWorkload(jobs, parseClusterSize("18x8") ?? [], 14 * 86_400_000);
-    expect(simulateSharing(workload, policy)).toEqual(expected);
+    expect(simulateSharing(workload, policy)).toMatchObject(expected);
   },
 );
 

@@ -1,10 +1,17 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TestBench, type Ran } from "../../cli.fixture.ts";
+import type { Comparison } from "./comparison.ts";
 
 const bench = new TestBench();
+
+/** A line of sacct. Times are in hours from 2026-11-15. */
+function record(submit: number, start: number, hours: number, gpus: number): string {
+  const times = [submit, start].map((hour) => Date.UTC(2026, 10, 15, hour) / 1_000);
+  return [submit + 1_000, `user${gpus}`, ...times, hours * 3_600, "UNLIMITED", `gres/gpu=${gpus}`].join("|");
+}
 
 describe("gpumesh simulate queue", () => {
   let folder = "";
@@ -57,7 +64,7 @@ describe("gpumesh simulate queue", () => {
 
   it("compares fair preemption, its absence and Slurm's rules, and says what it assumes", async () => {
     const recorded = await simulate("history.json", "--format", "gpumesh");
-    expect(recorded.stdout).toMatch(/under an hour.* 2\.0 +500\.0 +500\.0\n/);
+    expect(recorded.stdout).toMatch(/under an hour.* 2\.0 +500\.0 +500\.0 +500\.0\n/);
     expect(recorded.stdout).not.toContain("Assumed");
     const none = await simulate("history.json", "--format", "gpumesh", "--resumable", "0");
     expect(none.stdout).toMatch(/under an hour.* 500\.0 +500\.0 +500\.0\n/);
@@ -72,6 +79,78 @@ describe("gpumesh simulate queue", () => {
     expect(await json()).toMatchObject({
       ...(await json("--policy", "gpumesh")),
       comparison: { fair: { short: 2 }, off: { short: 500 }, slurm: { short: 500 }, resumableJobs: 3 },
+    });
+  });
+
+  it("shows on stderr how far a long run is", async () => {
+    let now = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 60_000));
+    onTestFinished(() => clock.mockRestore());
+    const { stderr } = await simulate("trace.csv", "--format", "muri", "--output", "json");
+    expect(stderr).toContain("preemption: fair: 1 of 2 jobs ended");
+    expect(stderr).toContain("policy gpumesh: 1 of 2 jobs ended");
+  });
+
+  describe("with a busy day from sacct", () => {
+    const day = Array.from({ length: 24 }, (_, hour) =>
+      record(hour, hour + 1, 2 + (hour % 3), 5 + (hour % 2)),
+    );
+    const run = async (more: readonly string[], ...flags: readonly string[]): Promise<string> => {
+      const file = join(folder, "jobs.txt");
+      writeFileSync(
+        file,
+        ["JobID|User|Submit|Start|ElapsedRaw|Timelimit|AllocTRES", ...day, ...more].join("\n"),
+      );
+      const ran = await bench.run([
+        "simulate",
+        "queue",
+        "--trace",
+        file,
+        "--format",
+        "sacct",
+        "--cluster",
+        "2x8",
+        ...flags,
+      ]);
+      return ran.stdout;
+    };
+    const compareWith = async (...more: readonly string[]): Promise<Comparison> =>
+      (JSON.parse(await run(more, "--output", "json")) as { comparison: Comparison }).comparison;
+
+    it("prints the period, and the real delay beside the models'", async () => {
+      const text = await run([]);
+      expect(text).toMatch(/SLURM WITH QOS +RECORDED\n/);
+      expect(text).toMatch(/all jobs: mean.* 60\.0\n/);
+      expect(text).toContain("Period: 2026-11-15T00:00:00 to 2026-11-16T00:45:00");
+    });
+
+    it("changes no metric for early jobs that ended as the day began", async () => {
+      const early = Array.from({ length: 12 }, (_, index) => record(-10 * (index + 1), -10, 10, 1));
+      expect(await compareWith(...early)).toEqual(await compareWith());
+    });
+
+    it("lets early jobs hold GPUs for the rest of their time, and counts no delay of theirs", async () => {
+      const plain = await compareWith();
+      const running = await compareWith(record(-300, -100, 105, 16));
+      expect(running).toMatchObject({
+        earlyJobs: 1,
+        period: plain.period,
+        recorded: plain.recorded,
+        off: { wide: null },
+      });
+      expect(running.slurm.all).toBeGreaterThan(Number(plain.slurm.all) + 240);
+      expect(running.slurm.all).toBeLessThan(Number(plain.slurm.all) + 360);
+      expect(await compareWith(record(-300, 5, 1, 1))).toMatchObject({
+        earlyJobs: 1,
+        recorded: plain.recorded,
+      });
+    });
+
+    it("stretches the period for no stray job before or after the day", async () => {
+      const { period, slurm } = await compareWith();
+      const strays = [-400, -300, 300, 400].map((hour) => record(hour, hour, 1, 1));
+      expect(slurm.idle).toBeGreaterThan(0);
+      expect(await compareWith(...strays)).toMatchObject({ period, slurm: { idle: slurm.idle } });
     });
   });
 

@@ -12,6 +12,7 @@ import type { QueueMetrics } from "../../../scheduler/simulate/queue/metrics.ts"
 import type { Cluster } from "../../../scheduler/simulate/traces/cluster.ts";
 import { note, present, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import { StatusLine } from "../../output/status-line.ts";
 import { facts } from "../../output/table.ts";
 import { span } from "../../output/times.ts";
 import { readInput } from "./input.ts";
@@ -24,6 +25,8 @@ interface Flags {
   readonly durations?: DurationRule;
   readonly resumable?: number;
 }
+
+const DATED_FORMATS: ReadonlySet<TraceFormat> = new Set(["sacct", "gpumesh"]);
 
 /** `gpumesh simulate queue` */
 export function addQueueVerb(group: Command, bind: Bind): void {
@@ -65,20 +68,34 @@ export function addQueueVerb(group: Command, bind: Bind): void {
     const { readTrace } = await import("../../../scheduler/simulate/traces/formats.ts");
     const { compare, describeComparison } = await import("./comparison.ts");
     const cluster = await clusterOf(options.cluster);
-    const { jobs, withoutRun, remark } = await readInput(options.trace, readTrace[options.format]);
+    const { jobs, withoutRun, remark, originMs } = await readInput(options.trace, readTrace[options.format]);
     if (remark !== undefined) note(cli, remark);
     if (jobs.length === 0) throw new CliError(`${options.trace} has no job that ran on GPUs`, EXIT.failed);
     if (withoutRun > 0) note(cli, `left out: ${countJobs(withoutRun)} that never ran on GPUs`);
     const { policy = "gpumesh", durations = "limits" } = options;
-    const runPolicy = (): QueueMetrics => simulateQueue(jobs, cluster, policy, durations);
+    const status = new StatusLine(cli);
+    const onProgress = (run: string, ended: number, all: number): void =>
+      status.update(() => `simulating ${run}: ${ended} of ${countJobs(all)} ended`);
+    const runPolicy = (): QueueMetrics => {
+      const onEnded = (ended: number): void => onProgress(`policy ${policy}`, ended, jobs.length);
+      const metrics = simulateQueue(jobs, cluster, policy, durations, { onEnded });
+      status.end();
+      return metrics;
+    };
     if (options.policy !== undefined || options.durations !== undefined) {
       const metrics = runPolicy();
       noteTooLarge(cli, metrics.jobs - metrics.finished);
       await present(cli, options, { policy, ...metrics }, (width) => describe(policy, metrics, width));
       return EXIT.ok;
     }
-    const comparison = compare(jobs, cluster, options.resumable);
-    noteTooLarge(cli, jobs.length - comparison.jobs);
+    const comparison = compare(jobs, cluster, {
+      resumablePercent: options.resumable,
+      originMs: DATED_FORMATS.has(options.format) ? originMs : undefined,
+      hasEarlyJobs: options.format === "sacct",
+      onProgress,
+    });
+    status.end();
+    noteTooLarge(cli, comparison.tooLargeJobs);
     // Scripts read the metrics of the default policy, which only the JSON has.
     const metrics = options.output === "json" ? runPolicy() : {};
     await present(cli, options, { policy, ...metrics, comparison }, () => describeComparison(comparison));

@@ -13,6 +13,10 @@ export class FreeGpus {
     return this.#free;
   }
 
+  has(machine: number, gpus: number): boolean {
+    return (this.#free[machine] ?? 0) >= gpus;
+  }
+
   /** The GPUs that are free both here and there. */
   intersect(other: FreeGpus): FreeGpus {
     return new FreeGpus(this.#free.map((free, machine) => Math.min(free, other.#free[machine] ?? 0)));
@@ -20,7 +24,7 @@ export class FreeGpus {
 
   /** Takes the place if all of it is free. */
   take(machines: readonly number[], gpus: number): boolean {
-    if (machines.some((machine) => (this.#free[machine] ?? 0) < gpus)) return false;
+    if (machines.some((machine) => !this.has(machine, gpus))) return false;
     for (const machine of machines) this.#free[machine] = (this.#free[machine] ?? 0) - gpus;
     return true;
   }

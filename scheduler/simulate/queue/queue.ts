@@ -11,18 +11,19 @@ import { couldRun, tasksOf } from "./task.ts";
 /**
  * Runs a trace under a policy, in virtual time. Jobs that are too large for the cluster do not finish.
  *
- * @param options for the scheduler of the mesh
+ * @param options all but `onEnded` are for the scheduler of the mesh
  */
 export function simulateQueue(
   jobs: readonly TraceJob[],
   cluster: Cluster,
   policy: QueuePolicy,
   durations: DurationRule,
-  options: Pick<SimulationOptions, "ageingFactor" | "preemption"> = {},
+  options: Pick<SimulationOptions, "ageingFactor" | "preemption" | "onEnded"> = {},
 ): QueueMetrics {
   const tasks = tasksOf(jobs, cluster, durations);
   const possible = tasks.filter((task) => couldRun(task, cluster));
-  if (isReplica(policy)) return metricsOf(tasks, replay(possible, cluster, rules[policy]), cluster);
+  if (isReplica(policy))
+    return metricsOf(tasks, replay(possible, cluster, rules[policy], options.onEnded), cluster);
   // Fair preemption relies on a checkpoint directory, and on a report of each save.
   const hasCheckpoint = options.preemption !== undefined;
   const declared = possible.map((task) => ({ ...task, hasCheckpoint }));

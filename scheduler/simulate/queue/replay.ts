@@ -5,7 +5,12 @@ import type { Task, TaskEnd } from "./task.ts";
 import { runPolicy, unusedGpus, type Entry } from "./timeline.ts";
 
 /** Runs the tasks by the rule of a known policy, in virtual time. All tasks must fit into the empty cluster. */
-export function replay(tasks: readonly Task[], cluster: Cluster, rule: Rule): readonly TaskEnd[] {
+export function replay(
+  tasks: readonly Task[],
+  cluster: Cluster,
+  rule: Rule,
+  onEnded?: (jobs: number) => void,
+): readonly TaskEnd[] {
   const beliefs = new Beliefs();
   const decide = (entries: Entry[], now: number): void => {
     for (const entry of entries) {
@@ -21,11 +26,16 @@ export function replay(tasks: readonly Task[], cluster: Cluster, rule: Rule): re
     entries.sort((a, b) => a.rank - b.rank || waitRank(a) - waitRank(b) || a.turn - b.turn);
     entries.forEach((entry, turn) => (entry.turn = turn));
   };
-  return runPolicy(tasks, {
-    decide,
-    learn: (task) => beliefs.learn(task),
-    nextDue: (entry, now) => nextStep(entry, rule, now),
-  });
+  return runPolicy(
+    tasks,
+    {
+      decide,
+      onEnded: ({ task }) => beliefs.learn(task),
+      nextDue: (entries, now) =>
+        entries.reduce((due, entry) => Math.min(due, nextStep(entry, rule, now)), Infinity),
+    },
+    onEnded,
+  );
 }
 
 function waitRank({ place }: Entry): number {

@@ -68,6 +68,11 @@ export function couldRun({ nodeCount, gpusPerNode }: Task, cluster: Cluster): bo
   return cluster.filter((gpus) => gpus >= gpusPerNode).length >= nodeCount;
 }
 
+/** If so, the task fits nowhere where the other does not. */
+export function needsAtLeast(task: Task, other: Task): boolean {
+  return task.nodeCount >= other.nodeCount && task.gpusPerNode >= other.gpusPerNode;
+}
+
 function limitOf({ runMs, startMs, limitMs }: TraceJob, durations: DurationRule): number | null {
   if (durations === "unknown") return null;
   if (durations === "known") return runMs + startMs;

@@ -8,10 +8,11 @@ import type { Task, TaskAttempt, TaskEnd } from "./task.ts";
 export interface Policy {
   /** Starts and stops entries. It may sort them, and gets them in that order next time. */
   readonly decide: (entries: Entry[], now: number) => void;
-  /** Gets each task that has ended. */
-  readonly learn?: (task: Task) => void;
-  /** When the policy must decide again for this entry's sake; Infinity for never. */
-  readonly nextDue?: (entry: Entry, now: number) => number;
+  readonly onEnded?: (entry: Entry, now: number) => void;
+  /** Gets each preempted entry once it has left its GPUs. */
+  readonly onLeft?: (entry: Entry, now: number) => void;
+  /** When the policy must decide again although nothing happens; Infinity for never. */
+  readonly nextDue?: (entries: readonly Entry[], now: number) => number;
 }
 
 interface TaskPlacement {
@@ -32,6 +33,8 @@ export class Entry implements Active {
   /** The preempted attempt that still holds its GPUs. */
   leaving: TaskAttempt | null = null;
   ranMs = 0;
+  /** When it ends if nothing interrupts it. */
+  endsAt = Infinity;
   /** Work that the next start can skip. */
   #savedMs = 0;
   #lostGpuMs = 0;
@@ -46,11 +49,6 @@ export class Entry implements Active {
     return this.place === null && this.leaving === null;
   }
 
-  /** When it ends if nothing interrupts it. */
-  get endsAt(): number {
-    return (this.place?.worksFrom ?? Infinity) + this.task.job.runMs - this.#savedMs;
-  }
-
   /** The work (ms) that it still has to do. */
   remainingMs(now: number): number {
     return this.task.job.runMs - this.#savedMs - this.#workedMs(now);
@@ -62,6 +60,7 @@ export class Entry implements Active {
     const costMs = isRestart ? job.startMs + restartMs : job.startMs;
     if (isRestart) this.#lostGpuMs += costMs * job.gpus;
     this.place = { machines, since: now, worksFrom: now + costMs };
+    this.endsAt = now + costMs + job.runMs - this.#savedMs;
   }
 
   /** Preempts it. It holds its GPUs until it has saved and left. */
@@ -101,33 +100,38 @@ export class Entry implements Active {
     const attempt = { machines: this.place.machines, from: this.place.since, until };
     this.#attempts.push(attempt);
     this.place = null;
+    this.endsAt = Infinity;
     return attempt;
   }
 }
 
 /** Runs the tasks under the policy, in virtual time. They are sorted by submission, and fit into the empty cluster. */
-export function runPolicy(tasks: readonly Task[], policy: Policy): readonly TaskEnd[] {
+export function runPolicy(
+  tasks: readonly Task[],
+  policy: Policy,
+  onEnded?: (jobs: number) => void,
+): readonly TaskEnd[] {
   const ends: TaskEnd[] = [];
   const entries: Entry[] = [];
   let [now, submitted] = [0, 0];
   while (submitted < tasks.length || entries.length > 0) {
     const last = now;
-    now = tasks[submitted]?.job.submitMs ?? Infinity;
-    for (const entry of entries) {
-      const dueAt = policy.nextDue?.(entry, last) ?? Infinity;
-      now = Math.min(now, entry.endsAt, entry.leaving?.until ?? Infinity, dueAt);
-    }
+    now = Math.min(tasks[submitted]?.job.submitMs ?? Infinity, policy.nextDue?.(entries, last) ?? Infinity);
+    for (const { leaving, endsAt } of entries) now = Math.min(now, leaving === null ? endsAt : leaving.until);
     if (now === Infinity) throw new Error(`${entries.length} jobs never end`);
-    for (const entry of entries) {
-      if (entry.place !== null) entry.ranMs += now - last;
-      if (entry.leaving?.until === now) entry.leaving = null;
-    }
     for (let at = entries.length - 1; at >= 0; at--) {
       const entry = entries[at];
-      if (entry === undefined || entry.endsAt > now) continue;
+      if (entry === undefined) continue;
+      if (entry.place !== null) entry.ranMs += now - last;
+      if (entry.leaving !== null && entry.leaving.until === now) {
+        entry.leaving = null;
+        policy.onLeft?.(entry, now);
+      }
+      if (entry.endsAt > now) continue;
       entries.splice(at, 1);
-      policy.learn?.(entry.task);
+      policy.onEnded?.(entry, now);
       ends.push(entry.end(now));
+      onEnded?.(ends.length);
     }
     for (let task = tasks[submitted]; task !== undefined && task.job.submitMs <= now; task = tasks[submitted])
       entries.push(new Entry(task, submitted++));

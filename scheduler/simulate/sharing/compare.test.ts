@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { TraceJob } from "../traces/trace-job.ts";
-import { simulateSharing, type SharingPolicy } from "./compare.ts";
+import { SHARING_POLICIES, simulateSharing, type SharingPolicy } from "./compare.ts";
 import type { SharingMetrics } from "./metrics.ts";
 import { assumeResumable, buildWorkload } from "./workload.ts";
 
@@ -68,6 +68,64 @@ describe("the comparison of policies", () => {
 
   it("lets Slurm start first the user who has used the least", () => {
     expect(run("slurm", [job("ann", 0, 8, 100), job("ann", 1, 8, 100), job("bob", 2, 8, 10)]).short).toBe(98);
+  });
+
+  it("lets Slurm charge a job until its end", () => {
+    expect(run("slurm", [job("ann", 0, 8, 100), job("ann", 0, 8, 100), job("bob", 0, 8, 10)]).short).toBe(
+      100,
+    );
+  });
+
+  it("lets a job preempt Slurm's QOS once the victim has run for 30 minutes", () => {
+    expect(run("slurmQos", [...hog(ON_NOTICE), job("bob", 10, 1, 5)])).toMatchObject({
+      short: 21,
+      lost: 0.21,
+    });
+  });
+
+  it("preempts in Slurm's QOS without waiting for a save", () => {
+    expect(run("slurmQos", [...hog(ON_TIMER), job("bob", 100, 1, 5)])).toMatchObject({
+      short: 0.17,
+      lost: 3.47,
+    });
+  });
+
+  it.each([ON_NOTICE, {}])("preempts no job of the same QOS: %o", (saves) => {
+    expect(run("slurmQos", [...hog(saves), job("bob", 100, 1, 5, saves)]).short).toBe(500);
+  });
+
+  it("lets a job that Slurm has requeued wait for two minutes", () => {
+    expect(run("slurmQos", [job("ann", 0, 8, 600, ON_NOTICE), job("bob", 100, 1, 1)]).wide).toBe(1 + 2 + 1.5);
+  });
+
+  it("lets Slurm start the jobs that can preempt before those of higher priority", () => {
+    const jobs = [job("ann", 0, 8, 100), job("bob", 1, 8, 100, ON_NOTICE), job("ann", 2, 8, 10)];
+    expect(run("slurmQos", jobs)).toMatchObject({ short: 98, lost: 0 });
+  });
+
+  it("lets Slurm preempt the job with the fewest nodes", () => {
+    const jobs = [job("ann", 0, 7, 600, ON_NOTICE), job("ann", 1, 16, 600, ON_NOTICE), job("bob", 100, 4, 5)];
+    expect(run("slurmQos", jobs, [8, 8, 8])).toMatchObject({ short: 1, wide: 0 });
+  });
+
+  it("gives the median beside the mean", () => {
+    const jobs = [2, 2, 50, 1].map((minutes) => job("ann", 0, 7, minutes));
+    expect(run("slurm", jobs)).toMatchObject({ short: 15, shortMedian: 3, wideMedian: null });
+  });
+
+  it.each(SHARING_POLICIES)("reports its progress under %s", (policy) => {
+    const ended: number[] = [];
+    simulateSharing(buildWorkload(hog({}), [8]), policy, (jobs) => ended.push(jobs));
+    expect(ended).toEqual([1, 2]);
+  });
+
+  it("takes no job for stray because of a weekend or a large array", () => {
+    const daily = [0, 3, 4, 5, 6, 7, 10, 11, 12, 13, 14, 17].map((day) => job("ann", day * 1_440, 1, 1));
+    const array = Array.from({ length: 100 }, () => job("bob", 0, 1, 1));
+    expect(buildWorkload([...array, ...daily], [8]).period).toEqual({
+      fromMs: 0,
+      untilMs: 17 * 1_440 * MINUTE,
+    });
   });
 
   it("counts no delay of a job that came before the trace", () => {

@@ -4,12 +4,12 @@ import { runInMesh } from "../queue/mesh.ts";
 import type { TaskEnd } from "../queue/task.ts";
 import { runPolicy } from "../queue/timeline.ts";
 import { measureSharing, type SharingMetrics } from "./metrics.ts";
-import { slurmPolicy } from "./slurm.ts";
+import { SlurmPolicy } from "./slurm.ts";
 import { srsfPolicy } from "./srsf.ts";
 import type { Workload } from "./workload.ts";
 
 /** `off` and `fair` are the mesh's scheduler, without and with `preemption: fair`. */
-export const SHARING_POLICIES = ["off", "fair", "slurm", "srsf"] as const;
+export const SHARING_POLICIES = ["off", "fair", "slurm", "slurmQos", "srsf"] as const;
 export type SharingPolicy = (typeof SHARING_POLICIES)[number];
 
 /** `preemption: fair` with its defaults. */
@@ -22,14 +22,22 @@ const OFTEN = { decideEveryMs: UNSAVED_MS_MAX };
 export const MESH_OPTIONS = { off: OFTEN, fair: { ...OFTEN, preemption: FAIR_PREEMPTION } } as const;
 export type MeshPolicy = keyof typeof MESH_OPTIONS;
 
-const RUNS: Readonly<Record<SharingPolicy, (workload: Workload) => readonly TaskEnd[]>> = {
-  off: ({ tasks, cluster }) => runInMesh(tasks, cluster, MESH_OPTIONS.off),
-  fair: ({ tasks, cluster }) => runInMesh(tasks, cluster, MESH_OPTIONS.fair),
-  slurm: (workload) => runPolicy(workload.tasks, slurmPolicy(workload)),
-  srsf: (workload) => runPolicy(workload.tasks, srsfPolicy(workload)),
+type Run = (workload: Workload, onEnded: (jobs: number) => void) => readonly TaskEnd[];
+
+const RUNS: Readonly<Record<SharingPolicy, Run>> = {
+  off: ({ tasks, cluster }, onEnded) => runInMesh(tasks, cluster, { ...MESH_OPTIONS.off, onEnded }),
+  fair: ({ tasks, cluster }, onEnded) => runInMesh(tasks, cluster, { ...MESH_OPTIONS.fair, onEnded }),
+  slurm: (workload, onEnded) => runPolicy(workload.tasks, new SlurmPolicy(workload, "preempt/none"), onEnded),
+  slurmQos: (workload, onEnded) =>
+    runPolicy(workload.tasks, new SlurmPolicy(workload, "preempt/qos"), onEnded),
+  srsf: (workload, onEnded) => runPolicy(workload.tasks, srsfPolicy(workload), onEnded),
 };
 
-/** Runs the workload under the policy, in virtual time. */
-export function simulateSharing(workload: Workload, policy: SharingPolicy): SharingMetrics {
-  return measureSharing(RUNS[policy](workload), workload);
+/** Runs the workload under the policy, in virtual time. `onEnded` gets the number of jobs that have ended. */
+export function simulateSharing(
+  workload: Workload,
+  policy: SharingPolicy,
+  onEnded: (jobs: number) => void = () => {},
+): SharingMetrics {
+  return measureSharing(RUNS[policy](workload, onEnded), workload);
 }

@@ -1,16 +1,29 @@
+// Preemption follows preempt.html, priority_multifactor.html and slurm.conf(5) of Slurm 22.05, and preempt_qos.c.
 import { FreeGpus } from "../queue/free-gpus.ts";
-import type { Task } from "../queue/task.ts";
-import { unusedGpus, type Entry, type Policy } from "../queue/timeline.ts";
+import { needsAtLeast, type Task } from "../queue/task.ts";
+import type { Entry, Policy } from "../queue/timeline.ts";
+import { preemptReleased, releaseUntilFit, type Allocation } from "./allocations.ts";
+import { SlurmPriority, type Account } from "./slurm-priority.ts";
 import type { Workload } from "./workload.ts";
 
-const DAY_MS = 86_400_000;
-/** PriorityDecayHalfLife and PriorityMaxAge are Slurm's defaults. The weights have none. */
-const HALF_LIFE_MS = 7 * DAY_MS;
-const AGE_MS_MAX = 7 * DAY_MS;
-const FAIR_SHARE_WEIGHT = 10_000;
-const AGE_WEIGHT = 1_000;
+/** PreemptExemptTime: a job runs this long before it can be preempted. */
+export const EXEMPT_MS = 1_800_000;
+/** A requeued job waits for cred_expire. This is its default. */
+const REQUEUE_MS = 120_000;
 /** Backfill plans a job without a time limit as this long. */
-const UNLIMITED_MS = 365 * DAY_MS;
+const UNLIMITED_MS = 365 * 86_400_000;
+
+interface Pending {
+  readonly entry: Entry;
+  readonly account: Account;
+  readonly eligibleAt: number;
+  readonly canPreempt: boolean;
+}
+
+interface Running extends Allocation {
+  readonly plannedEnd: number;
+  readonly exemptUntil: number;
+}
 
 /** The start of the first job that does not fit, and the GPUs that it leaves free then. */
 interface Reservation {
@@ -18,92 +31,145 @@ interface Reservation {
   readonly spare: FreeGpus;
 }
 
-/** Slurm's rules: multifactor priority by fair share and age, EASY backfill, and no preemption. */
-export function slurmPolicy({ tasks, cluster }: Workload): Policy {
-  const usage = new Usage(tasks);
-  /** In the order of their starts, which decides among equal ends. */
-  let running: Entry[] = [];
-  const decide = (entries: readonly Entry[], now: number): void => {
-    const fairShares = usage.advance(now);
-    const queue = entries.filter(({ isWaiting }) => isWaiting);
-    for (const entry of queue) {
-      const { user, submitMs } = entry.task.job;
-      const age = Math.min(1, (now - submitMs) / AGE_MS_MAX);
-      entry.rank = FAIR_SHARE_WEIGHT * (fairShares.get(user) ?? 0) + AGE_WEIGHT * age;
-    }
-    queue.sort((a, b) => b.rank - a.rank || a.turn - b.turn);
-    running = running.filter(({ place }) => place !== null);
-    backfill(queue, running, unusedGpus(running, cluster), now);
-    usage.charge(running);
-  };
-  return { decide };
-}
+/**
+ * Slurm's rules: multifactor priority and EASY backfill. With `preempt/qos`, resumable jobs are in a QOS with
+ * PreemptMode=REQUEUE, which all other jobs may preempt.
+ */
+export class SlurmPolicy implements Policy {
+  readonly #hasQos: boolean;
+  readonly #priority: SlurmPriority;
+  readonly #free: FreeGpus;
+  #queue: Pending[] = [];
+  /** By planned end, then by start. A preempted job is among them until it has left. */
+  readonly #running: Running[] = [];
+  #lastTurn = -1;
 
-/** Starts the entries that may start, and adds them to `running`. */
-function backfill(queue: readonly Entry[], running: Entry[], free: FreeGpus, now: number): void {
-  let reservation: Reservation | null = null;
-  for (const entry of queue) {
+  constructor({ tasks, cluster }: Workload, preemptType: "preempt/none" | "preempt/qos") {
+    this.#hasQos = preemptType === "preempt/qos";
+    this.#priority = new SlurmPriority(tasks);
+    this.#free = new FreeGpus(cluster);
+  }
+
+  decide(entries: readonly Entry[], now: number): void {
+    this.#priority.advance(now);
+    const known = entries.findLastIndex(({ turn }) => turn <= this.#lastTurn) + 1;
+    for (const entry of entries.slice(known)) {
+      this.#enqueue(entry, now);
+      this.#lastTurn = entry.turn;
+    }
+    if (this.#queue.length === 0) return;
+    for (const { entry, account, eligibleAt } of this.#queue)
+      entry.rank = this.#priority.rank(account, eligibleAt);
+    this.#queue.sort(byQueueOrder);
+    this.#backfill(now);
+    this.#queue = this.#queue.filter(({ entry }) => entry.isWaiting);
+  }
+
+  onEnded(entry: Entry, now: number): void {
+    this.#release(entry, now);
+  }
+
+  onLeft(entry: Entry, now: number): void {
+    this.#release(entry, now);
+    this.#enqueue(entry, now + REQUEUE_MS);
+  }
+
+  nextDue(_: readonly Entry[], now: number): number {
+    let due = Infinity;
+    for (const { eligibleAt } of this.#queue) if (eligibleAt > now) due = Math.min(due, eligibleAt);
+    if (this.#queue[0]?.canPreempt !== true) return due;
+    for (const { exemptUntil } of this.#running) if (exemptUntil > now) due = Math.min(due, exemptUntil);
+    return due;
+  }
+
+  #backfill(now: number): void {
+    /** With the GPUs of leaving jobs, and without those for which a preemptor waits. */
+    const soonFree = new FreeGpus(this.#free.free);
+    for (const { entry, machines } of this.#running)
+      if (entry.leaving !== null) soonFree.give(machines, entry.task.gpusPerNode);
+    let reservation: Reservation | null = null;
+    const refused = { anywhere: new Array<Task>(), besideReservation: new Array<Task>() };
+    for (const pending of this.#queue) {
+      if (pending.eligibleAt > now) continue;
+      const { task } = pending.entry;
+      const allowed: FreeGpus | null =
+        reservation !== null && now + plannedMs(task) > reservation.at ? reservation.spare : null;
+      const misfits = allowed === null ? refused.anywhere : refused.besideReservation;
+      if (misfits.some((misfit) => needsAtLeast(task, misfit))) continue;
+      const machines = this.#place(pending, soonFree, allowed, now);
+      if (machines === null) {
+        misfits.push(task);
+        reservation ??= this.#reserve(pending, soonFree, now);
+        continue;
+      }
+      soonFree.take(machines, task.gpusPerNode);
+      allowed?.take(machines, task.gpusPerNode);
+    }
+  }
+
+  /** Starts the job, or preempts for it. Returns its machines; null if it can do neither. */
+  #place(
+    { entry, canPreempt }: Pending,
+    soonFree: FreeGpus,
+    allowed: FreeGpus | null,
+    now: number,
+  ): readonly number[] | null {
+    const usable = allowed === null ? soonFree : soonFree.intersect(allowed);
+    const machines = usable.intersect(this.#free).find(entry.task);
+    if (machines !== null) this.#start(entry, machines, now);
+    if (machines !== null || !canPreempt) return machines;
+    // Slurm tries the jobs with the fewest nodes first, and names no order among equals.
+    const candidates = this.#running
+      .filter((running) => running.exemptUntil <= now && running.entry.leaving === null)
+      .toSorted((a, b) => a.machines.length - b.machines.length || b.exemptUntil - a.exemptUntil);
+    const fit = releaseUntilFit(entry.task, soonFree, candidates, allowed);
+    if (fit === null) return null;
+    preemptReleased(fit, soonFree, now);
+    return fit.machines;
+  }
+
+  #reserve({ entry, canPreempt }: Pending, soonFree: FreeGpus, now: number): Reservation | null {
+    const staying = this.#running.filter((running) => running.entry.leaving === null);
+    const releasedAt = ({ exemptUntil, plannedEnd }: Running): number =>
+      canPreempt && exemptUntil <= now ? now : plannedEnd;
+    if (canPreempt) staying.sort((a, b) => releasedAt(a) - releasedAt(b));
+    const fit = releaseUntilFit(entry.task, soonFree, staying);
+    if (fit === null) return null;
+    const last = fit.released.at(-1);
+    return { at: last === undefined ? now : releasedAt(last), spare: fit.spare };
+  }
+
+  #enqueue(entry: Entry, eligibleAt: number): void {
+    const canPreempt = this.#hasQos && !entry.task.hasCheckpoint;
+    this.#queue.push({ entry, account: this.#priority.account(entry.task), eligibleAt, canPreempt });
+  }
+
+  #start(entry: Entry, machines: readonly number[], now: number): void {
     const { task } = entry;
-    const spare = reservation !== null && now + plannedMs(task) > reservation.at ? reservation.spare : null;
-    const machines = (spare === null ? free : free.intersect(spare)).find(task);
-    if (machines === null) {
-      reservation ??= reserve(task, running, free);
-      continue;
-    }
-    free.take(machines, task.gpusPerNode);
-    spare?.take(machines, task.gpusPerNode);
+    const plannedEnd = now + plannedMs(task);
+    const exemptUntil = task.hasCheckpoint ? now + EXEMPT_MS : Infinity;
+    const index = this.#running.findLastIndex((running) => running.plannedEnd <= plannedEnd) + 1;
+    this.#running.splice(index, 0, { entry, machines, plannedEnd, exemptUntil });
+    this.#free.take(machines, task.gpusPerNode);
+    this.#priority.account(task).gpus += task.job.gpus;
     entry.start(machines, now);
-    running.push(entry);
+  }
+
+  #release(entry: Entry, now: number): void {
+    this.#priority.advance(now);
+    const { task } = entry;
+    const index = this.#running.findIndex((running) => running.entry === entry);
+    for (const { machines } of this.#running.splice(index, 1)) this.#free.give(machines, task.gpusPerNode);
+    this.#priority.account(task).gpus -= task.job.gpus;
   }
 }
 
-function reserve(task: Task, entries: readonly Entry[], free: FreeGpus): Reservation | null {
-  const spare = new FreeGpus(free.free);
-  const releases = entries.flatMap(({ place, task: running }) =>
-    place === null ? [] : [{ ...place, gpus: running.gpusPerNode, at: place.since + plannedMs(running) }],
-  );
-  for (const release of releases.toSorted((a, b) => a.at - b.at)) {
-    spare.give(release.machines, release.gpus);
-    const machines = spare.find(task);
-    if (machines === null) continue;
-    spare.take(machines, task.gpusPerNode);
-    return { at: release.at, spare };
-  }
-  return null;
+/** Jobs that can preempt go first, whatever their priority (sort_job_queue2 in job_scheduler.c). */
+function byQueueOrder(a: Pending, b: Pending): number {
+  if (a.canPreempt !== b.canPreempt) return a.canPreempt ? -1 : 1;
+  return b.entry.rank - a.entry.rank || a.entry.turn - b.entry.turn;
 }
 
 function plannedMs({ limitMs }: Task): number {
   return limitMs ?? UNLIMITED_MS;
-}
-
-/** Each user's decaying GPU time. All users have equal shares. */
-class Usage {
-  readonly #gpuMs: Map<string, number>;
-  readonly #held = new Map<string, number>();
-  #at = 0;
-
-  constructor(tasks: readonly Task[]) {
-    this.#gpuMs = new Map(tasks.map(({ job }) => [job.user, 0]));
-  }
-
-  /** Returns each user's classic fair-share factor at `now`: 1 without usage, and 0.5 for exactly their share. */
-  advance(now: number): ReadonlyMap<string, number> {
-    const passedMs = now - this.#at;
-    const decay = 2 ** (-passedMs / HALF_LIFE_MS);
-    this.#at = now;
-    for (const [user, gpuMs] of this.#gpuMs)
-      this.#gpuMs.set(user, gpuMs * decay + (this.#held.get(user) ?? 0) * passedMs);
-    const total = this.#gpuMs.values().reduce((sum, gpuMs) => sum + gpuMs, 1);
-    const users = this.#gpuMs.size;
-    return new Map(this.#gpuMs.entries().map(([user, gpuMs]) => [user, 2 ** (-(gpuMs / total) * users)]));
-  }
-
-  /** Charges the running entries until the next call. */
-  charge(entries: readonly Entry[]): void {
-    this.#held.clear();
-    for (const { place, task } of entries) {
-      const { user, gpus } = task.job;
-      if (place !== null) this.#held.set(user, (this.#held.get(user) ?? 0) + gpus);
-    }
-  }
 }

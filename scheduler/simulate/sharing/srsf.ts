@@ -1,5 +1,6 @@
 import { FreeGpus } from "../queue/free-gpus.ts";
 import { unusedGpus, type Entry, type Policy } from "../queue/timeline.ts";
+import { preemptReleased, releaseUntilFit } from "./allocations.ts";
 import { COSTS, type Workload } from "./workload.ts";
 
 /**
@@ -44,19 +45,8 @@ function preemptFor(
   const candidates = entries
     .flatMap((entry) => (entry.place !== null && isWorthIt(entry) ? [{ entry, ...entry.place }] : []))
     .toSorted((a, b) => b.entry.rank - a.entry.rank);
-  const freed = new FreeGpus(soonFree.free);
-  for (const [index, candidate] of candidates.entries()) {
-    freed.give(candidate.machines, candidate.entry.task.gpusPerNode);
-    const found = freed.find(task);
-    if (found === null) continue;
-    freed.take(found, task.gpusPerNode);
-    for (const { entry, machines } of candidates.slice(0, index + 1).toReversed()) {
-      const isSpared = freed.take(machines, entry.task.gpusPerNode);
-      if (isSpared) continue;
-      entry.stop(now);
-      soonFree.give(machines, entry.task.gpusPerNode);
-    }
-    return found;
-  }
-  return null;
+  const fit = releaseUntilFit(task, soonFree, candidates);
+  if (fit === null) return null;
+  preemptReleased(fit, soonFree, now);
+  return fit.machines;
 }

@@ -1,14 +1,15 @@
 import { couldRun, type Task } from "../queue/task.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { SaveHabit, TraceJob } from "../traces/trace-job.ts";
+import { findPeriod, type Period } from "./period.ts";
 
 /** The workload that all policies of a comparison run. */
 export interface Workload {
   /** Those that fit into the empty cluster, by submission. */
   readonly tasks: readonly Task[];
   readonly cluster: Cluster;
-  /** For how long from the first submission idle GPUs are counted, in ms. */
-  readonly windowMs: number;
+  /** Idle GPUs count in this period. */
+  readonly period: Period;
 }
 
 /** The costs of a preemption, in ms. A first start costs nothing. */
@@ -26,14 +27,19 @@ export function assumeResumable(jobs: readonly TraceJob[], percent: number, seed
   });
 }
 
-/** @param windowMs by default until the last submission, or as long as the work needs on all GPUs if that is longer */
+/** @param windowMs the length of the period from the first submission, if it is known */
 export function buildWorkload(jobs: readonly TraceJob[], cluster: Cluster, windowMs?: number): Workload {
   const widest = Math.max(...cluster);
   const tasks = jobs.map((job) => buildTask(job, widest)).filter((task) => couldRun(task, cluster));
-  const workMs = tasks.reduce((sum, { job }) => sum + job.runMs * job.gpus, 0);
   const capacity = cluster.reduce((sum, gpus) => sum + gpus, 0);
-  const lastSubmitMs = tasks.at(-1)?.job.submitMs ?? 0;
-  return { tasks, cluster, windowMs: windowMs ?? Math.max(lastSubmitMs, workMs / capacity) };
+  const period =
+    windowMs === undefined
+      ? findPeriod(
+          tasks.map(({ job }) => job),
+          capacity,
+        )
+      : { fromMs: 0, untilMs: windowMs };
+  return { tasks, cluster, period };
 }
 
 /** A job keeps its number of nodes, unless it needs more of these machines. Each node has an equal part. */

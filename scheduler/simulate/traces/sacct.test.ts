@@ -65,9 +65,21 @@ describe("the output of sacct", () => {
     expect(readSacct(saved)).toEqual(read(record("1"), record("2")));
   });
 
+  it("adds up the waits from Eligible to Start, for the records that ran", () => {
+    const records = [
+      record("1", { Eligible: at(1), Start: at(4) }),
+      record("1", { Submit: at(14), Eligible: at(16), Start: at(20) }),
+      record("1", { Submit: at(30), Eligible: at(32), Elapsed: "00:00:00", Start: at(59) }),
+      record("2", { Elapsed: "00:00:00", Start: "Unknown" }),
+    ];
+    expect(readSacct([`${HEADER}|Start`, ...records].join("\n")).jobs).toMatchObject([
+      { recordedDelayMs: 7 * MINUTE },
+    ]);
+  });
+
   it("reads the raw columns", () => {
     const text = `JobIDRaw|User|Submit|ElapsedRaw|TimelimitRaw|AllocTRES\n1|ann|1798772262|600|5|${ONE_GPU}`;
-    expect(readSacct(text)).toEqual(read(record("1", { Timelimit: "00:05:00" })));
+    expect(readSacct(text).jobs).toEqual(read(record("1", { Timelimit: "00:05:00" })).jobs);
   });
 
   it("names the command to type for the default columns", () => {

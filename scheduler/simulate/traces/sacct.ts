@@ -6,7 +6,7 @@ import { TraceFault } from "./trace-fault.ts";
 import { traceOf, USUAL_START_MS, type Trace, type TraceJob } from "./trace-job.ts";
 
 export const SACCT_COMMAND =
-  "sacct -P -a -X -D -S now-30days -o JobID,User,Submit,Eligible,Elapsed,Timelimit,AllocTRES";
+  "sacct -P -a -X -D -S now-30days -o JobID,User,Submit,Eligible,Start,Elapsed,Timelimit,AllocTRES";
 
 /** In place of a time that has not come, or a limit that the job does not have. */
 const NO_VALUE = /^(?:Unknown|None|UNLIMITED|Partition_Limit|INVALID|)$/i;
@@ -56,20 +56,27 @@ function readRecord(row: Row, columns: Columns): TraceJob {
   const submit = row.cell("submit");
   // A job that is held, or waits for another job, does not wait for GPUs yet.
   const queued = NO_VALUE.test(row.text("eligible")) ? submit : row.cell("eligible");
+  const submitMs = readTime(queued);
+  const runMs = readDuration(row.cell(columns.elapsed), 1_000) ?? 0;
+  const hasStart = runMs > 0 && !NO_VALUE.test(row.text("start"));
   return {
     name: "job",
     user: row.cell("user").text,
     ...readResources(row.cell("alloctres")),
-    submitMs: readTime(queued),
-    runMs: readDuration(row.cell(columns.elapsed), 1_000) ?? 0,
+    submitMs,
+    runMs,
     limitMs: readDuration(row.cell(columns.limit), 60_000),
     startMs: USUAL_START_MS,
+    // Local time goes back when summer time ends.
+    ...(hasStart && { recordedDelayMs: Math.max(0, readTime(row.cell("start")) - submitMs) }),
   };
 }
 
 function joinRuns(a: TraceJob, b: TraceJob): TraceJob {
   const longer = b.runMs > a.runMs ? b : a;
-  return { ...longer, submitMs: Math.min(a.submitMs, b.submitMs), runMs: a.runMs + b.runMs };
+  const joined = { ...longer, submitMs: Math.min(a.submitMs, b.submitMs), runMs: a.runMs + b.runMs };
+  if (longer.recordedDelayMs === undefined) return joined;
+  return { ...joined, recordedDelayMs: (a.recordedDelayMs ?? 0) + (b.recordedDelayMs ?? 0) };
 }
 
 /** `cpu=4,gres/gpu:a100=2,gres/gpu=2,node=1`. Typed GPUs are also in `gres/gpu`, if Slurm accounts for that. */

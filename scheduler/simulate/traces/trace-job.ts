@@ -15,6 +15,8 @@ export interface TraceJob {
   readonly nodes?: number;
   /** Absent if the trace does not say. */
   readonly saves?: SaveHabit;
+  /** How long it really waited, before all its runs; absent if the trace does not say. */
+  readonly recordedDelayMs?: number;
   /** It was submitted before the trace began, so its delay is unknown. */
   readonly isWarm?: boolean;
 }
@@ -32,6 +34,8 @@ export const USUAL_START_MS = 10_000;
 export interface Trace {
   readonly jobs: readonly TraceJob[];
   readonly withoutRun: number;
+  /** The first submission by the trace's own clock, in ms. */
+  readonly originMs: number;
   /** A note for the user about jobs that are missing. */
   readonly remark?: string;
 }
@@ -45,5 +49,6 @@ export function traceOf(jobs: readonly TraceJob[]): Trace {
       .map((job) => ({ ...job, submitMs: job.submitMs - first }))
       .toSorted((a, b) => a.submitMs - b.submitMs),
     withoutRun: jobs.length - ran.length,
+    originMs: first,
   };
 }
