@@ -32,8 +32,9 @@ export interface ComingPreemption {
 type ByJob = ReadonlyMap<JobId, ComingPreemption>;
 
 const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob"] as const;
-/** More searches would hold up the leader. */
+/** More would hold up the leader. A search that finds a turn is the dearer kind. */
 const SEARCHES_MAX = 100;
+const TURNS_MAX = 10;
 /** Outweighs the ranks of victims: the scheduler does not wait for a better victim while it may stop another. */
 const PRICE_PER_PROTECTED_MS = 1e9;
 
@@ -109,6 +110,7 @@ function planQueue(view: PlanView, now: number): ByJob {
     const found = own ?? earlier.toSorted((a, b) => a.at - b.at).at(-1);
     if (found === undefined) continue;
     byJob.set(job.id, found);
+    if (byJob.size === TURNS_MAX) break;
     const freed = reservation.victims.flatMap((victim) => activeAttempt(victim.job)?.parts ?? []);
     for (const { node } of freed) byNode.set(node, found);
   }
