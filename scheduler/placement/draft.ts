@@ -19,6 +19,10 @@ import { Losses, type LossView } from "./losses.ts";
  */
 export class Draft {
   readonly #nodes: NodeIndex;
+  /** The changes, oldest first, that go into `#nodes` when the nodes are next listed. Most plans end before that. */
+  readonly #unindexed: FreeCapacity[] = [];
+  /** The last change of each node among those. */
+  readonly #newest = new Map<NodeId, FreeCapacity>();
   readonly #losses: Losses;
   /** Nodes as they were before each change, oldest first. */
   readonly #undo: FreeCapacity[] = [];
@@ -31,16 +35,16 @@ export class Draft {
   }
 
   node(id: NodeId): FreeCapacity | undefined {
-    return this.#nodes.get(id);
+    return this.#newest.get(id) ?? this.#nodes.get(id);
   }
 
   /** Sorted by name. */
   nodes(): Iterable<FreeCapacity> {
-    return this.#nodes.nodes();
+    return this.#index().nodes();
   }
 
   groups(spec?: JobSpec): Iterable<NodeGroup> {
-    return this.#nodes.groups(spec);
+    return this.#index().groups(spec);
   }
 
   /** The loss to others if this job goes to a node where it fits: see `Losses`. */
@@ -68,7 +72,7 @@ export class Draft {
 
   /** Gives a job this much of one node. Throws where that is not free. */
   hold(id: NodeId, allocation: Allocation): void {
-    const node = this.#nodes.get(id);
+    const node = this.node(id);
     if (node === undefined) throw new Error(`the draft has no node ${id}`);
     const { freeGpus, freeSlots, freeMemoryMiB } = node.traits;
     const left = afterGiving(node, allocation);
@@ -88,7 +92,7 @@ export class Draft {
 
   /** Takes back what the job holds on this node. */
   release(id: NodeId, job: JobId): void {
-    const node = this.#nodes.get(id);
+    const node = this.node(id);
     if (node === undefined) return;
     this.#undo.push(node);
     this.#put(
@@ -101,16 +105,24 @@ export class Draft {
 
   /** Adds an empty node that the mesh does not have yet, or replaces one. Not undone by `rollback`. */
   add(record: NodeRecord): void {
-    this.#nodes.put(freeCapacityOf(record, []));
+    this.#index().put(freeCapacityOf(record, []));
   }
 
   /** Takes back a node of `add` on which nothing was placed. */
   remove(id: NodeId): void {
-    this.#nodes.remove(id);
+    this.#index().remove(id);
+  }
+
+  #index(): NodeIndex {
+    if (this.#unindexed.length === 0) return this.#nodes;
+    for (const node of this.#unindexed.splice(0)) this.#nodes.put(node);
+    this.#newest.clear();
+    return this.#nodes;
   }
 
   #put(node: FreeCapacity): void {
-    this.#nodes.put(node);
+    this.#unindexed.push(node);
+    this.#newest.set(node.record.id, node);
     this.changed.push(node.record.id);
   }
 }

@@ -34,7 +34,7 @@ const LINE_SEARCHED_MAX = 1_000;
  */
 export function spotFallbackAfterLosses(view: PlanView, now: number): readonly LeaveSpot[] {
   const commands: LeaveSpot[] = [];
-  for (const job of [...[...waiting(view)].flat(), ...running(view)]) {
+  for (const job of [...waiting(view).flat(), ...running(view)]) {
     const latest = latestOnSpot(view, job);
     const isLate = latest !== null && latest <= now;
     const isUnlucky = latest === null && job.state.kind === "queued" && evictionsOf(job) >= EVICTIONS_MAX;
@@ -47,7 +47,7 @@ export function spotFallbackAfterLosses(view: PlanView, now: number): readonly L
 
 /** The jobs that take dedicated machines because they have found no spot machines. Call it when nothing can be placed. */
 export function spotFallbackAfterWait(view: PlanView, now: number): readonly LeaveSpot[] {
-  return [...waiting(view)].flatMap((line) => {
+  return waiting(view).flatMap((line) => {
     const [first] = line;
     // The jobs of a line ask for the same machines.
     const areThere = first !== undefined && hasSuch(view, first.spec);
@@ -65,7 +65,7 @@ export function waitsForSpotUntil(view: PlanView, job: JobRecord): number | null
 
 /** The times (Unix ms) at which these functions may have something to say even if nothing changes. */
 export function* leavingSpotDue(view: PlanView): Generator<number> {
-  for (const job of [...waiting(view)].flat()) yield fallsBackAt(view, job);
+  for (const job of waiting(view).flat()) yield fallsBackAt(view, job);
   for (const job of running(view)) yield latestOnSpot(view, job) ?? Infinity;
 }
 
@@ -74,17 +74,19 @@ function leave({ id }: JobRecord, at: number, why: string): LeaveSpot {
 }
 
 /** The queued jobs that look for spot machines, by the lines of the queue. */
-function* waiting(view: PlanView): Generator<readonly JobRecord[]> {
-  if (representatives(view.indexedQueue()).every(({ spec }) => wayFromSpot(spec) === null)) return;
+function waiting(view: PlanView): readonly (readonly JobRecord[])[] {
+  if (representatives(view.indexedQueue()).every(({ spec }) => wayFromSpot(spec) === null)) return [];
+  const lines: JobRecord[][] = [];
   for (const line of view.jobClasses()) {
     const [first] = line.jobs();
     if (first !== undefined && wayFromSpot(first.spec) !== null)
-      yield Iterator.from(line.jobs()).take(LINE_SEARCHED_MAX).toArray();
+      lines.push(Iterator.from(line.jobs()).take(LINE_SEARCHED_MAX).toArray());
   }
+  return lines;
 }
 
-function running(view: PlanView): IteratorObject<JobRecord> {
-  return Iterator.from(view.risingJobs()).filter((job) => mayLeaveSpot(job) && !isInLastAttempt(job));
+function running(view: PlanView): readonly JobRecord[] {
+  return [...view.risingJobs()].filter((job) => mayLeaveSpot(job) && !isInLastAttempt(job));
 }
 
 /** Until when (Unix ms) the queued job waits for spot machines. */

@@ -392,6 +392,14 @@ function gpusHeldBy(job: JobSummary): number {
 }
 
 function newProgress(job: SimulatedJob): Progress {
-  const times = { startedAt: 0, firstStartedAt: null, placedAt: 0 };
-  return { job, saved: 0, ...times, preemptions: 0, lostGpuSeconds: 0, attempts: [] };
+  return {
+    job,
+    saved: 0,
+    startedAt: 0,
+    firstStartedAt: null,
+    placedAt: 0,
+    preemptions: 0,
+    lostGpuSeconds: 0,
+    attempts: [],
+  };
 }

@@ -16,6 +16,7 @@ import {
 } from "../model/job/preemption.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../model/job/time-limits.ts";
+import { memoize } from "../model/memoize.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
@@ -159,6 +160,16 @@ export function whyNotRestarted(spec: JobSpec): string | null {
 
 /** Why the job might not resume, or must not be disturbed. */
 export function whyNeverPreempted(job: JobRecord, now: number): string | null {
+  const why = whyExempt(job);
+  if (why !== null) return why;
+  const { spec } = job;
+  // Each attempt gets the whole time limit, so preemptions must not prolong a job without end.
+  const limitMs = spec.onTimeLimit === "requeue" ? Infinity : (spec.maxRunSeconds ?? Infinity) * 1_000;
+  return ranUntil(job, now) >= limitMs ? "has run for its whole time limit, over several attempts" : null;
+}
+
+/** The reasons that do not depend on the time. */
+const whyExempt = memoize((job: JobRecord): string | null => {
   const { spec, state } = job;
   if (!saysItResumes(job))
     return spec.checkpointMark === undefined
@@ -177,21 +188,12 @@ export function whyNeverPreempted(job: JobRecord, now: number): string | null {
   if (stopsOnlyAtMark(spec) && spec.onPreempt !== undefined)
     return "has no snapshots, and might begin its next save during onPreempt";
   if (hasMissedItsSave(job)) return "did not save when it was last preempted";
-  // Each attempt gets the whole time limit, so preemptions must not prolong a job without end.
-  const limitMs = spec.onTimeLimit === "requeue" ? Infinity : (spec.maxRunSeconds ?? Infinity) * 1_000;
-  return ranUntil(job, now) >= limitMs ? "has run for its whole time limit, over several attempts" : null;
-}
+  return null;
+});
 
 function hasWarning(job: JobRecord): boolean {
-  const known = warnings.get(job);
-  if (known !== undefined) return known;
-  const found = job.folderWarnings !== undefined || describeProblem(job) !== "";
-  warnings.set(job, found);
-  return found;
+  return job.folderWarnings !== undefined || describeProblem(job) !== "";
 }
-
-/** Each cycle asks about the same records, which never change. */
-const warnings = new WeakMap<JobRecord, boolean>();
 
 function hasMissedItsSave({ spec, preempted, resumeTest }: JobRecord): boolean {
   if (!declaresSaveOnNotice(spec)) return false;

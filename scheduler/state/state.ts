@@ -195,7 +195,7 @@ export class State implements StateView {
     yield* this.#arrayIndex.lines();
   }
   indexedQueue(): IndexedQueue {
-    return { index: this.#order, unindexed: [...this.#arrayIndex.lines()] };
+    return { index: this.#order, unindexed: this.#arrayIndex.lines() };
   }
   dependentsOf(id: JobId): Iterable<JobId> {
     return this.#dependents.get(id) ?? [];

@@ -1,6 +1,7 @@
 import { supports } from "../format.ts";
 import type { PoolId } from "../ids.ts";
 import { priorityPoints, type JobSpec, type JobSummary } from "../job/job.ts";
+import { memoize } from "../memoize.ts";
 
 /** In which order a pool serves the jobs of one user, workspace and priority. */
 export const QUEUE_ORDERS = ["need", "arrival"] as const;
@@ -65,25 +66,18 @@ export function ageingLimitMs(need: Need, factor = DEFAULT_AGEING_FACTOR): numbe
  * Equal for jobs that should run for about as long: those of one user with one name and size. Numbers in a name do
  * not count, so that `train-1` and `train-2` are alike.
  */
-export function kindOf({ spec, submittedBy }: Pick<JobSummary, "spec" | "submittedBy">): string {
+export const kindOf = memoize(({ spec, submittedBy }: Pick<JobSummary, "spec" | "submittedBy">): string => {
   const { shape, nodeCount } = spec;
   const each = shape.kind === "share" ? `${shape.gpus} ${shape.slots}` : `whole ${shape.gpusAtLeast}`;
   return `${submittedBy} ${nodeCount} ${each} ${nameOfKind(spec)}`;
-}
+});
 
 export function nameOfKind({ name }: Pick<JobSpec, "name">): string {
   return name.replaceAll(/\d+/g, "#");
 }
 
 /** Equal for the jobs among which smaller ones go first. */
-export function ownerOf(job: JobSummary): string {
-  const { spec, submittedBy } = job;
-  let owner = ownersOfJobs.get(job);
-  if (owner !== undefined) return owner;
-  owner = `${spec.pool} ${spec.workspace} ${priorityPoints(spec.priority)} ${submittedBy}`;
-  ownersOfJobs.set(job, owner);
-  return owner;
-}
-
-/** Each cycle asks about the same records, which never change. */
-const ownersOfJobs = new WeakMap<JobSummary, string>();
+export const ownerOf = memoize(
+  ({ spec, submittedBy }: JobSummary) =>
+    `${spec.pool} ${spec.workspace} ${priorityPoints(spec.priority)} ${submittedBy}`,
+);

@@ -118,8 +118,8 @@ function takePrepared(
     ...(restoreMs > (current.attempt.restoreMs ?? 0) && { restoreMs }),
     ...(fetchMs > (current.attempt.fetchMs ?? 0) && { fetchMs }),
   };
-  const { state: next, ...pinned } = pinImage(state, job, withAttempt(current, attempt));
-  settle(state, { ...pinned, state: job.state }, next, at);
+  const pinned = pinImage(state, job, withAttempt(current, attempt));
+  settle(state, { ...pinned, state: job.state }, pinned.state, at);
   return APPLIED;
 }
 

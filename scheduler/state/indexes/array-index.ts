@@ -86,17 +86,19 @@ export class ArrayIndex {
   }
 
   /** The members that may start now, one line for each array. */
-  *lines(): Generator<JobClass> {
+  lines(): readonly JobClass[] {
+    const lines: JobClass[] = [];
     for (const array of this.#open.values()) {
       const places = this.placesLeft(array);
       if (places <= 0) continue;
       const { spec } = array;
-      yield {
+      lines.push({
         priority: spec.priority,
         request: requestOf(spec),
         jobs: () => membersTogether(array).take(places),
-      };
+      });
     }
+    return lines;
   }
 }
 

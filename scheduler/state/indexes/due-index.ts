@@ -14,7 +14,7 @@ export class DueIndex {
 
   /** The earliest first. */
   all(): Iterable<Submission> {
-    return this.#sorted.values();
+    return this.#times.size === 0 ? [] : this.#sorted.values();
   }
 
   /** @param at Unix ms; null takes it out */

@@ -14,9 +14,6 @@ interface Sum {
 const LOG_SCALE = 2 ** 28;
 const logOf = (seconds: number): number => Math.round(Math.log1p(seconds) * LOG_SCALE);
 
-/** Each cycle asks about the same records, which never change. */
-const kinds = new WeakMap<Job, string>();
-
 /** How long the jobs of each kind ran that have succeeded. */
 export class DurationIndex {
   readonly #sums = new Map<string, Sum>();
@@ -32,9 +29,7 @@ export class DurationIndex {
    * minutes would decide the ordinary mean.
    */
   meanOf(job: Job): number | null {
-    let kind = kinds.get(job);
-    if (kind === undefined) kinds.set(job, (kind = kindOf(job)));
-    return this.#sums.get(kind)?.meanMs ?? null;
+    return this.#sums.get(kindOf(job))?.meanMs ?? null;
   }
 
   move(before: JobSummary | undefined, job: JobSummary | undefined): void {

@@ -55,7 +55,8 @@ export class NodeIndex {
   /** Replaces what the index knows of this node. */
   put(node: FreeCapacity): void {
     const { id } = node.record;
-    if (this.#byName.get(id)?.group !== node.group) this.remove(id);
+    const known = this.#byName.get(id);
+    if (known !== undefined && known.group !== node.group) this.#leaveGroup(known);
     this.#byName.set(id, node);
     this.#groupToChange(node).tree.set(id, node);
   }
@@ -64,10 +65,14 @@ export class NodeIndex {
     const known = this.#byName.get(id);
     if (known === undefined) return;
     this.#byName.delete(id);
-    const group = this.#groupToChange(known);
-    group.tree.delete(id);
+    this.#leaveGroup(known);
+  }
+
+  #leaveGroup(node: FreeCapacity): void {
+    const group = this.#groupToChange(node);
+    group.tree.delete(node.record.id);
     if (group.size > 0) return;
-    this.#groups.delete(known.group);
+    this.#groups.delete(node.group);
     this.#own.delete(group);
   }
 

@@ -60,6 +60,8 @@ interface Entry {
   /** GPU-ms, or `UNKNOWN`. */
   readonly work: number;
   readonly newest: number;
+  /** See `groupKey`. */
+  readonly group: string;
 }
 
 const UNKNOWN = -1;
@@ -92,7 +94,9 @@ export class OrderIndex {
     this.#entries.delete(line);
     const [first] = line.jobs();
     if (first === undefined) return;
-    const entry = { line, first, work: this.#work(first), newest: line.newestFrom ?? first.queuedFrom };
+    const work = this.#work(first);
+    const newest = line.newestFrom ?? first.queuedFrom;
+    const entry = { line, first, work, newest, group: groupKey(line, first, work) };
     this.#entries.set(line, entry);
     this.#edit("add", entry);
   }
@@ -124,9 +128,9 @@ export class OrderIndex {
   }
 
   #edit(action: "add" | "delete", entry: Entry): void {
-    const { first, work } = entry;
+    const { first, work, group } = entry;
     this.#branches = null;
-    this.#groups.edit(action, groupKey(entry), entry);
+    this.#groups.edit(action, group, entry);
     (work === UNKNOWN ? this.#unknown : this.#known).edit(action, ownerOf(first), entry);
     if (first.spec.maxRunSeconds !== undefined) return;
     const kind = kindOf(first);
@@ -138,7 +142,7 @@ export class OrderIndex {
 }
 
 /** Lines share a group only if the scheduler treats them by the same rules. */
-function groupKey({ line, first, work }: Entry): string {
+function groupKey(line: JobClass, first: JobRecord, work: number): string {
   const { spec, gaveWay } = first;
   const rules = [
     work === UNKNOWN,
