@@ -73,10 +73,14 @@ export default defineConfig({
   ],
 });
 
+/** `purityRules` narrows these again for the source of a pure layer. */
 function layerRules(layer: Layer): OxlintOverride {
+  const mayImport = [...layer.mayImport, ...(layer.testsMayImport ?? [])];
   return {
     files: filesOf(layer),
-    rules: { "no-restricted-imports": ["error", { patterns: [...importPatterns(layer, layers)] }] },
+    rules: {
+      "no-restricted-imports": ["error", { patterns: [...importPatterns({ ...layer, mayImport }, layers)] }],
+    },
   };
 }
 

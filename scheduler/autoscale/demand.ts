@@ -11,6 +11,7 @@ import {
 import type { Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
+import { findReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, type JobRecord, type JobSpec, type ReservedPart } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
@@ -107,15 +108,16 @@ export function demandOf(view: PlanView, now: number): Demand {
 
 /** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */
 function reservationBeingFreed(view: PlanView, draft: Draft, job: JobRecord): readonly ReservedPart[] | null {
-  const { state } = job;
-  if (state.kind !== "queued" || state.room === undefined || state.roomFreeAt !== undefined) return null;
+  const reservation = findReservation(job);
+  if (reservation?.kind !== "immediate") return null;
+  const { parts } = reservation;
   const isThere = ({ node }: ReservedPart): boolean => {
     const traits = draft.node(node)?.traits;
     return traits !== undefined && isOpenTo(traits, job);
   };
   const isBeingLeft = ({ node }: ReservedPart): boolean =>
     view.allocationsOf(node).some((held) => view.jobs.get(held.job)?.state.kind === "terminating");
-  return state.room.every(isThere) && state.room.some(isBeingLeft) ? state.room : null;
+  return parts.every(isThere) && parts.some(isBeingLeft) ? parts : null;
 }
 
 /** Whether the mesh may ask for so many such machines of the pool now. */

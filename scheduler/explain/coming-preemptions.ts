@@ -6,7 +6,7 @@ import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import { Draft } from "../placement/draft.ts";
-import type { Planning } from "../preempt/candidates.ts";
+import type { Planning } from "../preempt/planning.ts";
 import { JobReservations } from "../preempt/job-reservations.ts";
 import { PendingReleases, type Victim } from "../preempt/pending-releases.ts";
 import { Shares } from "../preempt/shares.ts";
@@ -101,17 +101,17 @@ function planQueue(view: PlanView, now: number): ByJob {
       continue;
     }
     searches++;
-    const reservation = reservations.of(asIfWaited(job, now));
-    if (reservation === null && reservations.isTypical(job)) queue.refuse();
-    if (reservation === null || reservation === "kept" || reservation.freeAt !== null) continue;
-    const own = timePreemption(view, job, reservation.victims, now);
+    const decision = reservations.decide(asIfWaited(job, now));
+    if (decision.kind === "none" && reservations.isTypical(job)) queue.refuse();
+    if (decision.kind !== "new" || decision.reservation.kind === "future") continue;
+    const own = timePreemption(view, job, decision.victims, now);
     // The victims of an earlier job may free enough for this one too.
-    const earlier = reservation.parts.flatMap(({ node }) => byNode.get(node) ?? []);
+    const earlier = decision.reservation.parts.flatMap(({ node }) => byNode.get(node) ?? []);
     const found = own ?? earlier.toSorted((a, b) => a.at - b.at).at(-1);
     if (found === undefined) continue;
     byJob.set(job.id, found);
     if (byJob.size === TURNS_MAX) break;
-    const freed = reservation.victims.flatMap((victim) => activeAttempt(victim.job)?.parts ?? []);
+    const freed = decision.victims.flatMap((victim) => activeAttempt(victim.job)?.parts ?? []);
     for (const { node } of freed) byNode.set(node, found);
   }
   return byJob;

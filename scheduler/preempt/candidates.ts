@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
 import type { JobId, NodeId } from "../model/ids.ts";
-import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import type { JobRecord } from "../model/job/job.ts";
 import { standsSince } from "../model/queueing/queue-position.ts";
 import type { Draft } from "../placement/draft.ts";
 import { isOpenTo } from "../placement/filters.ts";
@@ -8,11 +8,9 @@ import { shape as shapeFilter } from "../placement/filters/shape.ts";
 import type { Allocation } from "../state/capacity.ts";
 import { byDomain } from "../state/nodes/domains.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
-import type { Protection } from "../state/protection.ts";
 import type { PendingReleases, Victim } from "./pending-releases.ts";
-import type { Shares } from "./shares.ts";
+import { byName, type Planning } from "./planning.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -23,26 +21,6 @@ interface PreemptionCandidate {
   readonly victims: readonly Victim[];
   /** The price of all victims together. */
   readonly price: number;
-}
-
-/** What the scheduler makes a plan from. */
-export interface Planning {
-  readonly view: PlanView;
-  readonly draft: Draft;
-  /** Unix ms. */
-  readonly now: number;
-  /** What the quotas still allow, in GPUs. */
-  readonly quotaHeadroom: {
-    permits(job: JobRecord, gpus: number): boolean;
-    forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
-    take(job: JobRecord, gpus: number): void;
-    giveBack(job: JobRecord, gpus: number): void;
-  };
-  /** What it costs to end a job at `now` (Unix ms). */
-  readonly price: (cost: PreemptionCost, now: number) => number;
-  readonly shares: Shares;
-  /** Whether a job with this protection may be preempted. The scheduler takes only null; a forecast may look ahead. */
-  readonly isOver: (protection: Protection | null) => boolean;
 }
 
 /** Says whom a job may preempt. Among the jobs that share candidates, no later one may preempt more. */
@@ -226,12 +204,12 @@ export class PreemptionCandidates {
     for (const holder of node.holders) if (!this.#rule.spares(holder, this.#job)) exposed.push(holder.job);
     const isSettled = exposed.length === 0 && !this.#pendingReleases.isBeingLeft(node.record.id);
     if (isSettled && shape.kind === "share" && !shapeFilter.check(node.traits, this.#job)) return null;
-    if (!this.#pendingReleases.makePlace(node, shape, exposed)) return null;
+    if (!this.#pendingReleases.willFit(node, shape, exposed)) return null;
     const candidates = exposed.map((id) => this.#victimOf(id)).filter((victim) => victim !== null);
     candidates.sort((a, b) => a.price - b.price || b.job.id - a.job.id);
     const victims: Victim[] = [];
     const gone = lenders.slice();
-    while (!this.#pendingReleases.makePlace(node, shape, gone)) {
+    while (!this.#pendingReleases.willFit(node, shape, gone)) {
       const next = candidates.shift();
       if (next === undefined) return null;
       if (next.rule !== "priority" && !this.#permits([...victims, next], node)) continue;
@@ -261,10 +239,6 @@ function byShareOfPrice(
 
 function priceOfAll(victims: readonly Victim[]): number {
   return victims.reduce((sum, { price }) => sum + price, 0);
-}
-
-export function byName(a: FreeCapacity, b: FreeCapacity): number {
-  return a.record.id < b.record.id ? -1 : 1;
 }
 
 function idOf({ job }: Victim): JobId {

@@ -1,6 +1,7 @@
 import type { Preempt, PlaceGang } from "../model/command.ts";
 import type { PoolId } from "../model/ids.ts";
 import { choiceOf, specBy } from "../model/job/alternatives.ts";
+import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { ownerOf, gpusNeeded, workOf } from "../model/queueing/need.ts";
@@ -104,7 +105,7 @@ function leastWork(view: PlanView): ReadonlyMap<string, ReadonlyMap<number, numb
   for (const job of representatives(view.indexedQueue())) {
     if (job.state.kind !== "queued") continue;
     const [owner, size] = [ownerOf(job), gpusNeeded(job.spec)];
-    if (job.state.room !== undefined && job.state.roomFreeAt === undefined) served.add(owner);
+    if (findReservation(job)?.kind === "immediate") served.add(owner);
     const sizes = owners.get(owner) ?? new Map<number, number>();
     owners.set(owner, sizes.set(size, Math.min(sizes.get(size) ?? Infinity, workOf(guessedNeed(view, job)))));
   }

@@ -61,13 +61,13 @@ export class PendingReleases {
 
   /** The holders of the node that do not leave. The reservation of a leaving job stays. */
   staying(node: FreeCapacity): readonly Allocation[] {
-    return node.holders.filter(({ job, attempt }) => attempt === 0 || !this.isLeaving(job));
+    return node.holders.filter((holder) => isReserved(holder) || !this.isLeaving(holder.job));
   }
 
   /** Whether the node has capacity for this shape once all leaving jobs have left, and the jobs `besides` too, with their reservations. */
-  makePlace(node: FreeCapacity, shape: NodeShape, besides: readonly JobId[] = []): boolean {
-    const isGone = ({ job, attempt }: Allocation): boolean =>
-      (attempt > 0 && this.#leaving.has(job)) || besides.includes(job);
+  willFit(node: FreeCapacity, shape: NodeShape, besides: readonly JobId[] = []): boolean {
+    const isGone = (holder: Allocation): boolean =>
+      (!isReserved(holder) && this.#leaving.has(holder.job)) || besides.includes(holder.job);
     const part = gpuPartOf(shape);
     const left =
       part !== null || node.holders.some(isUncountable)
@@ -112,13 +112,18 @@ export class PendingReleases {
     for (const victim of victims.toSorted((a, b) => b.price - a.price)) {
       const others = needed.filter((other) => other !== victim);
       const ids = [...others.map(({ job }) => job.id), ...besides];
-      if (nodes.every((node) => this.makePlace(node, shape, ids))) needed = others;
+      if (nodes.every((node) => this.willFit(node, shape, ids))) needed = others;
     }
     return needed;
   }
 }
 
+/** Whether the allocation is a reservation on the draft, and no attempt. */
+export function isReserved({ attempt }: Allocation): boolean {
+  return attempt === 0;
+}
+
 /** Parts of GPUs cannot be added up. Nor can a reservation of the whole node, which lies over the memory of running jobs. */
-function isUncountable({ part, attempt, wholeNode }: Allocation): boolean {
-  return part !== null || (attempt === 0 && wholeNode);
+function isUncountable(holder: Allocation): boolean {
+  return holder.part !== null || (isReserved(holder) && holder.wholeNode);
 }

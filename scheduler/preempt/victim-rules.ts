@@ -1,19 +1,23 @@
 import type { JobId } from "../model/ids.ts";
-import { activeAttempt, priorityPoints, type JobRecord, type ReservedPart } from "../model/job/job.ts";
+import { activeAttempt, priorityPoints, type JobRecord } from "../model/job/job.ts";
 import type { FairRule, PreemptionRule } from "../model/job/preemption.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { standsSince } from "../model/queueing/queue-position.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
-import { demandOn } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
 import { ranUntil } from "../state/preemption.ts";
 import { backfillsFor, whyProtected } from "../state/protection.ts";
-import type { Planning, VictimRule } from "./candidates.ts";
+import type { VictimRule } from "./candidates.ts";
 import { hasOutrun } from "./long-runners.ts";
 import type { Victim } from "./pending-releases.ts";
+import { partsOn, type Planning } from "./planning.ts";
 import { holdingOf, plus } from "./shares.ts";
+
+/** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
+export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob"] as const;
 
 /** In GPU-seconds. It outweighs lost work, so that only victims of equal rank are compared by that. */
 const RANK = 1e9;
@@ -96,9 +100,9 @@ const FAIR: Readonly<Record<FairRule, (plan: Planning) => FairChoice>> = {
   }),
 };
 
-/** The job's reservation on these nodes. */
-export function partsOn(job: JobRecord, nodes: readonly FreeCapacity[]): readonly ReservedPart[] {
-  return nodes.map(({ record }) => ({ node: record.id, ...demandOn(job.spec.shape, record) }));
+/** Whether a job with a lower priority runs in the job's pool. */
+export function outranksRunningJob(view: PlanView, { spec }: JobRecord): boolean {
+  return Math.min(...view.pointsIn(spec.pool)) < priorityPoints(spec.priority);
 }
 
 /**

@@ -8,11 +8,12 @@ import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import { checkpointCostMs } from "../state/preemption.ts";
 import { backfillsFor, whyProtected, whyProtectedFromAll } from "../state/protection.ts";
 import { guessedNeed } from "../state/queue-order.ts";
-import { PreemptionCandidates, type Planning, type VictimChoice } from "./candidates.ts";
+import { PreemptionCandidates, type VictimChoice } from "./candidates.ts";
 import { hasOutrun } from "./long-runners.ts";
 import type { PendingReleases } from "./pending-releases.ts";
+import type { Planning } from "./planning.ts";
 import { plus } from "./shares.ts";
-import { victimRule } from "./victim-rules.ts";
+import { outranksRunningJob, victimRule } from "./victim-rules.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
@@ -36,18 +37,14 @@ export class VictimSearch {
 
   /** The cheapest victims by the rule, and the nodes that they free for the job; null if no victims are enough. */
   find(job: JobRecord, rule: PreemptionRule, lenders: readonly JobId[] = []): VictimChoice | null {
-    if (!(rule === "priority" ? this.hasLowerPriority(job) : this.#mayFind(job, rule))) return null;
+    if (!(rule === "priority" ? outranksRunningJob(this.#plan.view, job) : this.#mayFind(job, rule)))
+      return null;
     for (;;) {
       const choice = this.#candidatesFor(job, rule, lenders).cheapest(job);
       const isDearer = choice?.victims.some((victim) => this.#priceChain(victim.job)) === true;
       if (!isDearer) return choice;
       this.#candidates.clear();
     }
-  }
-
-  /** Whether a job with a lower priority runs in the job's pool. */
-  hasLowerPriority({ spec }: JobRecord): boolean {
-    return Math.min(...this.#plan.view.pointsIn(spec.pool)) < priorityPoints(spec.priority);
   }
 
   /** Whether the fair rules give the job the same victims as any job of its user that asks for the same. */
@@ -105,7 +102,7 @@ export class VictimSearch {
 
   /** Finds out what the victim would preempt once it is requeued. Returns true if that makes it dearer than before. */
   #priceChain(victim: JobRecord): boolean {
-    if (!this.hasLowerPriority(victim) || this.#chains.size >= CHAINS_MAX) return false;
+    if (!outranksRunningJob(this.#plan.view, victim) || this.#chains.size >= CHAINS_MAX) return false;
     const key = chainKey(victim);
     if (this.#chains.has(key)) return false;
     this.#chains.set(key, 0);

@@ -1,8 +1,9 @@
 import { demandOf, type Demand } from "../autoscale/demand.ts";
 import type { JobId, NodeId, PoolId } from "../model/ids.ts";
 import { alternativesOf } from "../model/job/alternatives.ts";
+import { findReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
-import { byName } from "../preempt/candidates.ts";
+import { byName } from "../preempt/planning.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { findPlacement, placeInReservation } from "../placement/gang.ts";
@@ -230,8 +231,8 @@ function reservationOf({ state }: JobRecord): readonly ReservedPart[] {
 }
 
 /** The job starts in its reservation as soon as the jobs that were told to leave have left. */
-function isComing({ state }: JobRecord): boolean {
-  return state.kind === "queued" && state.room !== undefined && state.roomFreeAt === undefined;
+function isComing(job: JobRecord): boolean {
+  return findReservation(job)?.kind === "immediate";
 }
 
 function classOfRequeued(job: JobRecord): JobClass {

@@ -9,6 +9,7 @@ import {
   type Spent,
 } from "../model/queueing/account.ts";
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
+import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, JobSummary } from "../model/job/job.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { NO_USAGE, type Usage } from "../model/queueing/quota.ts";
@@ -71,8 +72,7 @@ export function lagsAt(
   const [shareLagOf, needLagOf] = [shareLagsAt(view, now), needLags(view, ageingFactor)];
   return (job) => {
     const { state } = job;
-    const hasVictims = state.kind === "queued" && state.room !== undefined && state.roomFreeAt === undefined;
-    if (hasVictims) return 0;
+    if (findReservation(job)?.kind === "immediate") return 0;
     return shareLagOf(job) + (state.kind === "queued" ? needLagOf(job) : 0);
   };
 }

@@ -46,6 +46,7 @@ function faultOf(
   const targetLayer = layerOf(target, table);
   if (targetLayer?.name === layer.name) return undefined;
   if (targetLayer && layer.mayImport.includes(targetLayer.name)) return undefined;
+  if (targetLayer && isTestCode(from) && layer.testsMayImport?.includes(targetLayer.name)) return undefined;
   const allowed = layer.mayImport.length === 0 ? "no other layer" : `only ${layer.mayImport.join(", ")}`;
   return {
     what: `${layer.name} may not import ${target} (${targetLayer ? `layer ${targetLayer.name}` : "in no layer"})`,

@@ -7,6 +7,8 @@ export type Layer = {
   readonly name: string;
   /** The layers it may import besides itself. */
   readonly mayImport: readonly string[];
+  /** Further layers that the tests of a pure layer may import. */
+  readonly testsMayImport?: readonly string[];
   /** A pure layer computes values from values: no clock, randomness, input, output or waiting. */
   readonly pure: boolean;
 };
@@ -19,7 +21,10 @@ const schedulerLayers: readonly Layer[] = [
   pure("scheduler/state", ["scheduler/model"]),
   pure("scheduler/placement", ["scheduler/model", "scheduler/state"]),
   pure("scheduler/queue", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
-  pure("scheduler/preempt", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+  {
+    ...pure("scheduler/preempt", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+    testsMayImport: ["scheduler/cycle", "scheduler/explain"],
+  },
   pure("scheduler/autoscale", [
     "scheduler/model",
     "scheduler/state",

@@ -1,14 +1,15 @@
 import type { JobRecord } from "../model/job/job.ts";
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import type { Planning } from "./candidates.ts";
+import type { Victim } from "./pending-releases.ts";
+import type { Planning } from "./planning.ts";
 
 /**
  * How long a job waits for others to save their work: at most this share of its time in the queue or of its time
  * limit, whichever is longer. It never waits for more than an hour.
  */
-const GRACE_SHARE = 0.02;
-const GRACE_MAX_MS = 3_600_000;
+const WAIT_SHARE = 0.02;
+const WAIT_MS_MAX = 3_600_000;
 /** A save counts once it is replicated, so it is never brand new. In this share of the time to the next, it is as good as new. */
 const FRESH_SHARE = 0.2;
 /** What it costs that a GPU is waited for, relative to what it costs that a GPU has worked in vain. */
@@ -18,15 +19,16 @@ const COST_OF_WAITING = 0.03;
  * When (Unix ms) the victims should have saved their work, where waiting costs less than the work that it
  * saves. Null where they have to leave now.
  */
-export function savedBy(
+export function findSaveToAwait(
   { queuedFrom, spec }: JobRecord,
-  leaving: readonly PreemptionCost[],
-  { now, price }: Pick<Planning, "now" | "price">,
+  victims: readonly Victim[],
+  { view, now, price }: Planning,
 ): number | null {
+  const leaving = victims.flatMap(({ job }) => view.preemptionCosts.get(job.id) ?? []);
   const longestMs = Math.max(now - queuedFrom, (spec.maxRunSeconds ?? 0) * 1_000);
   // Each cycle decides anew. No wait crosses a full hour in the queue, so that a series of waits ends too.
-  const leftOfHourMs = GRACE_MAX_MS - (Math.max(0, now - queuedFrom) % GRACE_MAX_MS);
-  const latest = now + Math.min(leftOfHourMs, longestMs * GRACE_SHARE);
+  const leftOfHourMs = WAIT_MS_MAX - (Math.max(0, now - queuedFrom) % WAIT_MS_MAX);
+  const latest = now + Math.min(leftOfHourMs, longestMs * WAIT_SHARE);
   const costAt = (at: number): number =>
     leaving.reduce(
       (sum, cost) => sum + price(savesWithin(cost, now, at) ? afterSaving(cost) : cost, at),

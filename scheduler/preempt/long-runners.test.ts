@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { plan } from "./cycle.fixture.ts";
-import { nextDue } from "./cycle.ts";
-import { describeTurn } from "./explain/turn.ts";
-import { FORMAT } from "./model/format.ts";
-import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
-import { LENDING_FACTOR } from "./model/queueing/need.ts";
-import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
-import { PREEMPTIONS_MAX } from "./state/preemption.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { plan } from "../cycle.fixture.ts";
+import { nextDue } from "../cycle.ts";
+import { describeTurn } from "../explain/turn.ts";
+import { FORMAT } from "../model/format.ts";
+import { DEFAULT_POOL, type JobId } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { LENDING_FACTOR } from "../model/queueing/need.ts";
+import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
+import { PREEMPTIONS_MAX } from "../state/preemption.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const sized = (gpus: number): Partial<JobSpec> => ({ shape: { kind: "share", gpus, slots: 1 } });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { clusterOf, gpus, runFor, step } from "./cycle.fixture.ts";
-import { nextDue } from "./cycle.ts";
-import { explainWait } from "./explain/wait.ts";
-import { DEFAULT_POOL, jobId } from "./model/ids.ts";
-import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
-import type { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { clusterOf, gpus, runFor, step } from "../cycle.fixture.ts";
+import { nextDue } from "../cycle.ts";
+import { explainWait } from "../explain/wait.ts";
+import { DEFAULT_POOL, jobId } from "../model/ids.ts";
+import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
+import type { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const MINUTE = 60_000;
 

@@ -1,0 +1,25 @@
+import type { JobRecord, ReservedPart } from "./job.ts";
+
+/** The capacity that is kept for a queued job, with one part for each of its nodes. */
+export type JobReservation = ImmediateReservation | FutureReservation;
+
+/** The jobs in its way have been told to leave. No other job may use it. */
+interface ImmediateReservation {
+  readonly kind: "immediate";
+  readonly parts: readonly ReservedPart[];
+}
+
+/** The jobs in its way run on. Meanwhile, others may backfill it. */
+export interface FutureReservation {
+  readonly kind: "future";
+  readonly parts: readonly ReservedPart[];
+  /** When it should be free, in Unix ms. */
+  readonly freeAt: number;
+}
+
+/** Decodes the stored fields. Null for a job without a reservation. */
+export function findReservation({ state }: Pick<JobRecord, "state">): JobReservation | null {
+  if (state.kind !== "queued" || state.room === undefined) return null;
+  const { room: parts, roomFreeAt: freeAt } = state;
+  return freeAt === undefined ? { kind: "immediate", parts } : { kind: "future", parts, freeAt };
+}

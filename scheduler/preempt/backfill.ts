@@ -1,0 +1,98 @@
+import type { PlaceGang } from "../model/command.ts";
+import type { NodeId } from "../model/ids.ts";
+import type { JobRecord } from "../model/job/job.ts";
+import type { JobAttempt } from "../model/job/preemption.ts";
+import { ownerOf } from "../model/queueing/need.ts";
+import { findPlacement, type Placement } from "../placement/gang.ts";
+import { isResumable, mayBackfill } from "../state/protection.ts";
+import { lendsUntil } from "../state/queue-order.ts";
+import type { Planning } from "./planning.ts";
+import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
+import { outranksRunningJob } from "./victim-rules.ts";
+
+/** With `backfills`, the job is preempted when one of those jobs can start. */
+export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills">;
+
+/** Why a job may use the future reservation of another. */
+type Terms =
+  /** Its time limit ends before the lender needs the GPUs. */
+  | "endsInTime"
+  /** It resumes, and the lender preempts it. Only these terms need a record: the attempt's `backfills`. */
+  | "preemptible"
+  /** Neither job has a time limit, and they have one owner, whose reservation might else stand half empty for weeks. */
+  | "sameOwner";
+
+/** The one place that says who may use whose reservation, and that records it. */
+export class Backfill {
+  readonly #plan: Planning;
+  readonly #ledger: ReservationLedger;
+
+  constructor(plan: Planning, ledger: ReservationLedger) {
+    this.#plan = plan;
+    this.#ledger = ledger;
+  }
+
+  /** Places the job on free GPUs of reservations: if possible, on those where it will not be preempted. */
+  place(job: JobRecord, attempt: number): BackfillPlacement {
+    const safe = this.#listLenders(job, "endsInTime", "sameOwner");
+    const safePlacement = this.#placeOn(safe, job, attempt);
+    if (safePlacement.kind === "placed") return safePlacement;
+    const preempting = this.#listLenders(job, "preemptible");
+    if (preempting.length === 0) return safePlacement;
+    const placement = this.#placeOn([...safe, ...preempting], job, attempt);
+    if (placement.kind === "waits") return placement;
+    return { ...placement, backfills: this.record(job, preempting, placement.parts) };
+  }
+
+  /** The lenders on whose reservations the job may preempt others. */
+  listLendersForPreemption(job: JobRecord): readonly Lender[] {
+    return this.#listLenders(job, "endsInTime", "preemptible");
+  }
+
+  /** Those of the lenders that may preempt the job once it runs on these nodes. */
+  record(
+    job: JobRecord,
+    lenders: readonly Lender[],
+    parts: readonly { node: NodeId }[],
+  ): readonly JobAttempt[] {
+    const nodes = new Set(parts.map(({ node }) => node));
+    return lenders
+      .filter((lender) => lender.parts.some(({ node }) => nodes.has(node)))
+      .filter((lender) => this.#findTerms(job, lender) === "preemptible")
+      .map((lender) => ({ job: lender.job.id, attempt: lender.job.attempts }));
+  }
+
+  /** Whether the job is resumable, but its own history keeps it off some reservation. */
+  isRestricted(job: JobRecord): boolean {
+    const { view, now } = this.#plan;
+    return (
+      isResumable(job) && this.#ledger.lenders.some(({ freeAt }) => !mayBackfill(view, job, now, freeAt))
+    );
+  }
+
+  #listLenders(job: JobRecord, ...accepted: readonly Terms[]): readonly Lender[] {
+    return this.#ledger.lenders.filter((lender) => {
+      const terms = this.#findTerms(job, lender);
+      return terms !== null && accepted.includes(terms);
+    });
+  }
+
+  #findTerms(job: JobRecord, lender: Lender): Terms | null {
+    const { view, now } = this.#plan;
+    const limitMs = (job.spec.maxRunSeconds ?? Infinity) * 1_000;
+    if (now + limitMs <= lender.freeAt) return "endsInTime";
+    if (mayBackfill(view, job, now, lender.freeAt)) return "preemptible";
+    if (limitMs < Infinity || ownerOf(job) !== ownerOf(lender.job)) return null;
+    // Such a job should preempt by priority instead.
+    if (outranksRunningJob(view, job)) return null;
+    return job.queuedFrom < (lendsUntil(view, lender.job) ?? 0) ? "sameOwner" : null;
+  }
+
+  #placeOn(lenders: readonly Lender[], job: JobRecord, attempt: number): Placement {
+    if (lenders.length === 0) return { kind: "waits", fits: 0 };
+    const { draft, quotaHeadroom } = this.#plan;
+    return this.#ledger.lend(lenders, () =>
+      findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job)),
+    );
+  }
+}

@@ -1,0 +1,98 @@
+import type { FutureReservation } from "../model/job/job-reservation.ts";
+import type { JobRecord, ReservedPart } from "../model/job/job.ts";
+import { runsUntil } from "../model/job/time-limits.ts";
+import { firstObjection, isOpenTo } from "../placement/filters.ts";
+import { areTogether, byDomain } from "../state/nodes/domains.ts";
+import type { FreeCapacity, Traits } from "../state/planning/free-capacity.ts";
+import { backfillsFor } from "../state/protection.ts";
+import { isReserved } from "./pending-releases.ts";
+import { byName, partsOn, type Planning } from "./planning.ts";
+import type { ReservationLedger } from "./reservation-ledger.ts";
+
+/** How long a job without a limit is expected to run when it has just begun. */
+const ASSUMED_RUN_MS = 10 * 60_000;
+
+/** Estimates when nodes have capacity for a waiting job, if it preempts nobody but backfill. Times are Unix ms. */
+export class FreeTimes {
+  readonly #plan: Planning;
+  readonly #ledger: ReservationLedger;
+
+  constructor(plan: Planning, ledger: ReservationLedger) {
+    this.#plan = plan;
+    this.#ledger = ledger;
+  }
+
+  /** The nodes that become free first; null where there are not enough. */
+  findEarliest(job: JobRecord): FutureReservation | null {
+    const { nodeCount, sameLabel } = job.spec;
+    const places: { readonly node: FreeCapacity; readonly traits: Traits; readonly freeAt: number }[] = [];
+    for (const group of this.#plan.draft.groups(job.spec)) {
+      if (!isOpenTo(group.traits, job)) continue;
+      for (const node of group.nodes()) {
+        const freeAt = this.#estimateNode(node, job);
+        if (freeAt !== null) places.push({ node, traits: group.traits, freeAt });
+      }
+    }
+    places.sort((a, b) => a.freeAt - b.freeAt || byName(a.node, b.node));
+    const [first] = byDomain(places, sameLabel)
+      .filter(({ length }) => length >= nodeCount)
+      .map((domain) => domain.slice(0, nodeCount))
+      .toSorted((a, b) => (a.at(-1)?.freeAt ?? 0) - (b.at(-1)?.freeAt ?? 0));
+    if (first === undefined) return null;
+    const parts = partsOn(job, first.map(({ node }) => node).toSorted(byName));
+    const freeAt = Math.max(...first.map((place) => place.freeAt));
+    return this.#ledger.isWithinQuota(job, parts) ? { kind: "future", parts, freeAt } : null;
+  }
+
+  /** When each of the parts should be free, the latest first. Null where the job can no longer have them all. */
+  estimateParts(job: JobRecord, parts: readonly ReservedPart[]): readonly number[] | null {
+    const nodes = this.#findNodes(parts).filter(({ traits }) => isOpenTo(traits, job));
+    const times = nodes.flatMap((node) => this.#estimateNode(node, job) ?? []);
+    const isWhole =
+      times.length === job.spec.nodeCount &&
+      areTogether(nodes, job.spec.sameLabel) &&
+      this.#ledger.isWithinQuota(job, parts);
+    return isWhole ? times.toSorted((a, b) => b - a) : null;
+  }
+
+  /** How many nodes outside these parts would take a part of the job now. */
+  countFreeBeside(job: JobRecord, parts: readonly ReservedPart[]): number {
+    const fits = ({ traits }: Pick<FreeCapacity, "traits">): boolean => firstObjection(traits, job) === null;
+    const inside = this.#findNodes(parts).filter(fits);
+    const groups = [...this.#plan.draft.groups(job.spec)].filter(fits);
+    return groups.reduce((sum, { size }) => sum + size, 0) - inside.length;
+  }
+
+  #findNodes(parts: readonly ReservedPart[]): readonly FreeCapacity[] {
+    return parts.flatMap(({ node }) => this.#plan.draft.node(node) ?? []);
+  }
+
+  /** Null where the node is too small, or its capacity is promised to others. */
+  #estimateNode(node: FreeCapacity, waiting: JobRecord): number | null {
+    const { view, now } = this.#plan;
+    const { pendingReleases } = this.#ledger;
+    const ends = pendingReleases
+      .staying(node)
+      .filter((holder) => !isReserved(holder) || this.#ledger.startsNext(holder.job))
+      .map(({ job }) => ({ job, at: estimateEnd(view.liveJob(job), waiting, now) }))
+      .toSorted((a, b) => a.at - b.at);
+    for (let count = 0; count <= ends.length; count++) {
+      const gone = ends.slice(0, count).map(({ job }) => job);
+      if (pendingReleases.willFit(node, waiting.spec.shape, gone)) return ends[count - 1]?.at ?? now;
+    }
+    return null;
+  }
+}
+
+/**
+ * A job should end at its limit, if it has one. Without a limit it is expected to run for as long again as it has
+ * run. A job that has not started is never near its end, because its expected end moves on with `now`.
+ */
+function estimateEnd(job: JobRecord | undefined, waiting: JobRecord, now: number): number {
+  if (job === undefined) return now + ASSUMED_RUN_MS;
+  // Just after `now`, because it has not been told to leave yet.
+  if (backfillsFor(job, waiting)) return now + 1;
+  const ranMs = job.state.kind === "running" ? now - job.state.startedAt : 0;
+  const limitMs = (job.spec.maxRunSeconds ?? 0) * 1_000;
+  return runsUntil(job) ?? now + Math.max(ranMs, ASSUMED_RUN_MS, limitMs);
+}

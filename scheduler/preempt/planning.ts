@@ -1,0 +1,42 @@
+import type { JobRecord, JobSpec, ReservedPart } from "../model/job/job.ts";
+import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
+import type { Draft } from "../placement/draft.ts";
+import { demandOn } from "../state/capacity.ts";
+import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
+import type { PlanView } from "../state/planning/what-if.ts";
+import type { Protection } from "../state/protection.ts";
+import type { Shares } from "./shares.ts";
+
+/** One pass over the queue. `view` stays as it is; `draft`, `quotaHeadroom` and `shares` follow each decision. */
+export interface Planning {
+  readonly view: PlanView;
+  readonly draft: Draft;
+  /** Unix ms. */
+  readonly now: number;
+  /** The GPUs that the quotas still allow. */
+  readonly quotaHeadroom: {
+    permits(job: JobRecord, gpus: number): boolean;
+    forPlacing(job: JobRecord): (spec: JobSpec, gpus: number) => boolean;
+    take(job: JobRecord, gpus: number): void;
+    giveBack(job: JobRecord, gpus: number): void;
+  };
+  /** The cost of preempting a job at `now` (Unix ms), in GPU-seconds. */
+  readonly price: (cost: PreemptionCost, now: number) => number;
+  readonly shares: Shares;
+  /** Whether a job with this protection may be preempted. The scheduler takes only null; a forecast may look ahead. */
+  readonly isOver: (protection: Protection | null) => boolean;
+}
+
+export function isInFairPool({ view }: Pick<Planning, "view">, { spec }: JobRecord): boolean {
+  return fairPreemptionOf(view.mesh, spec.pool) !== undefined;
+}
+
+/** The job's reservation on these nodes. */
+export function partsOn(job: JobRecord, nodes: readonly FreeCapacity[]): readonly ReservedPart[] {
+  return nodes.map(({ record }) => ({ node: record.id, ...demandOn(job.spec.shape, record) }));
+}
+
+export function byName(a: FreeCapacity, b: FreeCapacity): number {
+  return a.record.id < b.record.id ? -1 : 1;
+}
