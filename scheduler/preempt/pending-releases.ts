@@ -102,7 +102,7 @@ export class PendingReleases {
    * Of victims that free capacity on all of the nodes, those that are needed for it. Spares the most expensive victims
    * first.
    */
-  needed(
+  listNeeded(
     nodes: readonly FreeCapacity[],
     shape: NodeShape,
     victims: readonly Victim[],

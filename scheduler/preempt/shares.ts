@@ -2,6 +2,7 @@ import type { PoolId } from "../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
 import { holderKey } from "../model/queueing/account.ts";
+import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 
 /** An amount of a pool. */
@@ -32,6 +33,11 @@ export class Shares {
     this.#held.set(keyOf(job), plus(this.heldBy(job), change, sign));
   }
 
+  /** The part of its pool that the job's user holds, or would hold with `more`. */
+  partHeldBy(job: JobRecord, more = NOTHING): number {
+    return this.partOf(job.spec.pool, plus(this.heldBy(job), more));
+  }
+
   /** From 0 to 1. GPUs or slots count, whichever are the larger part of the pool. */
   partOf(pool: PoolId, { gpuThousandths, slots }: Holding): number {
     const size = this.#view.poolSize(pool);
@@ -42,6 +48,13 @@ export class Shares {
 
 export function plus(a: Holding, b: Holding, sign: 1 | -1 = 1): Holding {
   return { gpuThousandths: a.gpuThousandths + sign * b.gpuThousandths, slots: a.slots + sign * b.slots };
+}
+
+/** The least that the job holds once it runs. Whole nodes may give it more. */
+export function requestedBy({ spec }: JobRecord): Holding {
+  const { shape, nodeCount } = spec;
+  const slots = shape.kind === "share" ? nodeCount * shape.slots : 0;
+  return { gpuThousandths: gpusRequestedBy(spec) * thousandthsEach(shape), slots };
 }
 
 /** The job's holding on these nodes; by default, that of its attempt. */

@@ -1,159 +1,200 @@
 import type { JobId } from "../model/ids.ts";
-import { activeAttempt, priorityPoints, type JobRecord } from "../model/job/job.ts";
-import type { FairRule, PreemptionRule } from "../model/job/preemption.ts";
-import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
+import { priorityPoints, type JobRecord } from "../model/job/job.ts";
+import type { FairRule } from "../model/job/preemption.ts";
+import { gpusNeeded } from "../model/queueing/need.ts";
 import { standsSince } from "../model/queueing/queue-position.ts";
-import { findPlacement } from "../placement/gang.ts";
-import { keepFree } from "../placement/job-reservation.ts";
+import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import type { Allocation } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { ranUntil } from "../state/preemption.ts";
 import { backfillsFor, whyProtected } from "../state/protection.ts";
-import type { VictimRule } from "./candidates.ts";
+import { findDestinations } from "./destinations.ts";
 import { hasOutrun } from "./long-runners.ts";
 import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
-import { holdingOf, plus } from "./shares.ts";
+import { holdingOf, plus, requestedBy, type Holding } from "./shares.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
 export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob"] as const;
+export type SearchRule = "backfill" | "priority" | (typeof RULES_AMONG_EQUALS)[number];
+
+/** Says whom one waiting job may preempt. `nodes` has an entry for each part of that job. */
+export interface VictimRule {
+  /** A quick test of what a job holds on a node. `asVictim` decides on those that it does not spare. */
+  readonly spares: (holder: Allocation) => boolean;
+  /** Null if the running job may not be a victim. */
+  readonly asVictim: (cost: PreemptionCost) => Victim | null;
+  /** Whether the job may preempt all of these together. */
+  readonly permits: (victims: readonly Victim[], nodes: readonly FreeCapacity[]) => boolean;
+  /** The last check, which may be slow. Returns the victims as they are to be preempted, or null. */
+  readonly confirm: (victims: readonly Victim[], nodes: readonly FreeCapacity[]) => readonly Victim[] | null;
+}
+
+interface Search {
+  /** The waiting job. */
+  readonly job: JobRecord;
+  readonly plan: Planning;
+  /** A quick test: false for a running job that no fair rule may preempt now, whichever job waits. */
+  readonly isExposed: (job: JobId) => boolean;
+  /** The cost of preempting a job, in GPU-seconds. */
+  readonly priceOf: (cost: PreemptionCost) => number;
+}
+
+/** The part in which the fair rules differ. */
+interface FairChoice extends Partial<Pick<VictimRule, "permits" | "confirm">> {
+  /** The running jobs that the rule may preempt, each alone. */
+  readonly targets: readonly Target[];
+  /** Is added to a target's price, in GPU-seconds. */
+  readonly surcharge?: (target: JobRecord) => number;
+}
+
+type Target = Pick<Victim, "job" | "rule">;
 
 /** In GPU-seconds. It outweighs lost work, so that only victims of equal rank are compared by that. */
 const RANK = 1e9;
 const HOUR_MS = 3_600_000;
 
-/**
- * A fair rule also takes the victims that the job may preempt anyway, by priority or as backfill on its reservation.
- *
- * @param exposed the jobs that some fair rule may preempt now
- * @param priceOf what it costs to preempt a job
- */
-export function victimRule(
-  name: PreemptionRule,
-  plan: Planning,
-  exposed: (job: JobId) => boolean,
-  priceOf: (cost: PreemptionCost) => number,
-): Omit<VictimRule, "lenders"> {
-  // As `isPreemptibleBy`, but without a look at the records: the search asks for each job on each node.
-  let asker = { job: null as JobRecord | null, points: 0, since: 0 };
-  const urgencyOf = (job: JobRecord): typeof asker =>
-    asker.job === job
-      ? asker
-      : (asker = { job, points: priorityPoints(job.spec.priority), since: standsSince(job) });
-  const byPriority: VictimRule["victim"] = (cost, job) => {
-    const { points, since } = urgencyOf(job);
-    const isLessUrgent = cost.points < points && cost.standsSince > since;
-    return cost.isPreemptible && isLessUrgent
-      ? { job: cost.job, price: priceOf(cost), rule: "priority" }
-      : null;
-  };
-  const isAsUrgent: VictimRule["spares"] = ({ points }, job) => points >= urgencyOf(job).points;
-  if (name === "priority") return { ...ANY, victim: byPriority, spares: isAsUrgent };
-  const { rank, permits, confirm, applies } = FAIR[name](plan);
-  const victim: VictimRule["victim"] = (cost, job) => {
-    if (backfillsFor(cost.job, job)) return { job: cost.job, price: priceOf(cost), rule: "backfill" };
-    const urgent = byPriority(cost, job);
-    if (
-      urgent !== null ||
-      applies?.(cost.job, job) === false ||
-      !plan.isOver(whyProtected(plan.view, cost.job, job, name, plan.now))
-    )
-      return urgent;
-    return { job: cost.job, price: priceOf(cost) + RANK * rank(cost.job), rule: name };
-  };
-  return {
-    victim,
-    permits,
-    confirm,
-    spares: (holder, job) => isAsUrgent(holder, job) && !exposed(holder.job),
-  };
-}
+const FAIR: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) => FairChoice>> = {
+  /** Jobs that run on the waiting job's reservation. */
+  backfill: (search) => ({ targets: listBackfill(search) }),
 
-type Checks = Pick<VictimRule, "permits" | "confirm">;
+  /** Narrower jobs that fit elsewhere, the narrowest first. */
+  consolidation: (search) => {
+    const { job, plan } = search;
+    const isFragmented = countFreeGpus(search) >= gpusRequestedBy(job.spec);
+    return {
+      targets: isFragmented
+        ? listUnprotected(search, plan.view.saving.inPool(job.spec.pool), "consolidation")
+        : [],
+      surcharge: ({ spec }) => RANK * gpusNeeded(spec),
+      confirm: (victims, nodes) => findDestinations(plan, job, victims, nodes),
+    };
+  },
 
-const ANY: Checks = { permits: () => true, confirm: (_, victims) => victims };
-
-interface FairChoice extends Checks {
-  /** A condition beyond `whyProtected`; absent for none. */
-  readonly applies?: (victim: JobRecord, job: JobRecord) => boolean;
-  /** Victims with a lower rank go first. */
-  readonly rank: (victim: JobRecord) => number;
-}
-
-const FAIR: Readonly<Record<FairRule, (plan: Planning) => FairChoice>> = {
-  backfill: () => ({ ...ANY, rank: () => 0 }),
-  consolidation: (plan) => ({
-    ...ANY,
-    rank: ({ spec }) => gpusNeeded(spec),
-    confirm: (job, victims, nodes) => findDestinations(plan, job, victims, nodes),
+  /** Jobs of users who hold more, first of the user who holds the most. */
+  fairShare: (search) => ({
+    targets: listOfRicherUsers(search),
+    surcharge: (target) => RANK * (1 / search.plan.shares.partHeldBy(target)),
+    permits: (victims, nodes) => keepsAsMuch(search, victims, holdingOn(search, nodes)),
   }),
-  longJob: ({ view, now }) => ({
-    ...ANY,
-    applies: (victim, job) => ownerOf(victim) === ownerOf(job) && hasOutrun(view, victim, job, now),
-    rank: (victim) => HOUR_MS / (1 + ranUntil(victim, now)),
-  }),
-  fairShare: (plan) => ({
-    ...ANY,
-    rank: (victim) => 1 / plan.shares.partOf(victim.spec.pool, plan.shares.heldBy(victim)),
-    permits: (job, victims, nodes) => keepsAsMuch(plan, job, victims, nodes),
+
+  /** The owner's own long jobs, the longest first. */
+  longJob: (search) => ({
+    targets: listOwnLongJobs(search),
+    surcharge: (target) => RANK * (HOUR_MS / (1 + ranUntil(target, search.plan.now))),
   }),
 };
+
+/**
+ * Null where the rule has no victim at all, which spares most jobs the search of all nodes. A fair rule also takes the
+ * victims that the job may preempt anyway: backfill on its reservation, and jobs of lower priority.
+ */
+export function buildRule(name: SearchRule, search: Search): VictimRule | null {
+  if (name === "priority")
+    return outranksRunningJob(search.plan.view, search.job) ? buildPriorityRule(search) : null;
+  const { targets, surcharge = () => 0, ...checks } = FAIR[name](search);
+  if (targets.length === 0) return null;
+  const priority = buildPriorityRule(search);
+  const rules = new Map([...targets, ...listBackfill(search)].map(({ job, rule }) => [job.id, rule]));
+  const asVictim: VictimRule["asVictim"] = (cost) => {
+    const { job } = cost;
+    const rule = rules.get(job.id);
+    if (rule === "backfill") return { job, rule, price: search.priceOf(cost) };
+    const lessUrgent = priority.asVictim(cost);
+    if (lessUrgent !== null || rule === undefined) return lessUrgent;
+    return { job, rule, price: search.priceOf(cost) + surcharge(job) };
+  };
+  return {
+    ...priority,
+    ...checks,
+    asVictim,
+    spares: (holder) => priority.spares(holder) && !rules.has(holder.job),
+  };
+}
 
 /** Whether a job with a lower priority runs in the job's pool. */
 export function outranksRunningJob(view: PlanView, { spec }: JobRecord): boolean {
   return Math.min(...view.pointsIn(spec.pool)) < priorityPoints(spec.priority);
 }
 
+/** As `isPreemptibleBy`, but without a look at the records: the search asks for each job on each node. */
+function buildPriorityRule({ job, priceOf }: Search): VictimRule {
+  const points = priorityPoints(job.spec.priority);
+  const since = standsSince(job);
+  return {
+    spares: (holder) => holder.points >= points,
+    asVictim: (cost) => {
+      const isVictim = cost.isPreemptible && cost.points < points && cost.standsSince > since;
+      return isVictim ? { job: cost.job, price: priceOf(cost), rule: "priority" } : null;
+    },
+    permits: () => true,
+    confirm: (victims) => victims,
+  };
+}
+
+function listUnprotected(
+  { job, plan, isExposed }: Search,
+  running: Iterable<JobRecord>,
+  rule: FairRule,
+): readonly Target[] {
+  const targets: Target[] = [];
+  for (const other of running) {
+    if (isExposed(other.id) && plan.isOver(whyProtected(plan.view, other, job, rule, plan.now)))
+      targets.push({ job: other, rule });
+  }
+  return targets;
+}
+
+function listBackfill(search: Search): readonly Target[] {
+  const backfill = search.plan.view.saving.backfilling().filter((other) => backfillsFor(other, search.job));
+  return listUnprotected(search, backfill, "backfill");
+}
+
+/** The jobs of the users who hold at least as much now as the waiting job's user would with that job. */
+function listOfRicherUsers(search: Search): readonly Target[] {
+  const { job, plan } = search;
+  const own = plan.shares.partHeldBy(job, requestedBy(job));
+  return [...plan.view.saving.byUser(job.spec.pool).values()].flatMap((jobs) => {
+    const [first] = jobs.values();
+    const isRicher = first !== undefined && plan.shares.partHeldBy(first) >= own;
+    return isRicher ? listUnprotected(search, jobs.values(), "fairShare") : [];
+  });
+}
+
+function listOwnLongJobs(search: Search): readonly Target[] {
+  const { job, plan } = search;
+  const own = plan.view.saving.byUser(job.spec.pool).get(job.submittedBy)?.values() ?? [];
+  return listUnprotected(search, own, "longJob").filter((target) =>
+    hasOutrun(plan.view, target.job, job, plan.now),
+  );
+}
+
+function countFreeGpus({ job: { spec }, plan }: Search): number {
+  const groups = [...plan.draft.groups(spec)].filter(({ traits }) => traits.pool === spec.pool);
+  return groups.reduce((sum, { size, traits }) => sum + size * traits.freeGpus, 0);
+}
+
+function holdingOn({ job }: Search, nodes: readonly FreeCapacity[]): Holding {
+  return holdingOf(job, partsOn(job, nodes));
+}
+
 /**
- * Whether each user who loses a job for fair share afterwards still holds as much as the job's user. So the victim
- * cannot preempt the job in turn.
+ * Whether each user who loses a job for fair share afterwards still holds as much as the waiting job's user. So the
+ * victim cannot preempt that job in turn.
  */
 function keepsAsMuch(
-  { shares }: Planning,
-  job: JobRecord,
+  { job, plan: { shares } }: Search,
   victims: readonly Victim[],
-  nodes: readonly FreeCapacity[],
+  gained: Holding,
 ): boolean {
-  const { pool } = job.spec;
-  const own = shares.partOf(pool, plus(shares.heldBy(job), holdingOf(job, partsOn(job, nodes))));
+  const own = shares.partHeldBy(job, gained);
   const byUser = Map.groupBy(victims, (victim) => victim.job.submittedBy);
   return byUser.values().every((lost) => {
     const some = lost.find(({ rule }) => rule === "fairShare");
     if (some === undefined) return true;
     const left = lost.reduce((held, one) => plus(held, holdingOf(one.job), -1), shares.heldBy(some.job));
-    return shares.partOf(pool, left) >= own;
+    return shares.partOf(job.spec.pool, left) >= own;
   });
-}
-
-/**
- * The victims, each that moves with its destination; null if one of them has none. A destination is free already, or
- * is the victim's own, so no victim waits for another.
- */
-function findDestinations(
-  { draft }: Planning,
-  job: JobRecord,
-  victims: readonly Victim[],
-  nodes: readonly FreeCapacity[],
-): readonly Victim[] | null {
-  const checkpoint = draft.checkpoint();
-  const taken = new Set(nodes.map(({ record }) => record.id));
-  keepFree(draft, job, partsOn(job, nodes), (id) => victims.some((victim) => victim.job.id === id));
-  const move = (victim: Victim): Victim | null => {
-    if (victim.rule !== "consolidation") return victim;
-    const before = draft.checkpoint();
-    for (const { node } of activeAttempt(victim.job)?.parts ?? [])
-      if (!taken.has(node)) draft.release(node, victim.job.id);
-    const placement = findPlacement(draft, victim.job);
-    draft.rollback(before);
-    if (placement.kind === "waits") return null;
-    const targets = placement.parts.flatMap(({ node }) => draft.node(node) ?? []);
-    const destination = partsOn(victim.job, targets);
-    keepFree(draft, victim.job, destination);
-    return { ...victim, destination };
-  };
-  const widestFirst = victims.toSorted((a, b) => gpusNeeded(b.job.spec) - gpusNeeded(a.job.spec));
-  const moved = widestFirst.map(move).filter((victim) => victim !== null);
-  draft.rollback(checkpoint);
-  return moved.length === victims.length ? moved : null;
 }
