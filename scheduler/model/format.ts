@@ -113,6 +113,7 @@ const FEATURES = {
   newestSaves: 8,
   noRequeue: 8,
   preemptionSums: 8,
+  reservedBackfill: 8,
   resumeTests: 8,
   unreadableResults: 8,
 } as const;

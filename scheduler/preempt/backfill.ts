@@ -1,5 +1,7 @@
 import type { PlaceGang } from "../model/command.ts";
+import { supports } from "../model/format.ts";
 import type { NodeId } from "../model/ids.ts";
+import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import type { JobAttempt } from "../model/job/preemption.ts";
 import { ownerOf } from "../model/queueing/need.ts";
@@ -12,6 +14,8 @@ import { outranksRunningJob } from "./victim-rules.ts";
 
 /** With `backfills`, the job is preempted when one of those jobs can start. */
 export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills">;
+
+type Parts = readonly { readonly node: NodeId }[];
 
 /** Why a job may use the future reservation of another. */
 type Terms =
@@ -46,18 +50,27 @@ export class Backfill {
 
   /** The lenders on whose reservations the job may preempt others. */
   listLendersForPreemption(job: JobRecord): readonly Lender[] {
-    return this.#listLenders(job, "endsInTime", "preemptible");
+    const canRecord = supports(this.#plan.view, "reservedBackfill");
+    return canRecord
+      ? this.#listLenders(job, "endsInTime", "preemptible")
+      : this.#listLenders(job, "endsInTime");
+  }
+
+  /** The `backfills` of the job's attempt: those of the placement, and those of its own reservation if it starts there. */
+  recordPlacement(job: JobRecord, placement: BackfillPlacement & { kind: "placed" }): readonly JobAttempt[] {
+    const { parts, backfills = [] } = placement;
+    const reservation = findReservation(job);
+    if (reservation?.kind !== "immediate" || reservation.backfills === undefined) return backfills;
+    const { view, now } = this.#plan;
+    if (!shareNode(reservation.parts, parts) || !mayBackfill(view, job, now)) return backfills;
+    const others = reservation.backfills.filter((one) => backfills.every((known) => known.job !== one.job));
+    return [...backfills, ...others];
   }
 
   /** Those of the lenders that may preempt the job once it runs on these nodes. */
-  record(
-    job: JobRecord,
-    lenders: readonly Lender[],
-    parts: readonly { node: NodeId }[],
-  ): readonly JobAttempt[] {
-    const nodes = new Set(parts.map(({ node }) => node));
+  record(job: JobRecord, lenders: readonly Lender[], parts: Parts): readonly JobAttempt[] {
     return lenders
-      .filter((lender) => lender.parts.some(({ node }) => nodes.has(node)))
+      .filter((lender) => shareNode(lender.parts, parts))
       .filter((lender) => this.#findTerms(job, lender) === "preemptible")
       .map((lender) => ({ job: lender.job.id, attempt: lender.job.attempts }));
   }
@@ -95,4 +108,9 @@ export class Backfill {
       findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job)),
     );
   }
+}
+
+function shareNode(some: Parts, others: Parts): boolean {
+  const nodes = new Set(some.map(({ node }) => node));
+  return others.some(({ node }) => nodes.has(node));
 }

@@ -3,6 +3,7 @@ import { gpusNeeded } from "../model/queueing/need.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import { isOnReservation } from "../state/preemption.ts";
 import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
 
@@ -11,7 +12,7 @@ import { partsOn, type Planning } from "./planning.ts";
  * is the victim's own, so no victim waits for another.
  */
 export function findDestinations(
-  { draft }: Planning,
+  { view, draft }: Planning,
   job: JobRecord,
   victims: readonly Victim[],
   nodes: readonly FreeCapacity[],
@@ -22,8 +23,9 @@ export function findDestinations(
   const move = (victim: Victim): Victim | null => {
     if (victim.rule !== "consolidation") return victim;
     const before = draft.checkpoint();
-    for (const { node } of activeAttempt(victim.job)?.parts ?? [])
-      if (!taken.has(node)) draft.release(node, victim.job.id);
+    // Backfill would turn its lender's GPUs into its own.
+    const ownParts = isOnReservation(view, victim.job) ? [] : (activeAttempt(victim.job)?.parts ?? []);
+    for (const { node } of ownParts) if (!taken.has(node)) draft.release(node, victim.job.id);
     const placement = findPlacement(draft, victim.job);
     draft.rollback(before);
     if (placement.kind === "waits") return null;

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { dropReservation } from "./job-reservation.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 import { alternative } from "./job-spec.ts";
 
@@ -68,7 +69,7 @@ export function commonTo(spec: JobSpec): Omit<JobSpec, keyof Alternative | "alte
 export function alternativesOf(job: JobRecord): readonly JobRecord[] {
   const { spec, state } = job;
   if (spec.alternatives === undefined || state.kind !== "queued") return [job];
-  const { room: _, roomFreeAt: __, ...placeless } = state;
+  const placeless = dropReservation(state);
   const others = [...spec.alternatives.keys()]
     .filter((number) => number !== (spec.alternative ?? 0))
     .filter((number) => spec.prefersSpot !== true || spec.alternatives?.[number]?.spot === spec.spot)
@@ -79,7 +80,7 @@ export function alternativesOf(job: JobRecord): readonly JobRecord[] {
 /** The job without its reservation, and so by its preferred alternative. */
 export function withoutReservation(job: JobRecord): JobRecord {
   if (job.state.kind !== "queued" || job.state.room === undefined) return job;
-  const { room: _, roomFreeAt: __, ...state } = job.state;
+  const state = dropReservation(job.state);
   return { ...job, spec: specBy(job.spec, preferredWay(job.spec)), state };
 }
 

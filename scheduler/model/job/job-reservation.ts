@@ -1,4 +1,5 @@
-import type { JobRecord, ReservedPart } from "./job.ts";
+import type { JobRecord, JobState, ReservedPart } from "./job.ts";
+import type { JobAttempt } from "./preemption.ts";
 
 /** The capacity that is kept for a queued job, with one part for each of its nodes. */
 export type JobReservation = ImmediateReservation | FutureReservation;
@@ -7,6 +8,8 @@ export type JobReservation = ImmediateReservation | FutureReservation;
 interface ImmediateReservation {
   readonly kind: "immediate";
   readonly parts: readonly ReservedPart[];
+  /** It lies on the future reservations of these jobs, which may preempt its job later. Absent for none. */
+  readonly backfills?: readonly JobAttempt[];
 }
 
 /** The jobs in its way run on. Meanwhile, others may backfill it. */
@@ -20,6 +23,14 @@ export interface FutureReservation {
 /** Decodes the stored fields. Null for a job without a reservation. */
 export function findReservation({ state }: Pick<JobRecord, "state">): JobReservation | null {
   if (state.kind !== "queued" || state.room === undefined) return null;
-  const { room: parts, roomFreeAt: freeAt } = state;
-  return freeAt === undefined ? { kind: "immediate", parts } : { kind: "future", parts, freeAt };
+  const { room: parts, roomFreeAt: freeAt, backfills } = state;
+  if (freeAt !== undefined) return { kind: "future", parts, freeAt };
+  return { kind: "immediate", parts, ...(backfills && { backfills }) };
+}
+
+type Queued = Extract<JobState, { kind: "queued" }>;
+
+export function dropReservation(state: Queued): Queued {
+  const { room: _, roomFreeAt: __, backfills: ___, ...others } = state;
+  return others;
 }

@@ -5,6 +5,7 @@ import { indexesOf } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { specBy, wayFromSpot } from "../../model/job/alternatives.ts";
 import { memberId, type JobArray } from "../../model/job/job-array.ts";
+import { dropReservation } from "../../model/job/job-reservation.ts";
 import {
   isLive,
   isTerminal,
@@ -136,7 +137,7 @@ export function leaveSpot(state: State, { at, job: id, reason }: LeaveSpot): App
   const way = job === undefined ? null : wayFromSpot(job.spec);
   if (job === undefined || way === null) return stale(`job ${id} does not prefer spot machines now`);
   if (job.state.kind === "queued") {
-    const { room: _, roomFreeAt: __, ...placeless } = job.state;
+    const placeless = dropReservation(job.state);
     moveJob(state, { ...job, spec: specBy(job.spec, way), state: { ...placeless, because: reason } });
   } else if (job.state.kind === "starting" || job.state.kind === "running") {
     const outcome: Outcome = { kind: "retry", cause: { kind: "move" }, reason };
