@@ -3,21 +3,21 @@ import { stopsOnlyAtMark } from "../model/job/declared-saves.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import type { FairRule } from "../model/job/preemption.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusRequestedBy } from "../model/queueing/quota.ts";
 import { Draft } from "../placement/draft.ts";
-import type { Planning } from "../preempt/planning.ts";
+import { isInFairPool, type Planning } from "../preempt/planning.ts";
 import { JobReservations } from "../preempt/job-reservations.ts";
 import { PendingReleases, type Victim } from "../preempt/pending-releases.ts";
 import { Shares } from "../preempt/shares.ts";
+import { isEqual, RULES_AMONG_EQUALS } from "../preempt/victim-rules.ts";
 import { VictimSearch } from "../preempt/victim-search.ts";
 import { Queue } from "../queue/order.ts";
 import { QuotaHeadroom } from "../queue/quota-headroom.ts";
 import { lagsAt } from "../state/fair-share.ts";
-import { allBranches, representatives } from "../state/indexes/order-index.ts";
+import { allBranches } from "../state/indexes/order-index.ts";
 import { backoffUntil } from "../state/interruption.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
-import { isResumable, preemptsFrom, protectedUntil } from "../state/protection.ts";
+import { preemptsFrom, protectedUntil } from "../state/protection.ts";
 import { accessIn } from "../state/reservation.ts";
 import type { StateView } from "../state/state-view.ts";
 
@@ -31,7 +31,6 @@ export interface ComingPreemption {
 
 type ByJob = ReadonlyMap<JobId, ComingPreemption>;
 
-const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob"] as const;
 /** More would hold up the leader. A search that finds a turn is the dearer kind. */
 const SEARCHES_MAX = 100;
 const TURNS_MAX = 10;
@@ -46,7 +45,7 @@ const newestPasses = new WeakMap<StateView, { version: number; second: number; f
  * The job may also be one that is not submitted yet.
  */
 export function findComingPreemption(view: StateView, job: JobRecord, now: number): ComingPreemption | null {
-  if (!isInFairPool(view, job)) return null;
+  if (!isInFairPool({ view }, job)) return null;
   if (job.id > view.newestJob) {
     const supposed = overlay(view, { kind: "queued", jobs: [job] });
     return planQueue(supposed, now).get(job.id) ?? null;
@@ -62,7 +61,7 @@ export function findComingPreemption(view: StateView, job: JobRecord, now: numbe
 
 /** The same, if no other job waited. */
 export function findPreemptionAlone(view: PlanView, job: JobRecord, now: number): ComingPreemption | null {
-  if (!isInFairPool(view, job)) return null;
+  if (!isInFairPool({ view }, job)) return null;
   const search = new VictimSearch(planWithoutWaits(view, now), new PendingReleases());
   for (const rule of RULES_AMONG_EQUALS) {
     const found = timePreemption(view, job, search.find(job, rule)?.victims ?? [], now);
@@ -86,9 +85,8 @@ export function needsCoincidence(preemption: ComingPreemption): boolean {
 function planQueue(view: PlanView, now: number): ByJob {
   const plan = planWithoutWaits(view, now);
   const reservations = new JobReservations(plan, [], () => false);
-  for (const job of representatives(view.indexedQueue())) reservations.hold(job);
   const accessOf = accessIn(view);
-  const rightsOf = (job: JobRecord): string => `${accessOf(job)} ${job.submittedBy} ${isResumable(job)}`;
+  const rightsOf = (job: JobRecord): string => accessOf(job) + reservations.classify(job);
   const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), rightsOf);
   const byJob = new Map<JobId, ComingPreemption>();
   const byNode = new Map<NodeId, ComingPreemption>();
@@ -96,7 +94,7 @@ function planQueue(view: PlanView, now: number): ByJob {
   for (let job = queue.next(); job !== null && searches < SEARCHES_MAX; job = queue.next()) {
     if (backoffUntil(job, now) !== null) continue;
     reservations.release(job);
-    if (!isInFairPool(view, job) || !plan.quotaHeadroom.permits(job, gpusRequestedBy(job.spec))) {
+    if (!isInFairPool({ view }, job) || !plan.quotaHeadroom.permits(job, gpusRequestedBy(job.spec))) {
       queue.pass();
       continue;
     }
@@ -144,16 +142,8 @@ function timePreemption(
   victims: readonly Victim[],
   now: number,
 ): ComingPreemption | null {
-  const rule = RULES_AMONG_EQUALS.find((name) => victims.some((victim) => victim.rule === name));
-  if (rule === undefined) return null;
+  const rule = victims.find(isEqual)?.rule;
+  if (rule === undefined || rule === "priority") return null;
   const ends = victims.filter(isEqual).map((victim) => protectedUntil(view, victim.job, now) ?? now);
   return { rule, victims, at: Math.max(preemptsFrom(job), ...ends) };
-}
-
-function isEqual({ rule }: Victim): boolean {
-  return rule !== "priority" && rule !== "backfill";
-}
-
-function isInFairPool({ mesh }: PlanView, { spec }: JobRecord): boolean {
-  return fairPreemptionOf(mesh, spec.pool) !== undefined;
 }

@@ -1,13 +1,15 @@
 import type { JobRecord } from "../model/job/job.ts";
 import { RULE_NAMES, type FairRule } from "../model/job/preemption.ts";
+import { hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
 import { fairPreemptionOf, MIN_RUN_SECONDS_DEFAULT, poolRules } from "../model/pool/pool-rules.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
 import { isOpenTo } from "../placement/filters.ts";
+import { leavesFewIdle } from "../preempt/idle-gpus.ts";
 import { ATTEMPT_MS_MIN, hasOutrun } from "../preempt/long-runners.ts";
 import type { Victim } from "../preempt/pending-releases.ts";
-import { holdingOf, Shares } from "../preempt/shares.ts";
+import { holdingOf, requestedBy, Shares } from "../preempt/shares.ts";
 import { overlay } from "../state/planning/what-if.ts";
 import { ranUntil } from "../state/preemption.ts";
 import { whyNeverPreempted, whyProtected, whyUnsaved } from "../state/protection.ts";
@@ -23,6 +25,7 @@ import {
 
 const REASONS_NAMED_MAX = 3;
 const VICTIMS_NAMED_MAX = 3;
+const TOO_WIDE = "would leave most of its GPUs idle";
 
 interface Question {
   readonly view: StateView;
@@ -144,19 +147,33 @@ function describeObstacles(question: Question): string | null {
     if (!visibility.showsWorkspace(other.spec.workspace)) return "is in another workspace";
     const own = whyNeverPreempted(other, now);
     if (own !== null) return own;
-    if (other.submittedBy === job.submittedBy)
+    const isOwn = other.submittedBy === job.submittedBy;
+    const isTooWide = !leavesFewIdle(view, job.spec.pool, [other], requestedBy(job));
+    if (isOwn && isTooWide && hasOutrun(view, other, job, now)) return TOO_WIDE;
+    if (isOwn)
       return "is of the same user, and neither fits elsewhere nor has run much longer than this job needs";
     const protection = whyProtected(view, other, job, "fairShare", now);
     const isPermanent = protection !== null && protection.until === undefined;
-    return isPermanent
-      ? protection.why
-      : "frees too little, or its user would then hold less than this job's";
+    if (isPermanent) return protection.why;
+    return isTooWide ? TOO_WIDE : "frees too little, or its user would then hold less than this job's";
   };
   const reasons = [...Map.groupBy(listObstacles(question), reasonOf)]
     .toSorted(([, a], [, b]) => b.length - a.length)
     .slice(0, REASONS_NAMED_MAX)
     .map(([why, jobs]) => `${nameJobs(question, jobs, 1)}: ${why}`);
-  return reasons.length === 0 ? null : `no job can be preempted for it (${reasons.join("; ")})`;
+  return reasons.length === 0
+    ? null
+    : `no job can be preempted for it (${reasons.join("; ")})${adviseShortLimit(question)}`;
+}
+
+/** Empty unless the job would find victims as a short job. */
+function adviseShortLimit({ view, job, now }: Question): string {
+  if (hasShortLimit(job)) return "";
+  const short = { ...job, spec: { ...job.spec, maxRunSeconds: SHORT_MS_MAX / 1_000 } };
+  if (findPreemptionAlone(view, short, now) === null) return "";
+  const option = `--time ${span(SHORT_MS_MAX)}`;
+  const command = job.id > view.newestJob ? option : `gpumesh job update ${job.id} ${option}`;
+  return `; if it ends within an hour, it can preempt with: ${command}`;
 }
 
 function nameAll(question: Question, victims: readonly Victim[]): string {

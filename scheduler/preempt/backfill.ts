@@ -3,11 +3,13 @@ import { supports } from "../model/format.ts";
 import type { NodeId } from "../model/ids.ts";
 import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord } from "../model/job/job.ts";
+import { isReturning } from "../model/job/short-job.ts";
 import type { JobAttempt } from "../model/job/preemption.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { findPlacement, type Placement } from "../placement/gang.ts";
 import { isResumable, mayBackfill } from "../state/protection.ts";
 import { lendsUntil } from "../state/queue-order.ts";
+import type { Victim } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
 import { outranksRunningJob } from "./victim-rules.ts";
@@ -45,7 +47,7 @@ export class Backfill {
     if (preempting.length === 0) return safePlacement;
     const placement = this.#placeOn([...safe, ...preempting], job, attempt);
     if (placement.kind === "waits") return placement;
-    return { ...placement, backfills: this.record(job, preempting, placement.parts) };
+    return { ...placement, backfills: this.#listPreempting(job, preempting, placement.parts) };
   }
 
   /** The lenders on whose reservations the job may preempt others. */
@@ -67,20 +69,36 @@ export class Backfill {
     return [...backfills, ...others];
   }
 
-  /** Those of the lenders that may preempt the job once it runs on these nodes. */
-  record(job: JobRecord, lenders: readonly Lender[], parts: Parts): readonly JobAttempt[] {
-    return lenders
-      .filter((lender) => shareNode(lender.parts, parts))
-      .filter((lender) => this.#findTerms(job, lender) === "preemptible")
-      .map((lender) => ({ job: lender.job.id, attempt: lender.job.attempts }));
+  /** The `backfills` of a job that preempts on these nodes. A short job runs on the reservations of its victims. */
+  recordPreemption(
+    job: JobRecord,
+    parts: Parts,
+    lenders: readonly Lender[],
+    victims: readonly Victim[],
+  ): readonly JobAttempt[] {
+    const { view, now } = this.#plan;
+    const returning = victims.filter(
+      ({ returnsAt }) => returnsAt !== undefined && mayBackfill(view, job, now),
+    );
+    return [...this.#listPreempting(job, lenders, parts), ...returning.map(nameAttempt)];
   }
 
   /** Whether the job is resumable, but its own history keeps it off some reservation. */
   isRestricted(job: JobRecord): boolean {
     const { view, now } = this.#plan;
     return (
-      isResumable(job) && this.#ledger.lenders.some(({ freeAt }) => !mayBackfill(view, job, now, freeAt))
+      isResumable(job) &&
+      this.#ledger.lenders.some(
+        (lender) => !isReturning(lender.job) && !mayBackfill(view, job, now, lender.freeAt),
+      )
     );
+  }
+
+  /** Those of the lenders that may preempt the job once it runs on these nodes. */
+  #listPreempting(job: JobRecord, lenders: readonly Lender[], parts: Parts): readonly JobAttempt[] {
+    return lenders
+      .filter((lender) => shareNode(lender.parts, parts) && this.#findTerms(job, lender) === "preemptible")
+      .map(nameAttempt);
   }
 
   #listLenders(job: JobRecord, ...accepted: readonly Terms[]): readonly Lender[] {
@@ -94,6 +112,8 @@ export class Backfill {
     const { view, now } = this.#plan;
     const limitMs = (job.spec.maxRunSeconds ?? Infinity) * 1_000;
     if (now + limitMs <= lender.freeAt) return "endsInTime";
+    // Less than an hour of work is not worth another stop.
+    if (isReturning(lender.job)) return null;
     if (mayBackfill(view, job, now, lender.freeAt)) return "preemptible";
     if (limitMs < Infinity || ownerOf(job) !== ownerOf(lender.job)) return null;
     // Such a job should preempt by priority instead.
@@ -108,6 +128,10 @@ export class Backfill {
       findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job)),
     );
   }
+}
+
+function nameAttempt({ job }: { readonly job: JobRecord }): JobAttempt {
+  return { job: job.id, attempt: job.attempts };
 }
 
 function shareNode(some: Parts, others: Parts): boolean {

@@ -1,20 +1,19 @@
 import { gpuPartOf } from "../model/job/gpu-part.ts";
 import type { JobId, NodeId } from "../model/ids.ts";
 import { activeAttempt, type JobRecord, type ReservedPart, type NodeShape } from "../model/job/job.ts";
-import type { FairRule } from "../model/job/preemption.ts";
+import type { PreemptedAttempt, PreemptionRule } from "../model/job/preemption.ts";
 import { memoryHeldBy } from "../model/node/node.ts";
 import { isEnoughFor, isLargeEnough, type Allocation } from "../state/capacity.ts";
 import { gpusFor, gpusLeftBy, freeCapacityOf, type FreeCapacity } from "../state/planning/free-capacity.ts";
 
 const NO_PROMISES: readonly (readonly [JobId, ReservedPart])[] = [];
 
-/** A job that may have to leave, and what that costs: see `lostWork`. */
-export interface Victim {
+/** A job that may have to leave. */
+export interface Victim extends Pick<PreemptedAttempt, "destination" | "returnsAt"> {
   readonly job: JobRecord;
+  /** In GPU-seconds: see `costOfLeaving`, and the surcharges in victim-rules.ts. */
   readonly price: number;
-  readonly rule: "priority" | FairRule;
-  /** For `consolidation`: where it moves. */
-  readonly destination?: readonly ReservedPart[];
+  readonly rule: PreemptionRule;
 }
 
 /** The jobs that are about to leave their nodes, and how much of what they leave is promised to other jobs. */

@@ -1,8 +1,10 @@
 import type { JobId } from "../model/ids.ts";
 import type { JobReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, ReservedPart } from "../model/job/job.ts";
+import { isReturning } from "../model/job/short-job.ts";
 import type { Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
+import { listHeldParts } from "../state/last-preemption.ts";
 import { PendingReleases } from "./pending-releases.ts";
 import { isInFairPool, type Planning } from "./planning.ts";
 import { holdingOf, type Holding } from "./shares.ts";
@@ -45,7 +47,8 @@ export class ReservationLedger {
   /** Every reservation counts against the job's quotas. Only an immediate one counts towards its user's share. */
   book(job: JobRecord, reservation: JobReservation): void {
     const { kind, parts } = reservation;
-    this.#keep(job, parts, { startsNext: kind === "immediate" && isInFairPool(this.#plan, job) });
+    const startsNext = kind === "immediate" ? isInFairPool(this.#plan, job) : isReturning(job);
+    this.#keep(job, parts, { startsNext });
     this.#plan.quotaHeadroom.take(job, countGpus(parts));
     if (kind === "immediate") this.#countShare(job, holdingOf(job, parts), 1);
     else if (reservation.freeAt > this.#plan.now)
@@ -72,6 +75,11 @@ export class ReservationLedger {
     this.pendingReleases.leave(job);
     if (destination === undefined) this.#countShare(job, holdingOf(job), -1);
     else this.#keep(job, destination, { startsNext: true });
+  }
+
+  /** Keeps the nodes of a short job's victim while it leaves them. Once it is queued, it has a future reservation. */
+  keepForReturn(job: JobRecord): void {
+    this.#keep(job, listHeldParts(job), { startsNext: true });
   }
 
   /** Calls `place` while the lenders' GPUs are free on the draft. The lenders keep those that it leaves. */

@@ -8,16 +8,17 @@ import type { Allocation } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
-import { ranUntil } from "../state/preemption.ts";
+import { isOnReservation, ranUntil } from "../state/preemption.ts";
 import { backfillsFor, whyProtected } from "../state/protection.ts";
 import { findDestinations } from "./destinations.ts";
+import { holdsFew, isShort, leavesFewIdle, planReturn, priceIdleGpus } from "./idle-gpus.ts";
 import { hasOutrun } from "./long-runners.ts";
 import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
 import { holdingOf, plus, requestedBy, type Holding } from "./shares.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
-export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob"] as const;
+export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob", "shortJob"] as const;
 export type SearchRule = "backfill" | "priority" | (typeof RULES_AMONG_EQUALS)[number];
 
 /** Says whom one waiting job may preempt. `nodes` has an entry for each part of that job. */
@@ -76,15 +77,37 @@ const FAIR: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) =>
   /** Jobs of users who hold more, first of the user who holds the most. */
   fairShare: (search) => ({
     targets: listOfRicherUsers(search),
-    surcharge: (target) => RANK * (1 / search.plan.shares.partHeldBy(target)),
-    permits: (victims, nodes) => keepsAsMuch(search, victims, holdingOn(search, nodes)),
+    surcharge: (target) => RANK / search.plan.shares.partHeldBy(target) + priceIdle(search, target),
+    permits: (victims, nodes) => keepsAsMuch(search, victims, nodes) && idlesFew(search, victims, nodes),
   }),
 
   /** The owner's own long jobs, the longest first. */
   longJob: (search) => ({
     targets: listOwnLongJobs(search),
-    surcharge: (target) => RANK * (HOUR_MS / (1 + ranUntil(target, search.plan.now))),
+    surcharge: (target) =>
+      RANK * (HOUR_MS / (1 + ranUntil(target, search.plan.now))) + priceIdle(search, target),
+    permits: (victims, nodes) => idlesFew(search, victims, nodes),
   }),
+
+  /** The targets of the last two rules, whatever they leave idle and their users keep. In exchange, they return. */
+  shortJob: (search) => {
+    const { job, plan } = search;
+    const { view, now, shares } = plan;
+    if (!isShort(view, job, now)) return { targets: [] };
+    const ofOthers = holdsFew(shares.heldBy(job)) ? listOfRicherUsers(search) : [];
+    const targets = [...ofOthers, ...listOwnLongJobs(search)];
+    const returnsAt = planReturn(job, now);
+    return {
+      // Backfill has no GPUs of its own to return to.
+      targets: targets.filter((target) => !isOnReservation(view, target.job)),
+      surcharge: (target) => priceIdle(search, target),
+      permits: (victims, nodes) => {
+        const own = shares.partHeldBy(job, holdingOn(search, nodes));
+        return victims.every((victim) => victim.rule !== "fairShare" || shares.partHeldBy(victim.job) >= own);
+      },
+      confirm: (victims) => victims.map((victim) => (isEqual(victim) ? { ...victim, returnsAt } : victim)),
+    };
+  },
 };
 
 /**
@@ -180,16 +203,28 @@ function holdingOn({ job }: Search, nodes: readonly FreeCapacity[]): Holding {
   return holdingOf(job, partsOn(job, nodes));
 }
 
+/** False for the victims that the job may preempt under any rule. */
+export function isEqual({ rule }: Pick<Victim, "rule">): boolean {
+  return rule !== "priority" && rule !== "backfill";
+}
+
+function priceIdle({ job, plan }: Search, target: JobRecord): number {
+  return priceIdleGpus(plan.view, target, job);
+}
+
+function idlesFew(search: Search, victims: readonly Victim[], nodes: readonly FreeCapacity[]): boolean {
+  const equals = victims.filter(isEqual).map(({ job }) => job);
+  return leavesFewIdle(search.plan.view, search.job.spec.pool, equals, holdingOn(search, nodes));
+}
+
 /**
  * Whether each user who loses a job for fair share afterwards still holds as much as the waiting job's user. So the
  * victim cannot preempt that job in turn.
  */
-function keepsAsMuch(
-  { job, plan: { shares } }: Search,
-  victims: readonly Victim[],
-  gained: Holding,
-): boolean {
-  const own = shares.partHeldBy(job, gained);
+function keepsAsMuch(search: Search, victims: readonly Victim[], nodes: readonly FreeCapacity[]): boolean {
+  const { job } = search;
+  const { shares } = search.plan;
+  const own = shares.partHeldBy(job, holdingOn(search, nodes));
   const byUser = Map.groupBy(victims, (victim) => victim.job.submittedBy);
   return byUser.values().every((lost) => {
     const some = lost.find(({ rule }) => rule === "fairShare");

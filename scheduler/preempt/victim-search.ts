@@ -8,6 +8,7 @@ import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import { checkpointCostMs } from "../state/preemption.ts";
 import { whyProtectedFromAll } from "../state/protection.ts";
 import { PreemptionCandidates, sumPrices, type Preemptor, type VictimChoice } from "./candidates.ts";
+import { isOfShortKind, isShort } from "./idle-gpus.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import { buildRule, outranksRunningJob, type SearchRule } from "./victim-rules.ts";
@@ -61,8 +62,9 @@ export class VictimSearch {
   /** Whether the fair rules give the job at least the victims of any later job of its user that asks for the same. */
   isTypical(job: JobRecord): boolean {
     const { pool, maxRunSeconds } = job.spec;
-    if (findReservation(job) !== null) return false;
-    if (listPreemptors(job).some((id) => this.#plan.view.preemptionCosts.has(id))) return false;
+    const { view, now } = this.#plan;
+    if (findReservation(job) !== null || isShort(view, job, now) !== isOfShortKind(view, job)) return false;
+    if (listPreemptors(job).some((id) => view.preemptionCosts.has(id))) return false;
     return maxRunSeconds === undefined || maxRunSeconds * 1_000 >= this.#findDearestStopMs(pool);
   }
 

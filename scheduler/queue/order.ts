@@ -28,12 +28,14 @@ export class Queue {
   /** The refused jobs, by what they asked for. */
   readonly #refused = new Map<string, JobRecord[]>();
   readonly #lagOf: (job: JobRecord) => number;
+  readonly #accessOf: (job: JobRecord) => string;
   #last: { readonly job: JobRecord; readonly rest: Rest } | null = null;
 
   /**
    * @param lagOf how much later (ms) a job stands in the queue than by its time and priority. It never changes the order
    * of the jobs of one line, and puts no line of a group before its bound.
-   * @param accessOf the same for all jobs of a branch, and equal for jobs that may use the same nodes. Where a job does not fit, one with other access may.
+   * @param accessOf the same for all jobs of a line, and equal for jobs that may use the same nodes. No line of a group
+   * has more access than its bound. Where a job does not fit, one with other access may.
    */
   constructor(
     branches: Iterable<QueueBranch>,
@@ -41,7 +43,8 @@ export class Queue {
     accessOf: (job: JobRecord) => string = () => "",
   ) {
     this.#lagOf = lagOf;
-    for (const branch of branches) this.#add(branch, (job) => branch.request + accessOf(job));
+    this.#accessOf = accessOf;
+    for (const branch of branches) this.#add(branch);
   }
 
   /** The job that is served next; null at the end. */
@@ -63,7 +66,7 @@ export class Queue {
         this.#last = { job, rest };
         return job;
       }
-      for (const branch of rest.split()) this.#add(branch, () => rest.request);
+      for (const branch of rest.split()) this.#add(branch);
     }
   }
 
@@ -90,7 +93,8 @@ export class Queue {
     return this.#refused.get(request)?.some((other) => hasNoLessToTake(other, job)) === true;
   }
 
-  #add(branch: QueueBranch, requestOf: (job: JobRecord) => string): void {
+  #add(branch: QueueBranch): void {
+    const requestOf = (job: JobRecord): string => branch.request + this.#accessOf(job);
     if ("bound" in branch)
       return this.#enter(branch.bound, { request: requestOf(branch.bound), split: branch.split });
     const jobs = branch.jobs()[Symbol.iterator]();

@@ -11,6 +11,7 @@ import {
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, JobSummary } from "../model/job/job.ts";
+import { isReturning } from "../model/job/short-job.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { NO_USAGE, type Usage } from "../model/queueing/quota.ts";
 import { STEP_MS } from "../model/queueing/queue-position.ts";
@@ -60,7 +61,8 @@ export function lagBy(view: Books, holder: Holder, now: number): number {
  * smaller jobs of its owner go first.
  *
  * It is 0 for a job that others were preempted for. Otherwise those jobs would stand before it when they are queued
- * again, take their places back, and be preempted again.
+ * again, take their places back, and be preempted again. It is also 0 for the victim of a short job, whose reservation
+ * binds only the jobs behind it.
  *
  * @returns a function that is valid until the state changes
  */
@@ -72,7 +74,8 @@ export function lagsAt(
   const [shareLagOf, needLagOf] = [shareLagsAt(view, now), needLags(view, ageingFactor)];
   return (job) => {
     const { state } = job;
-    if (findReservation(job)?.kind === "immediate") return 0;
+    const reservation = findReservation(job);
+    if (reservation !== null && (reservation.kind === "immediate" || isReturning(job))) return 0;
     return shareLagOf(job) + (state.kind === "queued" ? needLagOf(job) : 0);
   };
 }

@@ -1,5 +1,11 @@
 import { idleTimesOf } from "../model/job/idle-times.ts";
-import { concludePreemption, destinationOf, hasSavedOnNotice, withLoss } from "./last-preemption.ts";
+import {
+  concludePreemption,
+  destinationOf,
+  findReturn,
+  hasSavedOnNotice,
+  withLoss,
+} from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
 import { supports } from "../model/format.ts";
 import { secondsOf } from "../model/queueing/account.ts";
@@ -117,7 +123,8 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     : job.spec.savesOnNotice === true;
   const spent = spentBy(job, used, outcome, hasSavedAll);
   const goodput = goodputUntil(state, ended, at, unsavedFrom(ended, past, spent));
-  const destination = outcome.kind === "retry" ? destinationOf(ended) : undefined;
+  const back = findReturn(ended);
+  const destination = outcome.kind === "retry" ? (back?.parts ?? destinationOf(ended)) : undefined;
   moveJob(state, {
     ...warnOfDroppedSave(ended),
     ...tally(job, outcome),
@@ -126,7 +133,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     ...(fallback && { steps: fallback.steps }),
     ...(supports(state, "usage") ? { ...spent, used: { ...used, ...goodput } } : {}),
     spec: outcome.kind === "retry" && destination === undefined ? specBy(job.spec) : job.spec,
-    state: afterwards(outcome, at, destination),
+    state: afterwards(outcome, at, destination, back?.freeAt),
     ...withPastAttempt(state, job, past),
   });
   beginIdleTime(state, nodes, at);
@@ -252,7 +259,12 @@ function startOf(state: ActiveState): number | null {
   return state.kind === "starting" ? null : state.startedAt;
 }
 
-function afterwards(outcome: Outcome, at: number, destination?: readonly ReservedPart[]): JobState {
+function afterwards(
+  outcome: Outcome,
+  at: number,
+  destination?: readonly ReservedPart[],
+  freeAt?: number,
+): JobState {
   switch (outcome.kind) {
     case "succeed":
       return { kind: "succeeded", endedAt: at };
@@ -273,6 +285,7 @@ function afterwards(outcome: Outcome, at: number, destination?: readonly Reserve
         notBefore: endOfBackoff(outcome.cause, at),
         because: outcome.reason,
         ...(destination && { room: destination }),
+        ...(freeAt !== undefined && { roomFreeAt: freeAt }),
       };
   }
 }

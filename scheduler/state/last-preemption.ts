@@ -1,13 +1,16 @@
 import { supports } from "../model/format.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isDeclared, lastDeclaredAt, saysItResumes, takesSnapshots } from "../model/job/declared-saves.ts";
-import type { JobRecord, Outcome, ReservedPart } from "../model/job/job.ts";
+import type { FutureReservation } from "../model/job/job-reservation.ts";
+import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
+import { isReturning } from "../model/job/short-job.ts";
 import { SIGKILL_EXIT_CODE, hasHandledSignal } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
 import type { ResumeTest } from "../model/job/resume-test.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
+import { memoryRequestedBy } from "./capacity.ts";
 import { isProgress } from "./checkpoints.ts";
 import { concludeBefore8, describeLossBefore8 } from "./legacy/preemption-loss.ts";
 import type { StateView } from "./state-view.ts";
@@ -99,4 +102,23 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
 /** The reservation to which a job moves for consolidation, or returns after a test, while it leaves its nodes. */
 export function destinationOf(job: JobRecord): readonly ReservedPart[] | undefined {
   return job.held === undefined ? findOngoing(job)?.destination : undefined;
+}
+
+/** The reservation that the victim of a short job keeps on the nodes that it is leaving. */
+export function findReturn(job: JobRecord): FutureReservation | undefined {
+  const freeAt = isReturning(job) && job.held === undefined ? job.preempted?.returnsAt : undefined;
+  if (freeAt === undefined || findOngoing(job) === undefined) return undefined;
+  return { kind: "future", parts: listHeldParts(job), freeAt };
+}
+
+/** The job's attempt, as a reservation of the same capacity. */
+export function listHeldParts(job: JobRecord): readonly ReservedPart[] {
+  const memoryMiB = memoryRequestedBy(job.spec.shape);
+  const parts = activeAttempt(job)?.parts ?? [];
+  return parts.map(({ node, gpus, slots }) => ({
+    node,
+    gpus: gpus.length,
+    slots,
+    ...(memoryMiB > 0 && { memoryMiB }),
+  }));
 }

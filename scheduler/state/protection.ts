@@ -8,6 +8,7 @@ import {
   stopsOnlyAtMark,
 } from "../model/job/declared-saves.ts";
 import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
+import { findReturnTime, hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
 import {
   isDetachedShell,
   listPreemptors,
@@ -43,6 +44,10 @@ export interface Protection {
 const WAIT_MS = 60_000;
 /** An attempt runs at least this many times as long as its save and its restore take. */
 const RUN_PER_STOP = 10;
+/** So a stream of short jobs takes at most a quarter of a job's time. */
+const RUN_PER_ABSENCE = 3;
+/** A longer absence had other causes than the short job. */
+const ABSENCE_MS_MAX = 2 * SHORT_MS_MAX;
 /** The minimum run time grows by this much, doubled after every `PREEMPTIONS_PER_DOUBLING`. */
 const GROWTH_MS = 60_000;
 const PREEMPTIONS_PER_DOUBLING = 3;
@@ -78,7 +83,7 @@ function whyProtectedFromEqual(
   rule: FairRule,
   now: number,
 ): Protection | null {
-  if (rule === "backfill") return backfillsFor(victim, job) ? null : { why: "is not on its reservation" };
+  if (rule === "backfill") return whyNotReclaimed(victim, job, now);
   const never = whyNeverPreempted(victim, now);
   if (never !== null) return { why: never };
   if (rule === "longJob") {
@@ -90,6 +95,15 @@ function whyProtectedFromEqual(
   }
   const why = whyNotFor(victim, job, rule);
   return why === null ? whyNotYet(view, victim, now) : { why };
+}
+
+/** Backfill has no protection from its lender, except for the time that a short job has from its victim. */
+function whyNotReclaimed(job: JobRecord, lender: JobRecord, now: number): Protection | null {
+  if (!backfillsFor(job, lender)) return { why: "is not on its reservation" };
+  const until = findReturnTime(lender, job);
+  if (until === undefined) return null;
+  if (hasShortLimit(job)) return { why: "ends within an hour" };
+  return now < until ? { why: "is within its time as a short job", until } : null;
 }
 
 /** The part of `whyProtected` that holds for each fair rule but backfill, whichever job waits. */
@@ -240,13 +254,20 @@ export function protectedUntil(view: View, job: JobRecord, now: number): number 
   const fair = fairPreemptionOf(view.mesh, job.spec.pool);
   if (fair === undefined) return null;
   const startedAt = job.state.kind === "running" ? job.state.startedAt : now;
-  return startedAt + minRunMs(job, fair.minRunSeconds * 1_000);
+  const afterReturnMs = RUN_PER_ABSENCE * measureAbsenceMs(job, startedAt);
+  return startedAt + minRunMs(job, Math.max(fair.minRunSeconds * 1_000, afterReturnMs));
+}
+
+/** For how long a short job has kept the job from running, just before this attempt. */
+function measureAbsenceMs({ preempted, history }: JobRecord, startedAt: number): number {
+  const hasReturned = preempted?.returnsAt !== undefined && preempted.attempt === history.at(-1)?.number;
+  return hasReturned ? Math.min(startedAt - preempted.at, ABSENCE_MS_MAX) : 0;
 }
 
 /** It grows with each preemption, so a program that ignores its checkpoint still ends. */
-function minRunMs(job: JobRecord, ofPoolMs: number): number {
+function minRunMs(job: JobRecord, leastMs: number): number {
   const count = job.preempted?.fairCount ?? 0;
   const doublings = Math.floor(count / PREEMPTIONS_PER_DOUBLING);
   const growthMs = GROWTH_MS * (2 ** doublings - 1);
-  return Math.max(ofPoolMs, RUN_PER_STOP * checkpointCostMs(job)) + growthMs;
+  return Math.max(leastMs, RUN_PER_STOP * checkpointCostMs(job)) + growthMs;
 }

@@ -37,6 +37,8 @@ export interface PreemptedAttempt extends JobAttempt {
   readonly rule?: FairRule;
   /** For `consolidation`: where it moves. */
   readonly destination?: readonly ReservedPart[];
+  /** For the victim of a short job: its nodes stay reserved, and it should have them back then (Unix ms). Format 8. */
+  readonly returnsAt?: number;
 }
 
 /** The rule by which `job` preempts `victim`. */
@@ -46,7 +48,7 @@ export function ruleOf(asked: PreemptedAttempt, victim: JobRecord, job: JobRecor
 }
 
 /** A job's newest preemption in a pool with `preemption: fair` (format 7), or in any pool if the job saves (format 8). */
-export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "destination"> {
+export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "destination" | "returnsAt"> {
   /** Unix ms. */
   readonly at: number;
   readonly rule: PreemptionRule;

@@ -1,13 +1,17 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import { isByOperator, updatedSpec, type ChangeJob, type JobUpdate } from "../../model/job/job-change.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import { findReturnTime, hasShortLimit, isReturning } from "../../model/job/short-job.ts";
 import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { isHeldBack } from "../array-limit.ts";
 import type { Target } from "../change-target.ts";
+import { representatives } from "../indexes/order-index.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
@@ -29,7 +33,9 @@ export function updateJobs(state: State, command: ChangeJob, target: Target, upd
       (one) => whyOutOfTime(one, at) ?? [],
     );
     if (late !== undefined) return refused("impossible", late);
-    const delay = isByOperator(state.mesh, command) ? null : whyDelaysOthers(state, jobs, by);
+    const delay = isByOperator(state.mesh, command)
+      ? null
+      : (whyMustStayShort(state, jobs) ?? whyDelaysOthers(state, jobs, by));
     if (delay !== null) return refused("not-permitted", delay);
   }
 
@@ -89,13 +95,29 @@ function whyOutOfTime(one: JobRecord | JobArray, at: number): string | null {
     : null;
 }
 
+/** A short limit lets a job preempt much more than it needs. */
+function whyMustStayShort(state: State, updated: readonly JobRecord[]): string | null {
+  const prolonged = updated.filter(
+    (job) => !hasShortLimit(job) && hasShortLimit(state.liveJob(job.id) ?? job),
+  );
+  const waiting = [
+    ...state.endingJobs(),
+    ...representatives(state.indexedQueue()).filter(findReservation),
+  ].filter(isReturning);
+  const job = prolonged.find((one) => waiting.some((victim) => findReturnTime(victim, one) !== undefined));
+  if (job === undefined) return null;
+  return `job ${job.id} has preempted another job because it ends within an hour; ask an operator to extend the limit`;
+}
+
 /** A short limit lets a job backfill a reservation. Extending it afterwards must not make other users wait. */
 function whyDelaysOthers(state: State, updated: readonly JobRecord[], by: string): string | null {
   const ends = new Map<NodeId, number>();
   for (const job of updated) {
     const limit = job.spec.maxRunSeconds ?? Infinity;
     if (limit <= (state.job(job.id)?.spec.maxRunSeconds ?? Infinity)) continue;
-    for (const { node } of activeAttempt(job)?.parts ?? [])
+    const reservation = supports(state, "reservedBackfill") ? findReservation(job) : null;
+    const parts = reservation?.kind === "immediate" ? reservation.parts : activeAttempt(job)?.parts;
+    for (const { node } of parts ?? [])
       ends.set(node, Math.max(ends.get(node) ?? 0, runsUntil(job) ?? Infinity));
   }
   // A job with a reservation is a class of its own.

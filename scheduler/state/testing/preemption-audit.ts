@@ -29,6 +29,8 @@ export class PreemptionAudit {
   readonly #preemptors = new Map<JobId, readonly Preemptor[]>();
   /** By victim, without preemptions by priority. */
   readonly #counts = new Map<JobId, number>();
+  /** By victim: from when (Unix ms) it may take its GPUs back from a short job. */
+  readonly #returnTimes = new Map<JobId, number>();
   readonly #owed = new Map<JobId, OwedStart>();
 
   constructor(fail: (invariant: string, detail: string) => void) {
@@ -61,7 +63,7 @@ export class PreemptionAudit {
     this.#owed.clear();
   }
 
-  #preempted(view: StateView, { job, victims, room: reserved }: Preempt): void {
+  #preempted(view: StateView, { at, job, victims, room: reserved }: Preempt): void {
     const lost = this.#owed.get(job);
     if (lost !== undefined) this.missed(lost);
     if (victims.length > 0) this.#owe(job, reserved);
@@ -69,7 +71,9 @@ export class PreemptionAudit {
     for (const victim of victims) {
       const isAnswer = (earlier: Preemptor): boolean =>
         earlier.job === victim.job && earlier.earlierAttempts + 1 === victim.attempt;
-      if (this.#preemptors.get(job)?.some(isAnswer))
+      const isReturn = victim.rule === "backfill" && at >= (this.#returnTimes.get(job) ?? Infinity);
+      this.#returnTimes.set(victim.job, victim.returnsAt ?? Infinity);
+      if (!isReturn && this.#preemptors.get(job)?.some(isAnswer))
         this.#fail("no two jobs preempt each other in turn", `jobs ${victim.job} and ${job}`);
       this.#preemptors.set(victim.job, [...(this.#preemptors.get(victim.job) ?? []), preemptor]);
       if (victim.destination !== undefined) this.#owe(victim.job, victim.destination);

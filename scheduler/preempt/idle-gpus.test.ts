@@ -1,0 +1,143 @@
+import { describe, expect, it } from "vitest";
+import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
+import { describeFairPreemption } from "../explain/fair-preemption.ts";
+import type { JobId } from "../model/ids.ts";
+import { Visibility } from "../state/visibility.ts";
+
+const NODES = "dev1 dev2 dev3 dev4";
+const FIVE_MINUTES = { maxRunSeconds: 300 };
+
+/** ada's gang has run on four nodes for 31 minutes. bob's job "trial" has succeeded before, in 5 minutes. */
+function withGang({ hasSecondJob = false, format = 8 } = {}) {
+  const pool = new FairPool(hasSecondJob ? 5 : 4, 1_800, format);
+  const trial = pool.runOn("dev1", "bob", 1, { name: "trial" });
+  pool.skip(5 * MINUTE_MS);
+  pool.finish(trial);
+  const gang = pool.runOn(NODES, "ada", 8, ON_NOTICE);
+  if (hasSecondJob) pool.runOn("dev5", "ada", 8);
+  pool.after(31);
+  return { pool, gang };
+}
+
+function extend(pool: FairPool, job: JobId, maxRunSeconds: number | null, byOperator = false) {
+  const change = { kind: "update", update: { maxRunSeconds } } as const;
+  const requestId = `extend-${pool.log.length}`;
+  return pool.apply({ kind: "changeJob", at: pool.now, requestId, job, change, by: "bob", byOperator });
+}
+
+describe("a job that would leave many GPUs idle", () => {
+  it.each([
+    ["no limit", {}],
+    ["a limit of two days", { maxRunSeconds: 172_800 }],
+    ["a short estimate that nothing can enforce", { name: "trial" }],
+    ["no estimate", ON_NOTICE],
+  ])("preempts nothing with %s, and is told of the way", (_, spec) => {
+    const { pool } = withGang({ hasSecondJob: true });
+    const job = pool.ask("bob", 1, spec);
+    pool.after(600);
+    expect(pool.stops).toEqual([]);
+    const visibility = new Visibility(pool.state, "default");
+    const why = describeFairPreemption({ view: pool.state, job: pool.job(job), now: pool.now, visibility });
+    expect(why).toContain("job 2 of ada: would leave most of its GPUs idle");
+    expect(why).toContain(`gpumesh job update ${job} --time 1h`);
+  });
+
+  it("spares its own user's gang too", () => {
+    const { pool } = withGang();
+    pool.ask("ada", 1);
+    pool.after(600);
+    expect(pool.stops).toEqual([]);
+  });
+
+  it("preempts nothing until all nodes can keep the victim's reservation", () => {
+    const { pool } = withGang({ format: 7 });
+    pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(2);
+    expect(pool.stops).toEqual([]);
+  });
+});
+
+describe("a short job", () => {
+  it("preempts a user's only gang, whose GPUs no endless job gets", () => {
+    const { pool, gang } = withGang();
+    const test = pool.ask("bob", 1, FIVE_MINUTES);
+    const endless = [pool.ask("bob", 1), pool.ask("cy", 1, ON_NOTICE), pool.ask("ada", 1)];
+    pool.after(2, "stay");
+    pool.after(0, "stay");
+    pool.save(gang, { onNotice: true });
+    pool.stop(gang);
+    const quick = pool.ask("cy", 8, { maxRunSeconds: 60 });
+    pool.after(0);
+    expect(pool.stops).toEqual([`${gang} for ${test} by fairShare`]);
+    expect(endless.map((job) => pool.where(job))).toEqual(["queued", "queued", "queued"]);
+    pool.finish(quick);
+    pool.finish(test);
+    pool.after(0);
+    expect(pool.where(gang)).toBe(NODES);
+  });
+
+  it("is preempted after an hour if its estimate was wrong, and does not try again", () => {
+    const { pool, gang } = withGang();
+    const trial = pool.ask("bob", 1, { ...ON_NOTICE, name: "trial" });
+    pool.after(2);
+    pool.after(58);
+    expect(pool.where(gang)).toBe("queued");
+    pool.after(2);
+    expect(pool.where(gang)).toBe(NODES);
+    pool.after(600);
+    expect(pool.stops).toEqual([`${gang} for ${trial} by fairShare`, `${trial} for ${gang} by backfill`]);
+  });
+
+  it("gives the GPUs back when its time limit requeues it", () => {
+    const { pool, gang } = withGang();
+    const job = pool.ask("bob", 1, { ...ON_NOTICE, ...FIVE_MINUTES, onTimeLimit: "requeue" });
+    pool.after(2);
+    pool.save(job);
+    pool.after(6);
+    pool.stop(job);
+    pool.after(0);
+    expect([pool.where(gang), pool.where(job)]).toEqual([NODES, "queued"]);
+  });
+
+  it.each(["stay", "save"] as const)("keeps its limit (the victims %s)", (victims) => {
+    const { pool } = withGang();
+    const test = pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(2, victims);
+    for (const limit of [null, 172_800])
+      expect(extend(pool, test, limit)).toMatchObject({
+        reason: expect.stringContaining("ends within an hour"),
+      });
+  });
+
+  it("is preempted at its first limit, if it resumes and an operator has removed that", () => {
+    const { pool, gang } = withGang();
+    const test = pool.ask("bob", 1, { ...ON_NOTICE, ...FIVE_MINUTES });
+    pool.after(2);
+    expect(extend(pool, test, null, true).kind).toBe("applied");
+    pool.after(5);
+    expect(pool.where(gang)).toBe(NODES);
+  });
+
+  it("waits until the gang has run three times as long as it was away", () => {
+    const { pool } = withGang();
+    const first = pool.ask("bob", 1, { maxRunSeconds: 3_600 });
+    pool.after(2);
+    pool.after(50);
+    pool.finish(first);
+    pool.ask("cy", 1, { maxRunSeconds: 3_600 });
+    pool.after(0);
+    pool.after(149);
+    expect(pool.stops).toHaveLength(1);
+    pool.after(3);
+    expect(pool.stops).toHaveLength(2);
+  });
+
+  it("stops no colleague's gang for a user who holds a node", () => {
+    const { pool } = withGang();
+    pool.register("dev5", { format: 8 });
+    pool.runOn("dev5", "bob", 8);
+    pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(2);
+    expect(pool.stops).toEqual([]);
+  });
+});
