@@ -340,3 +340,33 @@ describe("a chain of preemptions", () => {
     expect(twoLevels({ nodeNames: { only: ["dev2"] } }).stops).toEqual(["2 for 3 by priority"]);
   });
 });
+
+describe("a job that took 25 minutes to prepare", () => {
+  function slowAndQuick(quickSpec: Partial<JobSpec>): FairPool {
+    const pool = new FairPool(2);
+    const slow = pool.ask("ada", 8, ON_NOTICE);
+    pool.place(slow, "dev1");
+    pool.skip(25 * MINUTE_MS);
+    pool.prepare(slow);
+    pool.start(slow);
+    pool.runOn("dev2", "ada", 8, quickSpec);
+    return pool;
+  }
+
+  it("runs for ten times as long, and is not stopped for a job of ten minutes", () => {
+    const pool = slowAndQuick({});
+    pool.ask("cy", 8, { maxRunSeconds: 600 });
+    const job = pool.ask("bob", 8, ON_NOTICE);
+    pool.after(249);
+    expect(pool.stops).toEqual([]);
+    pool.after(2);
+    expect(pool.stops).toEqual([`1 for ${job} by fairShare`]);
+  });
+
+  it("is the dearer victim", () => {
+    const pool = slowAndQuick(ON_NOTICE);
+    pool.ask("bob", 8, { priority: "high" });
+    pool.after(5);
+    expect(pool.stops).toEqual(["2 for 3 by priority"]);
+  });
+});

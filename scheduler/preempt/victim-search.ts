@@ -5,7 +5,7 @@ import { listPreemptors } from "../model/job/preemption.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import { checkpointCostMs } from "../state/preemption.ts";
+import { stopCostMs } from "../state/preemption.ts";
 import { whyProtectedFromAll } from "../state/protection.ts";
 import { PreemptionCandidates, sumPrices, type Preemptor, type VictimChoice } from "./candidates.ts";
 import { isOfShortKind, isShort } from "./idle-gpus.ts";
@@ -85,7 +85,7 @@ export class VictimSearch {
     if (known !== undefined) return known;
     const mostMs = this.#plan.view.saving
       .inPool(pool)
-      .reduce((most, job) => Math.max(most, checkpointCostMs(job)), 0);
+      .reduce((most, job) => Math.max(most, stopCostMs(job)), 0);
     this.#stopCostMsMax.set(pool, mostMs);
     return mostMs;
   }

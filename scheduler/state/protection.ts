@@ -22,13 +22,7 @@ import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
 import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
 import { mayBackfillBefore8, mayPreemptBefore8 } from "./legacy/protection.ts";
-import {
-  checkpointCostMs,
-  isOnReservationOf,
-  isPreemptible,
-  isPreemptibleBy,
-  ranUntil,
-} from "./preemption.ts";
+import { stopCostMs, isOnReservationOf, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";
 import { letsSmallerGo } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";
 
@@ -42,7 +36,7 @@ export interface Protection {
 
 /** A job that is cancelled at once, or soon fits anyway, preempts none of its equals. */
 const WAIT_MS = 60_000;
-/** An attempt runs at least this many times as long as its save and its restore take. */
+/** An attempt runs at least this many times as long as its stop and its next start take. */
 const RUN_PER_STOP = 10;
 /** So a stream of short jobs takes at most a quarter of a job's time. */
 const RUN_PER_ABSENCE = 3;
@@ -223,8 +217,8 @@ function whyNotFor(victim: JobRecord, job: JobRecord, rule: PreemptionRule): str
   if (priorityPoints(victim.spec.priority) > priorityPoints(job.spec.priority))
     return "has a higher priority";
   if (listPreemptors(job).includes(victim.id)) return "has preempted this job";
-  if (checkpointCostMs(victim) > (job.spec.maxRunSeconds ?? Infinity) * 1_000)
-    return "needs longer to save and restore than this job may run";
+  if (stopCostMs(victim) > (job.spec.maxRunSeconds ?? Infinity) * 1_000)
+    return "needs longer to save and start again than this job may run";
   if (rule === "fairShare" && victim.submittedBy === job.submittedBy) return "belongs to the same user";
   return rule === "consolidation" && gpusNeeded(victim.spec) >= gpusNeeded(job.spec) ? "is as wide" : null;
 }
@@ -269,5 +263,5 @@ function minRunMs(job: JobRecord, leastMs: number): number {
   const count = job.preempted?.fairCount ?? 0;
   const doublings = Math.floor(count / PREEMPTIONS_PER_DOUBLING);
   const growthMs = GROWTH_MS * (2 ** doublings - 1);
-  return Math.max(leastMs, RUN_PER_STOP * checkpointCostMs(job)) + growthMs;
+  return Math.max(leastMs, RUN_PER_STOP * stopCostMs(job)) + growthMs;
 }

@@ -2,7 +2,7 @@ import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import { standsSince, type QueuePosition } from "../../model/queueing/queue-position.ts";
 import { stopGraceMs } from "../../model/job/time-limits.ts";
-import { isPreemptible } from "../preemption.ts";
+import { isPreemptible, measurePreparationMs } from "../preemption.ts";
 
 /** What a starting or running job has to lose. Kept small, because the scheduler compares many of them at a time. */
 export interface PreemptionCost extends QueuePosition {
@@ -21,6 +21,8 @@ export interface PreemptionCost extends QueuePosition {
   readonly isPreemptible: boolean;
   /** The most run time (ms) that it can lose: its grace period, if it saves on notice. */
   readonly lostMsMax: number;
+  /** How long (ms) its next attempt should hold its GPUs before it starts. */
+  readonly preparationMs: number;
 }
 
 /** The next save may be late by this much. To end a job just before its save would cost the most. */
@@ -52,6 +54,7 @@ export function preemptionCostOf(job: JobRecord): PreemptionCost | null {
     points: priorityPoints(job.spec.priority),
     isPreemptible: isPreemptible(job),
     lostMsMax,
+    preparationMs: state.kind === "running" ? measurePreparationMs(job) : 0,
   };
 }
 
@@ -63,7 +66,8 @@ const NEW_BEGINNING = 300;
 
 /** The cost by which the scheduler chooses the jobs to preempt, in GPU-seconds. */
 export function costOfLeaving(cost: PreemptionCost, now: number): number {
-  return lostWork(cost, now) + NEW_BEGINNING;
+  const preparation = (cost.held * cost.preparationMs) / 1_000;
+  return lostWork(cost, now) + preparation + NEW_BEGINNING;
 }
 
 /**
