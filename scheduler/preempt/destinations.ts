@@ -1,3 +1,4 @@
+import { gpuPartOf } from "../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import { gpusNeeded } from "../model/queueing/need.ts";
 import { findPlacement } from "../placement/gang.ts";
@@ -29,6 +30,9 @@ export function findDestinations(
     const placement = findPlacement(draft, victim.job);
     draft.rollback(before);
     if (placement.kind === "waits") return null;
+    // A reservation names no GPU, so the fraction might land on one that the job needs whole.
+    if (gpuPartOf(victim.job.spec.shape) !== null && placement.parts.some(({ node }) => taken.has(node)))
+      return null;
     const targets = placement.parts.flatMap(({ node }) => draft.node(node) ?? []);
     const destination = partsOn(victim.job, targets);
     keepFree(draft, victim.job, destination);

@@ -2,6 +2,7 @@ import type { Mutant } from "./mutant.ts";
 
 const PROTECTION = "scheduler/state/protection.ts";
 const RESERVATIONS = "scheduler/preempt/job-reservations.ts";
+const ENDLESS_JOBS = "scheduler/preempt/endless-jobs.test.ts";
 
 /** Bugs of pools with `preemption: fair`. */
 export const PREEMPTION_MUTANTS: readonly Mutant[] = [
@@ -27,6 +28,54 @@ export const PREEMPTION_MUTANTS: readonly Mutant[] = [
         put: "  #hold(job: JobRecord): void {\n    return;",
       },
     ],
+  },
+  {
+    bug: "forgotten-lender",
+    what: "a job that preempts on a reservation keeps those GPUs",
+    edits: [
+      {
+        file: "scheduler/preempt/backfill.ts",
+        find: "return [...backfills, ...others];",
+        put: "return backfills;",
+      },
+    ],
+    unitTests: ENDLESS_JOBS,
+  },
+  {
+    bug: "short-cache-key",
+    what: "jobs share their preemption candidates, whichever programs they need",
+    edits: [
+      {
+        file: "scheduler/preempt/victim-search.ts",
+        find: "{ ...job.spec, nodeCount: 1 }",
+        put: "{ ...job.spec, nodeCount: 1, container: undefined }",
+      },
+    ],
+    unitTests: ENDLESS_JOBS,
+  },
+  {
+    bug: "outdated-candidates",
+    what: "a job reuses the preemption candidates of another, although a gang is leaving since",
+    edits: [
+      {
+        file: "scheduler/preempt/candidates.ts",
+        find: "...this.#pendingReleases.changed.slice(this.#seen.releases),",
+        put: "",
+      },
+    ],
+    unitTests: ENDLESS_JOBS,
+  },
+  {
+    bug: "idle-pool",
+    what: "any job may leave any number of GPUs idle",
+    edits: [
+      {
+        file: "scheduler/preempt/idle-gpus.ts",
+        find: "Math.max(Math.ceil(usedGpus), fewGpus)",
+        put: "Infinity",
+      },
+    ],
+    unitTests: ENDLESS_JOBS,
   },
   {
     bug: "endless-restarts",
