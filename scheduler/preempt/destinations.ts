@@ -24,15 +24,16 @@ export function findDestinations(
   const move = (victim: Victim): Victim | null => {
     if (victim.rule !== "consolidation") return victim;
     const before = draft.checkpoint();
+    const ownNodes = activeAttempt(victim.job)?.parts.map(({ node }) => node) ?? [];
     // Backfill would turn its lender's GPUs into its own.
-    const ownParts = isOnReservation(view, victim.job) ? [] : (activeAttempt(victim.job)?.parts ?? []);
-    for (const { node } of ownParts) if (!taken.has(node)) draft.release(node, victim.job.id);
+    const keptNodes = isOnReservation(view, victim.job) ? [] : ownNodes.filter((node) => !taken.has(node));
+    for (const node of keptNodes) draft.release(node, victim.job.id);
     const placement = findPlacement(draft, victim.job);
     draft.rollback(before);
     if (placement.kind === "waits") return null;
-    // A reservation names no GPU, so the fraction might land on one that the job needs whole.
-    if (gpuPartOf(victim.job.spec.shape) !== null && placement.parts.some(({ node }) => taken.has(node)))
-      return null;
+    // A reservation names no GPU, so a fraction that stays on its node might land on the GPU that it is to free.
+    const staysOnNode = placement.parts.some(({ node }) => taken.has(node) && ownNodes.includes(node));
+    if (staysOnNode && gpuPartOf(victim.job.spec.shape) !== null) return null;
     const targets = placement.parts.flatMap(({ node }) => draft.node(node) ?? []);
     const destination = partsOn(victim.job, targets);
     keepFree(draft, victim.job, destination);
