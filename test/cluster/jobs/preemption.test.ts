@@ -104,6 +104,8 @@ it("only what a job writes after SIGTERM counts as its save on notice, in a repl
   };
   await mesh.succeeded(await mesh.submit(urgent));
   for (const { id, loss } of jobs) {
+    // A victim gives up its slots before its last snapshot is replicated, so it may end after the urgent job.
+    await mesh.until(async () => (await mesh.client.job(id)).attempts.length > 1, "its next attempt");
     expect((await mesh.client.job(id)).attempts[0]?.reason).toMatch(loss);
   }
 });
