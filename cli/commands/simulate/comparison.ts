@@ -28,6 +28,8 @@ export interface Comparison {
   readonly period: { readonly from: string; readonly until: string; readonly seconds: number };
   /** Jobs from before the period that hold GPUs in it. Their delays do not count. */
   readonly earlyJobs: number;
+  /** The early jobs that had ended when the period began, and are left out. */
+  readonly endedJobs: number;
   readonly tooLargeJobs: number;
   /** Those that fit into the cluster. */
   readonly jobs: number;
@@ -80,6 +82,7 @@ export function compare(
       seconds: Math.round((period.untilMs - period.fromMs) / 1_000),
     },
     earlyJobs: tasks.filter(({ job }) => job.isWarm === true).length,
+    endedJobs: jobs.length - drawn.length,
     tooLargeJobs: drawn.length - tasks.length,
     jobs: tasks.length,
     users: new Set(tasks.map(({ job }) => job.user)).size,
@@ -91,7 +94,7 @@ export function compare(
 
 /** The table, and below it what it assumes. */
 export function describeComparison(comparison: Comparison): string {
-  const { off, fair, slurm, slurmQos, recorded, period, earlyJobs } = comparison;
+  const { off, fair, slurm, slurmQos, recorded, period, earlyJobs, endedJobs } = comparison;
   const { jobs, users, resumableJobs, assumedResumablePercent, wideByNodes } = comparison;
   const columns = new Map<string, Partial<SharingMetrics>>([
     ["PREEMPTION: FAIR", fair],
@@ -114,6 +117,7 @@ export function describeComparison(comparison: Comparison): string {
     ...(earlyJobs === 0
       ? []
       : [`Jobs from before the period: ${earlyJobs}. They hold GPUs, but their delays do not count.`]),
+    ...(endedJobs === 0 ? [] : [`Jobs that ended before the period, and are left out: ${endedJobs}.`]),
     `Jobs: ${jobs}. Resumable: ${resumableJobs}. Users: ${users}.`,
     resumable,
     `With QOS, jobs that cannot resume preempt resumable jobs that have run for ${span(EXEMPT_MS)}.`,

@@ -126,7 +126,7 @@ describe("gpumesh simulate queue", () => {
 
     it("changes no metric for early jobs that ended as the day began", async () => {
       const early = Array.from({ length: 12 }, (_, index) => record(-10 * (index + 1), -10, 10, 1));
-      expect(await compareWith(...early)).toEqual(await compareWith());
+      expect(await compareWith(...early)).toEqual({ ...(await compareWith()), endedJobs: 12 });
     });
 
     it("lets early jobs hold GPUs for the rest of their time, and counts no delay of theirs", async () => {
