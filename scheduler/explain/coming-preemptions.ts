@@ -9,7 +9,7 @@ import { isInFairPool, type Planning } from "../preempt/planning.ts";
 import { JobReservations } from "../preempt/job-reservations.ts";
 import { PendingReleases, type Victim } from "../preempt/pending-releases.ts";
 import { Shares } from "../preempt/shares.ts";
-import { isEqual, RULES_AMONG_EQUALS } from "../preempt/victim-rules.ts";
+import { isStoppedForEqual, RULES_AMONG_EQUALS } from "../preempt/victim-rules.ts";
 import { VictimSearch } from "../preempt/victim-search.ts";
 import { Queue } from "../queue/order.ts";
 import { QuotaHeadroom } from "../queue/quota-headroom.ts";
@@ -72,7 +72,7 @@ export function findPreemptionAlone(view: PlanView, job: JobRecord, now: number)
 
 /** The victims that are stopped only at a mark, or soon after one. */
 export function listMarking({ victims }: ComingPreemption): readonly JobRecord[] {
-  const jobs = victims.filter(isEqual).map(({ job }) => job);
+  const jobs = victims.filter(isStoppedForEqual).map(({ job }) => job);
   return jobs.filter(({ spec }) => !declaresSaveOnNotice(spec));
 }
 
@@ -142,8 +142,10 @@ function timePreemption(
   victims: readonly Victim[],
   now: number,
 ): ComingPreemption | null {
-  const rule = victims.find(isEqual)?.rule;
+  const rule = victims.find(isStoppedForEqual)?.rule;
   if (rule === undefined || rule === "priority") return null;
-  const ends = victims.filter(isEqual).map((victim) => protectedUntil(view, victim.job, now) ?? now);
+  const ends = victims
+    .filter(isStoppedForEqual)
+    .map((victim) => protectedUntil(view, victim.job, now) ?? now);
   return { rule, victims, at: Math.max(preemptsFrom(job), ...ends) };
 }

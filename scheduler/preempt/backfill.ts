@@ -3,30 +3,37 @@ import { supports } from "../model/format.ts";
 import type { NodeId } from "../model/ids.ts";
 import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord } from "../model/job/job.ts";
-import { isReturning } from "../model/job/short-job.ts";
 import type { JobAttempt } from "../model/job/preemption.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { findPlacement, type Placement } from "../placement/gang.ts";
+import { isLessUrgent } from "../state/preemption.ts";
 import { isResumable, mayBackfill } from "../state/protection.ts";
 import { lendsUntil } from "../state/queue-order.ts";
+import { isShort } from "./idle-gpus.ts";
 import type { Victim } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
-import { outranksRunningJob } from "./victim-rules.ts";
+import { outranksRunningJob, type SearchRule } from "./victim-rules.ts";
 
 /** With `backfills`, the job is preempted when one of those jobs can start. */
 export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills">;
 
 type Parts = readonly { readonly node: NodeId }[];
 
-/** Why a job may use the future reservation of another. */
+/** Why a job may use the reservation of another. */
 type Terms =
   /** Its time limit ends before the lender needs the GPUs. */
   | "endsInTime"
   /** It resumes, and the lender preempts it. Only these terms need a record: the attempt's `backfills`. */
   | "preemptible"
   /** Neither job has a time limit, and they have one owner, whose reservation might else stand half empty for weeks. */
-  | "sameOwner";
+  | "sameOwner"
+  /** The lender is to return to its nodes, where the job would preempt it by priority. */
+  | "moreUrgent";
+
+const SAFE_TERMS = ["endsInTime", "sameOwner", "moreUrgent"] as const;
+/** Victims need time to save. Without this, no job with the short job's own limit would end in time. */
+const RETURN_SLACK_MS = 10 * 60_000;
 
 /** The one place that says who may use whose reservation, and that records it. */
 export class Backfill {
@@ -40,22 +47,25 @@ export class Backfill {
 
   /** Places the job on free GPUs of reservations: if possible, on those where it will not be preempted. */
   place(job: JobRecord, attempt: number): BackfillPlacement {
-    const safe = this.#listLenders(job, "endsInTime", "sameOwner");
+    const safe = this.#listLenders(job, ...SAFE_TERMS);
     const safePlacement = this.#placeOn(safe, job, attempt);
     if (safePlacement.kind === "placed") return safePlacement;
     const preempting = this.#listLenders(job, "preemptible");
     if (preempting.length === 0) return safePlacement;
-    const placement = this.#placeOn([...safe, ...preempting], job, attempt);
+    const all = this.#listLenders(job, ...SAFE_TERMS, "preemptible");
+    const placement = this.#placeOn(all, job, attempt);
     if (placement.kind === "waits") return placement;
     return { ...placement, backfills: this.#listPreempting(job, preempting, placement.parts) };
   }
 
-  /** The lenders on whose reservations the job may preempt others. */
-  listLendersForPreemption(job: JobRecord): readonly Lender[] {
-    const canRecord = supports(this.#plan.view, "reservedBackfill");
-    return canRecord
-      ? this.#listLenders(job, "endsInTime", "preemptible")
-      : this.#listLenders(job, "endsInTime");
+  /** The lenders on whose reservations the job may preempt others by this rule. */
+  listLendersFor(job: JobRecord, rule: SearchRule): readonly Lender[] {
+    if (rule === "backfill") return [];
+    if (rule === "priority") return this.#listLenders(job, "moreUrgent");
+    if (!supports(this.#plan.view, "reservedBackfill")) return this.#listLenders(job, "endsInTime");
+    const lenders = this.#listLenders(job, "endsInTime", "preemptible", "moreUrgent");
+    // Two jobs cannot return to the same GPUs.
+    return rule === "shortJob" ? lenders.filter(({ kind }) => kind === "future") : lenders;
   }
 
   /** The `backfills` of the job's attempt: those of the placement, and those of its own reservation if it starts there. */
@@ -89,7 +99,7 @@ export class Backfill {
     return (
       isResumable(job) &&
       this.#ledger.lenders.some(
-        (lender) => !isReturning(lender.job) && !mayBackfill(view, job, now, lender.freeAt),
+        (lender) => lender.kind === "future" && !mayBackfill(view, job, now, lender.freeAt),
       )
     );
   }
@@ -111,9 +121,13 @@ export class Backfill {
   #findTerms(job: JobRecord, lender: Lender): Terms | null {
     const { view, now } = this.#plan;
     const limitMs = (job.spec.maxRunSeconds ?? Infinity) * 1_000;
+    if (lender.kind === "return") {
+      if (isLessUrgent(lender.job, job)) return "moreUrgent";
+      if (now + limitMs <= lender.freeAt + RETURN_SLACK_MS) return "endsInTime";
+      // For a long job, less than an hour of work is not worth another stop.
+      return limitMs === Infinity && now < lender.freeAt && isShort(view, job, now) ? "preemptible" : null;
+    }
     if (now + limitMs <= lender.freeAt) return "endsInTime";
-    // Less than an hour of work is not worth another stop.
-    if (isReturning(lender.job)) return null;
     if (mayBackfill(view, job, now, lender.freeAt)) return "preemptible";
     if (limitMs < Infinity || ownerOf(job) !== ownerOf(lender.job)) return null;
     // Such a job should preempt by priority instead.

@@ -1,6 +1,5 @@
 import type { FutureReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, ReservedPart } from "../model/job/job.ts";
-import { findReturnTime, hasShortLimit } from "../model/job/short-job.ts";
 import { runsUntil } from "../model/job/time-limits.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
@@ -91,10 +90,8 @@ export class FreeTimes {
  */
 function estimateEnd(job: JobRecord | undefined, waiting: JobRecord, now: number): number {
   if (job === undefined) return now + ASSUMED_RUN_MS;
-  const returnsAt = findReturnTime(waiting, job);
-  const endsByItself = returnsAt !== undefined && hasShortLimit(job);
-  // Just after `now` at the earliest, because it has not been told to leave yet.
-  if (backfillsFor(job, waiting) && !endsByItself) return Math.max(now + 1, returnsAt ?? 0);
+  // Just after `now`, because it has not been told to leave yet.
+  if (backfillsFor(job, waiting)) return now + 1;
   const ranMs = job.state.kind === "running" ? now - job.state.startedAt : 0;
   const limitMs = (job.spec.maxRunSeconds ?? 0) * 1_000;
   return runsUntil(job) ?? now + Math.max(ranMs, ASSUMED_RUN_MS, limitMs);

@@ -76,6 +76,61 @@ describe("a short job", () => {
     expect(pool.where(gang)).toBe(NODES);
   });
 
+  it("shares one stop with the other tests", () => {
+    const pool = new FairPool(4);
+    for (const nodes of ["dev1 dev2", "dev3 dev4"]) pool.runOn(nodes, "ada", 8, ON_NOTICE);
+    const tests = Array.from({ length: 12 }, () => pool.ask("bob", 1, { maxRunSeconds: 3_600 }));
+    pool.after(31);
+    expect(pool.stops).toHaveLength(1);
+    expect(tests.map((job) => pool.where(job))).not.toContain("queued");
+  });
+
+  it("leaves the gang's GPUs to no older job, even while one of its nodes is away", () => {
+    const pool = new FairPool(4);
+    const older = pool.ask("cy", 1);
+    const gang = pool.runOn(NODES, "ada", 8, ON_NOTICE);
+    const test = pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(31);
+    pool.expire("dev4");
+    pool.after(1);
+    pool.register("dev4", { format: 8 });
+    pool.finish(test);
+    pool.after(0);
+    expect([pool.where(gang), pool.where(older)]).toEqual([NODES, "queued"]);
+  });
+
+  it("frees the other nodes half an hour late, if that node stays away", () => {
+    const { pool } = withGang();
+    const test = pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(2);
+    const endless = pool.ask("cy", 1);
+    pool.expire("dev4");
+    pool.finish(test);
+    pool.after(34);
+    expect(pool.where(endless)).toBe("queued");
+    pool.after(1);
+    expect(pool.job(endless).state.kind).toBe("running");
+  });
+
+  it("admits no backfill that would push the return back", () => {
+    const { pool } = withGang();
+    pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(2);
+    pool.after(12);
+    const late = pool.ask("cy", 1, FIVE_MINUTES);
+    pool.after(0);
+    expect(pool.where(late)).toBe("queued");
+  });
+
+  it("does not hold up an urgent gang", () => {
+    const { pool } = withGang();
+    pool.ask("bob", 1, { maxRunSeconds: 3_600 });
+    pool.after(2);
+    const urgent = pool.ask("cy", 8, { nodeCount: 4, priority: "high" });
+    pool.after(0);
+    expect(pool.where(urgent)).toBe(NODES);
+  });
+
   it("is preempted after an hour if its estimate was wrong, and does not try again", () => {
     const { pool, gang } = withGang();
     const trial = pool.ask("bob", 1, { ...ON_NOTICE, name: "trial" });

@@ -70,16 +70,16 @@ function outrunMs({ spec }: JobRecord, gpus: number, work: number): number {
 
 /** The running jobs in whose place a waiting job of their owner would fit, and from when on (Unix ms) they have run long enough. */
 export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; readonly from: number }> {
-  let waiting: ReturnType<typeof leastWork> | undefined;
+  const waiting = leastWork(view, (pool) => fairPreemptionOf(view.mesh, pool) === undefined);
+  if (waiting.size === 0) return;
   for (const job of view.yieldingJobs()) {
-    if (fairPreemptionOf(view.mesh, job.spec.pool) !== undefined) continue;
-    waiting ??= leastWork(view);
-    if (waiting.size === 0) return;
+    if (!waiting.has(ownerOf(job))) continue;
     if (job.state.kind !== "running" || !letsSmallerGo(view, job)) continue;
     const size = gpusNeeded(job.spec);
     const fitting = [...(waiting.get(ownerOf(job)) ?? [])].filter(([gpus]) => gpus <= size);
     if (fitting.length === 0) continue;
     const work = Math.min(...fitting.map(([, least]) => least));
+    // Without a minimum run time that grows, each preemption must come much later in the job than its last one.
     const inAllMs = FACTOR * Math.max(work / size, job.gaveWay?.ranMs ?? 0);
     const { startedAt } = job.state;
     yield { job, from: startedAt + Math.max(ATTEMPT_MS_MIN, Math.ceil(inAllMs - ranUntil(job, startedAt))) };
@@ -88,7 +88,7 @@ export function* yielders(view: PlanView): Generator<{ readonly job: JobRecord; 
 
 /** The times (Unix ms) at which a running job of the fair pool passes its minimum run time, or outruns a waiting one. */
 export function* exposureTimes(view: PlanView, pool: PoolId): Generator<number | null> {
-  const waiting = leastWork(view);
+  const waiting = leastWork(view, (other) => other === pool);
   for (const job of view.saving.inPool(pool)) {
     if (job.state.kind !== "running") continue;
     const { startedAt } = job.state;
@@ -99,11 +99,14 @@ export function* exposureTimes(view: PlanView, pool: PoolId): Generator<number |
 }
 
 /** For each owner and size, the least work of a waiting job. Owners are left out while a job is leaving for one of theirs. */
-function leastWork(view: PlanView): ReadonlyMap<string, ReadonlyMap<number, number>> {
+function leastWork(
+  view: PlanView,
+  isWanted: (pool: PoolId) => boolean,
+): ReadonlyMap<string, ReadonlyMap<number, number>> {
   const owners = new Map<string, Map<number, number>>();
   const served = new Set<string>();
   for (const job of representatives(view.indexedQueue())) {
-    if (job.state.kind !== "queued") continue;
+    if (job.state.kind !== "queued" || !isWanted(job.spec.pool)) continue;
     const [owner, size] = [ownerOf(job), gpusNeeded(job.spec)];
     if (findReservation(job)?.kind === "immediate") served.add(owner);
     const sizes = owners.get(owner) ?? new Map<number, number>();

@@ -1,7 +1,6 @@
-import type { JobId } from "../model/ids.ts";
-import type { JobReservation } from "../model/job/job-reservation.ts";
+import type { JobId, PoolId } from "../model/ids.ts";
+import type { FutureReservation, JobReservation, ReturnReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, ReservedPart } from "../model/job/job.ts";
-import { isReturning } from "../model/job/short-job.ts";
 import type { Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { listHeldParts } from "../state/last-preemption.ts";
@@ -9,12 +8,8 @@ import { PendingReleases } from "./pending-releases.ts";
 import { isInFairPool, type Planning } from "./planning.ts";
 import { holdingOf, type Holding } from "./shares.ts";
 
-/** A job with a future reservation, which others may backfill until `freeAt` (Unix ms). */
-export interface Lender {
-  readonly job: JobRecord;
-  readonly parts: readonly ReservedPart[];
-  readonly freeAt: number;
-}
+/** A reservation that others may backfill, with its job. */
+export type Lender = (FutureReservation | ReturnReservation) & { readonly job: JobRecord };
 
 /**
  * Books the reservations of one plan, and decides nothing. The free part of a reservation is taken on the draft, and
@@ -23,14 +18,15 @@ export interface Lender {
 export class ReservationLedger {
   readonly pendingReleases = new PendingReleases();
   readonly #plan: Planning;
-  readonly #lenders: Lender[] = [];
+  #lenders: Lender[] = [];
   readonly #startingNext = new Set<JobId>();
+  readonly #poolsWithComingReturn = new Set<PoolId>();
 
   constructor(plan: Planning) {
     this.#plan = plan;
   }
 
-  /** The future reservations so far, in the order of the queue. */
+  /** In the order in which they get free GPUs: the returns, and then the others as they stand in the queue. */
   get lenders(): readonly Lender[] {
     return this.#lenders;
   }
@@ -47,39 +43,48 @@ export class ReservationLedger {
   /** Every reservation counts against the job's quotas. Only an immediate one counts towards its user's share. */
   book(job: JobRecord, reservation: JobReservation): void {
     const { kind, parts } = reservation;
-    const startsNext = kind === "immediate" ? isInFairPool(this.#plan, job) : isReturning(job);
-    this.#keep(job, parts, { startsNext });
+    if (kind !== "future" && isInFairPool(this.#plan, job)) this.#startingNext.add(job.id);
+    this.#keep(job, parts);
     this.#plan.quotaHeadroom.take(job, countGpus(parts));
     if (kind === "immediate") this.#countShare(job, holdingOf(job, parts), 1);
-    else if (reservation.freeAt > this.#plan.now)
-      this.#lenders.push({ job, parts, freeAt: reservation.freeAt });
+    else if (kind === "return") this.#lenders.unshift({ ...reservation, job });
+    else if (reservation.freeAt > this.#plan.now) this.#lenders.push({ ...reservation, job });
   }
 
   /** Books a reservation that lies on those of the lenders. The job comes first, and the lenders keep the rest. */
   bookAhead(lenders: readonly Lender[], job: JobRecord, reservation: JobReservation): void {
     this.#open(lenders);
     this.book(job, reservation);
-    for (const lender of lenders) this.#keep(lender.job, lender.parts, { startsNext: false });
+    for (const lender of lenders) this.#keep(lender.job, lender.parts);
   }
 
-  /** Undoes `book` for an immediate reservation. */
-  cancel(job: JobRecord, parts: readonly ReservedPart[]): void {
+  /** Undoes `book`. */
+  cancel(job: JobRecord, { kind, parts }: JobReservation): void {
     for (const { node } of parts) this.#plan.draft.release(node, job.id);
     this.pendingReleases.forgive(job.id, parts);
     this.#plan.quotaHeadroom.giveBack(job, countGpus(parts));
-    this.#countShare(job, holdingOf(job, parts), -1);
+    if (kind === "immediate") this.#countShare(job, holdingOf(job, parts), -1);
+    else this.#lenders = this.#lenders.filter((lender) => lender.job.id !== job.id);
   }
 
   /** Notes that the job leaves its nodes. With a destination, it keeps its user's share. */
   leave(job: JobRecord, destination?: readonly ReservedPart[]): void {
     this.pendingReleases.leave(job);
-    if (destination === undefined) this.#countShare(job, holdingOf(job), -1);
-    else this.#keep(job, destination, { startsNext: true });
+    if (destination === undefined) return this.#countShare(job, holdingOf(job), -1);
+    this.#startingNext.add(job.id);
+    this.#keep(job, destination);
   }
 
-  /** Keeps the nodes of a short job's victim while it leaves them. Once it is queued, it has a future reservation. */
+  /** Keeps the nodes of a short job's victim while it leaves them. Only once it is queued can others backfill them. */
   keepForReturn(job: JobRecord): void {
-    this.#keep(job, listHeldParts(job), { startsNext: true });
+    this.#startingNext.add(job.id);
+    this.#keep(job, listHeldParts(job));
+    this.#poolsWithComingReturn.add(job.spec.pool);
+  }
+
+  /** Whether the victim of a short job is just leaving its nodes in this pool. */
+  hasComingReturn(pool: PoolId): boolean {
+    return this.#poolsWithComingReturn.has(pool);
   }
 
   /** Calls `place` while the lenders' GPUs are free on the draft. The lenders keep those that it leaves. */
@@ -98,11 +103,10 @@ export class ReservationLedger {
       for (const { node } of parts) this.#plan.draft.release(node, job.id);
   }
 
-  #keep(job: JobRecord, parts: readonly ReservedPart[], { startsNext }: { startsNext: boolean }): void {
+  #keep(job: JobRecord, parts: readonly ReservedPart[]): void {
     const isLeaving = (other: JobId): boolean => this.pendingReleases.isLeaving(other);
-    const missing = keepFree(this.#plan.draft, job, parts, startsNext ? isLeaving : undefined);
+    const missing = keepFree(this.#plan.draft, job, parts, this.startsNext(job.id) ? isLeaving : undefined);
     this.pendingReleases.owe(job.id, missing);
-    if (startsNext) this.#startingNext.add(job.id);
   }
 
   #countShare(job: JobRecord, change: Holding, sign: 1 | -1): void {

@@ -1,4 +1,4 @@
-import type { JobId } from "../model/ids.ts";
+import type { PoolId } from "../model/ids.ts";
 import { priorityPoints, type JobRecord } from "../model/job/job.ts";
 import type { FairRule } from "../model/job/preemption.ts";
 import { gpusNeeded } from "../model/queueing/need.ts";
@@ -33,18 +33,20 @@ export interface VictimRule {
   readonly confirm: (victims: readonly Victim[], nodes: readonly FreeCapacity[]) => readonly Victim[] | null;
 }
 
+/** By user: the running jobs of a pool that nothing protects from all of their equals. */
+export type Unprotected = ReadonlyMap<string, readonly JobRecord[]>;
+
 interface Search {
   /** The waiting job. */
   readonly job: JobRecord;
   readonly plan: Planning;
-  /** A quick test: false for a running job that no fair rule may preempt now, whichever job waits. */
-  readonly isExposed: (job: JobId) => boolean;
+  readonly listUnprotected: (pool: PoolId) => Unprotected;
   /** The cost of preempting a job, in GPU-seconds. */
   readonly priceOf: (cost: PreemptionCost) => number;
 }
 
-/** The part in which the fair rules differ. */
-interface FairChoice extends Partial<Pick<VictimRule, "permits" | "confirm">> {
+/** The part in which the rules other than priority differ. */
+interface Choice extends Partial<Pick<VictimRule, "permits" | "confirm">> {
   /** The running jobs that the rule may preempt, each alone. */
   readonly targets: readonly Target[];
   /** Is added to a target's price, in GPU-seconds. */
@@ -57,7 +59,7 @@ type Target = Pick<Victim, "job" | "rule">;
 const RANK = 1e9;
 const HOUR_MS = 3_600_000;
 
-const FAIR: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) => FairChoice>> = {
+const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) => Choice>> = {
   /** Jobs that run on the waiting job's reservation. */
   backfill: (search) => ({ targets: listBackfill(search) }),
 
@@ -67,7 +69,7 @@ const FAIR: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) =>
     const isFragmented = countFreeGpus(search) >= gpusRequestedBy(job.spec);
     return {
       targets: isFragmented
-        ? listUnprotected(search, plan.view.saving.inPool(job.spec.pool), "consolidation")
+        ? listTargets(search, [...search.listUnprotected(job.spec.pool).values()].flat(), "consolidation")
         : [],
       surcharge: ({ spec }) => RANK * gpusNeeded(spec),
       confirm: (victims, nodes) => findDestinations(plan, job, victims, nodes),
@@ -105,7 +107,8 @@ const FAIR: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) =>
         const own = shares.partHeldBy(job, holdingOn(search, nodes));
         return victims.every((victim) => victim.rule !== "fairShare" || shares.partHeldBy(victim.job) >= own);
       },
-      confirm: (victims) => victims.map((victim) => (isEqual(victim) ? { ...victim, returnsAt } : victim)),
+      confirm: (victims) =>
+        victims.map((victim) => (isStoppedForEqual(victim) ? { ...victim, returnsAt } : victim)),
     };
   },
 };
@@ -117,7 +120,7 @@ const FAIR: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search) =>
 export function buildRule(name: SearchRule, search: Search): VictimRule | null {
   if (name === "priority")
     return outranksRunningJob(search.plan.view, search.job) ? buildPriorityRule(search) : null;
-  const { targets, surcharge = () => 0, ...checks } = FAIR[name](search);
+  const { targets, surcharge = () => 0, ...checks } = CHOICES[name](search);
   if (targets.length === 0) return null;
   const priority = buildPriorityRule(search);
   const rules = new Map([...targets, ...listBackfill(search)].map(({ job, rule }) => [job.id, rule]));
@@ -157,39 +160,33 @@ function buildPriorityRule({ job, priceOf }: Search): VictimRule {
   };
 }
 
-function listUnprotected(
-  { job, plan, isExposed }: Search,
-  running: Iterable<JobRecord>,
-  rule: FairRule,
-): readonly Target[] {
+function listTargets({ job, plan }: Search, running: Iterable<JobRecord>, rule: FairRule): readonly Target[] {
   const targets: Target[] = [];
   for (const other of running) {
-    if (isExposed(other.id) && plan.isOver(whyProtected(plan.view, other, job, rule, plan.now)))
-      targets.push({ job: other, rule });
+    if (plan.isOver(whyProtected(plan.view, other, job, rule, plan.now))) targets.push({ job: other, rule });
   }
   return targets;
 }
 
 function listBackfill(search: Search): readonly Target[] {
   const backfill = search.plan.view.saving.backfilling().filter((other) => backfillsFor(other, search.job));
-  return listUnprotected(search, backfill, "backfill");
+  return listTargets(search, backfill, "backfill");
 }
 
 /** The jobs of the users who hold at least as much now as the waiting job's user would with that job. */
 function listOfRicherUsers(search: Search): readonly Target[] {
   const { job, plan } = search;
   const own = plan.shares.partHeldBy(job, requestedBy(job));
-  return [...plan.view.saving.byUser(job.spec.pool).values()].flatMap((jobs) => {
-    const [first] = jobs.values();
-    const isRicher = first !== undefined && plan.shares.partHeldBy(first) >= own;
-    return isRicher ? listUnprotected(search, jobs.values(), "fairShare") : [];
-  });
+  const richer = [...search.listUnprotected(job.spec.pool).values()].filter(
+    ([first]) => first !== undefined && plan.shares.partHeldBy(first) >= own,
+  );
+  return richer.flatMap((jobs) => listTargets(search, jobs, "fairShare"));
 }
 
 function listOwnLongJobs(search: Search): readonly Target[] {
   const { job, plan } = search;
-  const own = plan.view.saving.byUser(job.spec.pool).get(job.submittedBy)?.values() ?? [];
-  return listUnprotected(search, own, "longJob").filter((target) =>
+  const own = search.listUnprotected(job.spec.pool).get(job.submittedBy) ?? [];
+  return listTargets(search, own, "longJob").filter((target) =>
     hasOutrun(plan.view, target.job, job, plan.now),
   );
 }
@@ -204,7 +201,7 @@ function holdingOn({ job }: Search, nodes: readonly FreeCapacity[]): Holding {
 }
 
 /** False for the victims that the job may preempt under any rule. */
-export function isEqual({ rule }: Pick<Victim, "rule">): boolean {
+export function isStoppedForEqual({ rule }: Pick<Victim, "rule">): boolean {
   return rule !== "priority" && rule !== "backfill";
 }
 
@@ -213,7 +210,7 @@ function priceIdle({ job, plan }: Search, target: JobRecord): number {
 }
 
 function idlesFew(search: Search, victims: readonly Victim[], nodes: readonly FreeCapacity[]): boolean {
-  const equals = victims.filter(isEqual).map(({ job }) => job);
+  const equals = victims.filter(isStoppedForEqual).map(({ job }) => job);
   return leavesFewIdle(search.plan.view, search.job.spec.pool, equals, holdingOn(search, nodes));
 }
 

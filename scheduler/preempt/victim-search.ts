@@ -1,6 +1,6 @@
 import type { JobId, PoolId } from "../model/ids.ts";
 import { findReservation } from "../model/job/job-reservation.ts";
-import { activeAttempt, priorityPoints, type JobRecord } from "../model/job/job.ts";
+import { priorityPoints, type JobRecord } from "../model/job/job.ts";
 import { listPreemptors } from "../model/job/preemption.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
@@ -11,7 +11,7 @@ import { PreemptionCandidates, sumPrices, type Preemptor, type VictimChoice } fr
 import { isOfShortKind, isShort } from "./idle-gpus.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
-import { buildRule, outranksRunningJob, type SearchRule } from "./victim-rules.ts";
+import { buildRule, outranksRunningJob, type SearchRule, type Unprotected } from "./victim-rules.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
@@ -27,7 +27,7 @@ export class VictimSearch {
   /** The priorities, in points, of the victims whose chain has a price. */
   readonly #chainPoints = new Set<number>();
   readonly #stopCostMsMax = new Map<PoolId, number>();
-  readonly #exposed = new Map<JobId, boolean>();
+  readonly #unprotected = new Map<PoolId, Unprotected>();
 
   constructor(plan: Planning, pendingReleases: PendingReleases) {
     this.#plan = plan;
@@ -37,13 +37,13 @@ export class VictimSearch {
   /**
    * The cheapest victims by the rule, and the nodes that they free for the job; null if no victims are enough.
    *
-   * @param lenders the jobs whose reservations the job may use; none for `priority`
+   * @param lenders the jobs whose reservations the job may use
    */
   find(job: JobRecord, name: SearchRule, lenders: readonly JobId[] = []): VictimChoice | null {
     const rule = buildRule(name, {
       job,
       plan: this.#plan,
-      isExposed: this.#isExposed,
+      listUnprotected: this.#listUnprotected,
       priceOf: this.#priceOf,
     });
     if (rule === null) return null;
@@ -51,7 +51,9 @@ export class VictimSearch {
     // A victim's chain is priced only once it is chosen. If that makes it dearer, others may now be cheaper.
     for (;;) {
       const candidates =
-        name === "priority" ? this.#reuseCandidates(preemptor) : this.#buildCandidates(preemptor);
+        name === "priority" && lenders.length === 0
+          ? this.#reuseCandidates(preemptor)
+          : this.#buildCandidates(preemptor);
       const choice = candidates.findCheapest();
       const isDearer = choice?.victims.some((victim) => this.#priceChain(victim.job)) === true;
       if (!isDearer) return choice;
@@ -63,8 +65,12 @@ export class VictimSearch {
   isTypical(job: JobRecord): boolean {
     const { pool, maxRunSeconds } = job.spec;
     const { view, now } = this.#plan;
-    if (findReservation(job) !== null || isShort(view, job, now) !== isOfShortKind(view, job)) return false;
+    if (findReservation(job) !== null) return false;
+    // Its earlier attempts have shown it to be long.
+    if (isOfShortKind(view, job) && !isShort(view, job, now)) return false;
+    // It must spare a job that has preempted it.
     if (listPreemptors(job).some((id) => view.preemptionCosts.has(id))) return false;
+    // Its limit may be too short to be worth some victim's stop.
     return maxRunSeconds === undefined || maxRunSeconds * 1_000 >= this.#findDearestStopMs(pool);
   }
 
@@ -90,16 +96,14 @@ export class VictimSearch {
     return mostMs;
   }
 
-  readonly #isExposed = (id: JobId): boolean => {
-    const known = this.#exposed.get(id);
+  readonly #listUnprotected = (pool: PoolId): Unprotected => {
+    const known = this.#unprotected.get(pool);
     if (known !== undefined) return known;
     const { view, now, isOver } = this.#plan;
-    const job = view.preemptionCosts.get(id)?.job;
-    const isExposed =
-      job !== undefined &&
-      (activeAttempt(job)?.backfills !== undefined || isOver(whyProtectedFromAll(view, job, now)));
-    this.#exposed.set(id, isExposed);
-    return isExposed;
+    const jobs = view.saving.inPool(pool).filter((job) => isOver(whyProtectedFromAll(view, job, now)));
+    const byUser = Map.groupBy(jobs, ({ submittedBy }) => submittedBy);
+    this.#unprotected.set(pool, byUser);
+    return byUser;
   };
 
   /** Finds out what the victim would preempt once it is requeued. Returns true if that makes it dearer than before. */

@@ -11,7 +11,6 @@ import {
 import { WHOLE_GPU } from "../model/job/gpu-part.ts";
 import { findReservation } from "../model/job/job-reservation.ts";
 import type { JobRecord, JobSummary } from "../model/job/job.ts";
-import { isReturning } from "../model/job/short-job.ts";
 import { ownerOf } from "../model/queueing/need.ts";
 import { NO_USAGE, type Usage } from "../model/queueing/quota.ts";
 import { STEP_MS } from "../model/queueing/queue-position.ts";
@@ -61,8 +60,7 @@ export function lagBy(view: Books, holder: Holder, now: number): number {
  * smaller jobs of its owner go first.
  *
  * It is 0 for a job that others were preempted for. Otherwise those jobs would stand before it when they are queued
- * again, take their places back, and be preempted again. It is also 0 for the victim of a short job, whose reservation
- * binds only the jobs behind it.
+ * again, take their places back, and be preempted again.
  *
  * @returns a function that is valid until the state changes
  */
@@ -74,8 +72,7 @@ export function lagsAt(
   const [shareLagOf, needLagOf] = [shareLagsAt(view, now), needLags(view, ageingFactor)];
   return (job) => {
     const { state } = job;
-    const reservation = findReservation(job);
-    if (reservation !== null && (reservation.kind === "immediate" || isReturning(job))) return 0;
+    if (findReservation(job)?.kind === "immediate") return 0;
     return shareLagOf(job) + (state.kind === "queued" ? needLagOf(job) : 0);
   };
 }

@@ -1,7 +1,7 @@
 import { supports } from "../model/format.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isDeclared, lastDeclaredAt, saysItResumes, takesSnapshots } from "../model/job/declared-saves.ts";
-import type { FutureReservation } from "../model/job/job-reservation.ts";
+import type { ReturnReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
 import { SIGKILL_EXIT_CODE, hasHandledSignal } from "./preemption.ts";
@@ -105,10 +105,10 @@ export function destinationOf(job: JobRecord): readonly ReservedPart[] | undefin
 }
 
 /** The reservation that the victim of a short job keeps on the nodes that it is leaving. */
-export function findReturn(job: JobRecord): FutureReservation | undefined {
+export function findReturn(job: JobRecord): ReturnReservation | undefined {
   const freeAt = isReturning(job) && job.held === undefined ? job.preempted?.returnsAt : undefined;
   if (freeAt === undefined || findOngoing(job) === undefined) return undefined;
-  return { kind: "future", parts: listHeldParts(job), freeAt };
+  return { kind: "return", parts: listHeldParts(job), freeAt };
 }
 
 /** The job's attempt, as a reservation of the same capacity. */

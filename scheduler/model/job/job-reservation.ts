@@ -1,8 +1,9 @@
 import type { JobRecord, JobState, ReservedPart } from "./job.ts";
 import type { JobAttempt } from "./preemption.ts";
+import { isReturning } from "./short-job.ts";
 
 /** The capacity that is kept for a queued job, with one part for each of its nodes. */
-export type JobReservation = ImmediateReservation | FutureReservation;
+export type JobReservation = ImmediateReservation | FutureReservation | ReturnReservation;
 
 /** The jobs in its way have been told to leave. No other job may use it. */
 interface ImmediateReservation {
@@ -20,12 +21,20 @@ export interface FutureReservation {
   readonly freeAt: number;
 }
 
+/** The nodes that its job has left for a short job, which should end by `freeAt`. Only short jobs backfill it. */
+export interface ReturnReservation extends Omit<FutureReservation, "kind"> {
+  readonly kind: "return";
+}
+
 /** Decodes the stored fields. Null for a job without a reservation. */
-export function findReservation({ state }: Pick<JobRecord, "state">): JobReservation | null {
+export function findReservation(job: JobRecord): JobReservation | null {
+  const { state, preempted } = job;
   if (state.kind !== "queued" || state.room === undefined) return null;
   const { room: parts, roomFreeAt: freeAt, backfills } = state;
-  if (freeAt !== undefined) return { kind: "future", parts, freeAt };
-  return { kind: "immediate", parts, ...(backfills && { backfills }) };
+  if (freeAt === undefined) return { kind: "immediate", parts, ...(backfills && { backfills }) };
+  // A return is never renewed, so any later reservation has another time.
+  const isReturn = isReturning(job) && freeAt === preempted?.returnsAt;
+  return { kind: isReturn ? "return" : "future", parts, freeAt };
 }
 
 type Queued = Extract<JobState, { kind: "queued" }>;

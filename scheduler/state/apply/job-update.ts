@@ -6,7 +6,7 @@ import type { JobArray } from "../../model/job/job-array.ts";
 import { isByOperator, updatedSpec, type ChangeJob, type JobUpdate } from "../../model/job/job-change.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
-import { findReturnTime, hasShortLimit, isReturning } from "../../model/job/short-job.ts";
+import { findReturnTime, isReturning } from "../../model/job/short-job.ts";
 import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { isHeldBack } from "../array-limit.ts";
@@ -97,13 +97,10 @@ function whyOutOfTime(one: JobRecord | JobArray, at: number): string | null {
 
 /** A short limit lets a job preempt much more than it needs. */
 function whyMustStayShort(state: State, updated: readonly JobRecord[]): string | null {
-  const prolonged = updated.filter(
-    (job) => !hasShortLimit(job) && hasShortLimit(state.liveJob(job.id) ?? job),
-  );
-  const waiting = [
-    ...state.endingJobs(),
-    ...representatives(state.indexedQueue()).filter(findReservation),
-  ].filter(isReturning);
+  const limitOf = (job?: JobRecord): number => job?.spec.maxRunSeconds ?? Infinity;
+  const prolonged = updated.filter((job) => limitOf(job) > limitOf(state.liveJob(job.id)));
+  const reserving = representatives(state.indexedQueue()).filter((job) => findReservation(job) !== null);
+  const waiting = [...state.endingJobs(), ...reserving].filter(isReturning);
   const job = prolonged.find((one) => waiting.some((victim) => findReturnTime(victim, one) !== undefined));
   if (job === undefined) return null;
   return `job ${job.id} has preempted another job because it ends within an hour; ask an operator to extend the limit`;

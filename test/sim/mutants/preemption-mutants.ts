@@ -24,8 +24,8 @@ export const PREEMPTION_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         file: RESERVATIONS,
-        find: "  #hold(job: JobRecord): void {",
-        put: "  #hold(job: JobRecord): void {\n    return;",
+        find: "  #holdAll(): void {",
+        put: "  #holdAll(): void {\n    return;",
       },
     ],
   },
