@@ -128,7 +128,16 @@ function deepspeed(
   const [script = ""] = rest.split(/\s/, 1);
   const block =
     start === "deepspeed" && others.length === 0 && /^[\w@%+=:,./-]+$/.test(script)
-      ? { deepspeed: { script, arguments: rest.slice(script.length).trim(), ...processes } }
+      ? {
+          deepspeed: {
+            script,
+            arguments: rest
+              .slice(script.length)
+              .replace(/^[ \t]+/, "")
+              .trimEnd(),
+            ...processes,
+          },
+        }
       : { everyNode: { commandLine: deepspeedLine(start, others, rest), ...processes } };
   const gpus = processesPerNode === undefined ? {} : { gpus: processesPerNode };
   return { block: { launch: block }, ...gpus, ...nodesBy("deepspeed", "--num_nodes", options) };
@@ -162,7 +171,7 @@ function horovod(
 
 function horovodRanks(rest: string, processCount: number | undefined): LaunchOfLine {
   const [, pythonInterpreterPath, pythonScriptFilePath, commandLineArgs] =
-    /^(\S*python[\d.]*)\s+([\w@%+=:,./][\w@%+=:,./-]*)\s*(.*)$/s.exec(rest) ?? [];
+    /^(\S*python[\d.]*)\s+([\w@%+=:,./][\w@%+=:,./-]*)[ \t]*(.*)$/s.exec(rest) ?? [];
   if (pythonScriptFilePath === undefined)
     return { block: { customMpiSettings: defined({ commandLine: rest, processCount }) } };
   const script = { pythonInterpreterPath, pythonScriptFilePath, commandLineArgs };
