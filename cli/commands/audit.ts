@@ -4,7 +4,7 @@ import { EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
 import { beginOf } from "./time-flags.ts";
-import { wholeNumber } from "./whole-number.ts";
+import { LINE_LIMIT_OPTION, parseLineLimit } from "./line-limit.ts";
 
 interface AuditFlags {
   readonly user?: string;
@@ -19,10 +19,10 @@ export function addAuditCommand(program: Command, bind: Bind): void {
     .description("show the audit log of changes and refused calls, the newest last")
     .option("--user <name>", "only this user or token")
     .option("--since <time>", "only from this time on, e.g. 2h, 7d or 2026-05-01")
-    .option("--limit <number>", "the most lines, at most 1000", "100");
+    .option(...LINE_LIMIT_OPTION);
   bind<AuditFlags>(command, (cli, options) => {
     const { user = "", since } = options;
-    const limit = wholeNumber("--limit", options.limit) ?? 0;
+    const limit = parseLineLimit(cli, options.limit);
     const sinceMs = since === undefined ? 0 : beginOf("--since", since, Date.now());
     return withMesh(cli, options, async (mesh) => {
       const { entries, silentNodes } = await mesh.audit({ user, sinceMs, limit });

@@ -7,7 +7,7 @@ import { instant } from "../output/times.ts";
 import { visible } from "../output/visible.ts";
 import { checkOneJob, jobNamed } from "./job/choice/job-words.ts";
 import { beginOf } from "./time-flags.ts";
-import { wholeNumber } from "./whole-number.ts";
+import { LINE_LIMIT_OPTION, parseLineLimit } from "./line-limit.ts";
 
 interface EventsFlags {
   readonly follow?: true;
@@ -28,11 +28,11 @@ export function addEventsCommand(program: Command, bind: Bind): void {
     .option("--node <name>", "only this node, and the jobs there")
     .option("--pool <name>", "only this pool, its nodes and jobs")
     .option("--since <time>", "only from this time on, e.g. 2h, 2026-05-01 or 2026-05-01T12:00:00Z")
-    .option("--limit <number>", "the most lines, at most 1000", "100");
+    .option(...LINE_LIMIT_OPTION);
   bind<EventsFlags>(command, (cli, options) => {
     const { follow, job: word, node, pool, since } = options;
     if (word !== undefined) checkOneJob(word);
-    const limit = wholeNumber("--limit", options.limit) ?? 0;
+    const limit = parseLineLimit(cli, options.limit);
     const sinceMs = since === undefined ? 0 : beginOf("--since", since, Date.now());
     return withMesh(cli, options, async (mesh) => {
       const wish = {

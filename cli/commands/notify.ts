@@ -1,7 +1,8 @@
 import type { Command } from "commander";
+import { warnOfScript } from "../../scheduler/jobfile/script-warning.ts";
 import { FAILURE_EVENTS, OWN_JOB_EVENTS } from "../../scheduler/model/events/subscription.ts";
 import type { SubscriptionWish } from "../client/calls/subscription-calls.ts";
-import { present, withMesh, type Bind } from "../cli.ts";
+import { note, present, withMesh, type Bind } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
@@ -58,6 +59,13 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
         ...(user === undefined ? {} : { user }),
       };
       await mesh.subscribe(name, wish);
+      if (way === "command")
+        for (const warning of warnOfScript("--command", place)) note(cli, `warning: ${warning}`);
+      if (user !== undefined && on.every((kind) => /^(?:node|pool)\b/.test(kind)))
+        note(
+          cli,
+          "warning: --user has no effect on events of nodes and pools: remove it, or add job to --on",
+        );
       await present(cli, options, { name }, () => "");
       return EXIT.ok;
     });

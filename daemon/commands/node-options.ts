@@ -197,11 +197,21 @@ export async function configOf(
     ...(metadataUrl === undefined ? {} : { metadataUrl }),
     ...(evictionNotice === undefined ? {} : { evictionNoticeMs: evictionNotice }),
   };
+  for (const warning of warnOfUnused(options, { ...existing, ...config }))
+    process.stderr.write(`warning: ${warning}\n`);
   if (existing === null) return config;
   const { meshId: _, ...kept } = existing;
   const isGiven = (field: string): boolean =>
     field === "listen" || command.getOptionValueSource(OPTION_OF[field] ?? field) === "cli";
   return { ...kept, ...Object.fromEntries(Object.entries(config).filter(([field]) => isGiven(field))) };
+}
+
+function* warnOfUnused(options: NodeOptions, { cloud, transferLimit }: NodeSettings): Iterable<string> {
+  const lacksCloud = "has no effect without a cloud: add --cloud NAME";
+  if (cloud === undefined && options.metadataUrl !== undefined) yield `--metadata-url ${lacksCloud}`;
+  if (cloud === undefined && options.evictionNotice !== undefined) yield `--eviction-notice ${lacksCloud}`;
+  if (transferLimit !== undefined && (options.transferLanes ?? 1) > 1)
+    yield "--transfer-lanes has no effect with --transfer-limit, which uses one lane: remove one of the two";
 }
 
 function gpuTolerance({

@@ -9,5 +9,6 @@ outputDirectories:
     pathPrefix: $AZ_BATCHAI_JOB_TEMP
 customToolkitSettings:
   commandLine: |
+    set -e
     echo "$GREETING from $GPUMESH_NODE, the first of $GPUMESH_NODES" | tee "$AZ_BATCHAI_OUTPUT_REPORT/report.txt"
     cat "$AZ_BATCHAI_MPI_HOST_FILE"

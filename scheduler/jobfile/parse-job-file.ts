@@ -14,6 +14,7 @@ import {
   type NativeProperties,
 } from "./schema/job-file-schema.ts";
 import { faultsOfRules } from "./job-rules.ts";
+import { warnOfJob } from "./job-warnings.ts";
 import { patchBetween } from "./merge-patch.ts";
 import { nativeFormOf } from "./normalise.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
@@ -56,7 +57,7 @@ export function* parseJobFileInSteps(text: string, defaults = NO_DEFAULTS): Paus
   const other = faultOfKind(read.value, "job");
   if (other !== null) return refused([other]);
   yield;
-  return yield* parseTyped(asMeant(read.value, meantByJobFile), defaults);
+  return withWarnings(yield* parseTyped(asMeant(read.value, meantByJobFile), defaults), defaults);
 }
 
 /**
@@ -70,7 +71,13 @@ export const meantByJobFile = z.union([
 
 /** Like `parseJobFile`, for a document that has already been read, e.g. the body of a request. */
 export function parseJobDocument(document: unknown, defaults = NO_DEFAULTS): ParsedJob {
-  return atOnce(parseTyped(asMeant(document, meantByJobFile), defaults));
+  return withWarnings(atOnce(parseTyped(asMeant(document, meantByJobFile), defaults)), defaults);
+}
+
+function withWarnings(parsed: ParsedJob, defaults: DefaultsLookup): ParsedJob {
+  if (parsed.kind === "faults") return parsed;
+  const warning = [parsed.warning, ...warnOfJob(parsed.job, defaults)].filter(Boolean).join("; ");
+  return { ...parsed, ...(warning && { warning }) };
 }
 
 function* parseTyped(document: unknown, defaults: DefaultsLookup): Pausable<ParsedJob> {

@@ -15,6 +15,8 @@ import { duration, filledText, list, record, resourceName, wholeNumber } from ".
 import { keptSecrets, secretsOf, secretValuesOf } from "./secrets.ts";
 import { volumes } from "./volumes/volume-schema.ts";
 import { faultsOfVolumes, toVolumes, volumePasswordsOf, volumesOf } from "./volumes/volumes.ts";
+import { warnOfVolumes } from "./volumes/volume-warnings.ts";
+import { warnOfScript } from "./script-warning.ts";
 import { z } from "zod";
 import { defined, given } from "../model/defined.ts";
 import type { BindMount, JobSettings, PoolCommand } from "../model/pool/job-settings.ts";
@@ -147,7 +149,7 @@ export const poolFile = record({
 });
 
 export type ParsedPool =
-  | ({ readonly kind: "pool" } & Pick<
+  | ({ readonly kind: "pool"; readonly warning?: string } & Pick<
       SetPool,
       "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings" | "rules"
     >)
@@ -178,8 +180,10 @@ export function parsePoolFile(text: string): ParsedPool {
   const fault = checkJobSettings(jobSettings) ?? (rules && checkRules(rules));
   if (fault !== null) return refused([fault]);
   const mounted = volumesOf(checked.data);
+  const warning = [...warnOfPool(checked.data, jobSettings), ...warnOfVolumes(mounted)].join("; ");
   return {
     kind: "pool",
+    ...(warning && { warning }),
     ...(Object.keys(jobSettings).length > 0 && { jobSettings }),
     ...(rules && { rules }),
     ...(mounted && { volumes: toVolumes(mounted) }),
@@ -202,6 +206,18 @@ export function parsePoolFile(text: string): ParsedPool {
       timeoutSeconds: timeoutSeconds ?? CHECK_TIMEOUT_DEFAULT,
     })),
   };
+}
+
+function* warnOfPool(file: z.infer<typeof poolFile>, { prolog, epilog }: JobSettings): Iterable<string> {
+  const { minRunTime, preemption, setupTask, healthChecks = [] } = file;
+  const { onHang = "report", hangAfter } = file.defaults ?? {};
+  if (minRunTime !== undefined && preemption !== "fair")
+    yield "minRunTime has no effect without fair preemption: add preemption: fair";
+  if (onHang !== "report" && hangAfter === "never")
+    yield "defaults.onHang has no effect with hangAfter: never: remove one of the two";
+  for (const [name, command] of Object.entries({ setupTask, prolog, epilog }))
+    yield* warnOfScript(name, command?.commandLine);
+  for (const { name, commandLine } of healthChecks) yield* warnOfScript(`health check ${name}`, commandLine);
 }
 
 function toJobSettings(file: z.infer<typeof poolFile>): JobSettings {

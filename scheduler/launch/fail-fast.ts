@@ -1,5 +1,5 @@
 /** A here-document, a quoted text, an escape, a comment, or any other character. */
-const TOKEN =
+export const TOKEN =
   /<<-? *["'\\]?([A-Za-z_]\w*)[^]*?(?:\n\t*\1(?=\n)|$)|'[^']*'|"(?:\\[^]|[^"\\])*"|\\[^]|(?<!\S)#.*|[^]/g;
 const CONDITION = /^(?:if|elif|while|until|test|\[\[?|!|command -v|which|grep)\s/;
 const OPEN_END = /(?:[({&]|;;|\s(?:then|do|else|in))$/;

@@ -8,7 +8,7 @@ import { defined, given } from "../../../scheduler/model/defined.ts";
 import type { JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import { describeProperties } from "../../../scheduler/model/text/properties.ts";
 import type { Mesh } from "../../client/client.ts";
-import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { facts, table } from "../../output/table.ts";
 import { instant, span } from "../../output/times.ts";
@@ -65,6 +65,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
           ...parsePoolSize(options),
           ...parseVmFlags(cli, options),
         });
+        for (const warning of warnOfNewPool(options)) note(cli, `warning: ${warning}`);
         return shown(cli, options, mesh, pool);
       }),
   );
@@ -106,6 +107,16 @@ export function addMachineCommands(group: Command, bind: Bind): void {
   );
 
   addDeleteCommand(group, bind);
+}
+
+function* warnOfNewPool(flags: ShapeFlags & SizeFlags): Iterable<string> {
+  const { dedicatedLeast, dedicatedMost, spotLeast, spotMost } = parsePoolSize(flags);
+  if (flags.gpuName !== undefined && !Number(flags.gpus) && !flags.choice)
+    yield "--gpu-name has no effect on machines without GPUs: create the pool with --gpus N";
+  if (flags.spotPrice !== undefined && !spotMost)
+    yield "--spot-price has no effect until the pool may have spot machines: gpumesh pool autoscale POOL --spot 0-N";
+  if (flags.idle !== undefined && dedicatedLeast === dedicatedMost && spotLeast === spotMost)
+    yield "--idle has no effect while the pool's size is fixed: gpumesh pool autoscale POOL --dedicated 0-N";
 }
 
 function addSupplyFlags(command: Command): Command {

@@ -13,6 +13,7 @@ import type { Mesh } from "../../client/client.ts";
 import { note, requireOwnProcess, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import {
+  optionFor,
   parseSweepOptions,
   SWEEP_OPTIONS,
   withFirstValues,
@@ -53,6 +54,19 @@ export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
   readonly detach?: true;
 }
 
+/** Releases have accepted these beside `--pty`, so they are not among its conflicts. */
+const UNUSED_WITH_PTY: readonly (keyof RunFlags)[] = [
+  "processes",
+  "everyNode",
+  "nodeTimeout",
+  "metric",
+  "minimize",
+  "maximize",
+  "earlyStopping",
+  "atOnce",
+  "maxFailures",
+];
+
 /** `gpumesh run` */
 export function addRunCommand(program: Command, bind: Bind): void {
   const command = program
@@ -69,6 +83,8 @@ export function addRunCommand(program: Command, bind: Bind): void {
       const options = { ...typed, ...implied };
       if (options.pty) {
         requireOwnProcess(cli);
+        for (const name of UNUSED_WITH_PTY.filter((one) => one in options))
+          note(cli, `warning: ${optionFor(name)} has no effect with --pty: remove one of the two`);
         const { openShell } = await import("../job/shell-job.ts");
         return openShell(
           cli,

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { Cli } from "../../cli.ts";
+import { note, type Cli } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
 import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "./after-names.ts";
@@ -60,6 +60,8 @@ export function submissionPreparer(
     const place = await findPlace({ ...folder, isPrivate, environment: toUpload?.prefix });
     const project = resolve(cli.cwd, shownPath(folder.workdir ?? "."));
     if (folder.inContainer && place.kind === "there") warnOfOutsideLinks(cli, project);
+    if (folder.followLinks && place.kind !== "copy" && folder.data.length === 0)
+      note(cli, "warning: --follow-links has no effect, because the folder is not uploaded: add --upload");
     const data = await planData(project, folder.data, folder.followLinks);
     const environment = toUpload
       ? await planEnvironment(toUpload, findJobCode(cli, folder, place))

@@ -28,8 +28,8 @@ export async function validate(text: string, folder: string): Promise<Validated>
   if (kind !== "pool") return validateJob(text);
   const parsed = parsePoolFile(text);
   if (parsed.kind === "faults") return parsed;
-  const { kind: _, ...pool } = parsed;
-  return valid({ pool });
+  const { kind: _, warning, ...pool } = parsed;
+  return valid({ pool }, [warning]);
 }
 
 /** Checks job files that are submitted together. */
@@ -52,7 +52,7 @@ function validateJob(text: string, { links = [], faults = [] }: Partial<Pipeline
     kind: "valid",
     document: { job, notSupportedYet },
     text: stringify(inWordsOf(text, { ...job })),
-    notes,
+    notes: [...notes, ...toNotes([parsed.warning])],
   };
 }
 
@@ -80,17 +80,23 @@ function validateSweep(text: string): Validated {
   const kept = fileToKeep(text);
   const sweep = kept.kind === "faults" ? kept : parseSweepFile(kept.file);
   if (sweep.kind === "faults") return sweep;
+  const warnings = new Set<string | undefined>(sweep.warnings);
   for (const index of sweep.trialsToCheck()) {
     const trial = sweep.trial(index);
     if (trial.kind === "faults") return trial;
+    warnings.add(trial.warning);
   }
   const { name, trials, atOnce, rules } = sweep;
   const [first, last] = [sweep.trial(0), sweep.trial(trials - 1)].map((trial) =>
     trial.kind === "trial" ? trial.parameters : {},
   );
-  return valid({ sweep: { name, trials, atOnce, ...rules, first, last } });
+  return valid({ sweep: { name, trials, atOnce, ...rules, first, last } }, [...warnings]);
 }
 
-function valid(document: object): Validated {
-  return { kind: "valid", document, text: stringify(document), notes: [] };
+function valid(document: object, warnings: readonly (string | undefined)[]): Validated {
+  return { kind: "valid", document, text: stringify(document), notes: toNotes(warnings) };
+}
+
+function toNotes(warnings: readonly (string | undefined)[]): readonly string[] {
+  return warnings.filter((warning) => warning !== undefined).map((warning) => `warning: ${warning}`);
 }

@@ -66,7 +66,7 @@ export async function createSweep(
   const {
     faults = [],
     first,
-    warning: ofDefaults,
+    warning: ofFile,
   } = isKnown ? {} : await checkSample(context, submittedBy, { id: jobId(0), ...attached }, parsed);
   if (faults.length > 0) return { jobId: 0, faults: [...faults] };
   const { name, trials, atOnce, rules } = parsed;
@@ -79,7 +79,7 @@ export async function createSweep(
   if (context.isDryRun) return { jobId: 0, faults: [] };
   const ofExport = unchecked ?? (first && describeSkippedExport(storeOf(context).view(), first));
   const ofSaves = first && adviseDeclaringSaves(storeOf(context).view(), first);
-  const warning = joinWarnings(ofDefaults, ofExport, ofSaves);
+  const warning = joinWarnings(ofFile, ofExport, ofSaves);
   const inputs = defined({ inputsFrom: first?.inputsFrom });
   const rights = { ...confinementOf(submittedBy), credential: submittedBy.credential };
   const sweep = { name, file, trials, atOnce, ...rules, ...attached, ...inputs, ...rights };
@@ -139,7 +139,7 @@ async function checkSample(
       needSupport(context, "sweepRules", "give trials a time limit above 7 days");
     await nextTurn();
   }
-  return defined({ first, warning: sample.warning });
+  return defined({ first, warning: joinWarnings(...file.warnings, sample.warning) });
 }
 
 export async function getSweep(

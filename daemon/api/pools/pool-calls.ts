@@ -38,7 +38,7 @@ export async function setPool(
   checkName(pool);
   const parsed = parsePoolFile(poolFile);
   if (parsed.kind === "faults") return { faults: [...parsed.faults] };
-  const { kind: _, ...settings } = parsed;
+  const { kind: _, warning: ofFile, ...settings } = parsed;
   if (settings.volumes !== undefined) needSupport(context, "volumes", "mount volumes");
   if (settings.order !== undefined) needSupport(context, "queueOrder", "choose the order of a queue");
   if (settings.jobSettings?.gpuIds !== undefined) needSupport(context, "gpuNumbers", "apply a pool's gpuIds");
@@ -70,7 +70,7 @@ export async function setPool(
     }),
   );
   const impossible = describeImpossibleDefaults(storeOf(context).view(), pool);
-  const warning = joinWarnings(impossible, ...(settings.volumes ?? []).map(warnOfVariable));
+  const warning = joinWarnings(ofFile, impossible, ...(settings.volumes ?? []).map(warnOfVariable));
   return { faults: [], ...(warning && { warning }) };
 }
 

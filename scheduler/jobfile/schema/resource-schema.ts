@@ -173,7 +173,7 @@ function containerSettingsWith<Credentials extends z.ZodType>(credentials: Crede
   return record({
     imageSourceRegistry: record({
       serverUrl: text("the registry's URL")
-        .describe("The registry, if the image does not name it.")
+        .describe("Only for Batch AI's files. The image's name must begin with its registry.")
         .optional(),
       image: filledText("a container image"),
       credentials: credentials.optional(),

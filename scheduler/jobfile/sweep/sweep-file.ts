@@ -166,6 +166,8 @@ export interface ParsedSweep {
   readonly trials: number;
   readonly atOnce: number;
   readonly rules: SweepRules;
+  /** Of its own settings. Each trial has those of its job. */
+  readonly warnings: readonly string[];
   /** Its job has a property that daemons before format 3 cannot read. */
   readonly hasShorthands: boolean;
   /** It has a parameter that is literal or named in lower case, which daemons before format 4 cannot read. */
@@ -280,6 +282,7 @@ export function parseSweepFile(
     trials,
     atOnce: found.atOnce ?? AT_ONCE_DEFAULT,
     rules: rulesOf(found),
+    warnings: [...warnOfSweep(found)],
     hasShorthands: hasShorthands(found.job),
     trialsToCheck: () =>
       trialsToCheck(
@@ -435,6 +438,24 @@ function faultsOfSweep({
       report(path, divided === 0 ? "neither" : "both", "either step or count");
   }
   return faults;
+}
+
+function* warnOfSweep({ parameters, search = "grid", seed }: SweepFile): Iterable<string> {
+  if (search === "grid" && seed !== undefined)
+    yield "seed has no effect on a grid: remove it, or set search: random";
+  for (const [key, parameter] of Object.entries(parameters)) {
+    const warn = (names: readonly string[], why: string): readonly string[] =>
+      names
+        .filter((name) => name in parameter)
+        .map((name) => `parameters.${key}.${name} has no effect ${why}`);
+    if (parameter.start === undefined)
+      yield* warn(["step", "count", "scale", "type"], "without start and end: remove it");
+    else if (search === "random")
+      yield* warn(
+        ["step", "count"],
+        "in a random search, which draws from the whole range: list values instead",
+      );
+  }
 }
 
 function spaceOf({ parameters, search, trials = 1, seed = 1 }: SweepFile): SweepSpace {
