@@ -293,9 +293,9 @@ describe("the working directory", () => {
   it("stops only a job that names its files if it is too large", async () => {
     touch("Makefile");
     truncateSync(join(project, "t.py"), 2 ** 31);
-    expect(await submit("run -d make")).toMatch(
-      /warning: the job gets no copy.*t\.py.*the job runs in place/s,
-    );
+    const notes = await submit("run -d make");
+    expect(notes).not.toContain("gets a copy");
+    expect(notes).toMatch(/warning: the job gets no copy.*t\.py.*the job runs in place/s);
     expect(await bench.run(["run", "-d", "python3", "t.py"])).toMatchObject({ exitCode: 1 });
   });
 

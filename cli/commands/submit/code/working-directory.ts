@@ -6,7 +6,7 @@ import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
 import type { JobDefaults } from "../../../../scheduler/model/pool/pool-rules.ts";
 import type { Job, Mesh, StoredContent } from "../../../client/client.ts";
-import { callerPath, note, type Cli } from "../../../cli.ts";
+import { callerPath, note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { findJobOrSweep } from "../../job/choice/job-words.ts";
 import type { ResumeFlags } from "../common-options.ts";
@@ -233,16 +233,26 @@ async function chooseStart(cli: Cli, mesh: Mesh, request: PlaceRequest): Promise
   const isOnKnownNodes = missing === null && names.length > 0;
   if (missing === null && unknown === null)
     return isOnKnownNodes && request.triesFolder !== true ? inPlace : withoutCopy;
-  // Nobody expects nodes to have the folders of a laptop.
-  if (cli.environment["GPUMESH_CLIENT_UPDATE"] === undefined)
-    note(cli, `the job gets a copy, because ${missing ?? `${unknown} may not have ${folder}`}`);
-  if (!isGuess && !isOnKnownNodes) return copy();
+  // The caller's own process asks the nodes again and may decide otherwise, so the agent must announce nothing.
+  requireOwnProcess(cli);
+  const cause = missing ?? `${unknown} may not have ${folder}`;
+  const announceCopy = (): void => {
+    // Nobody expects nodes to have the folders of a laptop.
+    if (cli.environment["GPUMESH_CLIENT_UPDATE"] === undefined)
+      note(cli, `the job gets a copy, because ${cause}`);
+  };
+  if (!isGuess && !isOnKnownNodes) {
+    announceCopy();
+    return copy();
+  }
   // A copy that is only a precaution must not keep the job from running, so its upload decides where the job starts.
   try {
-    return await copy(true);
+    const start = await copy(true);
+    announceCopy();
+    return start;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    note(cli, `warning: the job gets no copy of the working directory: ${error.message}`);
+    note(cli, `warning: the job gets no copy of the working directory, although ${cause}: ${error.message}`);
     return withoutCopy;
   }
 }
