@@ -6,7 +6,7 @@ import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { planPoolBy } from "./scaling-plan-calls.ts";
-import { changePool, createPool, deletePool } from "./plan-calls.ts";
+import { changePool, createPool, deletePool, presentPlan } from "./plan-calls.ts";
 import { drainNodes, resumeNodes } from "../nodes/drain-calls.ts";
 import { listPools, setPool } from "./pool-calls.ts";
 import { setProvider } from "./provider-calls.ts";
@@ -182,4 +182,13 @@ it("refuses a power-off before format 6, after a short time, and for the local p
   await useFormat(6);
   await expect(create({ ...plan, powerOffAfterSeconds: 599 })).rejects.toThrow("10 minutes or more");
   await expect(create(plan)).rejects.toThrow("leave out --power-off-after");
+});
+
+it("names the cause of a failed machine also after the back-off", async () => {
+  await useFormat(2);
+  await create(shape);
+  const plan = store.view().cloud.plans.get(poolId("cloud")) ?? expect.unreachable();
+  const failures = { rounds: 1, at: NOW, cause: "machine m failed: no driver" };
+  for (const now of [NOW, NOW + 60_000])
+    expect(presentPlan({ ...plan, failures }, [], new Map(), now).trouble).toContain(failures.cause);
 });

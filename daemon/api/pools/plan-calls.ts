@@ -8,11 +8,12 @@ import { inOneLine, type Finding } from "../../../scheduler/model/node/finding.t
 import { CHOICES_MAX, recentTrouble } from "../../../scheduler/model/pool/choice.ts";
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
-import type {
-  MachineShape,
-  PlanChange,
-  PoolPlan as Plan,
-  Range,
+import {
+  describeLastFailure,
+  type MachineShape,
+  type PlanChange,
+  type PoolPlan as Plan,
+  type Range,
 } from "../../../scheduler/model/pool/pool-plan.ts";
 import { findImageFault, findOptionFault } from "../../../scheduler/model/pool/azure-account.ts";
 import { LOCAL_PROVIDER } from "../../../scheduler/model/pool/provider.ts";
@@ -204,7 +205,7 @@ export function presentPlan(
       ...plan.vm,
     },
     machines: [...recorded, ...strays],
-    trouble: describeTrouble(plan, now),
+    trouble: describeTrouble(plan, now) || describeLastFailure(plan),
     leaving: leaving !== undefined,
   };
 }

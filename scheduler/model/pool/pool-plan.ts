@@ -75,6 +75,12 @@ export function describeFailures(plan: ChosenPlan, now: number): string {
     : `pool ${pool} orders no ${machines} until ${formatInstant(until)} (${failures.cause})`;
 }
 
+/** For the time after a back-off. Empty once a new machine has passed its probation. */
+export function describeLastFailure({ pool, failures }: PoolPlan): string {
+  if (failures === undefined) return "";
+  return `pool ${pool} orders machines again as needed, after a failure at ${formatInstant(failures.at)} (${failures.cause})`;
+}
+
 /** Empty unless the pool's machines have lacked a program that a job needs. */
 export function describeLack({ pool, choice, missingTools }: ChosenPlan): string {
   if (missingTools === undefined) return "";
