@@ -192,6 +192,8 @@ export interface Mesh
       readonly requestId?: string;
       /** Learns the user and the unsaved work of another user's job. */
       readonly onRemark?: (remark: string) => void;
+      /** With `now`: learns that the job keeps its outcome, as in "has already succeeded, and ...". */
+      readonly onTooLate?: (text: string) => void;
     },
   ): Promise<void>;
   /** Says that a running job has just saved its work. */
@@ -338,9 +340,10 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       }
       return { jobs, more };
     },
-    async cancel(id, { now = false, requestId = randomUUID(), onRemark } = {}) {
+    async cancel(id, { now = false, requestId = randomUUID(), onRemark, onTooLate } = {}) {
       const request = { jobId: id, requestId, ...(now ? { now } : {}) };
-      const { remark } = await connection.unary("cancelJob", request);
+      const { remark, tooLate } = await connection.unary("cancelJob", request);
+      if (tooLate) onTooLate?.(tooLate);
       if (remark) onRemark?.(remark);
     },
     async checkpointed(jobId) {

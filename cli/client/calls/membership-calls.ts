@@ -48,6 +48,8 @@ export interface MembershipCalls {
     readonly holdsKey: boolean;
     /** The first of the artifacts whose last copy went with it. */
     readonly lost: readonly string[];
+    /** The pool that has ordered its machine; absent if a user has joined it. */
+    readonly pool?: string;
   }>;
 }
 
@@ -88,9 +90,10 @@ export function membershipCalls(connection: Connection): MembershipCalls {
           });
         const holdsKey: boolean = reply.holdsKey || before.holdsKey === true;
         const lost: string[] = reply.lost.length > 0 ? reply.lost : (before.lost ?? []);
-        if (reply.done) return { holdsKey, lost };
+        const pool: string | undefined = reply.pool ?? before.pool;
+        if (reply.done) return { holdsKey, lost, ...(pool && { pool }) };
         if (reply.doing !== before.doing) onProgress?.(reply.doing);
-        before = { doing: reply.doing, holdsKey, lost };
+        before = { doing: reply.doing, holdsKey, lost, ...(pool && { pool }) };
         await setTimeout(REMOVAL_POLL_MS);
       }
     },

@@ -218,6 +218,11 @@ describe("gpumesh job wait, run and cancel", () => {
     expect(run.stderr()).toContain("gpumesh job show 7");
   });
 
+  it("cancel --now says so if the job keeps its outcome", async () => {
+    await bench.serve({ CancelJob: (_, reply) => reply(null, { tooLate: "has already succeeded" }) });
+    expect((await gpumesh("job", "cancel", "7", "--now")).stdout).toMatch(/^job 7 has already succeeded; /);
+  });
+
   it("cancel says how to wait for the end, and gives the job no time only with --now", async () => {
     const asked: unknown[] = [];
     const CancelJob: ApiHandlers["CancelJob"] = ({ request: { jobId, now } }, reply) => {

@@ -150,8 +150,13 @@ function addCancelCommand(group: Command, bind: Bind): void {
     answerForJobs(cli, options, words, {
       changes: true,
       ask: async (mesh, id) => {
-        await mesh.cancel(id, { ...options, onRemark: (text) => note(cli, text) });
-        const text = `job ${id} is being cancelled; to wait for its end: gpumesh job wait ${id}\n`;
+        let progress = "is being cancelled";
+        await mesh.cancel(id, {
+          ...options,
+          onRemark: (text) => note(cli, text),
+          onTooLate: (text) => void (progress = text),
+        });
+        const text = `job ${id} ${progress}; to wait for its end: gpumesh job wait ${id}\n`;
         return { document: { jobId: id }, text: () => text };
       },
     }),

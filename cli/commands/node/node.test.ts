@@ -164,3 +164,12 @@ describe("gpumesh node drain and resume", () => {
     },
   );
 });
+
+it.each([
+  [{}, /uninstall --purge\n$/],
+  [{ pool: "cloud" }, /name\.\nPool cloud deletes its own machines.*\n$/],
+])("gpumesh node remove advises an uninstall only for a machine of no pool: %j", async (origin, advice) => {
+  const replies = [{ doing: "copying", ...origin }, { done: true }];
+  await bench.serve({ RemoveNode: (_, reply) => reply(null, replies.shift()) });
+  expect((await gpumesh("node", "remove", "n1")).stdout).toMatch(advice);
+});

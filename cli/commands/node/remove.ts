@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { note, present, withMesh, type Bind } from "../../cli.ts";
+import type { Mesh } from "../../client/client.ts";
 import { EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
 
@@ -25,10 +26,7 @@ export function addRemoveCommand(group: Command, bind: Bind): void {
   );
 }
 
-function farewell(
-  node: string,
-  { holdsKey, lost }: { readonly holdsKey: boolean; readonly lost: readonly string[] },
-): string {
+function farewell(node: string, { holdsKey, lost, pool }: Awaited<ReturnType<Mesh["removeNode"]>>): string {
   return [
     `${node} is removed: every daemon refuses it, and a new machine may join under its name.`,
     ...lost.map((title) => `Lost with it: ${visible(title)}.`),
@@ -38,7 +36,9 @@ function farewell(
           "If you cannot wipe the disk, replace the key: gpumesh mesh rotate-ca",
         ]
       : []),
-    `To uninstall gpumesh, run on that machine: sudo sh /opt/gpumesh/current/install.sh uninstall --purge`,
+    pool
+      ? `Pool ${pool} deletes its own machines, and orders new ones as needed. To see them: gpumesh pool show ${pool}`
+      : `To uninstall gpumesh, run on that machine: sudo sh /opt/gpumesh/current/install.sh uninstall --purge`,
     "",
   ].join("\n");
 }

@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.ts";
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
+import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import {
   caller,
@@ -58,6 +59,23 @@ describe("get and cancel", () => {
     ).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
     });
+  });
+
+  it("say that a job has succeeded while it replicates its last checkpoint", async () => {
+    const cluster = new TestCluster();
+    cluster.register("n1", { format: 7 });
+    const job = cluster.submit();
+    cluster.run(job, "n1");
+    cluster.exit(job, "n1");
+    cluster.must(cluster.report(job, "n1", { kind: "released" }));
+    store.view = () => cluster.state;
+    store.propose = async (command) => cluster.apply(command);
+    const context = contextOf(store, { now: () => cluster.now });
+    const cancel = (now: boolean) =>
+      cancelJob(context, { jobId: job, requestId: `cancel-${now}`, now }, caller("alice"));
+    const tooLate = "has already succeeded, and only replicates its last checkpoint";
+    await expect(cancel(false)).rejects.toThrow(`${tooLate}; to wait`);
+    expect(await cancel(true)).toEqual({ tooLate });
   });
 
   it("end a job at once only if all nodes understand that order", async () => {

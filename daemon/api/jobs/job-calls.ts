@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
+import { explainEnding } from "../../../scheduler/explain/ending.ts";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
@@ -66,9 +67,17 @@ export async function cancelJob(
       status.FAILED_PRECONDITION,
       `job ${job} cannot be cancelled immediately until all nodes are upgraded: leave out --now`,
     );
+  const ending = explainEnding(store.view().job(job));
+  // The refusal of `apply` would advise --now.
+  if (ending?.onlyReplicates && request.now !== true)
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `job ${job} cannot be cancelled: it ${ending.text}; to wait for its end: gpumesh job wait ${job}`,
+    );
   const reply = remarkOnLoss(store.view(), user, job, command.at);
   await resultOf(store.propose(request.now === true ? { ...command, now: true } : command));
-  return reply;
+  const late = ending ?? explainEnding(store.view().job(job));
+  return { ...reply, ...defined({ tooLate: late?.text }) };
 }
 
 export async function noteCheckpoint(

@@ -72,13 +72,14 @@ export async function removeNode(
         : ((isMember ? null : whatMoves(at, record, decide)) ?? whatItWaitsFor(at, record, context.now())),
     lost: nameLosses(lost),
     holdsKey: isMember || known.facts?.holdsKey === true,
+    ...(machine && { pool: machine.pool }),
   };
 }
 
 /** For a machine whose deletion the provider can no longer confirm. */
 async function forgetMachine(
   context: ApiContext,
-  { name }: Machine,
+  { name, pool }: Machine,
   atOnce: boolean,
 ): Promise<RemoveNodeReply> {
   if (!atOnce)
@@ -87,7 +88,7 @@ async function forgetMachine(
       `the provider has yet to confirm the deletion of ${name}. Check with the cloud's own tools that it is gone, then add --now to forget it`,
     );
   await resultOf(storeOf(context).propose({ kind: "forgetMachine", at: context.now(), machine: name }));
-  return { done: true };
+  return { done: true, pool };
 }
 
 /** Null unless the removal waits for artifacts. */

@@ -18,6 +18,11 @@ export interface RemoveNodeReply {
    * In the first reply: the artifacts whose last copy goes with the node, 20 at most.
    */
   'lost'?: (string)[];
+  /**
+   * The pool that has ordered the node's machine; absent if a user has joined it.
+   */
+  'pool'?: (string);
+  '_pool'?: "pool";
 }
 
 export interface RemoveNodeReply__Output {
@@ -37,4 +42,9 @@ export interface RemoveNodeReply__Output {
    * In the first reply: the artifacts whose last copy goes with the node, 20 at most.
    */
   'lost': (string)[];
+  /**
+   * The pool that has ordered the node's machine; absent if a user has joined it.
+   */
+  'pool'?: (string);
+  '_pool'?: "pool";
 }
