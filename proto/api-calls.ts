@@ -114,6 +114,7 @@ const API_CALLS = {
   CreateSweep: { role: "contributor", scope: "handler" },
   StopSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true, changesJobs: true },
   ResubmitJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
+  RerunJob: { role: "contributor", scope: { jobId: "job" } },
   ResumeJob: { role: "contributor", scope: { jobId: "job" }, dashboard: true },
   ResubmitSweep: { role: "contributor", scope: { sweepId: "job" }, dashboard: true, changesJobs: true },
   // Into a job. A command on a node itself needs the role operator.

@@ -118,6 +118,7 @@ import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from './gpumesh/v1/JobPause.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
 import type { JobSummary as _gpumesh_v1_JobSummary, JobSummary__Output as _gpumesh_v1_JobSummary__Output } from './gpumesh/v1/JobSummary.ts';
+import type { JobVariable as _gpumesh_v1_JobVariable, JobVariable__Output as _gpumesh_v1_JobVariable__Output } from './gpumesh/v1/JobVariable.ts';
 import type { KeepContentReply as _gpumesh_v1_KeepContentReply, KeepContentReply__Output as _gpumesh_v1_KeepContentReply__Output } from './gpumesh/v1/KeepContentReply.ts';
 import type { KeepContentRequest as _gpumesh_v1_KeepContentRequest, KeepContentRequest__Output as _gpumesh_v1_KeepContentRequest__Output } from './gpumesh/v1/KeepContentRequest.ts';
 import type { KeepResultsInput as _gpumesh_v1_KeepResultsInput, KeepResultsInput__Output as _gpumesh_v1_KeepResultsInput__Output } from './gpumesh/v1/KeepResultsInput.ts';
@@ -223,6 +224,7 @@ import type { RemovePersonReply as _gpumesh_v1_RemovePersonReply, RemovePersonRe
 import type { RemovePersonRequest as _gpumesh_v1_RemovePersonRequest, RemovePersonRequest__Output as _gpumesh_v1_RemovePersonRequest__Output } from './gpumesh/v1/RemovePersonRequest.ts';
 import type { ReportCheckpointReply as _gpumesh_v1_ReportCheckpointReply, ReportCheckpointReply__Output as _gpumesh_v1_ReportCheckpointReply__Output } from './gpumesh/v1/ReportCheckpointReply.ts';
 import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, ReportCheckpointRequest__Output as _gpumesh_v1_ReportCheckpointRequest__Output } from './gpumesh/v1/ReportCheckpointRequest.ts';
+import type { RerunJobRequest as _gpumesh_v1_RerunJobRequest, RerunJobRequest__Output as _gpumesh_v1_RerunJobRequest__Output } from './gpumesh/v1/RerunJobRequest.ts';
 import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from './gpumesh/v1/Reservation.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
@@ -432,6 +434,7 @@ export interface ProtoGrpcType {
       JobPause: MessageTypeDefinition<_gpumesh_v1_JobPause, _gpumesh_v1_JobPause__Output>
       JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
       JobSummary: MessageTypeDefinition<_gpumesh_v1_JobSummary, _gpumesh_v1_JobSummary__Output>
+      JobVariable: MessageTypeDefinition<_gpumesh_v1_JobVariable, _gpumesh_v1_JobVariable__Output>
       KeepContentReply: MessageTypeDefinition<_gpumesh_v1_KeepContentReply, _gpumesh_v1_KeepContentReply__Output>
       KeepContentRequest: MessageTypeDefinition<_gpumesh_v1_KeepContentRequest, _gpumesh_v1_KeepContentRequest__Output>
       KeepResultsInput: MessageTypeDefinition<_gpumesh_v1_KeepResultsInput, _gpumesh_v1_KeepResultsInput__Output>
@@ -538,6 +541,7 @@ export interface ProtoGrpcType {
       RemovePersonRequest: MessageTypeDefinition<_gpumesh_v1_RemovePersonRequest, _gpumesh_v1_RemovePersonRequest__Output>
       ReportCheckpointReply: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointReply, _gpumesh_v1_ReportCheckpointReply__Output>
       ReportCheckpointRequest: MessageTypeDefinition<_gpumesh_v1_ReportCheckpointRequest, _gpumesh_v1_ReportCheckpointRequest__Output>
+      RerunJobRequest: MessageTypeDefinition<_gpumesh_v1_RerunJobRequest, _gpumesh_v1_RerunJobRequest__Output>
       Reservation: MessageTypeDefinition<_gpumesh_v1_Reservation, _gpumesh_v1_Reservation__Output>
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
       ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>

@@ -3014,6 +3014,8 @@ interface MembershipCalls {
     readonly holdsKey: boolean;
     /** The first of the artifacts whose last copy went with it. */
     readonly lost: readonly string[];
+    /** The pool that has ordered its machine; absent if a user has joined it. */
+    readonly pool?: string;
   }>;
 }
 interface DrainOptions {
@@ -3325,6 +3327,16 @@ interface RerunOptions {
   readonly resumeArgs?: string;
   /** Of an array: submit a new array with the indexes of its failed tasks. */
   readonly failed?: boolean;
+  /** Properties of a job file, each as after `--set`: `time=2h`. */
+  readonly set?: readonly string[];
+  /** Each replaces the job's variable or secret of its name. With `literal`, a `$` in the value names no variable. */
+  readonly env?: readonly {
+    readonly name: string;
+    readonly value: string;
+    readonly literal?: boolean;
+  }[];
+  /** A shell command line that replaces the job's command. */
+  readonly command?: string;
 }
 /** As `DryRunRequest` on the wire. */
 type DryRunRequest = {
@@ -3610,6 +3622,8 @@ export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, Content
     readonly requestId?: string;
     /** Learns the user and the unsaved work of another user's job. */
     readonly onRemark?: (remark: string) => void;
+    /** With `now`: learns that the job keeps its outcome, as in "has already succeeded, and ...". */
+    readonly onTooLate?: (text: string) => void;
   }): Promise<void>;
   /** Says that a running job has just saved its work. */
   checkpointed(id: number): Promise<void>;

@@ -108,6 +108,7 @@ import type { JobFiles as _gpumesh_v1_JobFiles, JobFiles__Output as _gpumesh_v1_
 import type { JobFilter as _gpumesh_v1_JobFilter, JobFilter__Output as _gpumesh_v1_JobFilter__Output } from './gpumesh/v1/JobFilter.ts';
 import type { JobPause as _gpumesh_v1_JobPause, JobPause__Output as _gpumesh_v1_JobPause__Output } from './gpumesh/v1/JobPause.ts';
 import type { JobSchema as _gpumesh_v1_JobSchema, JobSchema__Output as _gpumesh_v1_JobSchema__Output } from './gpumesh/v1/JobSchema.ts';
+import type { JobVariable as _gpumesh_v1_JobVariable, JobVariable__Output as _gpumesh_v1_JobVariable__Output } from './gpumesh/v1/JobVariable.ts';
 import type { JoinClient as _gpumesh_v1_JoinClient, JoinDefinition as _gpumesh_v1_JoinDefinition } from './gpumesh/v1/Join.ts';
 import type { JoinReply as _gpumesh_v1_JoinReply, JoinReply__Output as _gpumesh_v1_JoinReply__Output } from './gpumesh/v1/JoinReply.ts';
 import type { JoinRequest as _gpumesh_v1_JoinRequest, JoinRequest__Output as _gpumesh_v1_JoinRequest__Output } from './gpumesh/v1/JoinRequest.ts';
@@ -209,6 +210,7 @@ import type { ReportCheckpointRequest as _gpumesh_v1_ReportCheckpointRequest, Re
 import type { ReportHoldingsReply as _gpumesh_v1_ReportHoldingsReply, ReportHoldingsReply__Output as _gpumesh_v1_ReportHoldingsReply__Output } from './gpumesh/v1/ReportHoldingsReply.ts';
 import type { ReportHoldingsRequest as _gpumesh_v1_ReportHoldingsRequest, ReportHoldingsRequest__Output as _gpumesh_v1_ReportHoldingsRequest__Output } from './gpumesh/v1/ReportHoldingsRequest.ts';
 import type { ReportSettled as _gpumesh_v1_ReportSettled, ReportSettled__Output as _gpumesh_v1_ReportSettled__Output } from './gpumesh/v1/ReportSettled.ts';
+import type { RerunJobRequest as _gpumesh_v1_RerunJobRequest, RerunJobRequest__Output as _gpumesh_v1_RerunJobRequest__Output } from './gpumesh/v1/RerunJobRequest.ts';
 import type { Reservation as _gpumesh_v1_Reservation, Reservation__Output as _gpumesh_v1_Reservation__Output } from './gpumesh/v1/Reservation.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from './gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from './gpumesh/v1/ResetGpusReply.ts';
@@ -391,6 +393,7 @@ export interface ProtoGrpcType {
       JobFilter: MessageTypeDefinition<_gpumesh_v1_JobFilter, _gpumesh_v1_JobFilter__Output>
       JobPause: MessageTypeDefinition<_gpumesh_v1_JobPause, _gpumesh_v1_JobPause__Output>
       JobSchema: MessageTypeDefinition<_gpumesh_v1_JobSchema, _gpumesh_v1_JobSchema__Output>
+      JobVariable: MessageTypeDefinition<_gpumesh_v1_JobVariable, _gpumesh_v1_JobVariable__Output>
       Join: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_JoinClient> & { service: _gpumesh_v1_JoinDefinition }
       JoinReply: MessageTypeDefinition<_gpumesh_v1_JoinReply, _gpumesh_v1_JoinReply__Output>
       JoinRequest: MessageTypeDefinition<_gpumesh_v1_JoinRequest, _gpumesh_v1_JoinRequest__Output>
@@ -503,6 +506,7 @@ export interface ProtoGrpcType {
       ReportHoldingsReply: MessageTypeDefinition<_gpumesh_v1_ReportHoldingsReply, _gpumesh_v1_ReportHoldingsReply__Output>
       ReportHoldingsRequest: MessageTypeDefinition<_gpumesh_v1_ReportHoldingsRequest, _gpumesh_v1_ReportHoldingsRequest__Output>
       ReportSettled: MessageTypeDefinition<_gpumesh_v1_ReportSettled, _gpumesh_v1_ReportSettled__Output>
+      RerunJobRequest: MessageTypeDefinition<_gpumesh_v1_RerunJobRequest, _gpumesh_v1_RerunJobRequest__Output>
       Reservation: MessageTypeDefinition<_gpumesh_v1_Reservation, _gpumesh_v1_Reservation__Output>
       ReserveNodesRequest: MessageTypeDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ReserveNodesRequest__Output>
       ResetGpusReply: MessageTypeDefinition<_gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusReply__Output>

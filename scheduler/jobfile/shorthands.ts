@@ -77,7 +77,7 @@ class Expansion implements LongForm {
 }
 
 /** As after `gpumesh run --`: one word is a shell command line, and several words stay apart. */
-function commandLine(command: unknown): string {
+export function commandLine(command: unknown): string {
   const words = [command].flat().map(String);
   return words.length === 1 ? words.join("").trim() : words.map(shellWord).join(" ");
 }

@@ -1,5 +1,6 @@
 import { NOW } from "../../daemon/api/api.fixture.ts";
 import type { LeaderCallName } from "../../proto/api-calls.ts";
+import { listFixed } from "../../scheduler/jobfile/change-rules.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
 import { indexSet } from "../../scheduler/model/index-set.ts";
 import { readBatchScript } from "../../slurm/model/batch-script.ts";
@@ -104,6 +105,17 @@ export const WAYS: Readonly<Record<string, Way>> = {
     }),
   }),
   rerun: byCall("ResubmitJob", (scene) => ended(scene)),
+  "rerun with a new command": byCall("RerunJob", async (scene) => ({
+    ...(await ended(scene)),
+    command: "other",
+  })),
+  "rerun --set": {
+    ...byCall("RerunJob", async (scene, { job }) => ({
+      ...(await ended(scene, Object.fromEntries(Object.keys(job).map((name) => [name, undefined])))),
+      set: Object.entries(job).map(([name, value]) => `${name}=${JSON.stringify(value)}`),
+    })),
+    suits: ({ job }) => listFixed(Object.keys(job)).length === 0,
+  },
   "rerun --resume": byCall("ResumeJob", (scene) => ended(scene, { checkpoint: "out" })),
   "rerun --failed of a map": byCall("ResubmitJob", async (scene) => {
     const jobId = await scene.storeJob(scene.job, ONE_TASK, { items: ITEMS });

@@ -47,6 +47,12 @@ export interface RerunOptions {
   readonly resumeArgs?: string;
   /** Of an array: submit a new array with the indexes of its failed tasks. */
   readonly failed?: boolean;
+  /** Properties of a job file, each as after `--set`: `time=2h`. */
+  readonly set?: readonly string[];
+  /** Each replaces the job's variable or secret of its name. With `literal`, a `$` in the value names no variable. */
+  readonly env?: readonly { readonly name: string; readonly value: string; readonly literal?: boolean }[];
+  /** A shell command line that replaces the job's command. */
+  readonly command?: string;
 }
 
 /** As `DryRunRequest` on the wire. */
@@ -110,7 +116,13 @@ export function submitCalls(connection: Connection): SubmitCalls {
         throw error;
       }
     },
-    async rerun(jobId, { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false } = {}) {
+    async rerun(jobId, { set = [], env = [], command, ...options } = {}) {
+      const { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false } = options;
+      const change = { set: [...set], env: [...env], ...(command !== undefined && { command }) };
+      if (set.length > 0 || env.length > 0 || command !== undefined) {
+        const request = { requestId, jobId, failed, resume, resumeArgs, ...change };
+        return submitted(await connection.unary("rerunJob", request));
+      }
       const reply = await (resume || resumeArgs !== ""
         ? connection.unary("resumeJob", { requestId, jobId, resumeArgs })
         : connection.unary("resubmitJob", { requestId, jobId, failed }));

@@ -1,92 +1,16 @@
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { mergeSettings, nameProperty, SettingError } from "../../../scheduler/jobfile/settings.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
-const DEPTH_MAX = 16;
-/** The property that a text stands for, where a job file takes a text or an object. */
-const SHORT_FORMS = [
-  [/(?:^|\.)checkpoint$/, "path"],
-  [/(?:^|\.)(?:export|resumeFrom|volumes\.[^.]+)$/, "url"],
-] as const;
-/** The property by which the items of a list are known. Other lists have indexes. */
-const ITEM_KEYS = new Map([
-  ["environmentVariables", "name"],
-  ["secrets", "name"],
-  ["inputDirectories", "id"],
-  ["outputDirectories", "id"],
-]);
-
-/** The job with the properties of `--set` merged into it; null removes a property. */
+/** The job with the properties of `--set` merged into it. Throws a usage error. */
 export function withSettings<Job extends object>(
   job: Job,
   { set = [] }: { readonly set?: readonly string[] },
 ): Job {
-  return set.reduce((changed, pair) => {
-    const [, path, text = ""] = /^(\w+(?:\.[\w-]+)*)=(.*)$/s.exec(pair) ?? [];
-    if (path === undefined)
-      throw new CliError(
-        `--set ${JSON.stringify(pair)}: give PROPERTY=VALUE, such as outputs.keep=2`,
-        EXIT.usage,
-      );
-    const keys = path.split(".");
-    const value = keys.at(-2) === "environmentVariables" && /^\s*[[{]/.test(text) ? text : parseValue(text);
-    return merge(
-      changed,
-      keys.reduceRight((inner, key) => ({ [key]: inner }), value),
-      [],
-    ) as Job;
-  }, job);
-}
-
-/** As in a job file, a number such as `3.10` stays text, which the mesh converts if the property takes a number. */
-function parseValue(text: string): unknown {
   try {
-    return JSON.parse(text, (_, value: unknown, typed?: { readonly source: string }) =>
-      typeof value === "number" && String(value) !== typed?.source ? typed?.source : value,
-    );
-  } catch {
-    return text;
+    return mergeSettings(job, set);
+  } catch (error) {
+    throw error instanceof SettingError ? new CliError(error.message, EXIT.usage) : error;
   }
-}
-
-function merge(value: unknown, patch: unknown, path: readonly string[]): unknown {
-  if (!isObject(patch)) return patch;
-  if (path.length > DEPTH_MAX) throw refusal(path, `it is nested more than ${DEPTH_MAX} levels deep`);
-  if (Array.isArray(value)) return mergeList(value, patch, path);
-  const properties = new Map(Object.entries(longForm(value, path)));
-  for (const [name, change] of Object.entries(patch)) {
-    if (change === null) properties.delete(name);
-    else properties.set(name, merge(properties.get(name), change, [...path, name]));
-  }
-  return Object.fromEntries(properties);
-}
-
-function longForm(value: unknown, path: readonly string[]): Entries {
-  if (isObject(value)) return value;
-  const [, name] = SHORT_FORMS.find(([pattern]) => pattern.test(path.join("."))) ?? [];
-  return name !== undefined && typeof value === "string" ? { [name]: value } : {};
-}
-
-function mergeList(list: readonly unknown[], patch: Entries, path: readonly string[]): readonly unknown[] {
-  const key = ITEM_KEYS.get(path.at(-1) ?? "");
-  const items = [...list];
-  for (const [name, change] of Object.entries(patch)) {
-    const isIndex = /^\d+$/.test(name) && Number(name) <= items.length;
-    if (isIndex) items[Number(name)] = merge(items[Number(name)], change, [...path, name]);
-    else if (key === undefined)
-      throw refusal(path, `it is a list: give an index from 0 to ${items.length}, or the whole list as JSON`);
-    else {
-      const found = items.findIndex((item) => isObject(item) && item[key] === name);
-      // A variable has one source, so its new one replaces the old.
-      const old = (key === "id" && items[found]) || { [key]: name };
-      items[found < 0 ? items.length : found] =
-        change === null ? null : merge(old, isObject(change) ? change : { value: change }, [...path, name]);
-    }
-  }
-  return items.filter((item) => item !== null);
-}
-
-function refusal(path: readonly string[], why: string): CliError {
-  return new CliError(`--set ${path.join(".")}: ${why}`, EXIT.usage);
 }
 
 /** The place of a fault whose property came from `--set`; undefined for any other. */
@@ -95,5 +19,5 @@ export function placeInSettings(
   { set = [] }: { readonly set?: readonly string[] },
 ): string | undefined {
   const [property] = path.split(/[.[]/);
-  return set.some((pair) => pair.split(/[.=]/)[0] === property) ? `--set ${path}` : undefined;
+  return set.some((pair) => nameProperty(pair) === property) ? `--set ${path}` : undefined;
 }

@@ -4,6 +4,7 @@ import { jobId } from "../../../scheduler/model/ids.ts";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import type { SweepRules } from "../../../scheduler/model/job/sweep.ts";
 import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
+import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
 import {
   caller,
@@ -15,7 +16,7 @@ import {
   propose,
   storeOfMesh,
 } from "../api.fixture.ts";
-import { resubmitJob, resumeJob } from "./resubmit-job.ts";
+import { rerunJob, resubmitJob, resumeJob } from "./resubmit-job.ts";
 import { submitJob, submitJobs } from "./submit-calls.ts";
 
 const content = (digit: string) => ({ id: digit.repeat(64), bytes: 1, nodes: ["one"] });
@@ -51,6 +52,20 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
         contextOf(store, { now: () => NOW + afterMs }),
         { ...next(), jobId: id },
         caller(user, store),
+      ),
+    change: (id: number, user = "ann", rights: Partial<Principal> = {}) =>
+      rerunJob(
+        contextOf(store),
+        {
+          ...next(),
+          jobId: id,
+          failed: false,
+          resume: false,
+          resumeArgs: "",
+          set: [],
+          env: [{ name: "RATE", value: "2", literal: false }],
+        },
+        { ...caller(user, store), ...rights },
       ),
     resume: (id: number, resumeArgs = "", afterMs = 0) =>
       resumeJob(
@@ -264,4 +279,37 @@ it("a rerun of a colleague's job has the account of the user who asks, and none 
   await expect(mesh.rerun(2, 0, "amy")).rejects.toThrow("job 2 runs code that ann uploaded");
   await mesh.rerun(2, 0, "root");
   expect(mesh.spec(4)).toMatchObject({ confined: true, account: { name: "ann" } });
+});
+
+it("a rerun with one changed variable has the same code, data and other variables", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.putData("a");
+  await mesh.submit("data: [{name: mnist}]\nenvironmentVariables: {RATE: 1, SEED: 7}\n", {
+    code: content("c"),
+  });
+  await mesh.putData("b");
+  await mesh.change(1);
+  const environment = [
+    { name: "RATE", value: "2" },
+    { name: "SEED", value: "7" },
+  ];
+  expect(mesh.spec(2)).toEqual({ ...mesh.spec(1), environment });
+});
+
+it("a changed rerun reads nothing that a submit of its user could not", async () => {
+  const mesh = await meshOfFormat(3);
+  for (const name of ["ann", "amy"]) await mesh.addContributor(name, "vision");
+  await mesh.putData("a");
+  await mesh.submit("secrets: {KEY: value}\n");
+  await mesh.submit("", { code: content("1") });
+  await mesh.submit("data: [{name: mnist}]\n");
+  await mesh.submit("secrets: {KEY: value}\n", {}, "root");
+  await expect(mesh.change(1, "amy")).rejects.toThrow("has secrets of ann");
+  await expect(mesh.change(2, "amy")).rejects.toThrow("runs code that ann uploaded");
+  expect(await mesh.change(3, "amy")).toMatchObject({ jobId: 5 });
+  await mesh.putData("b");
+  await expect(mesh.change(3, "amy")).rejects.toThrow("an earlier version of data set mnist");
+  await expect(mesh.change(4, "root", { role: "contributor", isReduced: true })).rejects.toThrow(
+    "higher role",
+  );
 });

@@ -30,6 +30,12 @@ export function requestedItems(
   if (!parsed.success)
     throw refusal(parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "));
   if (parsed.data.content.tree) needSupport(context, "codeTrees", "run a map over items from PutTree");
+  checkTakesItems(spec);
+  return { items: parsed.data };
+}
+
+/** Throws a CallError if the job cannot be a map. */
+export function checkTakesItems(spec: JobSpec): void {
   const isPlain = [spec, ...(spec.alternatives ?? [])].every(
     ({ nodeCount, toolkit }) => nodeCount === 1 && toolkit.kind === "customToolkit",
   );
@@ -38,7 +44,6 @@ export function requestedItems(
     throw refusal(
       "a map job must run a plain command on one node, and cannot set workingDirectory or checkpoint",
     );
-  return { items: parsed.data };
 }
 
 /** Empty for an array that is no map. */

@@ -1,7 +1,12 @@
 import { status } from "@grpc/grpc-js";
+import type { RerunJobRequest__Output } from "../../../proto/gen/gpumesh/v1/RerunJobRequest.ts";
 import type { ResubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResubmitJobRequest.ts";
 import type { ResumeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeJobRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
+import { warnOfKeptCounts } from "../../../scheduler/jobfile/change-rules.ts";
+import { changeSpec, type ChangedSpec, type SpecChange } from "../../../scheduler/jobfile/change-spec.ts";
+import { SettingError } from "../../../scheduler/jobfile/settings.ts";
+import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -18,9 +23,21 @@ import { authorityKeyOf, checkRequestId, freshStore, needSupport, type ApiContex
 import { CallError } from "../../mesh/call-error.ts";
 import { Admitter, loadInputs } from "./admit.ts";
 import { findAny } from "./job-calls.ts";
+import { inTurns } from "./in-turns.ts";
+import { checkTakesItems } from "./map-items.ts";
+import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
 import { ExportCheck } from "./export-check.ts";
 import { findAddedExport } from "../../../scheduler/model/job/export.ts";
+
+/** Merging into a list takes quadratic time. */
+const SETTINGS_LENGTH_MAX = 32_768;
+
+interface Rerun extends ResubmitJobRequest__Output {
+  readonly resume?: boolean;
+  readonly resumeArgs?: string;
+  readonly change?: SpecChange;
+}
 
 /** Queues a new job like an earlier one, which starts from scratch. */
 export function resubmitJob(
@@ -28,7 +45,7 @@ export function resubmitJob(
   request: ResubmitJobRequest__Output,
   user: Principal,
 ): Promise<SubmitJobReply> {
-  return rerun(context, request, user, (same) => same);
+  return rerun(context, request, user);
 }
 
 /** Queues a new job like an earlier one, which starts from that job's checkpoint. `apply` checks that it has one. */
@@ -37,28 +54,25 @@ export function resumeJob(
   request: ResumeJobRequest__Output,
   user: Principal,
 ): Promise<SubmitJobReply> {
-  return rerun(context, request, user, ({ deadline, ...same }, { id, spec }) => {
-    needSupport(context, "resume", "resume a job");
-    if (spec.checkpoint === undefined) {
-      const why = `job ${id} has no checkpoint: it was submitted without --checkpoint`;
-      throw new CallError(
-        status.FAILED_PRECONDITION,
-        `${why}; to start from scratch: gpumesh job rerun ${id}`,
-      );
-    }
-    // A job that its deadline ended could otherwise never continue.
-    const due = deadline !== undefined && deadline > context.now() && { deadline };
-    return {
-      ...same,
-      ...due,
-      resumes: {
-        job: id,
-        first: spec.resumes?.first ?? id,
-        ...defined({ hasNewCode: spec.resumes?.hasNewCode }),
-      },
-      ...parseResumeArgs(request),
-    };
-  });
+  return rerun(context, { ...request, resume: true }, user);
+}
+
+/** Either of the two, with changes to the job. */
+export async function rerunJob(
+  context: ApiContext,
+  { set, env, command, ...request }: RerunJobRequest__Output,
+  user: Principal,
+): Promise<SubmitJobReply> {
+  const resume = request.resume || request.resumeArgs !== "";
+  if (resume && request.failed)
+    throw new CallError(status.INVALID_ARGUMENT, "an array cannot resume: give one of failed and resume");
+  if (set.join("").length > SETTINGS_LENGTH_MAX)
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      `--set: give at most ${SETTINGS_LENGTH_MAX} characters in all`,
+    );
+  const variables = env.map(({ name, value, literal }) => ({ name, value, ...(literal && { literal }) }));
+  return rerun(context, { ...request, resume, change: { set, env: variables, command } }, user);
 }
 
 /** The whole job. Throws a CallError if only its summary is left, which has neither its command nor its variables. */
@@ -71,7 +85,32 @@ export async function loadToRunAgain(store: Store, job: JobSummary): Promise<Job
   );
 }
 
-function parseResumeArgs({ resumeArgs }: ResumeJobRequest__Output): Pick<JobSpec, "resumeArgs"> {
+function withResume(
+  context: ApiContext,
+  { deadline, ...same }: JobSpec,
+  { id, spec }: Earlier,
+  resumeArgs: string,
+): JobSpec {
+  needSupport(context, "resume", "resume a job");
+  if (spec.checkpoint === undefined) {
+    const why = `job ${id} has no checkpoint: it was submitted without --checkpoint`;
+    throw new CallError(status.FAILED_PRECONDITION, `${why}; to start from scratch: gpumesh job rerun ${id}`);
+  }
+  // A job that its deadline ended could otherwise never continue.
+  const due = deadline !== undefined && deadline > context.now() && { deadline };
+  return {
+    ...same,
+    ...due,
+    resumes: {
+      job: id,
+      first: spec.resumes?.first ?? id,
+      ...defined({ hasNewCode: spec.resumes?.hasNewCode }),
+    },
+    ...parseResumeArgs(resumeArgs),
+  };
+}
+
+function parseResumeArgs(resumeArgs: string): Pick<JobSpec, "resumeArgs"> {
   if (resumeArgs === "") return {};
   const parsed = text("arguments for the command").safeParse(resumeArgs);
   if (parsed.success) return { resumeArgs: parsed.data };
@@ -81,16 +120,15 @@ function parseResumeArgs({ resumeArgs }: ResumeJobRequest__Output): Pick<JobSpec
 /** The new job is admitted like any other of this user. */
 async function rerun(
   context: ApiContext,
-  { requestId, jobId, failed }: ResubmitJobRequest__Output,
+  { requestId, jobId, failed, resume, resumeArgs = "", change }: Rerun,
   user: Principal,
-  adapt: (same: JobSpec, earlier: Earlier) => JobSpec,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
   const store = await freshStore(context);
   const known = store.view().madeByRequest(requestId);
   if (known !== null) return { jobId: known, faults: [] };
   const { earlier, array } = failed ? failedTasks(store, jobId) : await singleJob(store, jobId);
-  const why = whyPrivate(store, earlier, user);
+  const why = whyPrivate(store, earlier, user) ?? (change ? whyUnchangeable(store, earlier, user) : null);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   const expired = describeExpiredUpload(store.view(), earlier, context.now());
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
@@ -98,13 +136,26 @@ async function rerun(
     store.view(),
     standalone(reseal(store, withAddedExport(store, earlier, user), requestId)),
   );
-  const spec = adapt(same, earlier);
+  const unchanged = resume ? withResume(context, same, earlier, resumeArgs) : same;
+  const changed = await applyChange(unchanged, change);
+  if (changed.kind === "faults") return { jobId: 0, faults: [...changed.faults] };
+  const { spec } = changed;
   const inputs = await loadInputs(store, spec);
   const outcome = await new Admitter(context, user).ask((admission) => admission.submit(spec, inputs));
   if (outcome.kind === "faults") return { jobId: 0, faults: [...outcome.faults] };
   const job = { kind: "job", requestId, spec: outcome.value, array } as const;
-  const warning = await new ExportCheck(context).check(requestId, job.spec);
+  const ofExport = await new ExportCheck(context).check(requestId, job.spec);
+  const warning = joinWarnings(changed.warning, warnOfKeptCounts(unchanged, spec), ofExport);
   return { jobId: await queue(context, job, user), faults: [], ...defined({ warning }) };
+}
+
+async function applyChange(spec: JobSpec, change: SpecChange | undefined): Promise<ChangedSpec> {
+  if (change === undefined) return { kind: "job", spec };
+  const changed = await inTurns(changeSpec(spec, change)).catch((error: unknown) => {
+    throw error instanceof SettingError ? new CallError(status.INVALID_ARGUMENT, error.message) : error;
+  });
+  if (changed.kind === "job" && spec.items !== undefined) checkTakesItems(changed.spec);
+  return changed;
 }
 
 /** Another user has given their bucket and key only for the earlier job. */
@@ -161,13 +212,30 @@ function failedTasks(store: Store, id: number): Original {
 /** Why a rerun would hand this user something of the job's submitter; null if it would not. */
 function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
   if (submittedBy === user.name) return null;
-  if (secretsIn(spec).some((secret) => !("kept" in secret))) return `has secrets of ${submittedBy}`;
+  if (hasOwnSecrets(spec)) return `has secrets of ${submittedBy}`;
   if (spec.uploadedEnvironment !== undefined) return `runs in an environment that ${submittedBy} uploaded`;
   const { mesh } = store.view();
   const isPrivate = mesh?.userIsolation === true && isConfined(user);
   const folder = spec.data?.find(({ upload }) => upload);
   const use = (spec.code && "runs code") ?? (spec.items && "has items") ?? (folder && "reads data");
   return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
+}
+
+/** Why a changed job could read something that no submit of this user can name; null if it could not. */
+function whyUnchangeable(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
+  if (!isConfined(user)) return null;
+  if (user.isReduced && !spec.confined && hasOwnSecrets(spec))
+    return "has secrets that were given with a higher role than this token's";
+  if (submittedBy === user.name) return null;
+  const { mesh } = store.view();
+  const replaced = spec.data?.find(
+    ({ name, upload, content }) => !upload && content?.id !== findDataSet(mesh, name, spec.workspace)?.id,
+  );
+  return replaced ? `of ${submittedBy} reads an earlier version of data set ${replaced.name}` : null;
+}
+
+function hasOwnSecrets(spec: JobSpec): boolean {
+  return secretsIn(spec).some((secret) => !("kept" in secret));
 }
 
 /** The job by its preferred alternative, with no tie to other jobs except those that it takes inputs from. */

@@ -105,14 +105,10 @@ interface Surroundings {
 
 /** The job as a job file in YAML, without default values. A comment names the properties that it lacks. */
 export function formatJobFile(spec: JobSpec, { array, poolDefaults = {} }: Surroundings = {}): string {
-  const file: Record<string, unknown> = {};
+  const file = toJobFile(spec);
   const leftOut = new Set<string>();
-  for (const [name, { shown }] of PROPERTY_ROWS) {
-    if (spec[name] === undefined || shown === "never") continue;
-    if (shown === "as it is") file[name] = spec[name];
-    else if (shown === "translated") Object.assign(file, translate(spec, name as Translated));
-    else leftOut.add(shown.leftOut);
-  }
+  for (const [name, { shown }] of PROPERTY_ROWS)
+    if (spec[name] !== undefined && typeof shown === "object") leftOut.add(shown.leftOut);
   if (spec.container?.login) leftOut.add("credentials");
   file["array"] = array;
   for (const name of Object.keys(poolDefaults)) {
@@ -126,6 +122,17 @@ export function formatJobFile(spec: JobSpec, { array, poolDefaults = {} }: Surro
     .filter(([name, value]) => !EMPTY_BY_DEFAULT.has(name) || [value].flat().length > 0)
     .map(([name, value]) => `${name}:${formatValue(value, "  ")}\n`);
   return lines.join("") + (leftOut.size === 0 ? "" : `# Not shown: ${[...leftOut].join(", ")}\n`);
+}
+
+/** The properties that a job file can show of the job. Null and undefined stand for defaults. */
+export function toJobFile(spec: JobSpec): Record<string, unknown> {
+  const file: Record<string, unknown> = {};
+  for (const [name, { shown }] of PROPERTY_ROWS) {
+    if (spec[name] === undefined) continue;
+    if (shown === "as it is") file[name] = spec[name];
+    else if (shown === "translated") Object.assign(file, translate(spec, name as Translated));
+  }
+  return file;
 }
 
 function translate(spec: JobSpec, name: Translated): Properties {

@@ -119,6 +119,7 @@ import type { RemoveNodeReply as _gpumesh_v1_RemoveNodeReply, RemoveNodeReply__O
 import type { RemoveNodeRequest as _gpumesh_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _gpumesh_v1_RemoveNodeRequest__Output } from '../../gpumesh/v1/RemoveNodeRequest.ts';
 import type { RemovePersonReply as _gpumesh_v1_RemovePersonReply, RemovePersonReply__Output as _gpumesh_v1_RemovePersonReply__Output } from '../../gpumesh/v1/RemovePersonReply.ts';
 import type { RemovePersonRequest as _gpumesh_v1_RemovePersonRequest, RemovePersonRequest__Output as _gpumesh_v1_RemovePersonRequest__Output } from '../../gpumesh/v1/RemovePersonRequest.ts';
+import type { RerunJobRequest as _gpumesh_v1_RerunJobRequest, RerunJobRequest__Output as _gpumesh_v1_RerunJobRequest__Output } from '../../gpumesh/v1/RerunJobRequest.ts';
 import type { ReserveNodesRequest as _gpumesh_v1_ReserveNodesRequest, ReserveNodesRequest__Output as _gpumesh_v1_ReserveNodesRequest__Output } from '../../gpumesh/v1/ReserveNodesRequest.ts';
 import type { ResetGpusReply as _gpumesh_v1_ResetGpusReply, ResetGpusReply__Output as _gpumesh_v1_ResetGpusReply__Output } from '../../gpumesh/v1/ResetGpusReply.ts';
 import type { ResetGpusRequest as _gpumesh_v1_ResetGpusRequest, ResetGpusRequest__Output as _gpumesh_v1_ResetGpusRequest__Output } from '../../gpumesh/v1/ResetGpusRequest.ts';
@@ -1163,6 +1164,21 @@ export interface ApiClient extends grpc.Client {
   removePerson(argument: _gpumesh_v1_RemovePersonRequest, callback: grpc.requestCallback<_gpumesh_v1_RemovePersonReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Like ResubmitJob or ResumeJob, with changes to the job.
+   */
+  RerunJob(argument: _gpumesh_v1_RerunJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  RerunJob(argument: _gpumesh_v1_RerunJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  RerunJob(argument: _gpumesh_v1_RerunJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  RerunJob(argument: _gpumesh_v1_RerunJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Like ResubmitJob or ResumeJob, with changes to the job.
+   */
+  rerunJob(argument: _gpumesh_v1_RerunJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  rerunJob(argument: _gpumesh_v1_RerunJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  rerunJob(argument: _gpumesh_v1_RerunJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  rerunJob(argument: _gpumesh_v1_RerunJobRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Reserves nodes for the jobs of some users and workspaces, for a given time. If a node is unknown or reserved for
    * others, nothing changes. Other jobs that run there at the start are ended as a whole and started elsewhere, which
    * does not count as a retry. A repeated call for the same users replaces the times. Returns the same as DrainNodes.
@@ -1955,6 +1971,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   RemovePerson: grpc.handleUnaryCall<_gpumesh_v1_RemovePersonRequest__Output, _gpumesh_v1_RemovePersonReply>;
   
   /**
+   * Like ResubmitJob or ResumeJob, with changes to the job.
+   */
+  RerunJob: grpc.handleUnaryCall<_gpumesh_v1_RerunJobRequest__Output, _gpumesh_v1_SubmitJobReply>;
+  
+  /**
    * Reserves nodes for the jobs of some users and workspaces, for a given time. If a node is unknown or reserved for
    * others, nothing changes. Other jobs that run there at the start are ended as a whole and started elsewhere, which
    * does not count as a retry. A repeated call for the same users replaces the times. Returns the same as DrainNodes.
@@ -2179,6 +2200,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   RemoveJobs: MethodDefinition<_gpumesh_v1_RemoveJobsRequest, _gpumesh_v1_RemoveJobsReply, _gpumesh_v1_RemoveJobsRequest__Output, _gpumesh_v1_RemoveJobsReply__Output>
   RemoveNode: MethodDefinition<_gpumesh_v1_RemoveNodeRequest, _gpumesh_v1_RemoveNodeReply, _gpumesh_v1_RemoveNodeRequest__Output, _gpumesh_v1_RemoveNodeReply__Output>
   RemovePerson: MethodDefinition<_gpumesh_v1_RemovePersonRequest, _gpumesh_v1_RemovePersonReply, _gpumesh_v1_RemovePersonRequest__Output, _gpumesh_v1_RemovePersonReply__Output>
+  RerunJob: MethodDefinition<_gpumesh_v1_RerunJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_RerunJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>
   ReserveNodes: MethodDefinition<_gpumesh_v1_ReserveNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_ReserveNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   ResetGpus: MethodDefinition<_gpumesh_v1_ResetGpusRequest, _gpumesh_v1_ResetGpusReply, _gpumesh_v1_ResetGpusRequest__Output, _gpumesh_v1_ResetGpusReply__Output>
   ResubmitJob: MethodDefinition<_gpumesh_v1_ResubmitJobRequest, _gpumesh_v1_SubmitJobReply, _gpumesh_v1_ResubmitJobRequest__Output, _gpumesh_v1_SubmitJobReply__Output>

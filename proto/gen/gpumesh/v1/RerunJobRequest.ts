@@ -1,0 +1,76 @@
+// Original file: proto/gpumesh/v1/submit.proto
+
+import type { JobVariable as _gpumesh_v1_JobVariable, JobVariable__Output as _gpumesh_v1_JobVariable__Output } from '../../gpumesh/v1/JobVariable.ts';
+import type { Long } from '@grpc/proto-loader';
+
+/**
+ * A request of its own, because an older daemon would drop the changes from the other two.
+ */
+export interface RerunJobRequest {
+  /**
+   * As in SubmitJobRequest.
+   */
+  'requestId'?: (string);
+  'jobId'?: (number | string | Long);
+  /**
+   * As in ResubmitJobRequest.
+   */
+  'failed'?: (boolean);
+  /**
+   * The new job starts from the last checkpoint of the earlier one.
+   */
+  'resume'?: (boolean);
+  /**
+   * As in ResumeJobRequest; implies `resume`.
+   */
+  'resumeArgs'?: (string);
+  /**
+   * Properties of a job file, each as `PROPERTY=VALUE`.
+   */
+  'set'?: (string)[];
+  /**
+   * Each replaces the job's variable or secret of its name.
+   */
+  'env'?: (_gpumesh_v1_JobVariable)[];
+  /**
+   * A shell command line that replaces the job's command.
+   */
+  'command'?: (string);
+  '_command'?: "command";
+}
+
+/**
+ * A request of its own, because an older daemon would drop the changes from the other two.
+ */
+export interface RerunJobRequest__Output {
+  /**
+   * As in SubmitJobRequest.
+   */
+  'requestId': (string);
+  'jobId': (number);
+  /**
+   * As in ResubmitJobRequest.
+   */
+  'failed': (boolean);
+  /**
+   * The new job starts from the last checkpoint of the earlier one.
+   */
+  'resume': (boolean);
+  /**
+   * As in ResumeJobRequest; implies `resume`.
+   */
+  'resumeArgs': (string);
+  /**
+   * Properties of a job file, each as `PROPERTY=VALUE`.
+   */
+  'set': (string)[];
+  /**
+   * Each replaces the job's variable or secret of its name.
+   */
+  'env': (_gpumesh_v1_JobVariable__Output)[];
+  /**
+   * A shell command line that replaces the job's command.
+   */
+  'command'?: (string);
+  '_command'?: "command";
+}

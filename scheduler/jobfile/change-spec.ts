@@ -1,0 +1,180 @@
+import { defined } from "../model/defined.ts";
+import type { Fault } from "../model/fault.ts";
+import { specBy, withAlternatives } from "../model/job/alternatives.ts";
+import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
+import type { JobSpec, NamedValue } from "../model/job/job.ts";
+import { toJobFile } from "../model/job/to-job-file.ts";
+import { faultOfUnsupported } from "./batch-ai/not-supported.ts";
+import { startInstead } from "./change-command.ts";
+import { differs, isBatchScript, listConflicts, listFixed, needsSubmit } from "./change-rules.ts";
+import { patched, type Entries } from "./merge-patch.ts";
+import { parseJobFileInSteps } from "./parse-job-file.ts";
+import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
+import { mergeSettings, nameProperty, SettingError } from "./settings.ts";
+import { commandLine, expandShorthands } from "./shorthands.ts";
+import type { Pausable } from "./text/pausable.ts";
+import { toJobSpec } from "./to-job-spec.ts";
+
+export interface SpecChange {
+  /** `PROPERTY=VALUE`, as after `--set`. */
+  readonly set: readonly string[];
+  readonly env: readonly NamedValue[];
+  /** A shell command line. */
+  readonly command?: string | undefined;
+}
+
+export type ChangedSpec =
+  | { readonly kind: "job"; readonly spec: JobSpec; readonly warning?: string | undefined }
+  | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+
+const TOOLKITS: readonly string[] = [...TOOLKIT_NAMES, "launch"];
+const SIZE = ["gpusPerNode", "wholeNodes"];
+
+/** For a property that is set, the paths at which a stored job has made the same choice. */
+const REPLACED = new Map<string, readonly string[]>([
+  ["nodes", ["nodeCount"]],
+  ["gpus", SIZE],
+  ["gpusPerNode", SIZE],
+  ["totalGpus", [...SIZE, "nodeCount"]],
+  ["slotsPerNode", ["wholeNodes"]],
+  ["wholeNodes", ["slotsPerNode"]],
+  ["time", ["constraints"]],
+  ["priority", ["schedulingPriority"]],
+  ["schedulingPriority", ["priority"]],
+  ["cluster", ["pool"]],
+  ["retryOnExitCodes", ["failOnExitCodes"]],
+  ["failOnExitCodes", ["retryOnExitCodes"]],
+  ["image", ["containerSettings.imageSourceRegistry"]],
+  ["pull", ["containerSettings.pull"]],
+  ["entrypoint", ["containerSettings.entrypoint"]],
+  ...["command", ...TOOLKITS].map((name) => [name, TOOLKITS.filter((other) => other !== name)] as const),
+]);
+
+/**
+ * A stored job with a user's changes, which hold for each of its alternatives. The job is written as a job file, changed and
+ * parsed, so all rules of job files apply. It takes no further defaults from its pool. Throws a SettingError.
+ */
+export function* changeSpec(spec: JobSpec, change: SpecChange): Pausable<ChangedSpec> {
+  const names = change.set.map(nameProperty);
+  const fixed = listFixed(names);
+  if (fixed.length > 0) return refuse(...fixed);
+  // `sbatch --signal` has set this property with another meaning.
+  if (isBatchScript(spec) && spec.savesOnNotice && names.includes("savesOnNotice"))
+    return refuse(needsSubmit("savesOnNotice", "a batch script"));
+  if (spec.alternatives === undefined) return yield* changeAlternative(spec, change);
+
+  const distinct = new Map<string, JobSpec>();
+  let warning: string | undefined;
+  for (const number of spec.alternatives.keys()) {
+    const { alternatives: _, alternative: __, ...one } = specBy(spec, number);
+    const changed = yield* changeAlternative(one, change);
+    if (changed.kind === "faults") return changed;
+    if (changed.spec.alternatives) return refuse(needsSubmit("alternatives", "a job that has some already"));
+    const key = JSON.stringify(PROPERTY_ROWS.map(([name]) => name !== "fromPool" && changed.spec[name]));
+    distinct.set(key, changed.spec);
+    warning ??= changed.warning;
+  }
+  const [preferred = spec, ...others] = distinct.values();
+  return { kind: "job", spec: withAlternatives(preferred, others), warning };
+}
+
+function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedSpec> {
+  const [entersFolder = ""] = OPTIONAL_DIRECTORY.exec(describeCommand(old.toolkit)) ?? [];
+  const bare = mapCommandLine(old, (line) => line.slice(entersFolder.length));
+  const before = yield* parse(writeLongForm(bare));
+  if (before.kind === "faults") return before;
+  const after = yield* parse(writeChanged(bare, change));
+  if (after.kind === "faults") return after;
+  if (after.spec.container?.login) return refuse(needsSubmit("containerSettings", "new credentials"));
+
+  const merged = takeDifferences(bare, before.spec, after.spec);
+  const next = mapCommandLine(merged, (line) => entersFolder + line);
+  const conflicts = listConflicts(old, next);
+  if (conflicts.length > 0) return refuse(...conflicts);
+  return { ...after, spec: withAttachments(next, old) };
+}
+
+/** Without shorthands, so that `--set` finds each property. `inputsFrom` implies the dependencies that a rerun has. */
+function writeLongForm(spec: JobSpec): Entries {
+  const file = patched({}, { ...toJobFile(spec), spot: spec.spot, after: null });
+  return expandShorthands(JSON.parse(JSON.stringify(file))).document as Entries;
+}
+
+function writeChanged(spec: JobSpec, { set, env, command }: SpecChange): Entries {
+  const settings = command === undefined ? set : [...set, `command=${JSON.stringify(command)}`];
+  const { command: words, launcher } = mergeSettings<Entries>({}, settings);
+  const variables = new Map([...spec.environment, ...env].map((variable) => [variable.name, variable]));
+  const file = writeLongForm({ ...spec, environment: [...variables.values()] });
+  const replaced = settings.flatMap((pair) => REPLACED.get(nameProperty(pair)) ?? []);
+  if (set.includes("image=null")) replaced.push("containerSettings");
+  const cleared = mergeSettings(
+    file,
+    [...new Set(replaced)].map((path) => `${path}=null`),
+  );
+  // The parser starts a command by a new launcher, and reports a command of a wrong type.
+  const isCommand = typeof words === "string" || Array.isArray(words);
+  if (!isCommand || launcher !== undefined) return mergeSettings(cleared, settings);
+
+  const start = startInstead(spec.toolkit, commandLine(words));
+  if (start === null) {
+    const block = `${spec.toolkit.kind}Settings`;
+    throw new SettingError(`the job has ${block} in place of a command: give --set ${block}.PROPERTY=VALUE`);
+  }
+  const others = set.filter((pair) => nameProperty(pair) !== "command");
+  return mergeSettings({ ...cleared, ...start }, others);
+}
+
+function* parse(file: Entries): Pausable<ChangedSpec> {
+  const parsed = yield* parseJobFileInSteps(JSON.stringify(file));
+  if (parsed.kind === "faults") return parsed;
+  if (parsed.notSupportedYet.length > 0) return refuse(...parsed.notSupportedYet.map(faultOfUnsupported));
+  return { kind: "job", spec: toJobSpec(parsed.job), warning: parsed.warning };
+}
+
+/** The stored job with each property in which the two parsed files differ. */
+function takeDifferences(stored: JobSpec, before: JobSpec, after: JobSpec): JobSpec {
+  const rows = PROPERTY_ROWS.filter(([name]) => differs(before, after, name));
+  const overridden = new Set(rows.flatMap(([, { poolDefaults = [] }]) => poolDefaults));
+  const fromPool = Object.entries(stored.fromPool ?? {}).filter(([name]) => !overridden.has(name));
+  return defined({
+    ...stored,
+    ...Object.fromEntries(rows.map(([name]) => [name, after[name]])),
+    fromPool: fromPool.length === 0 ? undefined : Object.fromEntries(fromPool),
+  });
+}
+
+/** Fits the parts that no job file shows to the changed job. */
+function withAttachments(next: JobSpec, old: JobSpec): JobSpec {
+  const { container, setup, environment } = next;
+  const variables = new Set(environment.map(({ name }) => name));
+  // A password must not go to another registry.
+  const hasSameSource = container?.image.split("/")[0] === old.container?.image.split("/")[0];
+  return defined({
+    ...next,
+    container:
+      container && defined({ ...container, login: hasSameSource ? old.container?.login : undefined }),
+    pythonEnvironment: container || setup !== undefined ? undefined : old.pythonEnvironment,
+    // The variables that sbatch has exported are secrets.
+    secrets: old.secrets?.filter(({ name }) => !variables.has(name)),
+    data: next.data?.map((one) => {
+      const known = old.data?.find(({ name, upload }) => name === one.name && upload === one.upload);
+      return defined({ ...known, ...one, path: one.path });
+    }),
+    export: old.export && { ...old.export, merge: next.shared === true },
+  });
+}
+
+function mapCommandLine(spec: JobSpec, map: (line: string) => string): JobSpec {
+  const mapOne = <One extends Pick<JobSpec, "toolkit">>(one: One): One => {
+    const { toolkit } = one;
+    return "commandLine" in toolkit
+      ? { ...one, toolkit: { ...toolkit, commandLine: map(toolkit.commandLine) } }
+      : one;
+  };
+  return { ...mapOne(spec), ...defined({ alternatives: spec.alternatives?.map(mapOne) }) };
+}
+
+function refuse(...faults: readonly Fault[]): ChangedSpec {
+  return { kind: "faults", faults };
+}
