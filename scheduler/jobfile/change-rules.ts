@@ -6,7 +6,9 @@ import { PROCESS_COUNTS } from "./alternatives.ts";
 
 /** These come with keys from the submitter's shell, or decide what the job is and which files it has. */
 const FIXED = new Set(
-  "secrets volumes mountVolumes export resumeFrom workingDirectory workspace array alternatives".split(" "),
+  "secrets volumes mountVolumes export resumeFrom workingDirectory workspace array alternatives moveUpAfter".split(
+    " ",
+  ),
 );
 
 /** A fault for each of these properties of a job file that no rerun can change. */

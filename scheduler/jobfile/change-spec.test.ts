@@ -78,6 +78,7 @@ it.each([
   ["confined=false", "", "confined: "],
   ["command=", "", "command: "],
   ["onTimeLimit=requeue", "", "onTimeLimit: "],
+  ["moveUpAfter=null", "nodes: '1:2', moveUpAfter: 1h", "a rerun cannot change"],
   ["secrets.A=a", "", "a rerun cannot change"],
   ["checkpoint=out", IN_PLACE, "runs in place"],
   ["command=deepspeed a.py", IN_PLACE, "runs in place"],
@@ -104,4 +105,15 @@ it("warns of more nodes with as many processes as before", () => {
   const old = parse("nodes: 2, customMpiSettings: {commandLine: a}");
   expect(warnOfKeptCounts(old, change(old, "nodes=4"))).toContain("processCount is still 2");
   expect(warnOfKeptCounts(old, change(old, "nodes=4", "customMpiSettings.processCount=4"))).toBeUndefined();
+});
+
+it("warns of a change without effect, but not of such a default of its pool", () => {
+  const spreading = { set: ["spread=true"], env: [] };
+  expect(atOnce(changeSpec(parse(""), spreading))).toHaveProperty(
+    "warning",
+    expect.stringContaining("no effect"),
+  );
+  expect(
+    atOnce(changeSpec(parse("checkpoint: out", { onTimeLimit: "requeue" }), { set: ["name=b"], env: [] })),
+  ).toMatchObject({ kind: "job", warning: undefined });
 });

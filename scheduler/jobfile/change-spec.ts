@@ -92,7 +92,8 @@ function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedS
   const next = mapCommandLine(merged, (line) => entersFolder + line);
   const conflicts = listConflicts(old, next);
   if (conflicts.length > 0) return refuse(...conflicts);
-  return { ...after, spec: withAttachments(next, old) };
+  const warning = after.warning === before.warning ? undefined : after.warning;
+  return { kind: "job", spec: withAttachments(next, old), warning };
 }
 
 /** Without shorthands, so that `--set` finds each property. `inputsFrom` implies the dependencies that a rerun has. */
