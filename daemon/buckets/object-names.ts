@@ -8,6 +8,8 @@ const ASIDE = ".gpumesh-export";
 const LINK_ENDING = ".rclonelink";
 /** A key has at most 1,024 bytes, with the job's folder. MinIO keeps objects as files, whose names have at most 255. */
 const BYTES_MAX = { key: 1_024, path: 768, name: 255 };
+/** The control characters that XML lacks. MinIO 2025-01-20 stores them, and lists U+FFFD in their place. */
+const UNLISTABLE = /[^\t\n\r -\uFFFF]/;
 const SYMBOL_FOR_NULL = 0x24_00;
 
 /**
@@ -31,7 +33,7 @@ export function nameObject(
     path.length <= BYTES_MAX.path &&
     names.every(({ length }) => length <= BYTES_MAX.name);
   const isReserved = isReservedPath(shown) || `${shown}/`.includes(`${LINK_ENDING}/`) || names[0] === ASIDE;
-  const isPlain = fits && storedPath(shown) === path && !isReserved;
+  const isPlain = fits && storedPath(shown) === path && !isReserved && !UNLISTABLE.test(shown);
   const name = isPlain ? shown : `${ASIDE}/${hash("sha256", path)}`;
   return start + name + ending;
 }

@@ -1,3 +1,5 @@
+import * as http from "node:http";
+import * as https from "node:https";
 import { connect } from "node:net";
 import type { Volume } from "../../scheduler/model/job/volume.ts";
 import { smbServerOf } from "./smb.ts";
@@ -18,6 +20,21 @@ interface Server {
 export async function whyOutOfReach(volume: Volume): Promise<string | null> {
   const server = serverOf(volume);
   return server === null ? null : refusalOf(server);
+}
+
+/** Whether the server of an S3 volume calls itself MinIO. A server that does not answer is left to the mount. */
+export async function isMinio(volume: Volume): Promise<boolean> {
+  const { kind, endpoint = "" } = volume;
+  if (kind !== "s3" || !/^https?:/.test(endpoint) || serverOf(volume) === null) return false;
+  const { request } = endpoint.startsWith("https:") ? https : http;
+  const options = { method: "HEAD", agent: false, signal: AbortSignal.timeout(CONNECT_MS_MAX) };
+  return new Promise((resolve) => {
+    const asked = request(endpoint, options, (answer) => {
+      answer.resume();
+      resolve(String(answer.headers["server"]).startsWith("MinIO"));
+    });
+    asked.on("error", () => resolve(false)).end();
+  });
 }
 
 function serverOf({ kind, source, endpoint }: Volume): Server | null {

@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { BucketClient } from "../../daemon/buckets/bucket-client.ts";
@@ -6,6 +7,7 @@ import { parseManifest } from "../../daemon/buckets/bucket-manifest.ts";
 import { exportCopy, type SourceEntry } from "../../daemon/buckets/export-copy.ts";
 import { checkAccess } from "../../daemon/buckets/layout.ts";
 import { toContent } from "../../daemon/buckets/serve-objects.ts";
+import { bucketByRclone } from "../../daemon/volumes/bucket.ts";
 import { freePort, password, USER } from "../../daemon/volumes/testing/storage-servers.fixture.ts";
 import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
 import { loadBlake3 } from "../../transfer/digest.ts";
@@ -21,6 +23,11 @@ const NAMES = {
   punctuation: around(" #%&+:;?*[{\\.／＼．‛␊"),
   "white space": around("\t\n\r\u007F\u0085\u2028\uFEFF"),
   "control characters": around("\u0001\u001B"),
+  // In the name of a folder, the same characters make rclone ask for an encoded listing.
+  "control characters in files alone": Array.from(
+    { length: 31 },
+    (_, nth) => `a${String.fromCodePoint(nth + 1)}`,
+  ),
   noncharacters: around("\uFFFD\uFFFF"),
   "reserved words": [". ", " ../a", "．．", "a__XLDIR__", "b/xl.meta", "b/c", "d.rclonelink", "é", "e\u0301"],
   "long paths": [`${LONG}a`, `${LONG}${LONG}a`, "n".repeat(255)],
@@ -33,9 +40,9 @@ function toEntry(name: string, node: number): SourceEntry {
   return { kind: "file", ...file, blocks: [], readBlock: () => Promise.resolve(bytes) };
 }
 
-/** Runs `BucketClient` with old and new rclones on MinIO. */
-export function testClient(): void {
-  describe.each(["rclone 1.53", "the system's rclone", "the newest rclone"] as const)("%s", (version) => {
+/** Runs `BucketClient` with these rclones on MinIO. */
+export function testClient(versions: readonly (keyof typeof RCLONES)[]): void {
+  describe.each(versions)("%s", (version) => {
     const rclone = RCLONES[version];
     beforeAll(loadBlake3);
     const connect = (endpoint: string, key = password) =>
@@ -60,6 +67,36 @@ export function testClient(): void {
         (one) => one.kind === "file",
       );
       expect(files.map(({ object }) => readFileSync(join(root, "back", object), "utf8"))).toEqual(names);
+    });
+
+    it("fetches a control character as gpumesh 0.6.0 has stored it", async () => {
+      const { root } = makeFileTree({});
+      const client = connect(await startMinio(root));
+      await client.write("models/a", { "␛[31mred": "weights" });
+      await client.download("models/a", join(root, "back"), ["␛[31mred"]);
+      expect(readFileSync(join(root, "back/\u001B[31mred"), "utf8")).toBe("weights");
+    });
+
+    it("reads each file that a volume lists", async (context) => {
+      if (version === "rclone 1.53") context.skip("it has no option for encoded listings");
+      const { root } = makeFileTree({});
+      const endpoint = await startMinio(root);
+      await connect(endpoint).write("models/a", { "␛[31mred": "1", "b +%41/c +%41": "1" });
+      const volume = { kind: "s3", source: "models/a", path: "a", user: USER, endpoint } as const;
+      const place = {
+        target: root,
+        cache: root,
+        cacheMiB: 1,
+        file: join(root, "config"),
+        user: { uid: 0, gid: 0 },
+        otherNodes: [],
+      };
+      const { file = "" } = await bucketByRclone.mounting(volume, password, place);
+      writeFileSync(place.file, file);
+      const read = execFileSync(rclone, ["cat", "--config", place.file, "volume:models/a/"], {
+        env: { HOME: root },
+      });
+      expect(read.toString()).toBe("11");
     });
 
     it("moves the other files if the server refuses one", async () => {

@@ -11,4 +11,4 @@ testGangs([
   ["conda-forge's rclone", "Azurite"],
 ]);
 
-testClient();
+testClient(["rclone 1.53", "the system's rclone", "the newest rclone"]);
