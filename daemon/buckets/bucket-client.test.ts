@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { BucketClient } from "./bucket-client.ts";
+import { BucketClient, BucketError } from "./bucket-client.ts";
 import { toContent } from "./serve-objects.ts";
 
 /** With this script in rclone's place. */
@@ -48,3 +48,19 @@ it("gives rclone a folder with a final slash", async () => {
   );
   expect(await client.list("models//a")).toEqual(["bucket:models/a/"]);
 });
+
+it.each(["forbidden.txt", "Error 403", "status code: 503", "deadline exceeded", "ServiceCode=1"])(
+  "a file named %s decides no diagnosis",
+  (name) => {
+    const fail = (cause: string) =>
+      new BucketError(`2026/01/01 00:00:00 ERROR : ${name}: Failed to copy: ${cause}\n`);
+    const full = fail(`write /staging/${name}: no space left on device`);
+    expect(full).toMatchObject({ isDenied: false, isOutage: false, files: [name] });
+    expect(full.message).toContain("no space");
+    expect(fail(`Put "http://s3/${encodeURI(name)}": EOF`)).toMatchObject({
+      isDenied: false,
+      isOutage: true,
+    });
+    expect(fail("AccessDenied\n\tstatus code: 403")).toMatchObject({ isDenied: true, isOutage: false });
+  },
+);

@@ -8,7 +8,7 @@ import { Interrupted } from "../../transfer/faults.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { isOutage } from "./outage.ts";
 import { identityVariables, nameFolder, remoteOptions, transferVariables } from "./remote-options.ts";
-import { lastErrorIn, splitEntries } from "./rclone-log.ts";
+import { lastErrorIn, splitEntries, withoutNames } from "./rclone-log.ts";
 import { serveObjects, toContent, type Content, type ObjectServer } from "./serve-objects.ts";
 
 /** The answers of S3, Google and Azure that no retry changes, as rclone 1.60 and 1.73 print them. */
@@ -39,7 +39,7 @@ export class BucketError extends Error {
         .replaceAll(/(https?:\/\/[^\s"?]+)\?[^\s"]*/g, "$1")
         .slice(0, 400),
     );
-    this.isDenied = DENIED.test(log) || NO_BUCKET.test(cause);
+    this.isDenied = DENIED.test(withoutNames(log)) || NO_BUCKET.test(cause);
     this.isOutage = isOutage(log);
     this.files = splitEntries(log).flatMap((entry) => FILE_FAILURE.exec(entry)?.[2] ?? []);
   }
@@ -63,7 +63,8 @@ function explainExit({ code, signal, message }: ExecFileException, log: string):
   // rclone catches SIGINT and SIGTERM, and exits as a shell would.
   if (signal || Number(code) > 128)
     return new CutShort(`rclone was ended by signal ${signal ?? Number(code) - 128}`);
-  return new BucketError(log || message);
+  // After an exit, Node's message only repeats the command line.
+  return new BucketError(log || (typeof code === "number" ? `rclone exited with ${code}` : message));
 }
 
 /** As in `BucketReply`. */

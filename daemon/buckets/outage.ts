@@ -1,4 +1,4 @@
-import { findLastError } from "./rclone-log.ts";
+import { findLastError, withoutNames } from "./rclone-log.ts";
 
 /** As the libraries of S3, Google and Azure print it in rclone 1.53, 1.60 and 1.73. */
 const HTTP_STATUS =
@@ -17,7 +17,7 @@ const PROXY_PAGE = "expected element type <Error> but have <html>";
 
 /** Whether waiting can cure what has ended rclone: no connection, a timeout, a server in trouble, or throttling. */
 export function isOutage(log: string): boolean {
-  const error = findLastError(log) ?? "";
+  const error = withoutNames(findLastError(log) ?? "");
   const [, status] = HTTP_STATUS.exec(error) ?? [];
   if (status === undefined) return NO_ANSWER.test(error) || error.includes(PROXY_PAGE);
   return PASSING_STATUS.test(status) || PASSING_CODE.test(error);

@@ -12,6 +12,7 @@ import { attempt } from "./attempt.ts";
 import { toolFor } from "./kinds.ts";
 import { abortConnection, isEmpty, isMounted, lookInto, setReadAhead, unmount } from "./mount-point.ts";
 import { findReadError } from "./observers/guard-volume.ts";
+import { toolSays } from "./outage.ts";
 import type { Mounting, VolumePaths } from "./tool.ts";
 import { lastErrorIn } from "../buckets/rclone-log.ts";
 import { SaveProgress } from "./save-progress.ts";
@@ -110,7 +111,8 @@ export class MountedVolume {
     const fault = await this.#mount().catch(String);
     if (fault === null) return null;
     await this.#end();
-    const missingKey = fault.includes("AccessDenied") ? warnOfMissingKey(this.volume) : undefined;
+    const isDenied = toolSays(/AccessDenied/, fault, this.volume);
+    const missingKey = isDenied ? warnOfMissingKey(this.volume) : undefined;
     return `volume ${this.volume.path} cannot be mounted: ${fault}${missingKey ? ` (${missingKey})` : ""}`;
   }
 
@@ -211,7 +213,7 @@ export class MountedVolume {
     this.#wasEmpty = true;
     const listed = existence && (await attempt(existence, EXISTENCE_MS_MAX, secrets));
     if (listed && listed.code !== 0) {
-      const verdict = listed.said.includes("not found") ? "there is no" : "cannot list";
+      const verdict = toolSays(/not found/, listed.said, this.volume) ? "there is no" : "cannot list";
       return `${verdict} ${this.volume.source}: ${listed.said}`;
     }
     const tested = await attempt(fileTest, EXISTENCE_MS_MAX, secrets);

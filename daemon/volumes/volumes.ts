@@ -62,14 +62,17 @@ export class Volumes implements VolumeMounts {
     await executor.setDeadline(handle, deadlineMs);
     const volumes = await this.#of(wanted);
     const faults = await Promise.all(
-      volumes.map((mounted) => mounted.mount(passwords[mounted.volume.path] ?? "")),
+      volumes.map(async (mounted) => {
+        const reason = await mounted.mount(passwords[mounted.volume.path] ?? "");
+        return reason === null ? null : { reason, isOutage: isServerDown(reason, mounted.volume) };
+      }),
     );
     signal.throwIfAborted();
     const known = faults.filter((fault) => fault !== null);
-    const refusal = known.find((fault) => !isServerDown(fault));
+    const refusal = known.find(({ isOutage }) => !isOutage);
     const [outage] = known;
-    if (refusal !== undefined || outage === undefined) return readyUnless(refusal ?? null);
-    return { kind: "refused", reason: outage, outage: "storage" };
+    if (refusal !== undefined || outage === undefined) return readyUnless(refusal?.reason ?? null);
+    return { kind: "refused", reason: outage.reason, outage: "storage" };
   }
 
   async setDeadline({ part }: PartVolumes, deadlineMs: number): Promise<void> {

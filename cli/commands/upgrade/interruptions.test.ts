@@ -13,6 +13,6 @@ it("names the jobs that a slow restart has interrupted, and no earlier loss or f
     }),
   };
   const interruptions = await watchInterruptions(mesh as unknown as Mesh, "a");
-  reasons = [[lost, ""], [lost, ""], ["task-0 on a exited with 1"]];
+  reasons = [[lost, ""], [lost, ""], ["task-0 on node a exited with code 1: no file lost.csv"]];
   expect(await interruptions()).toEqual([`job 1 was interrupted: ${lost}`]);
 });

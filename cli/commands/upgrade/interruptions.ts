@@ -13,6 +13,8 @@ export async function watchInterruptions(
     (await read()).flatMap((job, nth) => {
       const attempt = job?.attempts.find(({ number }) => number === before[nth]?.attempts.at(-1)?.number);
       const reason = attempt?.reason || (job?.state === "terminating" ? job.reason : "");
+      // Such a reason goes on with the job's own output.
+      if (/^\S+ on node \S+ exited with code/.test(reason)) return [];
       return /\blost\b|\blease\b/.test(reason) ? `job ${job?.id} was interrupted: ${reason}` : [];
     });
 }

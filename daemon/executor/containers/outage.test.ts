@@ -18,6 +18,8 @@ const passing: readonly (readonly [status: number | null, answer: string])[] = [
   [500, 'Get "https://r.test/v2/": net/http: TLS handshake timeout'],
   [null, "read tcp 10.0.0.9:1->10.0.0.1:443: read: connection reset by peer"],
   [null, "unexpected EOF"],
+  [500, 'Head "https://r.test/v2/unsupported-ops/manifests/denied": EOF'],
+  [500, "dial tcp: lookup forbidden.test on 10.0.0.2:53: server misbehaving"],
 ];
 
 const final: readonly (readonly [status: number | null, answer: string])[] = [
@@ -27,6 +29,7 @@ const final: readonly (readonly [status: number | null, answer: string])[] = [
   [500, 'Get "https://r.test/v2/a/manifests/1": no basic auth credentials'],
   [500, 'Get "https://r.tset/v2/": dial tcp: lookup r.tset on 10.0.0.2:53: no such host'],
   [500, 'Get "https://r.test/v2/": http: server gave HTTP response to HTTPS client'],
+  [500, "manifest for toomanyrequests:2 not found: manifest unknown"],
   [400, "invalid reference format"],
   [null, "no matching manifest for linux/arm64 in the manifest list entries"],
   [null, "failed to register layer: write /lib/a.so: no space left on device"],

@@ -41,8 +41,7 @@ export function pullError(
     new ImageError(blame, `image ${image} ${why}`);
   // The job's own credentials are the same on every node.
   const ofLogin = whose === "with the job's" ? "image" : "imageAccess";
-  // The image's own name may have any of the words below.
-  const said = answer.replaceAll(/\S*\/\S*/g, "");
+  const said = withoutNames(answer);
   if (/invalid reference format/.test(said)) return invalidName(image, answer);
   if (/no matching manifest|on this platform/.test(said))
     return ofJob("image", `was not found for this node's platform: ${answer}`);
@@ -84,7 +83,14 @@ const DENIED = /denied|unauthorized|forbidden|authentication required|no basic a
  */
 export function passes(answer: string, status: number | null): boolean {
   if (status !== null && status >= 400 && status < 500) return PASSING_STATUSES.has(status);
-  return LIMITED.test(answer) || !final.test(answer);
+  const said = withoutNames(answer);
+  return LIMITED.test(said) || !final.test(said);
+}
+
+/** The name of an image or a registry may have any of the words that tell a cause. */
+function withoutNames(answer: string): string {
+  const withoutPaths = answer.replaceAll(/[^\s"<>]+/g, (word) => (word.includes("/") ? "NAME" : word));
+  return withoutPaths.replaceAll(/(?<=manifest for |denied for |lookup )\S+/g, "NAME");
 }
 
 /** Request Timeout, Too Early, Too Many Requests. */

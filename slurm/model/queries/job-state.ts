@@ -67,7 +67,7 @@ export function classify(job: Job): readonly [state: State, reason: string] {
 function classifyFailure({ reason, exitCode }: Job): readonly [State, string] {
   if (reason.startsWith("stopped and not requeued")) return ["PREEMPTED", "None"];
   if (/^\S+ on node \S+ exited with code/.test(reason))
-    return /code \d+: out of memory/.test(reason)
+    return /^[^:]+ code \d+: out of memory: /.test(reason)
       ? ["OUT_OF_MEMORY", "OutOfMemory"]
       : ["FAILED", "NonZeroExitCode"];
   if (exitCode === OVERDUE_EXIT_CODE)

@@ -13,7 +13,8 @@ import { formatBytes } from "../../../../runtime/byte-size.ts";
 import { syncFolder, syncLogFolder } from "../../output/sync-files.ts";
 
 /** The errors of fsync(2), as Node and sync(1) word them. Any other is about a file that the job has locked or removed. */
-const DISK_ERRORS = /\b(?:EIO|ENOSPC|EDQUOT):|Input\/output error|No space left|quota exceeded/;
+const DISK_ERRORS =
+  /^(?:EIO|ENOSPC|EDQUOT):|: (?:Input\/output error|No space left on device|Disk quota exceeded)$/;
 
 /** Copies what the job has written to other nodes if its file asks for that. */
 export function resultsOf(
@@ -72,7 +73,7 @@ export async function syncResults(
     } catch (error) {
       const problem = `cannot sync all files in ${folder.path}: ${errorMessage(error)}`;
       context.log(problem, "warn");
-      if (DISK_ERRORS.test(problem)) fault ??= problem;
+      if (DISK_ERRORS.test(errorMessage(error))) fault ??= problem;
     }
   try {
     const unreadable = await findUnreadable(written, user);
