@@ -18,6 +18,8 @@ const RPM_NAMES = {
 
 export type SystemPackage = keyof typeof RPM_NAMES;
 
+const SUSE_NAMES = { ...RPM_NAMES, "nfs-common": "nfs-client", "openmpi-bin": "openmpi4", sshfs: "sshfs" };
+
 /** The source of a package that the repositories of a stock image lack. */
 type Source =
   | { readonly kind: "releasePackage"; readonly name: string }
@@ -25,7 +27,7 @@ type Source =
   | { readonly kind: "manualRepository"; readonly step: string }
   | { readonly kind: "vendor"; readonly step: string };
 
-const MANAGERS = ["apt-get", "dnf"] as const;
+const MANAGERS = ["apt-get", "dnf", "zypper"] as const;
 
 export interface System {
   readonly manager: (typeof MANAGERS)[number] | null;
@@ -57,6 +59,8 @@ const SYSTEMS: Readonly<Record<string, System>> = {
   "rhel 8": { manager: "dnf", sources: { sshfs: CODEREADY, rclone: EPEL_BY_HAND, "docker.io": DOCKER } },
   rhel: { manager: "dnf", sources: { sshfs: EPEL_BY_HAND, rclone: EPEL_BY_HAND, "docker.io": DOCKER } },
   fedora: { manager: "dnf", sources: { "docker.io": DOCKER } },
+  sles: { manager: "zypper", sources: { rclone: RCLONE } },
+  suse: { manager: "zypper" },
 };
 
 /** How a system gets some packages. */
@@ -83,7 +87,7 @@ export function installAdvice(packages: readonly SystemPackage[], system = readS
 export function planInstall(packages: readonly SystemPackage[], system: System): InstallPlan {
   const sources = findSources(packages, system);
   return {
-    names: system.manager === "dnf" ? packages.map((name) => RPM_NAMES[name]) : packages,
+    names: packages.map((name) => namePackage(name, system)),
     releasePackages: sources.flatMap((source) => (source.kind === "releasePackage" ? source.name : [])),
     repositoryOptions: sources.flatMap((source) =>
       source.kind === "disabledRepository" ? `--enablerepo=${source.id}` : [],
@@ -99,15 +103,21 @@ export function readSystem(): System {
   return { manager: MANAGERS.find((program) => existsSync(`/usr/bin/${program}`)) ?? null };
 }
 
-/** The first row that the text of an os-release file names, in `ID` or `ID_LIKE`. */
+/** The row for the text of an os-release file. `ID` counts before `ID_LIKE`, by which RHEL 10 is like CentOS. */
 export function findSystem(osRelease: string): System {
   const field = (name: string): string =>
     new RegExp(`^${name}=["']?([^"'\n]*)`, "m").exec(osRelease)?.[1] ?? "";
   const [major] = field("VERSION_ID").split(".");
-  const ids = [field("ID"), ...field("ID_LIKE").split(" ")];
-  const keys = new Set(ids.flatMap((id) => [id, `${id} ${major}`]));
-  const row = Object.entries(SYSTEMS).find(([key]) => keys.has(key));
-  return row?.[1] ?? { manager: null };
+  const findRow = (ids: readonly string[]): System | undefined => {
+    const keys = new Set(ids.flatMap((id) => [id, `${id} ${major}`]));
+    return Object.entries(SYSTEMS).find(([key]) => keys.has(key))?.[1];
+  };
+  return findRow([field("ID")]) ?? findRow(field("ID_LIKE").split(" ")) ?? { manager: null };
+}
+
+function namePackage(name: SystemPackage, { manager }: System): string {
+  if (manager === "zypper") return SUSE_NAMES[name];
+  return manager === "dnf" ? RPM_NAMES[name] : name;
 }
 
 function findSources(packages: readonly SystemPackage[], { sources }: System): readonly Source[] {

@@ -6,7 +6,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import type { Finding } from "../../scheduler/model/node/finding.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { shellWord } from "../../scheduler/model/text/shell-word.ts";
-import { findProgram } from "../executor/processes/system-programs.ts";
+import { findProgram, readJobPath } from "../executor/processes/system-programs.ts";
 import { readInterfacesNow } from "../hardware/interfaces-now.ts";
 import { runCommand } from "../../runtime/run-command.ts";
 import { DataFolder } from "../setup/data-folder.ts";
@@ -138,7 +138,7 @@ function lacks(): readonly Finding[] {
       cure,
     };
   });
-  if (findProgram("mpirun") !== null) return findings;
+  if (findProgram("mpirun", readJobPath()) !== null) return findings;
   const what = "there is no mpirun";
   const why = "MPI jobs without a container will fail on this machine";
   return [...findings, { grade: "note", what, why, cure: installAdvice(["openmpi-bin"]) }];

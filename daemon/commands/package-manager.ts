@@ -37,8 +37,8 @@ export class PackageManager {
 
   async install(packages: readonly SystemPackage[]): Promise<string | null> {
     const system = readSystem();
-    if (system.manager === null) return "there is neither apt-get nor dnf";
     if (system.manager === "apt-get") return this.#installWithApt(planInstall(packages, system));
+    if (system.manager !== "dnf") return "there is neither apt-get nor dnf";
     // dnf has sftp-server only with the whole ssh server, which is the operator's to install or upgrade.
     const wanted = packages.filter((name) => name !== "openssh-sftp-server");
     return this.#installWithDnf(planInstall(wanted, system));

@@ -41,6 +41,7 @@ import { Installation } from "../setup/service/installation.ts";
 import { startInBackground } from "../setup/start.ts";
 import { leaveSurroundings } from "../node/surroundings.ts";
 import { VERSION } from "../setup/version.ts";
+import { systemPath, withVendorFolders } from "../executor/processes/system-programs.ts";
 import { PartFolder } from "../executor/part-folder.ts";
 
 /**
@@ -176,6 +177,9 @@ async function dev(options: DevOptions): Promise<void> {
     ].join("\n"),
   );
 }
+
+// For nvidia-smi, which the daemon, `probe` and `doctor` run.
+process.env["PATH"] = withVendorFolders(process.env["PATH"] ?? systemPath);
 
 const program = new Command(NAME).description("the gpumesh daemon").version(VERSION);
 const NO_START = ["--no-start", "only set up; start it later with gpumeshd run"] as const;

@@ -15,7 +15,7 @@ export type GpuProcesses =
   | { readonly kind: "unknown"; readonly reason: string };
 
 /** The memory in use on a GPU and all of its processes, also those that only draw. */
-export type GpuOccupancy = Pick<ParsedGpu, "uuid" | "memoryUsedMiB" | "processes">;
+export type GpuOccupancy = Pick<ParsedGpu, "uuid" | "driverModel" | "memoryUsedMiB" | "processes">;
 
 const TIMEOUT_MS = 30_000;
 

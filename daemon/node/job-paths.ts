@@ -11,6 +11,7 @@ import type { DataFolder } from "../setup/data-folder.ts";
 import { installNodeProgram } from "./node-program.ts";
 import type { OwnFacts } from "./own-facts.ts";
 import { readNcclConf } from "../hardware/nccl-files.ts";
+import { readJobPath } from "../executor/processes/system-programs.ts";
 import { canMount } from "../executor/processes/own-mounts.ts";
 
 /** Daemons of a development mesh whose containers can run MPI jobs together. */
@@ -38,7 +39,13 @@ export function jobPaths(
   installNodeProgram(folder.bin);
   const paths = {
     ...programsIn(shortBin),
-    short: { jobsDir: join(short, "jobs"), instead: programsIn(folder.bin) },
+    // Read for each attempt, because the pool's set-up task may install MPI.
+    get path() {
+      return programsIn(shortBin).path;
+    },
+    get short() {
+      return { jobsDir: join(short, "jobs"), instead: programsIn(folder.bin) };
+    },
     // The short path may be in /run too, so the names differ.
     ...(isWritable("/run") && { viewRoot: join("/run", `${name}-jobs`) }),
     home: homedir(),
@@ -59,7 +66,7 @@ export function jobPaths(
 
 /** The paths through which jobs find the programs that the daemon provides. */
 function programsIn(bin: string): Readonly<Record<"rshProgram" | "path" | "pythonModules", string>> {
-  const path = `${bin}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
+  const path = `${bin}:${readJobPath()}`;
   return { rshProgram: join(bin, "gpumesh-rsh"), path, pythonModules: join(bin, "modules") };
 }
 

@@ -65,9 +65,9 @@ export function hasFuse(): boolean {
   return process.getuid?.() === 0 ? canMount() : (device.mode & constants.S_IWOTH) !== 0;
 }
 
-/** Looks where Debian, Fedora, Arch and Alpine put it. */
+/** Looks where Debian, Fedora, Arch, Alpine and others put it. */
 export function findSftpServer(): string | undefined {
-  return ["/usr/lib/openssh", "/usr/libexec/openssh", "/usr/lib/ssh"]
+  return ["/usr/lib/openssh", "/usr/libexec/openssh", "/usr/lib/ssh", "/usr/libexec/ssh"]
     .map((folder) => `${folder}/sftp-server`)
     .find((path) => existsSync(path));
 }

@@ -77,6 +77,7 @@ it.each([
   ["a small computation", "python", "compute", 300, {}, "other"],
   ["a file manager", "/usr/bin/nautilus", "both", 300, {}, "tolerated"],
   ["a renderer", "blender", "both", 9_000, {}, "other"],
+  ["the display of WSL", "/Xwayland", "compute", 0, {}, "tolerated"],
   ["DCGM", "/usr/bin/nv-hostengine", "compute", 300, {}, "tolerated"],
   ["a stress test of DCGM", "/usr/bin/nv-hostengine", "compute", 9_000, {}, "other"],
   ["an ignored program", "[Not Found]", "compute", 9_000, { ignoredGpuPrograms: ["sleep"] }, "tolerated"],
@@ -94,7 +95,7 @@ it.each([
   }));
   const driver: Partial<GpuUsersSources> = {
     computeProcesses: async () => ({ kind: "known", processes }),
-    occupancy: async () => [{ uuid: "GPU-0", memoryUsedMiB: null, processes }],
+    occupancy: async () => [{ uuid: "GPU-0", driverModel: null, memoryUsedMiB: null, processes }],
   };
   expect(await kinds(driver, tolerance)).toBe(`${kind},${kind}`);
 });
@@ -127,7 +128,7 @@ it.each([
     "",
   ],
 ] as const)("memory in use %s", async (_, memoryUsedMiB, processes, expected) => {
-  const occupancy = async () => [{ uuid: "GPU-0", memoryUsedMiB, processes }];
+  const occupancy = async () => [{ uuid: "GPU-0", driverModel: null, memoryUsedMiB, processes }];
   expect(await kinds({ sampledMiB: () => 60_000, occupancy })).toBe(expected);
 });
 
@@ -148,10 +149,17 @@ it("knows nothing when the driver does not answer", async () => {
   expect(await readGpuUsers(gpus, { ...sources, computeProcesses: async () => unknown })).toEqual(unknown);
 });
 
-it("memory in use proves nothing on a GPU that is a NUMA node", async () => {
-  const occupancy = async () => [{ uuid: "GPU-0", memoryUsedMiB: 60_000, processes: [] }];
-  const superchips = gpus.map((one) => ({ ...one, name: "NVIDIA GH200 480GB" }));
+it.each(["NVIDIA GH200 480GB", "NVIDIA GB10"])("the page cache is no user of an %s", async (name) => {
+  const occupancy = async () => [{ uuid: "GPU-0", driverModel: null, memoryUsedMiB: 60_000, processes: [] }];
+  const superchips = gpus.map((one) => ({ ...one, name }));
   expect(await readGpuUsers(superchips, { ...sources, sampledMiB: () => 60_000, occupancy })).toMatchObject({
     users: [],
   });
+});
+
+it("memory in use proves nothing under WSL", async () => {
+  const occupancy = async () => [
+    { uuid: "GPU-0", driverModel: "WDDM", memoryUsedMiB: 60_000, processes: [] },
+  ];
+  expect(await kinds({ sampledMiB: () => 60_000, occupancy })).toBe("");
 });

@@ -64,6 +64,8 @@ const SERVICES = [
   "nvitop",
   "nvsm_core",
   "nvtop",
+  // WSL runs it where the daemon cannot see it (microsoft/wslg#919).
+  "Xwayland",
 ];
 /** A service or desktop program with more memory does real work, such as a stress test or rendering. */
 const BACKGROUND_MIB_MAX = 1_024;
@@ -140,7 +142,7 @@ async function isBackground({ gpuUuid, pid, name, memoryMiB }: Listed, reading: 
 
 async function findUnlisted({ uuid, name, memoryMiB }: Gpu, reading: Reading): Promise<readonly GpuUser[]> {
   // Linux manages their memory as a NUMA node, and keeps pages after a process ends (nvidia-smi(1), FB Memory Usage).
-  if (/\bG[HB]\d00\b/.test(name)) return [];
+  if (/\b(?:G[HB]\d00|GB10)\b/.test(name)) return [];
   const idleMiB = Math.max(
     BACKGROUND_MIB_MAX,
     (memoryMiB ?? 0) * RESERVED_SHARE_MAX,
@@ -150,6 +152,8 @@ async function findUnlisted({ uuid, name, memoryMiB }: Gpu, reading: Reading): P
   // The sample may show a job that has just ended, or the graphics of a desktop.
   const now = await reading.occupancy(uuid);
   if (now === undefined || now.processes.length > 0 || (now.memoryUsedMiB ?? 0) <= idleMiB) return [];
+  // Under WSL, the driver counts the memory of Windows' programs and lists none of them (noonghunna/club-3090#1190).
+  if (now.driverModel !== null) return [];
   // The exact amount would change the node's facts with each reading.
   return [
     {

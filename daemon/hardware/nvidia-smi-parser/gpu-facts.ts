@@ -48,6 +48,7 @@ export function readGpu(
     memoryMiB: quantityOf(leafAt(gpu, "fb_memory_usage", "total"), "MiB"),
     memoryUsedMiB: quantityOf(leafAt(gpu, "fb_memory_usage", "used"), "MiB"),
     minorNumber: countOf(leafAt(gpu, "minor_number")),
+    driverModel: wordOf(leafAt(gpu, "driver_model", "current_dm")),
     utilization: {
       gpuPercent: quantityOf(leafAt(gpu, "utilization", "gpu_util"), "%"),
       memoryPercent: quantityOf(leafAt(gpu, "utilization", "memory_util"), "%"),

@@ -25,6 +25,8 @@ export interface ParsedGpu {
   readonly pciBusId: string | null;
   /** The N of `/dev/nvidiaN`, which may differ from `index`; null on Windows. */
   readonly minorNumber: number | null;
+  /** Such as `WDDM`. Only the driver of Windows has one, also under WSL. */
+  readonly driverModel: string | null;
   readonly mig: Mig;
   readonly ecc: Ecc;
   readonly remappedRows: RemappedRows;

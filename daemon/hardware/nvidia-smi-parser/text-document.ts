@@ -83,6 +83,7 @@ function nameOf(label: string, parent: string): string {
 /** The labels with another name in the XML form, each with its parent. */
 const XML_NAMES: ReadonlyMap<string, string> = new Map([
   ["gpu.gpu_uuid", "uuid"],
+  ["driver_model.current", "current_dm"],
   ["mig_mode.current", "current_mig"],
   ["mig_mode.pending", "pending_mig"],
   ["mig_device.shared_fb_memory_usage", "fb_memory_usage"],
