@@ -85,3 +85,21 @@ it("a gang is preempted for a colleague, moved for a wide job, and ends with the
   await shell("gpumesh run --inputs-from train -- python eval.py >~/scores");
   expect(await shell("cat ~/scores")).toBe(undisturbed);
 });
+
+it("a user's only gang yields to a short test, and no endless job gets its GPUs meanwhile", async () => {
+  const shell = await lab.checkOut("sharded");
+  const tester = await lab.addContributor("tester");
+  const counter =
+    'n=$(cat out/n || echo 0); echo from $n; trap "echo \\$n >out/n; exit 0" TERM; while :; do sleep 1; n=$((n + 1)); done';
+  await shell(
+    `gpumesh run -d --name only --nodes 3 --gpus 4 --no-shared --checkpoint out --saves-on-notice -- '${counter}'`,
+  );
+  await expect.poll(async () => (await lab.job("only")).state, POLL).toBe("running");
+
+  await tester("gpumesh run -d --name endless --gpus 1 -- sleep 1h");
+  expect(await tester("gpumesh job why endless")).toMatch(/leave most of its GPUs idle.*--time 1h/s);
+  expect(await tester("gpumesh run --gpus 1 --time 5m -- echo tested")).toContain("tested");
+
+  await expect.poll(() => shell("gpumesh job logs only"), POLL).toMatch(/from [1-9]/);
+  expect((await lab.job("endless")).state).toBe("queued");
+});
