@@ -78,6 +78,7 @@ describe("gpumesh simulate placement", () => {
     [["--policy", "best"], "gpumesh, fgd, best-fit, random"],
     [["--seeds", "9..1"], '--seeds "9..1": give numbers such as 42,43 or 42..51'],
     [["--tune", "much"], '--tune "much": give a number from 0 to 10'],
+    [["--tune", "1"], '--tune "1": give --at 100 with it'],
     [["--at", "140"], '--at "140": give numbers up to 130, or a larger --tune'],
   ])("refuses %j", async (flags, message) => {
     const { exitCode, stderr } = await simulate("nodes.csv", "pods.csv", ...flags);

@@ -15,6 +15,7 @@ interface PlacementFlags {
   readonly at: string;
 }
 
+const POINTS_DEFAULT = "95,100,130";
 const SEEDS_MAX = 1_000;
 
 /** `gpumesh simulate placement` */
@@ -35,7 +36,7 @@ export function addPlacementVerb(group: Command, bind: Bind): void {
       "the pods ask for so many times the GPUs of the nodes; 0 takes the list as it is",
       "1.3",
     )
-    .option("--at <percents>", "report at these demands, in per cent of the GPUs", "95,100,130");
+    .option("--at <percents>", "report at these demands, in per cent of the GPUs", POINTS_DEFAULT);
   bind<PlacementFlags>(command, async (cli, options) => {
     const { policy } = options;
     const seeds = seedsOf(options.seeds);
@@ -99,13 +100,14 @@ function pointsOf(text: string, tune: number): readonly number[] {
   if (points.some(Number.isNaN))
     refuse("--at", text, "whole numbers with commas between them, such as 95,100,130");
   const most = Math.round(tune * 100);
-  if (tune > 0 && points.some((point) => point > most))
-    refuse(
-      "--at",
-      text,
-      `numbers up to ${most}, or a larger --tune: the pods request only ${tune} times the cluster's GPUs`,
-    );
-  return points;
+  if (tune === 0 || points.every((point) => point <= most)) return points;
+  if (text === POINTS_DEFAULT)
+    refuse("--tune", String(tune), `--at ${most} with it: the pods do not reach the default, --at ${text}`);
+  return refuse(
+    "--at",
+    text,
+    `numbers up to ${most}, or a larger --tune: the pods request only ${tune} times the cluster's GPUs`,
+  );
 }
 
 function refuse(flag: string, text: string, next: string): never {

@@ -160,6 +160,16 @@ describe("gpumesh simulate queue", () => {
     });
   });
 
+  it.each(["0x8", "8x0", "8*4", "32", "200000x8"])("says that --cluster %s is no size", async (size) => {
+    const { stderr } = await simulate("trace.csv", "--format", "muri", "--cluster", size);
+    expect(stderr).toContain(`--cluster "${size}": give a size`);
+  });
+
+  it.each(["sacct", "swf", "philly", "teams"])("names the real format for --format %s", async (format) => {
+    expect((await simulate("trace.csv", "--format", format)).stderr).toContain("give --format muri");
+    expect((await simulate("history.json", "--format", format)).stderr).toContain("give --format gpumesh");
+  });
+
   it("says what does not fit, and which choices there are", async () => {
     const { stderr, exitCode } = await simulate("bad.csv", "--format", "muri");
     expect([stderr, exitCode]).toEqual([

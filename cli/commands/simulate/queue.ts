@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import {
   ASSUMED_RESUMABLE_PERCENT,
@@ -65,10 +66,13 @@ export function addQueueVerb(group: Command, bind: Bind): void {
     );
   bind<Flags>(queue, async (cli, options) => {
     const { simulateQueue } = await import("../../../scheduler/simulate/queue/queue.ts");
-    const { readTrace } = await import("../../../scheduler/simulate/traces/formats.ts");
+    const { readTraceAs } = await import("../../../scheduler/simulate/traces/formats.ts");
     const { compare, describeComparison } = await import("./comparison.ts");
     const cluster = await clusterOf(options.cluster);
-    const { jobs, withoutRun, remark, originMs } = await readInput(options.trace, readTrace[options.format]);
+    if (!cluster.some((gpus) => gpus > 0)) note(cli, `${options.cluster} has no machine with GPUs`);
+    const { jobs, withoutRun, remark, originMs } = await readInput(options.trace, (text) =>
+      readTraceAs(options.format, text),
+    );
     if (remark !== undefined) note(cli, remark);
     if (jobs.length === 0) throw new CliError(`${options.trace} has no job that ran on GPUs`, EXIT.failed);
     if (withoutRun > 0) note(cli, `left out: ${countJobs(withoutRun)} that never ran on GPUs`);
@@ -118,8 +122,16 @@ function countJobs(count: number): string {
 }
 
 async function clusterOf(text: string): Promise<Cluster> {
-  const { parseClusterSize, readCluster } = await import("../../../scheduler/simulate/traces/cluster.ts");
-  return parseClusterSize(text) ?? readInput(text, readCluster);
+  const { MACHINES_MAX, parseClusterSize, readCluster } =
+    await import("../../../scheduler/simulate/traces/cluster.ts");
+  const sized = parseClusterSize(text);
+  if (sized !== null) return sized;
+  if (text === "-" || existsSync(text)) return readInput(text, readCluster);
+  const size = `8x4 for 8 machines (1 to ${MACHINES_MAX}) with 4 GPUs each (1 to 9999)`;
+  throw new CliError(
+    `--cluster ${JSON.stringify(text)}: give a size, such as ${size}, or a file that exists`,
+    EXIT.usage,
+  );
 }
 
 function describe(policy: QueuePolicy, metrics: QueueMetrics, width: number): string {

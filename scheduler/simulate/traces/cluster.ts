@@ -3,11 +3,12 @@ import { FORMAT } from "../../model/format.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { numberIn } from "./cell.ts";
 import { hasColumn, readCsv } from "./csv.ts";
+import { TraceFault } from "./trace-fault.ts";
 
 /** The number of GPUs of each machine. */
 export type Cluster = readonly number[];
 
-const MACHINES_MAX = 100_000;
+export const MACHINES_MAX = 100_000;
 
 /** `8x4`: eight machines with four GPUs each. Null for any other text. */
 export function parseClusterSize(text: string): Cluster | null {
@@ -23,6 +24,12 @@ export function parseClusterSize(text: string): Cluster | null {
 export function readCluster(text: string): Cluster {
   if (hasColumn(text, "gpu"))
     return readCsv(text, ["gpu"]).map((row) => numberIn(row.cell("gpu"), { whole: true }));
+  if (!hasColumn(text, "num_switch"))
+    throw new TraceFault(
+      1,
+      1,
+      "expected a table of machines: with the column gpu, or with num_switch, num_node_p_switch and num_gpu_p_node",
+    );
   return readCsv(text, ["num_switch", "num_node_p_switch", "num_gpu_p_node"]).flatMap((row) => {
     const numberOf = (name: string): number => numberIn(row.cell(name), { whole: true, least: 1 });
     const machines = numberOf("num_switch") * numberOf("num_node_p_switch");

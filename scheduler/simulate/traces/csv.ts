@@ -31,8 +31,13 @@ const TOTAL_LABEL = /^(?:(?:grand |sub-?)?totals?|sum|summe|gesamt)(?:$|[\s:])/i
  * tabs or bars, and stand in quotes. Titles, comments, empty rows, repeated headers and totals are left out.
  *
  * @param needed the columns that it must have
+ * @param isRecord true for a row that is no total, even if it begins with a name such as "sum"
  */
-export function readCsv(text: string, needed: readonly string[]): readonly Row[] {
+export function readCsv(
+  text: string,
+  needed: readonly string[],
+  isRecord: (row: Row) => boolean = () => false,
+): readonly Row[] {
   const lines = linesOf(text);
   const { at, separator, names, missing } = headerOf(lines, needed);
   if (missing.length > 0)
@@ -60,7 +65,7 @@ export function readCsv(text: string, needed: readonly string[]): readonly Row[]
         extra.column,
         `this line has ${values.length} values, but the header has ${names.length}; quote any value that contains ${JSON.stringify(separator)}`,
       );
-    if (TOTAL_LABEL.test(first.text)) {
+    if (TOTAL_LABEL.test(first.text) && !isRecord(row)) {
       if (needed.some((name) => Number(row.text(name)) === sums.get(name))) continue;
       throw new TraceFault(
         row.line,

@@ -65,6 +65,28 @@ describe("the output of sacct", () => {
     expect(readSacct(saved)).toEqual(read(record("1"), record("2")));
   });
 
+  it.each([
+    { SubmitLine: "sbatch --wrap python t.py | tee log" },
+    { SubmitLine: "srun bash -c cd run &&\nmake train | tee log\n\ndone" },
+    { JobName: "lr|small", SubmitLine: "sbatch a.sh" },
+  ])("reads the same with the text %j", (values) => {
+    const lines = [`${HEADER}|SubmitLine`, record("1", values), record("2", { SubmitLine: "" })];
+    expect(readSacct(lines.join("\n"))).toEqual(read(record("1"), record("2")));
+  });
+
+  it.each(["JobName", "Account"])("takes no %s for the label of a total", (name) => {
+    expect(readSacct(`${name}|${HEADER}\nsum|${record("1")}`)).toEqual(read(record("1")));
+  });
+
+  it.each([
+    { JobName: "a|b", Comment: "c|d" },
+    { JobName: "a\nb", Comment: "" },
+  ])("names the columns to leave out for %j", (values) => {
+    expect(() => readSacct(`${HEADER}|Comment\n${record("1", values)}`)).toThrow(
+      "leave out JobName, Comment",
+    );
+  });
+
   it("adds up the waits from Eligible to Start, for the records that ran", () => {
     const records = [
       record("1", { Eligible: at(1), Start: at(4) }),
@@ -75,6 +97,10 @@ describe("the output of sacct", () => {
     expect(readSacct([`${HEADER}|Start`, ...records].join("\n")).jobs).toMatchObject([
       { recordedDelayMs: 7 * MINUTE },
     ]);
+  });
+
+  it("says when all records are steps", () => {
+    expect(read(record("1.0")).remark).toContain("marks a step");
   });
 
   it("reads the raw columns", () => {

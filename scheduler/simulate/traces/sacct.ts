@@ -2,6 +2,7 @@
 import { parseInstant } from "../../model/text/instant.ts";
 import { numberIn, type Cell } from "./cell.ts";
 import { hasColumn, readCsv, type Row } from "./csv.ts";
+import { blankFreeText } from "./sacct-text.ts";
 import { TraceFault } from "./trace-fault.ts";
 import { traceOf, USUAL_START_MS, type Trace, type TraceJob } from "./trace-job.ts";
 
@@ -10,8 +11,6 @@ export const SACCT_COMMAND =
 
 /** In place of a time that has not come, or a limit that the job does not have. */
 const NO_VALUE = /^(?:Unknown|None|UNLIMITED|Partition_Limit|INVALID|)$/i;
-/** Columns besides JobName in which users can put a bar. */
-const FREE_TEXT = /comment|constraints|submitline|workdir|extra|std(?:in|out|err)/i;
 
 /** The names of the columns that may also come in their raw form. */
 interface Columns {
@@ -23,7 +22,7 @@ interface Columns {
 /** Slurm's accounting, as `sacct -P` or `-p` prints it. A requeued job's records count as one job. */
 export function readSacct(text: string): Trace {
   try {
-    return readRecords(escapeNames(text));
+    return readRecords(blankFreeText(text));
   } catch (error) {
     if (!(error instanceof TraceFault)) throw error;
     throw new TraceFault(
@@ -38,7 +37,8 @@ function readRecords(text: string): Trace {
   const plainOrRaw = (name: string): string =>
     !hasColumn(text, name) && hasColumn(text, `${name}raw`) ? `${name}raw` : name;
   const columns = { id: plainOrRaw("jobid"), elapsed: plainOrRaw("elapsed"), limit: plainOrRaw("timelimit") };
-  const rows = readCsv(text, [columns.id, "user", "submit", columns.elapsed, columns.limit, "alloctres"]);
+  const needed = [columns.id, "user", "submit", columns.elapsed, columns.limit, "alloctres"];
+  const rows = readCsv(text, needed, (row) => /^\d/.test(row.text(columns.id)) && row.text("submit") !== "");
   // A step is 12.batch, 12.extern or 12.0. Overlapping exports repeat a record, which has its own time of submission.
   const records = new Map(
     rows
@@ -48,6 +48,8 @@ function readRecords(text: string): Trace {
   const byJob = Map.groupBy(records.values(), (row) => `${row.text(columns.id)} ${row.text("user")}`);
   const jobs = [...byJob.values()].map((own) => own.map((row) => readRecord(row, columns)).reduce(joinRuns));
   const trace = traceOf(jobs);
+  if (rows.length > 0 && records.size === 0)
+    return { ...trace, remark: "each JobID has a dot, which marks a step: export the jobs with sacct -X" };
   if (trace.jobs.length > 0 || !jobs.some(({ runMs }) => runMs > 0)) return trace;
   return { ...trace, remark: "AllocTRES names no gres/gpu: slurm.conf needs AccountingStorageTRES=gres/gpu" };
 }
@@ -112,21 +114,4 @@ function readDuration(cell: Cell, rawUnitMs: number): number | null {
 
 function unexpected({ line, column, name, text }: Cell, expected: string): TraceFault {
   return new TraceFault(line, column, `${name} is ${JSON.stringify(text)}: expected ${expected}`);
-}
-
-/** sacct quotes nothing. This replaces the quotes in its values, and the bars in job names, by other characters. */
-function escapeNames(text: string): string {
-  const lines = text.split(/\r\n|\n|\r/);
-  const header = lines.find((line) => line.includes("|") && /alloctres/i.test(line));
-  if (header === undefined || header.includes('"')) return text;
-  const names = header.split("|");
-  const nameAt = FREE_TEXT.test(header) ? -1 : names.findIndex((name) => /^\s*jobname\s*$/i.test(name));
-  const escaped = lines.map((line) => {
-    const values = line.replaceAll('"', "'").split("|");
-    const barsInName = values.length - names.length;
-    if (nameAt < 0 || barsInName <= 0) return values.join("|");
-    const name = values.slice(nameAt, nameAt + barsInName + 1).join("/");
-    return values.toSpliced(nameAt, barsInName + 1, name).join("|");
-  });
-  return escaped.join("\n");
 }
