@@ -116,11 +116,11 @@ function planQueue(view: PlanView, now: number): ByJob {
 }
 
 /** As if the protections that end by themselves were over. Victims whose protection ends first are the cheapest. */
-function planWithoutWaits(view: PlanView, now: number): Planning {
+export function planWithoutWaits(view: PlanView, now: number): Planning {
   return {
     view,
     now,
-    draft: new Draft(view),
+    draft: new Draft(view, now),
     quotaHeadroom: new QuotaHeadroom(view),
     shares: new Shares(view),
     price: (cost) =>

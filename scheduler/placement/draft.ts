@@ -28,8 +28,11 @@ export class Draft {
   readonly #undo: FreeCapacity[] = [];
   /** The nodes that have changed, oldest first. A node may stand here more than once. */
   readonly changed: NodeId[] = [];
+  /** Unix ms. A draft that only tells whether jobs fit needs no time, and ignores the nodes' planned stops. */
+  readonly now: number | undefined;
 
-  constructor(view: Pick<PlanView, "freeCapacities"> & LossView) {
+  constructor(view: Pick<PlanView, "freeCapacities"> & LossView, now?: number) {
+    this.now = now;
     this.#nodes = view.freeCapacities();
     this.#losses = new Losses(view);
   }

@@ -6,6 +6,7 @@ import { LEVELS } from "../model/node/node-label.ts";
 import { demandOn } from "../state/capacity.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
+import { findStopFor } from "../state/nodes/planned-stops.ts";
 import { blamedNodes } from "../state/nodes/suspicion.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
@@ -25,8 +26,9 @@ export type Placement =
  * one part.
  *
  * The nodes are as near to each other as capacity allows, unless the job is spread. Among equally near nodes the scores
- * decide, then the names. A node where the job has failed before is used only if there are not enough others. The
- * parts are sorted by node name, except as `orderGang` says, and the first node is the head.
+ * decide, then the names. A node where the job has failed before is used only if there are not enough others, and
+ * so is one that the job would have to leave at a planned stop. The parts are sorted by node name,
+ * except as `orderGang` says, and the first node is the head.
  *
  * Nodes are evaluated by groups, so the cost grows with the differences between nodes and not with their number.
  *
@@ -44,13 +46,63 @@ export function findPlacement(
   const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };
 
+  const usual = chooseNodes(draft, job, allowed, mayTake);
+  return placeOn(draft, job, attempt, avoidStops(draft, job, { usual, allowed, mayTake }));
+}
+
+interface Choice {
+  /** The best nodes but for planned stops. */
+  readonly usual: readonly FreeCapacity[];
+  /** The nodes that fit, by the domains that the gang must not cross. */
+  readonly allowed: readonly (readonly NodeGroup[])[];
+  readonly mayTake: (spec: JobSpec, gpus: number) => boolean;
+}
+
+/** The nodes on which the job meets no planned stop, or else the latest. That is worth no failing node, and no further site. */
+function avoidStops(
+  draft: Draft,
+  job: JobRecord,
+  { usual, allowed, mayTake }: Choice,
+): readonly FreeCapacity[] {
+  const { now } = draft;
+  const { spec } = job;
+  if (now === undefined || usual.every(({ traits }) => traits.stops.length === 0)) return usual;
+  const stopsAt = ({ traits }: Pick<NodeGroup, "traits">): number =>
+    findStopFor(traits.stops, job, now)?.at ?? Infinity;
+  const usualStop = Math.min(...usual.map(stopsAt));
+  const laterStops = [...new Set(allowed.flat().map(stopsAt))].filter((at) => at > usualStop);
+  for (const at of laterStops.toSorted((a, b) => b - a)) {
+    const open = allowed.map((groups) => groups.filter((group) => stopsAt(group) >= at));
+    const nodes = chooseNodes(draft, job, open, mayTake);
+    const gpus = nodes.reduce((sum, { traits }) => sum + traits.freeGpus, 0);
+    const isPossible = nodes.length > 0 && (spec.shape.kind === "share" || mayTake(spec, gpus));
+    if (isPossible && countRisks(nodes, job) <= countRisks(usual, job)) return nodes;
+  }
+  return usual;
+}
+
+function countRisks(nodes: readonly FreeCapacity[], job: JobRecord): number {
+  const failing = nodes.filter(
+    ({ record, traits }) => traits.keepsFailing || blamedNodes(job).has(record.id),
+  );
+  const sites = new Set(nodes.map(({ traits }) => traits.kind?.site));
+  return failing.length + sites.size;
+}
+
+/** Empty if no domain has enough nodes. */
+function chooseNodes(
+  draft: Draft,
+  job: JobRecord,
+  allowed: Choice["allowed"],
+  mayTake: Choice["mayTake"],
+): readonly FreeCapacity[] {
+  const { spec } = job;
   const isTrusted = ({ record }: FreeCapacity): boolean => !blamedNodes(job).has(record.id);
   const wanted = nodesWithFiles(draft, job).filter(isTrusted);
   const nodes = nearest(allowed, job, { order: orderFor(draft, spec), mayTake, wanted });
   const [first] = nodes;
   const holders = wholeHolders(draft, job).filter(isTrusted);
-  if (first === undefined || holders.length === 0 || wanted.includes(first))
-    return placeOn(draft, job, attempt, nodes);
+  if (first === undefined || holders.length === 0 || wanted.includes(first)) return nodes;
   // A holder needs no network for the restore. It is taken only where that costs no packing.
   const packing = orderFor(draft, spec, { breaksTies: false });
   const isAsGood = (node: FreeCapacity): boolean =>
@@ -58,7 +110,7 @@ export function findPlacement(
     spotLast(node, first) <= 0 &&
     (spec.shape.kind === "share" || mayTake(spec, node.freeGpus.length));
   const holder = findIn(allowed.flat(), holders, holders.length).find(isAsGood);
-  return placeOn(draft, job, attempt, [holder ?? first]);
+  return [holder ?? first];
 }
 
 /**

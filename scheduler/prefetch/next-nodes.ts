@@ -45,7 +45,7 @@ const LIMITS_PER_TURN_MAX = 8;
  * @param now Unix ms
  */
 export function guessNextNodes(view: PlanView, now: number): readonly NextNodes[] {
-  const draft = new Draft(view);
+  const draft = new Draft(view, now);
   const leaving = findLeavingJobs(view, draft, now);
   const hasQueue = allBranches(view.indexedQueue()).length > 0;
   if (!hasQueue && leaving.every(({ requeued }) => requeued === null)) return [];

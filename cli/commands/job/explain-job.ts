@@ -105,15 +105,16 @@ async function planLinked(
 function describeExplanation(who: string, explanation: Explanation, width: number): string {
   const { outcome, summary, nodes, preempts, wait, changes, alternative, starts } = explanation;
   const on = `${nodes.join(", ")}${alternative === 0 ? "" : ` by alternative ${alternative}`}`;
+  const warning = summary === "" ? "" : `; ${summary}`;
   switch (outcome) {
     case "starts":
-      return visible(`${who} would start now, on ${on}`) + "\n";
+      return visible(`${who} would start now, on ${on}${warning}`) + "\n";
     case "getsRoom": {
       const until =
         preempts.length === 0
           ? "the jobs that are being stopped there have exited"
           : describePreempted(explanation);
-      return visible(`${who} would start on ${on} once ${until}`) + "\n";
+      return visible(`${who} would start on ${on} once ${until}${warning}`) + "\n";
     }
     case "waits": {
       const parts = [visible(`${who} waits: ${withoutNodes(summary, wait)}`) + "\n"];

@@ -3,6 +3,7 @@ import { describePrefetch } from "./present-prefetch.ts";
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
 import { describeFairPreemption } from "../../../scheduler/explain/fair-preemption.ts";
+import { warnOfPlannedStop } from "../../../scheduler/explain/planned-stops.ts";
 import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { startTimesOf } from "../../../scheduler/explain/start/start-times.ts";
 import { describeTurn } from "../../../scheduler/explain/turn.ts";
@@ -41,7 +42,11 @@ export function explainCalls(decide: Decide) {
     const { state: outcome = "", reason: summary = "", wait = null } = presentAny(view, found, context);
     const job = "together" in found ? nextOf(view, found) : found;
     const prefetch = defined({ prefetch: job ? describePrefetch(context.prefetchOf(job.id)) : undefined });
-    if (!isLive(job) || job.state.kind !== "queued") return { outcome, summary, ...prefetch };
+    if (!isLive(job)) return { outcome, summary, ...prefetch };
+    if (job.state.kind !== "queued") {
+      const texts = [summary, warnOfPlannedStop(view, job, now)];
+      return { outcome, summary: texts.filter(Boolean).join("; "), ...prefetch };
+    }
     const changes = suggestChanges(new Forecast(view, now, decide), job, { view, user, now }, found.id);
     const { kind, summary: lack } = explainQueued(view, job, job.state, now);
     const tasks = "together" in found ? `${describeTaskStates(view, found)}; next task: ` : "";
@@ -78,7 +83,11 @@ export function explainCalls(decide: Decide) {
     const decision = forecast.ofJob(job);
     const victims = decision.kind === "getsRoom" ? decision.victims : [];
     const losses = presentLosses({ view, user, now }, victims);
-    if (decision.kind !== "waits") return { outcome: decision.kind, ...placeOf(decision), ...losses };
+    if (decision.kind !== "waits") {
+      const nodes = decision.kind === "starts" ? decision.parts.map(({ node }) => node) : decision.nodes;
+      const stop = defined({ summary: warnOfPlannedStop(view, job, now, nodes) });
+      return { outcome: decision.kind, ...placeOf(decision), ...losses, ...stop };
+    }
     const changes = suggestChanges(forecast, job, { view, user, now });
     return {
       outcome: "waits",

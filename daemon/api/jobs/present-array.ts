@@ -9,6 +9,7 @@ import { presentJob, presentRemoval } from "./present-job.ts";
 import { listTaskWarnings, presentWarnings } from "./present-warnings.ts";
 import { presentItems } from "./map-items.ts";
 import { describeGroupExport } from "../../../scheduler/explain/export-status.ts";
+import { warnArrayOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 
 type StateView = ReturnType<Store["view"]>;
@@ -38,7 +39,9 @@ export function presentArray(view: StateView, array: JobArray, now: number): Job
   const counts = view.memberCounts(array);
   const next = state === "queued" ? nextOf(view, array) : undefined;
   const waits = next === undefined ? null : presentJob(view, next, now);
-  const ofTasks = isTerminal({ kind: state }) ? listTaskWarnings(view, array) : [];
+  const ofTasks = isTerminal({ kind: state })
+    ? listTaskWarnings(view, array)
+    : [warnArrayOfStop(view, array.id, now)];
   return {
     id: array.id,
     name: array.spec.name,

@@ -26,6 +26,7 @@ import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/expl
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { describeExport } from "../../../scheduler/explain/export-status.ts";
 import { announceTurn } from "../../../scheduler/explain/fair-preemption.ts";
+import { warnOfPlannedStop } from "../../../scheduler/explain/planned-stops.ts";
 import { describePreempted } from "../../../scheduler/explain/preempted.ts";
 import { goodputUntil } from "../../../scheduler/state/goodput.ts";
 import { gpuFailure } from "../../../scheduler/state/nodes/gpu-failure.ts";
@@ -90,7 +91,7 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
     ...(pausedMs > 0 && { pausedMs }),
     ...defined({ gpus: countGpus(view, record), export: describeExport(view, record) }),
     ...presentLosses(view, record),
-    ...presentJobWarnings(view, record),
+    ...presentJobWarnings(view, record, now),
     ...pastOf(record, now),
     ...goodputUntil(view, record, now),
     lostMs: record.lostRunMs ?? 0,
@@ -101,10 +102,14 @@ export function presentJob(view: StateView, job: JobSummary, now: number): Job {
   };
 }
 
-export function presentJobWarnings(view: StateView, job: JobSummary): Pick<Job, "warning"> {
+export function presentJobWarnings(view: StateView, job: JobSummary, now: number): Pick<Job, "warning"> {
   if (job.removed !== undefined) return {};
   const record = isWholeJob(job) ? job : withBlanks(job);
-  return presentWarnings(...listWarnings(view, record), presentLosses(view, record).filesAtRisk);
+  return presentWarnings(
+    ...listWarnings(view, record),
+    presentLosses(view, record).filesAtRisk,
+    warnOfPlannedStop(view, record, now),
+  );
 }
 
 /** Only to be shown: the details that the summary lacks are empty. */

@@ -191,7 +191,7 @@ function detailsOf(context: ApiContext, view: StateView, { kind, record, state }
       return {
         member,
         reason: "reason" in record.state ? record.state.reason : preempted,
-        ...presentJobWarnings(view, record),
+        ...presentJobWarnings(view, record, context.now()),
       };
     }
   }

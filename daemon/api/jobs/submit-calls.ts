@@ -44,6 +44,7 @@ import { whySourceIsBroken } from "../../../scheduler/state/apply/jobs.ts";
 import { pinBestTrials } from "../../../scheduler/state/sweep-outcome.ts";
 import { ExportCheck } from "./export-check.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { adviseDeclaringSaves } from "../../../scheduler/explain/undeclared-saves.ts";
 import { joinWarnings } from "./warnings.ts";
 
@@ -168,7 +169,9 @@ async function submitAll(
     const exportCheck = new ExportCheck(context);
     for (const [job, { requestId, spec, warning }] of admitted) {
       const ofExport = spec.export && (await exportCheck.check(requestId, spec));
-      warnings.set(job, joinWarnings(warning, ofExport, adviseDeclaringSaves(storeOf(context).view(), spec)));
+      const view = storeOf(context).view();
+      const ofStop = warnNewJobOfStop(view, spec, user.name, context.now());
+      warnings.set(job, joinWarnings(warning, ofExport, adviseDeclaringSaves(view, spec), ofStop));
     }
     const sourcesFirst = resolveNames(jobs.filter((job) => job.kind === "job")).keys();
     await Promise.all(

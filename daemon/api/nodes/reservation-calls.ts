@@ -1,3 +1,4 @@
+import { describeStoppedJobs } from "../../../scheduler/explain/planned-stops.ts";
 import type { NodeId } from "../../../scheduler/model/ids.ts";
 import type { JobSummary } from "../../../scheduler/model/job/job.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
@@ -44,8 +45,11 @@ export async function reserveNodes(
   const seen = usersIn(store.view());
   const strangers = forWhom.filter((name) => name !== user.name && !seen.has(name));
   const leavesNone = !hasOpenNode(store.view(), new Set(nodes));
+  const stop = { cause: "reservation", at: from, except: forWhom } as const;
+  const ofJobs = describeStoppedJobs(store.view(), nodes, stop, at);
   await resultOf(store.propose({ kind: "reserveNodes", at, requestId, nodes, ...reservation }));
   const remarks = [
+    ...ofJobs,
     ...(strangers.length === 0 ? [] : [neverSubmitted(strangers)]),
     ...(leavesNone ? ["no unreserved node is left for other users' jobs"] : []),
   ];

@@ -4,6 +4,7 @@ import { isOffered, type Gpu } from "../../model/node/inventory.ts";
 import { isReady, keepsFailing, type NodeRecord } from "../../model/node/node.ts";
 import { freeCapacity, offersAllGpus, withAllocation, type Allocation, type FreePart } from "../capacity.ts";
 import { kindOf, type NodeKind } from "../nodes/node-kind.ts";
+import { listPlannedStops, type PlannedStop } from "../nodes/planned-stops.ts";
 
 /** At most this many attempts may have their head on one node at a time. */
 export const RENDEZVOUS_PORTS_MAX = 600;
@@ -37,6 +38,7 @@ export interface Traits {
   readonly keepsFailing: boolean;
   /** The users whose jobs alone it takes now, as in `Reservation`; null if it takes everybody's. */
   readonly reservedFor: readonly string[] | null;
+  readonly stops: readonly PlannedStop[];
   readonly freeGpus: number;
   /** All usable fractions in `freeParts`, the largest first, and each MIG profile once. */
   readonly parts: readonly GpuPart[];
@@ -138,6 +140,7 @@ function describe(
     isDrained: drain !== null,
     keepsFailing: keepsFailing(record),
     reservedFor: reservation?.hasBegun === true ? reservation.forWhom : null,
+    stops: listPlannedStops(record),
     freeGpus: freeGpus.length,
     parts: freeParts.length === 0 ? NO_PARTS : kindsOf(usable(freeParts)),
     freeSlots,
@@ -146,8 +149,9 @@ function describe(
     canBeTakenWhole: holders.length === 0 && isIntact,
     canBeHead: heads < RENDEZVOUS_PORTS_MAX,
   };
-  const parts = traits.parts.map(describeGpuPart);
-  const group = Object.values({ ...traits, name: null, kind: kind?.key, parts }).join(" ");
+  const parts = traits.parts.length === 0 ? "" : traits.parts.map(describeGpuPart).join();
+  const stops = traits.stops.length === 0 ? "" : JSON.stringify(traits.stops);
+  const group = Object.values({ ...traits, name: null, kind: kind?.key, parts, stops }).join(" ");
   return { record, holders, freeGpus, freeParts, isIntact, traits, group };
 }
 
