@@ -59,7 +59,8 @@ it.each([
   [{}, "bob", 1, "has not said that it resumes"],
   [{ ...ON_NOTICE, priority: "high" }, "bob", 1, "has a higher priority"],
   [ON_NOTICE, "ada", 1, "is of the same user"],
-  [ON_NOTICE, "bob", 8, "frees too little, or its user would then hold less"],
+  [ON_NOTICE, "bob", 8, "its user would then hold less"],
+  [{ ...ON_NOTICE, priority: "high" }, "ada", 1, "has a higher priority"],
 ] as const)("says why no job can be preempted: %j for %s", (spec, user, gpus, reason) => {
   const pool = full(spec);
   expect(why(pool, pool.ask(user, gpus))).toContain(`for it (job 1 of ada and 1 more: ${reason}`);
@@ -77,4 +78,53 @@ it("tells a member of another workspace nothing about the jobs' user", () => {
 it("does not say of a job that saves on SIGTERM that it has not said that it resumes", () => {
   const pool = full(ON_NOTICE);
   expect(describeUnsavedWork([pool.job(1)], pool.now)).toMatch(/of unsaved work, saves on SIGTERM$/);
+});
+
+it.each([ON_NOTICE, { priority: "low" } as const])(
+  "says that a possible victim frees too little: %j",
+  (spec) => {
+    const pool = new FairPool(1);
+    pool.runOn("dev1", "ada", 1, spec);
+    pool.runOn("dev1", "ada", 7);
+    expect(why(pool, pool.ask("bob", 2))).toContain("job 1 of ada: could be preempted, but frees too little");
+  },
+);
+
+it("says that a user holds less already", () => {
+  const pool = new FairPool(1);
+  pool.runOn("dev1", "ada", 2, ON_NOTICE);
+  pool.runOn("dev1", "bob", 6);
+  expect(why(pool, pool.ask("bob", 1))).toContain("job 1 of ada: its user holds less");
+});
+
+it("says that only the victims together cost their user too much", () => {
+  const pool = new FairPool(1);
+  for (let job = 0; job < 4; job++) pool.runOn("dev1", "ada", 2, ON_NOTICE);
+  expect(why(pool, pool.ask("bob", 6))).toContain(
+    "together with other jobs, and its user would then hold less",
+  );
+});
+
+it.each([
+  [8, "bob holds too many GPUs"],
+  [7, "until all nodes are upgraded"],
+])("says why a short job is no exception, in format %i", (format, reason) => {
+  const pool = new FairPool(4, 1_800, format);
+  pool.runOn("dev1 dev2 dev3", "ada", 8, ON_NOTICE);
+  pool.runOn("dev4", "bob", 8);
+  expect(why(pool, pool.ask("bob", 1, { maxRunSeconds: 300 }))).toContain(reason);
+});
+
+it.each([1_800, null])("blames jobs of lower priority only once they rank ahead", (minRunSeconds) => {
+  const pool = full({ priority: "low" }, minRunSeconds);
+  expect(why(pool, pool.ask("bob", 1))).toBeNull();
+  pool.skip(365 * 24 * 3_600_000);
+  expect(why(pool, pool.ask("bob", 1))).toContain("early enough to rank ahead");
+});
+
+it("names no job on a node that has enough free", () => {
+  const pool = new FairPool(2);
+  pool.runOn("dev1", "ada", 1);
+  pool.runOn("dev2", "ada", 8);
+  expect(why(pool, pool.ask("bob", 4, { nodeCount: 2 }))).toContain("(job 2 of ada: ");
 });

@@ -5,14 +5,12 @@ import { fairPreemptionOf, MIN_RUN_SECONDS_DEFAULT, poolRules } from "../model/p
 import { ownerOf } from "../model/queueing/need.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { span } from "../model/text/span.ts";
-import { isOpenTo } from "../placement/filters.ts";
-import { leavesFewIdle } from "../preempt/idle-gpus.ts";
 import { ATTEMPT_MS_MIN, hasOutrun } from "../preempt/long-runners.ts";
 import type { Victim } from "../preempt/pending-releases.ts";
-import { holdingOf, requestedBy, Shares } from "../preempt/shares.ts";
+import { holdingOf, Shares } from "../preempt/shares.ts";
 import { overlay } from "../state/planning/what-if.ts";
 import { ranUntil } from "../state/preemption.ts";
-import { whyNeverPreempted, whyProtected, whyUnsaved } from "../state/protection.ts";
+import { whyNeverPreempted, whyUnsaved } from "../state/protection.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Visibility } from "../state/visibility.ts";
 import {
@@ -20,12 +18,13 @@ import {
   findPreemptionAlone,
   listMarking,
   needsCoincidence,
+  planWithoutWaits,
   type ComingPreemption,
 } from "./coming-preemptions.ts";
+import { explainSparedJobs, findObstacles, whyNotOutranked } from "./spared-jobs.ts";
 
 const REASONS_NAMED_MAX = 3;
 const VICTIMS_NAMED_MAX = 3;
-const TOO_WIDE = "would leave most of its GPUs idle";
 
 interface Question {
   readonly view: StateView;
@@ -37,7 +36,7 @@ interface Question {
 
 /**
  * Which jobs the queued job can preempt among its equals, and when; or why it can preempt none. In a pool without
- * `preemption: fair` it names those that it could preempt with that, or else its owner's long jobs that are spared, or gives null.
+ * `preemption: fair` it names those that it could preempt with that, or else a job that is spared, or gives null.
  */
 export function describeFairPreemption(question: Question): string | null {
   const { view, job, now } = question;
@@ -45,7 +44,7 @@ export function describeFairPreemption(question: Question): string | null {
   if (fairPreemptionOf(view.mesh, pool) === undefined) {
     const rules = { ...poolRules(view.mesh, pool), preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
     const found = findPreemptionAlone(overlay(view, { kind: "rules", pool, rules }), job, now);
-    if (found === null) return describeSparedLongJobs(question);
+    if (found === null) return describeSparedJob(question);
     return `${nameAll(question, found.victims)} could ${describeFate(found.rule)}, but pool ${pool} lacks "preemption: fair": an operator can add that to its file`;
   }
   const coming = findComingPreemption(view, job, now);
@@ -116,8 +115,8 @@ function describeShares({ view, job, visibility }: Question, victims: readonly V
   return ` (${hasGpus ? "GPUs" : "slots"} held: ${first.submittedBy} ${amount(first)}, ${job.submittedBy} ${amount(job)})`;
 }
 
-/** The jobs that the long-job rule of every pool would preempt for this one, if they resumed; null for none. */
-function describeSparedLongJobs(question: Question): string | null {
+/** A job that the rules of every pool spare, although it is much longer or has a lower priority; null for none. */
+function describeSparedJob(question: Question): string | null {
   const { view, job, now } = question;
   const isLong = (other: JobRecord): boolean =>
     ownerOf(other) === ownerOf(job) &&
@@ -125,39 +124,22 @@ function describeSparedLongJobs(question: Question): string | null {
     other.spec.maxRunSeconds === undefined &&
     ranUntil(other, now) >= ATTEMPT_MS_MIN &&
     hasOutrun(view, other, job, now);
-  for (const other of listObstacles(question).filter(isLong)) {
-    const why = whyNeverPreempted(other, now);
-    if (why !== null) return `${nameJobs(question, [other], 1)} has run much longer, but ${why}`;
+  for (const other of findObstacles(view, job).keys()) {
+    const never = isLong(other) ? whyNeverPreempted(other, now) : null;
+    const why = never === null ? whyNotOutranked(other, job) : `has run much longer, but ${never}`;
+    if (why !== null && question.visibility.showsWorkspace(other.spec.workspace))
+      return `${nameJobs(question, [other], 1)} ${why}`;
   }
   return null;
 }
 
-/** The jobs on the nodes that the job could use. */
-function listObstacles({ view, job }: Question): readonly JobRecord[] {
-  const groups = [...view.freeCapacities().groups(job.spec)].filter(({ traits }) => isOpenTo(traits, job));
-  const nodes = groups.flatMap((group) => [...group.nodes()]);
-  const ids = new Set(nodes.flatMap(({ holders }) => holders.map((holder) => holder.job)));
-  return [...ids].flatMap((id) => view.preemptionCosts.get(id)?.job ?? []);
-}
-
-/** The most frequent reasons among the jobs on the nodes that the job could use; null if there is no such job. */
+/** The most frequent reasons among the jobs in the job's way; null if there is no such job. */
 function describeObstacles(question: Question): string | null {
   const { view, job, now, visibility } = question;
-  const reasonOf = (other: JobRecord): string => {
-    if (!visibility.showsWorkspace(other.spec.workspace)) return "is in another workspace";
-    const own = whyNeverPreempted(other, now);
-    if (own !== null) return own;
-    const isOwn = other.submittedBy === job.submittedBy;
-    const isTooWide = !leavesFewIdle(view, job.spec.pool, [other], requestedBy(job));
-    if (isOwn && isTooWide && hasOutrun(view, other, job, now)) return TOO_WIDE;
-    if (isOwn)
-      return "is of the same user, and neither fits elsewhere nor has run much longer than this job needs";
-    const protection = whyProtected(view, other, job, "fairShare", now);
-    const isPermanent = protection !== null && protection.until === undefined;
-    if (isPermanent) return protection.why;
-    return isTooWide ? TOO_WIDE : "frees too little, or its user would then hold less than this job's";
-  };
-  const reasons = [...Map.groupBy(listObstacles(question), reasonOf)]
+  const spared = explainSparedJobs({ job, plan: planWithoutWaits(view, now) });
+  const reasonOf = (other: JobRecord): string | undefined =>
+    visibility.showsWorkspace(other.spec.workspace) ? spared.get(other) : "is in another workspace";
+  const reasons = [...Map.groupBy(spared.keys(), reasonOf)]
     .toSorted(([, a], [, b]) => b.length - a.length)
     .slice(0, REASONS_NAMED_MAX)
     .map(([why, jobs]) => `${nameJobs(question, jobs, 1)}: ${why}`);

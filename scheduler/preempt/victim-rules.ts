@@ -80,7 +80,8 @@ const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search)
   fairShare: (search) => ({
     targets: listOfRicherUsers(search),
     surcharge: (target) => RANK / search.plan.shares.partHeldBy(target) + priceIdle(search, target),
-    permits: (victims, nodes) => keepsAsMuch(search, victims, nodes) && idlesFew(search, victims, nodes),
+    permits: (victims, nodes) =>
+      keepsAsMuch(search, victims, holdingOn(search, nodes)) && idlesFew(search, victims, nodes),
   }),
 
   /** The owner's own long jobs, the longest first. */
@@ -218,10 +219,14 @@ function idlesFew(search: Search, victims: readonly Victim[], nodes: readonly Fr
  * Whether each user who loses a job for fair share afterwards still holds as much as the waiting job's user. So the
  * victim cannot preempt that job in turn.
  */
-function keepsAsMuch(search: Search, victims: readonly Victim[], nodes: readonly FreeCapacity[]): boolean {
+export function keepsAsMuch(
+  search: Pick<Search, "job" | "plan">,
+  victims: readonly Victim[],
+  gained: Holding,
+): boolean {
   const { job } = search;
   const { shares } = search.plan;
-  const own = shares.partHeldBy(job, holdingOn(search, nodes));
+  const own = shares.partHeldBy(job, gained);
   const byUser = Map.groupBy(victims, (victim) => victim.job.submittedBy);
   return byUser.values().every((lost) => {
     const some = lost.find(({ rule }) => rule === "fairShare");
