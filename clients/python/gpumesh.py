@@ -253,7 +253,7 @@ class Mesh:
 
     def run(
         self,
-        command: str | Sequence[str],
+        command: str | Sequence[str] | None,
         workdir: str | os.PathLike[str] | None = ".",
         *,
         env: Mapping[str, str] | None = None,
@@ -262,17 +262,15 @@ class Mesh:
         """Like `gpumesh run --detach --upload`. Returns the job's number, for which other methods also take its name.
 
         `properties` are those of a job file, also in snake case: name, nodes, gpus, checkpoint, inputs_from and so on.
-        With workdir=None, no code is uploaded.
+        With workdir=None, no code is uploaded. With command=None, a toolkit such as custom_mpi_settings takes its place.
+        `data` takes only data sets from `gpumesh data put`.
         """
-        properties = json.loads(_to_json({name: value for name, value in properties.items() if value is not None}))
-        job = {re.sub("_(.)", lambda found: found[1].upper(), name): value for name, value in properties.items()}
+        job = _to_job_file({**properties, "command": command}, env or {})
         for name in job.keys() & {"inputsFrom", "after"}:
             words = [job[name]] if isinstance(job[name], (int, str)) else job[name]
-            job[name] = [word if ":" in str(word) else self._number(word) for word in words]
+            job[name] = [self._resolve_dependency(word) for word in words]
         if "after" in job:
-            job["after"] = [word if ":" in str(word) else f"afterok:{word}" for word in job["after"]]
-        if env:
-            job["environmentVariables"] = [{"name": name, "value": value, "literal": True} for name, value in env.items()]
+            job["after"] = [word if ":" in word else f"afterok:{word}" for word in job["after"]]
         secrets = job.get("secrets", [])
         names = [secret["name"] for secret in secrets if isinstance(secret, dict) and len(secret) == 1]
         if isinstance(secrets, dict):
@@ -280,13 +278,13 @@ class Mesh:
         attached: dict[str, Any] = {"secrets": {name: os.environ[name] for name in names if name in os.environ}}
         if workdir is not None:
             folder = Path(workdir).expanduser().resolve(strict=True)
-            attached["code"] = self._upload(folder)
+            attached["code"] = self._upload(folder, _list_data_paths(job))
             commit = _git(folder, "rev-parse", "--verify", "HEAD")
             if commit:
                 attached["git"] = {"commit": commit.strip(), "dirty": bool(_git(folder, "status", "-s", "-uno"))}
         if not job.keys() & {"image", "containerSettings", "setup"}:
             attached.update(self._find_environment(job.get("pool", "default")))
-        return self._submit("SubmitJob", "jobFile", {**job, "command": command}, **attached)
+        return self._submit("SubmitJob", "jobFile", job, **attached)
 
     def metrics(self, job: int | str, name: str) -> list[float]:
         """The values that the job's newest attempt has printed so far, as in `loss=0.31` or `'loss': 0.31`."""
@@ -415,6 +413,12 @@ class Mesh:
         """Any call of the mesh's API by its name in api.proto, e.g. call("ListNodes")."""
         return self._ask(method, request, "application/json", lambda answer: json.loads(answer.read()))
 
+    def _resolve_dependency(self, word):
+        """Replaces a job's name by its number. The mesh reads numbers itself, also of tasks that do not exist yet."""
+        rule, colon, job = str(word).rpartition(":")
+        number = job if re.fullmatch(r"[\d_]+", job) else self._number(job)
+        return f"{rule}{colon}{number}"
+
     def _number(self, job):
         """A number, 12_7 for task 7 of array 12, or the name of the newest such job, preferably one submitted here."""
         array, _, index = str(job).partition("_")
@@ -495,7 +499,7 @@ class Mesh:
         warnings.warn(f"the job does not use {sys.prefix}, which its nodes may lack: give setup or image", stacklevel=3)
         return {}
 
-    def _upload(self, folder):
+    def _upload(self, folder, data_paths):
         """Sends the chunks that the leader lacks, again if another leader takes over."""
 
         def put(*messages):
@@ -503,7 +507,7 @@ class Mesh:
             return self._ask("PutContent", body, "application/json", json.load)
 
         with tempfile.TemporaryFile() as archive:
-            _pack(folder, archive)
+            _pack(folder, archive, data_paths)
             archive.seek(0)
             chunks = iter(lambda: archive.read(_CHUNK_BYTES), b"")
             offers = [{"digest": hashlib.sha256(chunk).digest()} for chunk in chunks]
@@ -621,6 +625,31 @@ def _is_exported(ended):
     return not export.get("pending")
 
 
+def _to_job_file(properties, env):
+    """The arguments of run() as a job file has them. A variable of `env` replaces one of the same name."""
+    given = {name: value for name, value in properties.items() if value is not None}
+    for name in ("begin", "deadline"):
+        if isinstance(given.get(name), datetime.timedelta):
+            given[name] += datetime.datetime.now(datetime.timezone.utc)
+    plain = json.loads(_to_json(given))
+    job = {re.sub("_(.)", lambda found: found[1].upper(), name): value for name, value in plain.items()}
+    if env:
+        listed = job.get("environmentVariables", [])
+        if isinstance(listed, dict):
+            listed = [{"name": name, "value": value} for name, value in listed.items()]
+        kept = [one for one in listed if not isinstance(one, dict) or one.get("name") not in env]
+        added = [{"name": name, "value": value, "literal": True} for name, value in env.items()]
+        job["environmentVariables"] = kept + added
+    return job
+
+
+def _list_data_paths(job):
+    """The relative paths in `data`. The mesh reports a malformed entry."""
+    entries = job["data"] if isinstance(job.get("data"), list) else []
+    paths = [one.get("path") for one in entries if isinstance(one, dict)]
+    return [path for path in paths if isinstance(path, str) and not path.startswith("/")]
+
+
 def _to_json(value):
     def convert(other):
         if isinstance(other, os.PathLike):
@@ -692,12 +721,14 @@ def _git(folder, *words):
     return os.fsdecode(done.stdout) if done.returncode == 0 else None
 
 
-def _pack(folder, file):
-    """Writes a tar file. The same files give the same bytes."""
+def _pack(folder, file, data_paths):
+    """Writes a tar file, without the paths whose place data sets take. The same files give the same bytes."""
     top = Path((_git(folder, "rev-parse", "--show-toplevel") or "/").rstrip("\n"))
     rules = [rule for above in reversed(folder.parents) if above not in top.parents for rule in _read_rules(above)]
     with tarfile.open(fileobj=file, mode="w", format=tarfile.GNU_FORMAT) as archive:
         for path in _walk(folder, rules, _ignored_by_git(folder), False):
+            if any(folder / data in (path, *path.parents) for data in data_paths):
+                continue
             entry, found = tarfile.TarInfo(path.relative_to(folder).as_posix()), path.lstat()
             entry.mode = found.st_mode & 0o777
             if path.is_symlink():

@@ -2,6 +2,7 @@ import type { Fault } from "../model/fault.ts";
 import type { JobData, JobSpec } from "../model/job/job.ts";
 import type { StateView } from "../state/state-view.ts";
 import { covers, isInProject } from "../model/data/project-data.ts";
+import { shellWord } from "../model/text/shell-word.ts";
 
 /** A fault for each data set of the job that its workspace cannot read. */
 export function missingDataSets(
@@ -32,8 +33,7 @@ function findObstacle(
   if (one.upload && (one.content === undefined || !isInProject(one)))
     return {
       found: "no uploaded folder",
-      allowed:
-        "a relative path, the same in all trials of a sweep, in a job that the gpumesh command submits",
+      allowed: `a relative path, the same in all trials of a sweep, in a job that the gpumesh command submits. From Python or the API, leave out upload, and store the folder first: gpumesh data put ${one.name} ${shellWord(one.path ?? "FOLDER")}`,
     };
   if (!isInProject(one)) return null;
   const { path } = one;

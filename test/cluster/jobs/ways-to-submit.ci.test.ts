@@ -85,6 +85,13 @@ it("a job that fails on a file which the upload left out is told so", async () =
   expect(await type("! gpumesh run --upload -- cat data/a.csv")).toContain("The upload left out data/a.csv");
 });
 
+it("Python reads a stored data set in the place of the project's folder", async () => {
+  const run = `m.run("ls notes/", data=[dict(name="rows", path="notes")])`;
+  const python = `python -Bc 'import gpumesh; m = gpumesh.connect(); print(*m.logs(${run}))'`;
+  await type("mkdir ../rows; echo 1 >../rows/stored; gpumesh data put rows ../rows");
+  expect(await type(`PYTHONPATH=${join(repositoryRoot, "clients/python")} ${python}`)).toBe("stored\n");
+});
+
 it("--set reaches a property that has no option, and names a wrong one", async () => {
   expect(await type("gpumesh run --set environmentVariables.A=x=y -- printenv A")).toMatch(/^x=y$/m);
   expect(await type("! gpumesh run --set prioriti=3 -- true")).toContain("--set prioriti");
