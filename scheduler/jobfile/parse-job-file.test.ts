@@ -304,7 +304,10 @@ describe("faults", () => {
     ],
     ["stopGrace: 1h", 'stopGrace: found "1h"; allowed: at most 10m'],
     ["deadline: 2026-12-24", 'deadline: found "2026-12-24"'],
-    ["priority: 1001", "priority: found 1001; allowed: a whole number from -1000 to 1000"],
+    [
+      "priority: 1001",
+      "priority: found 1001; allowed: a whole number from -1000 to 1000; for a name, use schedulingPriority",
+    ],
     ["retryOnExitCodes: [0]", "retryOnExitCodes[0]: found 0; allowed: a whole number from 1 to 255"],
     ["onNodeLost: retry", 'onNodeLost: found "retry"; allowed: restart, wait, fail'],
   ])("%s", (text, start) => {

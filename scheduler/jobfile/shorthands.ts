@@ -29,7 +29,11 @@ export function expandShorthands(document: unknown): LongForm {
   const launcher = shorthandShape.launcher.safeParse(document["launcher"]).data;
   file.replace("launcher", () => ({}));
   if (launcher !== undefined && !("command" in document))
-    file.faults.push({ path: "launcher", found: "no command", allowed: "launcher beside command" });
+    file.faults.push({
+      path: "launcher",
+      found: "no command",
+      allowed: `launcher beside command, or gpumesh run --launcher ${launcher}`,
+    });
   // The rule that a job has one toolkit reports a command beside another one.
   if (![...TOOLKIT_NAMES, "launch"].some((name) => name in document))
     file.replace("command", (command) => expandCommand(commandLine(command), launcher, file));

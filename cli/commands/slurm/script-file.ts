@@ -1,3 +1,4 @@
+import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { readBatchScript, type BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
@@ -6,6 +7,7 @@ import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
+import { withSettings } from "../submit/settings.ts";
 import { validate, type Validated } from "../submit/validate.ts";
 import { submitScript, whereOutputIs } from "./submit-script.ts";
 
@@ -19,6 +21,8 @@ export function submitScriptFile(
   return withScript(cli, path, text, (script) => {
     if (flags.array !== undefined) script.options.set("array", flags.array);
     if (flags.name !== undefined) script.options.set("job-name", flags.name);
+    const { pool } = withSettings<Entries>({}, flags);
+    if (typeof pool === "string") script.options.set("partition", pool);
     return withMesh(cli, flags, async (mesh) => {
       const { jobId, isInPlace } = await submitScript(cli, mesh, script, flags);
       if (!isInPlace) note(cli, whereOutputIs(jobId, script).join("\n"));

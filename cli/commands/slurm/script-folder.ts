@@ -10,6 +10,8 @@ import { countSharing, findCandidates, type JobNodes } from "../submit/code/node
 import { requestFromOptions, type PlaceRequest } from "../submit/code/working-directory.ts";
 import { filePath } from "../submit/file-path.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
+import { needsRestore } from "../submit/resume-from.ts";
+import { withSettings } from "../submit/settings.ts";
 
 /** The script's commands as the guesses of `gpumesh run` take them: without comments, and without srun before a program. */
 export function commandsOf({ text, arguments: words }: BatchScript): string {
@@ -30,7 +32,12 @@ export async function requestFolder(
   const { options } = script;
   const top = resolve(cli.cwd, flags.workdir ?? ".");
   const start = resolve(top, options.text("chdir") ?? ".");
-  const travels = flags.upload ?? (existsSync(start) && !(await isSharedFolder(mesh, nodes, start)));
+  const isRestored = await needsRestore(
+    mesh,
+    withSettings({ resumeFrom: flags.resumeFrom }, flags).resumeFrom,
+  );
+  const travels =
+    flags.upload ?? (existsSync(start) && (isRestored || !(await isSharedFolder(mesh, nodes, start))));
   const folder = travels && isWithin(start, top) && !isCatchAll(top) ? top : start;
   if (options.has("chdir")) options.set("chdir", relative(folder, start) || ".");
   for (const name of travels ? ["input", "output", "error"] : []) {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
+import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import type { JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
@@ -23,8 +24,10 @@ import { withJobNumbers } from "../submit/after-names.ts";
 import { findCandidates, probeFolder, type JobNodes } from "../submit/code/node-folders.ts";
 import { variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
-import { withOptions, withPlace } from "../submit/over-file.ts";
+import { listVariableNames, withOptions, withPlace } from "../submit/over-file.ts";
+import { ownSecrets } from "../submit/own-secrets.ts";
 import type { Submission } from "../submit/prepare-files.ts";
+import { withSettings } from "../submit/settings.ts";
 import { prepareSubmission } from "../submit/submission.ts";
 import { sendToAnyFormat } from "./older-mesh.ts";
 import { commandsOf, requestFolder, warnOfOwnCopies } from "./script-folder.ts";
@@ -62,7 +65,7 @@ export async function prepareScript(
   typed: SubmitFlags,
 ): Promise<ScriptSubmission> {
   const { options } = script;
-  const { env: _, ...flags } = withUploadOptions(script, typed);
+  const { env = [], ...flags } = withCallerValues(cli, withUploadOptions(script, typed));
   const { pools, defaults } = await choosePools(mesh, options);
   const nodes = { pools, runAs: "" };
   // Before anything is uploaded, this finds the faults of the options.
@@ -77,11 +80,10 @@ export async function prepareScript(
   const { place, attached } = await prepareSubmission(cli, mesh, withImage, request, commandsOf(script));
   const isInPlace = place.kind === "there";
   if (!isInPlace && nodeCounts(readResources(options))[0] !== 1) await warnOfOwnCopies(cli, mesh, nodes);
+  const replaced = listVariableNames(withSettings<Entries>({}, flags)["environmentVariables"]);
   const secrets = {
-    ...variables,
-    ...Object.fromEntries(
-      variablesOfOptions(withCallerValues(cli, typed)).map((one) => [one.name, one.value]),
-    ),
+    ...Object.fromEntries(Object.entries(variables).filter(([variable]) => !replaced.includes(variable))),
+    ...Object.fromEntries(variablesOfOptions({ env }).map((one) => [one.name, one.value])),
     SLURM_SUBMIT_HOST: hostname(),
     ...(isInPlace && { SLURM_SUBMIT_DIR: cli.cwd }),
   };
@@ -106,7 +108,15 @@ export async function prepareScript(
     async (file) => JSON.parse(await withOptions(JSON.stringify(file), flags)) as typeof file,
   );
   const placed = withPlace(changed, place);
-  return { jobFile: await withJobNumbers(mesh, JSON.stringify(placed)), ...attached, isInPlace };
+  const jobFile = await withJobNumbers(mesh, JSON.stringify(placed));
+  // Only these options can name a secret, and the search loads the parser.
+  const mayNameSecret = [flags.export, flags.resumeFrom, flags.set].some(Boolean);
+  return {
+    jobFile,
+    ...attached,
+    ...(mayNameSecret && { secrets: await ownSecrets(cli, jobFile) }),
+    isInPlace,
+  };
 }
 
 async function warnOfMissingModules(cli: Cli, mesh: Mesh, nodes: JobNodes, text: string): Promise<void> {

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
-import { PRIORITIES, type NamedValue, type Priority } from "../../../scheduler/model/job/job.ts";
+import type { NamedValue, Priority } from "../../../scheduler/model/job/job.ts";
 import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
 import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
 import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { parsePriority, PRIORITY_ALLOWED } from "../../../scheduler/model/text/priority.ts";
 import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { JobOption } from "./declare-options.ts";
@@ -147,10 +148,10 @@ export const COMMON_OPTIONS: readonly JobOption[] = [
   },
   {
     flags: "--priority <priority>",
-    help: "jobs with a higher priority start first",
+    help: "jobs with a higher priority start first: low, normal, high, or -1000 to 1000",
     heading: "Resources and queueing",
     sets: ["priority", "schedulingPriority"],
-    choices: PRIORITIES,
+    parse: parsePriorityOption,
   },
   {
     flags: "--env <NAME=VALUE>",
@@ -189,6 +190,12 @@ export const COMMON_OPTIONS: readonly JobOption[] = [
   },
 ];
 
+function parsePriorityOption(text: string): Priority {
+  const priority = parsePriority(text);
+  if (priority !== null) return priority;
+  throw new CliError(`--priority ${JSON.stringify(text)}: give ${PRIORITY_ALLOWED}`, EXIT.usage);
+}
+
 function parseBegin(text: string): string {
   const at = parseBeginTime(text, Date.now());
   if (at !== null) return formatInstant(at);
@@ -206,7 +213,7 @@ export function commonProperties(flags: CommonFlags & ResumeFlags) {
   return {
     name,
     workspace,
-    schedulingPriority: priority,
+    ...(typeof priority === "number" ? { priority } : { schedulingPriority: priority }),
     after: after?.map(fullDependency),
     checkpoint,
     resumeArgs,

@@ -47,26 +47,27 @@ export async function withDefaultVariables(
   const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
-  const taken = [read.value["environmentVariables"], read.value["secrets"]].flatMap((given) =>
-    isObject(given)
-      ? Object.keys(given)
-      : [given]
-          .flat()
-          .filter(isObject)
-          .map(({ name }) => name),
-  );
+  const taken = [read.value["environmentVariables"], read.value["secrets"]].flatMap(listVariableNames);
   const env = Object.entries(defaults).flatMap(([name, value]) =>
     taken.includes(name) ? [] : { name, value, literal: true as const },
   );
   return withOptions(jobFile, { env });
 }
 
+/** The names in a job file's variables or secrets, which are a list or a map. */
+export function listVariableNames(given: unknown): readonly unknown[] {
+  if (isObject(given)) return Object.keys(given);
+  return [given]
+    .flat()
+    .filter(isObject)
+    .map(({ name }) => name);
+}
+
 function changed(job: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {
-  const { priority, ...others } = job;
+  const setsPriority = "priority" in properties || "schedulingPriority" in properties;
   return {
-    ...others,
-    // It says the same in numbers.
-    ...("schedulingPriority" in properties ? {} : { priority }),
+    ...job,
+    ...(setsPriority && { priority: undefined, schedulingPriority: undefined }),
     ...properties,
     environmentVariables: withVariables(job["environmentVariables"], variables),
   };

@@ -127,6 +127,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     upload,
     data: findProjectData(job.data),
     checkpoint: typeof checkpoint === "string" ? checkpoint : undefined,
+    resumeFrom: job.resumeFrom,
     inputsFrom,
     shared: job.shared ?? ((job.nodeCount ?? 1) > 1 && !job.sharedWorkingDirectory ? undefined : false),
     exports: given(job.export, Boolean),

@@ -35,3 +35,12 @@ export async function resolveResumeFlags(
     ...(!shared && { needsCopy: true }),
   };
 }
+
+/** Whether a job with this `resumeFrom` gets a checkpoint restored, which never happens in a folder of the nodes. */
+export async function needsRestore(mesh: Mesh, resumeFrom: unknown): Promise<boolean> {
+  if (typeof resumeFrom !== "string" && typeof resumeFrom !== "number") return resumeFrom !== undefined;
+  const [number] = /^\d+(?=@|$)/.exec(String(resumeFrom)) ?? [];
+  if (number === undefined) return true;
+  const { checkpoint } = await mesh.job(Number(number));
+  return checkpoint?.shared !== true;
+}

@@ -89,7 +89,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         return openShell(
           cli,
           { name: nameOf(words[0] ?? ""), idle: "24d", ...options },
-          {},
+          defined({ nodeTimeout: options.nodeTimeout }),
           commandLineOf(words),
         );
       }
@@ -99,12 +99,12 @@ export function addRunCommand(program: Command, bind: Bind): void {
       return withMesh(cli, options, async (mesh) => {
         if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));
         const line = commandLineOf(words.map((word) => withFirstValues(word, sweep)));
-        const request = preferCopy(cli, requestFromOptions(cli, options, line, Number(job["nodeCount"]) > 1));
+        const request = preferCopy(cli, requestFromOptions(cli, options, line, isGang(job)));
         const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
         const placed = placeTrials(withPlaceholders(job, sweep), place);
         notePlace(cli, place);
         noteIdleNodes(cli, job);
-        noteSeparateDirectories(cli, job, place);
+        noteSeparateDirectories(cli, withLongSize(job), place);
         const { runSweep } = await import("../sweep/run-sweep.ts");
         return runSweep(cli, options, mesh, { ...sweep, job: placed, attached });
       });
@@ -119,12 +119,12 @@ async function runJob(
   job: Entries,
   line: string,
 ): Promise<number> {
-  const folder = requestFromOptions(cli, options, line, Number(job["nodeCount"]) > 1);
+  const folder = requestFromOptions(cli, options, line, isGang(job));
   const request = { ...folder, triesFolder: !folder.inContainer && !("setup" in job) };
   const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
   const placed = withPlace(job, place);
   // On the way to an uploaded environment, a job sees folders that its node lacks.
-  const triesFolder = place.kind === "anywhere" && !options.uploadEnv;
+  const triesFolder = place.kind === "anywhere" && !options.uploadEnv && !("workingDirectory" in job);
   if (triesFolder && !folder.inContainer) await noteOtherAccount(cli, mesh, folder.nodes, cli.cwd);
   const ownFile = triesFolder ? textStartingIn(cli.cwd, placed) : JSON.stringify(placed);
   const submitted = await submitPrepared(cli, mesh, ownFile, attached);
@@ -145,14 +145,23 @@ async function runJob(
     note(cli, "the image's WORKDIR is not used; to start in a folder of the image, add --workdir FOLDER");
   await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
   noteIdleNodes(cli, job);
-  noteSeparateDirectories(cli, job, place);
+  noteSeparateDirectories(cli, withLongSize(job), place);
   return options.detach === true
     ? leaveRunning(cli, options, mesh, submitted.jobId)
     : attend(cli, mesh, submitted.jobId, options.array, options.workdir);
 }
 
+/** The job with `nodeCount` and `gpusPerNode` for the shorthands that `--set` may have given. */
+function withLongSize({ nodes, gpus, ...job }: Entries): Entries {
+  return { ...parseNodeRange(String(nodes)), gpusPerNode: gpus, ...job };
+}
+
+function isGang(job: Entries): boolean {
+  return Number(withLongSize(job)["nodeCount"]) > 1;
+}
+
 function noteIdleNodes(cli: Cli, job: Entries): void {
-  if (leavesNodesIdle(job))
+  if (leavesNodesIdle(withLongSize(job)))
     note(cli, "the command runs only on the job's first node; to run it on each node, add --every-node");
 }
 
@@ -193,7 +202,7 @@ function blockOf(flags: RunFlags, commandLine: string): LaunchOfLine {
   const processCount = wholeNumber("--processes", flags.processes);
   if (everyNode === true) return { block: onEveryNode(commandLine) };
   if (mpi !== true) {
-    const size = { ...nodeCounts(flags.nodes), ...jobProperties(flags) };
+    const size = withLongSize(withSettings({ ...nodeCounts(flags.nodes), ...jobProperties(flags) }, flags));
     const launch = launcher ? launchWith(launcher, commandLine, size, processCount) : launchOf(commandLine);
     if ("refused" in launch) throw new CliError(`${launch.refused}: ${launch.cure}`, EXIT.usage);
     return launch;

@@ -4,14 +4,10 @@ import { TIME_LIMIT_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { JobUpdate } from "../../../scheduler/model/job/job-change.ts";
-import {
-  PRIORITIES,
-  PRIORITY_POINTS_MAX,
-  type JobSpec,
-  type Priority,
-} from "../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
 import { durationAllowed, durationSeconds } from "../../../scheduler/model/text/duration.ts";
+import { parsePriority, PRIORITY_ALLOWED } from "../../../scheduler/model/text/priority.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
@@ -39,7 +35,7 @@ export function parseUpdate(
       return text.length > VALUE_LENGTH_MAX ? refuse("a shorter value") : parse(text.trim(), refuse);
     });
   const update = defined({
-    priority: field("priority", parsePriority),
+    priority: field("priority", (text, refuse) => parsePriority(text) ?? refuse(PRIORITY_ALLOWED)),
     maxRunSeconds: field("time", (text, refuse) => parseTimeLimit(text, specs, refuse)),
     name: field("name", parseName),
     pool: given(field("pool", parseName), poolId),
@@ -53,12 +49,6 @@ type Refuse = (allowed: string) => never;
 
 function parseName(text: string, refuse: Refuse): string {
   return NAME_PATTERN.test(text) ? text : refuse(NAME_ALLOWED);
-}
-
-function parsePriority(text: string, refuse: Refuse): Priority {
-  if (/^[-+]?\d+$/.test(text) && Math.abs(Number(text)) <= PRIORITY_POINTS_MAX) return Number(text);
-  const allowed = `${PRIORITIES.join(", ")}, or a whole number from -${PRIORITY_POINTS_MAX} to ${PRIORITY_POINTS_MAX}`;
-  return PRIORITIES.find((name) => name === text) ?? refuse(allowed);
 }
 
 function parseTimeLimit(text: string, specs: readonly JobSpec[], refuse: Refuse): number | null {

@@ -46,6 +46,7 @@ export function faultOfUnsupported({ path, reason, instead }: NotSupported): Fau
 /** The job without the properties that `notSupportedYet` may name. */
 export function runnablePartOf(job: NormalisedJob): NormalisedJob {
   if (notSupportedYet(job).length === 0) return job;
-  const { volumes: _, after: __, inputsFrom: ___, checkpoint: ____, ...runnable } = job;
+  const { volumes: _, after: __, inputsFrom: ___, ...local } = job;
+  const { checkpoint: _checkpoint, export: _export, sharedWorkingDirectory: _shared, ...runnable } = local;
   return runnable;
 }

@@ -172,7 +172,7 @@ const nativeOnlyShape = {
   experiment: resourceName("an experiment")
     .describe("A name that groups related jobs. Default: `default`.")
     .optional(),
-  priority: wholeNumber(-PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX)
+  priority: wholeNumber(-PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX, "; for a name, use schedulingPriority")
     .describe("In place of schedulingPriority: low is -1000, normal 0 and high 1000.")
     .optional(),
   pool: resourceName("a pool").describe("The pool whose nodes run the job. Default: `default`.").optional(),
@@ -321,7 +321,7 @@ const nativeOnlyShape = {
       "One job for each index. With `0-999%50`, at most 50 of them run at the same time. See docs/jobs/arrays.md.",
     )
     .optional(),
-  begin: readable(parseInstant, instantAllowed)
+  begin: readable(parseInstant, (text) => `${instantAllowed(text)}; for a delay, submit with --begin 2h`)
     .describe("The job does not start before this time, such as 2026-12-24T18:00:00Z.")
     .optional(),
   deadline: readable(parseInstant, instantAllowed)

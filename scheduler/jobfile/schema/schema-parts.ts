@@ -58,8 +58,8 @@ export function resourceName(what: string) {
   return z.string(message).regex(NAME_PATTERN, message);
 }
 
-export function wholeNumber(min: number, max: number) {
-  const message = `a whole number from ${min} to ${max}`;
+export function wholeNumber(min: number, max: number, otherwise = "") {
+  const message = `a whole number from ${min} to ${max}${otherwise}`;
   return z.int(message).min(min, message).max(max, message);
 }
 

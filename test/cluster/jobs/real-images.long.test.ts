@@ -122,7 +122,7 @@ it("says where a job starts, and names the option for a link that leads outside"
   mkdirSync(store);
   writeFileSync(join(store, "rows"), "rows\n");
   symlinkSync(store, join(mesh.dir, "project/data"));
-  const setting = `inputDirectories=[{"id":"LINK1","path":"${store}"}]`;
+  const setting = `inputDirectories.LINK1.path=${store}`;
   await expect(run("owner", "uv", "cat data/rows")).rejects.toThrow(setting);
   expect((await run("owner", "uv", "cat data/rows", "--set", setting)).stdout).toBe("rows\n");
 });

@@ -22,6 +22,10 @@ it("names only the links that work on the node and leave the project", () => {
   expect(write.mock.calls).toEqual([
     [expect.stringContaining(`up is a link to ${root},`)],
     [expect.stringContaining(`data/raw is a link to ${root}/p2,`)],
-    [expect.stringContaining(`[{"id":"LINK1","path":"${root}"},{"id":"LINK2","path":"${root}/p2"}]`)],
+    [
+      expect.stringContaining(
+        `--set inputDirectories.LINK1.path=${root} --set inputDirectories.LINK2.path=${root}/p2`,
+      ),
+    ],
   ]);
 });

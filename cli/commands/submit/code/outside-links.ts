@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, realpathSync, type Dirent } from "node:fs";
 import { join, relative } from "node:path";
 import { hasErrorCode } from "../../../../runtime/errors.ts";
-import { quoteWord } from "../../../../scheduler/launch/shell.ts";
+import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 import { note, type Cli } from "../../../cli.ts";
 
 /** A folder in which a job runs in place may be huge. */
@@ -20,9 +20,10 @@ export function warnOfOutsideLinks(cli: Cli, folder: string): void {
   const shown = outside.slice(0, WARNINGS_MAX);
   for (const { name, target } of shown)
     note(cli, `warning: ${name} is a link to ${target}, which the container gets only if it is mounted`);
-  const directories = shown.map(({ target }, index) => ({ id: `LINK${index + 1}`, path: target }));
-  const setting = quoteWord(`inputDirectories=${JSON.stringify(directories)}`);
-  note(cli, `to mount ${shown.length === 1 ? "it" : "them"}, add --set ${setting}`);
+  const settings = shown.map(
+    ({ target }, index) => `--set inputDirectories.LINK${index + 1}.path=${shellWord(target)}`,
+  );
+  note(cli, `to mount ${shown.length === 1 ? "it" : "them"}, add ${settings.join(" ")}`);
 }
 
 /** The links nearest to the top, outside of hidden folders and venvs. */

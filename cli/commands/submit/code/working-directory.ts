@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, statSync } from "node:fs";
 import { resolve, dirname } from "node:path";
 import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
+import type { Entries } from "../../../../scheduler/jobfile/merge-patch.ts";
 import { given } from "../../../../scheduler/model/defined.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
 import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
@@ -13,6 +14,7 @@ import type { ResumeFlags } from "../common-options.ts";
 import type { JobFlags } from "../job-options.ts";
 import { filePath, shownPath } from "../file-path.ts";
 import { startsIn } from "../folder-of-files.ts";
+import { needsRestore } from "../resume-from.ts";
 import { withSettings } from "../settings.ts";
 import { findFolderNeed, type FolderNeed } from "./folder-need.ts";
 import { findCandidates, isShared, noteOtherAccount, probeFolder, type JobNodes } from "./node-folders.ts";
@@ -25,6 +27,8 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   /** Undefined if the user left it to the mesh. */
   readonly upload: boolean | undefined;
   readonly inputsFrom: readonly string[];
+  /** As in a job file. */
+  readonly resumeFrom?: unknown;
   readonly inContainer: boolean;
   /** All nodes must work in one folder. Undefined for a gang that leaves this to its pool. */
   readonly shared: boolean | undefined;
@@ -43,6 +47,7 @@ export function requestFromOptions(
   command: string,
   isGang = false,
 ): PlaceRequest {
+  const settings = withSettings<Entries>({}, flags);
   const {
     pool = "default",
     upload,
@@ -55,8 +60,8 @@ export function requestFromOptions(
     shared,
     export: exported,
     runAs,
-  } = { runAs: "" as unknown, ...flags, ...withSettings({}, flags) };
-  return {
+  } = { runAs: "" as unknown, ...flags, ...settings };
+  const request = {
     ...findFolderNeed(cwd, {
       command,
       setup,
@@ -71,8 +76,17 @@ export function requestFromOptions(
     inputsFrom: [inputsFrom].flat().map(String),
     shared: isGang && shared === undefined ? undefined : shared === true,
     exports: given(exported, Boolean),
-    inContainer: image !== undefined,
+    resumeFrom: settings["resumeFrom"] ?? flags.resumeFrom,
+    inContainer: image !== undefined || "containerSettings" in settings,
   };
+  const { workingDirectory } = settings;
+  if (
+    typeof workingDirectory !== "string" ||
+    request.upload === true ||
+    locatePath(workingDirectory) === "ownFolder"
+  )
+    return request;
+  return { ...request, workdir: workingDirectory, isGuess: false, upload: false };
 }
 
 /** Where the command of a job starts. */
@@ -190,7 +204,8 @@ async function placeWithCheckpoint(cli: Cli, mesh: Mesh, request: PlaceRequest):
   const canProbe =
     !/^[$~]/.test(checkpoint) && (isAbsolute || workdir.startsWith("/")) && (isInside || !inContainer);
   const shared = canProbe && (await isShared(mesh, nodes, resolve(shownPath(workdir), checkpoint)));
-  const upload = request.upload ?? (isInside && !shared && isFolder(cli, workdir) ? true : undefined);
+  const isRestored = !shared || (await needsRestore(mesh, request.resumeFrom));
+  const upload = request.upload ?? (isInside && isRestored && isFolder(cli, workdir) ? true : undefined);
   const needsFolder = isInside || (shared && !isAbsolute);
   const start = await chooseStart(cli, mesh, {
     ...request,
