@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import { exampleFaults } from "./docs/example-files.ts";
 import { readHelp } from "./docs/help.ts";
 import { findLinks, findPagePaths, linkTargets } from "./docs/links.ts";
-import { findMentions, unknownWords } from "./docs/mentions.ts";
+import { findAdvice, findMentions, unknownWords } from "./docs/mentions.ts";
 import { countWords, isReference, parsePage, readManual, type Page } from "./docs/page.ts";
 import { REFERENCE_PAGES } from "./docs/reference.ts";
 import { repositoryRoot } from "./machine.ts";
-import { readProject, type SourceFile } from "./tidy/source-file.ts";
+import { isCode, isTestCode, readProject, type SourceFile } from "./tidy/source-file.ts";
 
 // Checks of the documentation that need no daemon. test/manual runs its commands.
 
@@ -59,6 +59,16 @@ describe("the documentation", () => {
     );
     expect(unknown).toEqual([]);
   });
+});
+
+it("messages advise only commands and options that exist", async () => {
+  const help = await readHelp();
+  const sources = files.filter(({ path }) => isCode(path) && !isTestCode(path));
+  expect(sources.flatMap((file) => findAdvice(file, help)).length).toBeGreaterThan(100);
+  const unknown = collect(sources, (file) =>
+    findAdvice(file, help).filter((advice) => unknownWords(advice, help).length > 0),
+  );
+  expect(unknown).toEqual([]);
 });
 
 describe("the checks notice", () => {

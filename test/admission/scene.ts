@@ -73,7 +73,7 @@ export class Scene {
   readonly #caller: Caller;
   #requests = 0;
 
-  constructor(store: MemoryStore, caller: Caller, row: Row) {
+  constructor(store: MemoryStore, caller: Caller, row: Pick<Row, "job" | "uploadsEnvironment">) {
     this.store = store;
     this.#caller = caller;
     this.job = { command: "train", slotsPerNode: 1, workspace: "vision", ...row.job };

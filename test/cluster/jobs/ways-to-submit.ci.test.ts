@@ -87,7 +87,7 @@ it("a job that fails on a file which the upload left out is told so", async () =
 
 it("Python reads a stored data set in the place of the project's folder", async () => {
   const run = `m.run("ls notes/", data=[dict(name="rows", path="notes")])`;
-  const python = `python -Bc 'import gpumesh; m = gpumesh.connect(); print(*m.logs(${run}))'`;
+  const python = `python -Wignore -Bc 'import gpumesh; m = gpumesh.connect(); print(*m.logs(${run}))'`;
   await type("mkdir ../rows; echo 1 >../rows/stored; gpumesh data put rows ../rows");
   expect(await type(`PYTHONPATH=${join(repositoryRoot, "clients/python")} ${python}`)).toBe("stored\n");
 });
