@@ -1,4 +1,5 @@
 import type { Command, Option } from "commander";
+import { PRIORITIES } from "../../../scheduler/model/job/job.ts";
 
 /** What may come next on a command line. */
 export interface NextWord {
@@ -37,6 +38,7 @@ export function nextWord(program: Command, typed: readonly string[], isOption: b
 
 function valueOf({ argChoices, long }: Option): NextWord {
   if (argChoices !== undefined) return { words: argChoices, live: null };
+  if (long === "--priority") return { words: PRIORITIES, live: null };
   if (long === "--after") return { words: [], live: "jobs" };
   return long === "--pool" ? { words: [], live: "pools" } : NOTHING;
 }
