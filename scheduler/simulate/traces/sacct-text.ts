@@ -3,7 +3,7 @@ import { TraceFault } from "./trace-fault.ts";
 /** Columns in which users can put bars and line breaks. */
 const FREE_TEXT = /jobname|comment|constraints|submitline|workdir|extra|wckey|container|std(?:in|out|err)/i;
 const TIME = /^(?:\d{4}-\d\d-\d\d[T ][\d:]+|\d{9,10})$/;
-const RESOURCES = /^\S*\b(?:node|gres\/gpu)=\d\S*$/;
+const RESOURCES = /^\S*\b(?:cpu|mem|node|gres\/gpu)=\d\S*$/;
 const EMPTY_OR_COMMENT = /^\s*(?:#|```|$)/;
 const READ = /^(?:jobid|user|submit|eligible|start|elapsed|timelimit|alloctres)(?:raw)?$/i;
 
@@ -20,10 +20,13 @@ export function blankFreeText(text: string): string {
   const resourcesAt = names.findIndex((name) => /^alloctres$/i.test(name));
   const lastRead = Math.max(...read);
   const endsWithText = free.some((at) => at > lastRead);
+  // Other columns have resources too, such as ReqTRES.
+  const isMisplaced = (value: string, at: number): boolean =>
+    isResources(value) && !/tres/i.test(names[at] ?? "");
   const isAligned = (values: readonly string[]): boolean =>
     values.length > lastRead &&
     isTime(values[submitAt]) &&
-    (values[resourcesAt] === "" ? !values.some(isResources) : isResources(values[resourcesAt]));
+    (values[resourcesAt] === "" ? !values.some(isMisplaced) : isResources(values[resourcesAt]));
 
   /** Null if the line's values cannot be told apart. */
   const blankLine = (values: readonly string[]): string | null => {

@@ -74,6 +74,12 @@ describe("the output of sacct", () => {
     expect(readSacct(lines.join("\n"))).toEqual(read(record("1"), record("2")));
   });
 
+  it.each(["", "cpu=1,mem=1G"])("reads a name with a bar beside AllocTRES %j and ReqTRES", (AllocTRES) => {
+    const readNamed = (JobName: string) =>
+      readSacct(`${HEADER}|ReqTRES\n${record("1", { JobName, AllocTRES, ReqTRES: ONE_GPU })}`);
+    expect(readNamed("a|b")).toEqual(readNamed("a"));
+  });
+
   it.each(["JobName", "Account"])("takes no %s for the label of a total", (name) => {
     expect(readSacct(`${name}|${HEADER}\nsum|${record("1")}`)).toEqual(read(record("1")));
   });
