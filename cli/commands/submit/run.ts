@@ -58,7 +58,6 @@ export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
 const UNUSED_WITH_PTY: readonly (keyof RunFlags)[] = [
   "processes",
   "everyNode",
-  "nodeTimeout",
   "metric",
   "minimize",
   "maximize",

@@ -99,3 +99,9 @@ it("run --help has all common options on its first screen", async () => {
     "name gpu gpus time nodes checkpoint shared no-shared detach",
   );
 });
+
+it("run --pty warns only of the options that it does not pass on", async () => {
+  await bench.serve({});
+  const { stderr } = await bench.run(["run", "--pty", "--node-timeout", "7m", "--every-node", "bash"]);
+  expect(stderr.match(/\S+(?= has no effect)/g)).toEqual(["--every-node"]);
+});
