@@ -90,3 +90,10 @@ it("adds no export while an older voter would not know it", async () => {
   const scene = await open("an operator", { format: 5 });
   await expect(scene.call("ExportJob", { jobId: 3 })).rejects.toThrow("upgrade them first");
 });
+
+it("lets a token with a lower role repeat a job with secrets, but not change the copy", async () => {
+  const scene = await open(REDUCED);
+  await scene.call("SubmitJob", { jobFile: JSON.stringify({ ...scene.job, secrets: { KEY: "hush" } }) });
+  await scene.call("ResubmitJob", { jobId: 4 });
+  await expect(scene.call("RerunJob", { jobId: 5, command: "env" })).rejects.toThrow("higher role");
+});

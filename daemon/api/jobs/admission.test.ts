@@ -309,6 +309,8 @@ it("a changed rerun reads nothing that a submit of its user could not", async ()
   expect(await mesh.change(3, "amy")).toMatchObject({ jobId: 5 });
   await mesh.putData("b");
   await expect(mesh.change(3, "amy")).rejects.toThrow("an earlier version of data set mnist");
+  await mesh.rerun(3, 0, "amy");
+  await expect(mesh.change(6, "amy")).rejects.toThrow("an earlier version of data set mnist");
   await expect(mesh.change(4, "root", { role: "contributor", isReduced: true })).rejects.toThrow(
     "higher role",
   );

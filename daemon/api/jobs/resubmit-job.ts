@@ -221,17 +221,19 @@ function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principa
   return isPrivate && use !== undefined ? `${use} that ${submittedBy} uploaded` : null;
 }
 
-/** Why a changed job could read something that no submit of this user can name; null if it could not. */
-function whyUnchangeable(store: Store, { spec, submittedBy }: Earlier, user: Principal): string | null {
+/**
+ * Why a changed job could read something that no submit of this user can name; null if it could not. The job's submitter
+ * proves nothing, because an unchanged rerun makes any job the user's own.
+ */
+function whyUnchangeable(store: Store, { spec }: Earlier, user: Principal): string | null {
   if (!isConfined(user)) return null;
-  if (user.isReduced && !spec.confined && hasOwnSecrets(spec))
-    return "has secrets that were given with a higher role than this token's";
-  if (submittedBy === user.name) return null;
+  if (user.isReduced && hasOwnSecrets(spec))
+    return "has secrets that may have been given with a higher role than this token's";
   const { mesh } = store.view();
   const replaced = spec.data?.find(
     ({ name, upload, content }) => !upload && content?.id !== findDataSet(mesh, name, spec.workspace)?.id,
   );
-  return replaced ? `of ${submittedBy} reads an earlier version of data set ${replaced.name}` : null;
+  return replaced ? `reads an earlier version of data set ${replaced.name}` : null;
 }
 
 function hasOwnSecrets(spec: JobSpec): boolean {
