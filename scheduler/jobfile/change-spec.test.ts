@@ -117,3 +117,13 @@ it("warns of a change without effect, but not of such a default of its pool", ()
     atOnce(changeSpec(parse("checkpoint: out", { onTimeLimit: "requeue" }), { set: ["name=b"], env: [] })),
   ).toMatchObject({ kind: "job", warning: undefined });
 });
+
+it.each([
+  ["PATH=/new", ["A"]],
+  ["PATH=$PATH:/more", ["A", "SBATCH_PATH"]],
+  ["PATH=null", ["A"]],
+  ["A=null", ["SBATCH_PATH"]],
+])("with the variable %s, a batch script keeps %j of its submitter", (pair, kept) => {
+  const old = parse(`${SCRIPT}, secrets: {A: a, SBATCH_PATH: /old}`);
+  expect(change(old, `environmentVariables.${pair}`).secrets?.map(({ name }) => name)).toEqual(kept);
+});

@@ -1,6 +1,7 @@
 import { defined } from "../model/defined.ts";
 import type { Fault } from "../model/fault.ts";
 import { specBy, withAlternatives } from "../model/job/alternatives.ts";
+import { listReplacedSecrets } from "../model/job/batch-variables.ts";
 import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
 import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
 import type { JobSpec, NamedValue } from "../model/job/job.ts";
@@ -11,7 +12,7 @@ import { differs, isBatchScript, listConflicts, listFixed, needsSubmit } from ".
 import { patched, type Entries } from "./merge-patch.ts";
 import { parseJobFileInSteps } from "./parse-job-file.ts";
 import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
-import { mergeSettings, nameProperty, SettingError } from "./settings.ts";
+import { listRemovedVariables, mergeSettings, nameProperty, SettingError } from "./settings.ts";
 import { commandLine, expandShorthands } from "./shorthands.ts";
 import type { Pausable } from "./text/pausable.ts";
 import { toJobSpec } from "./to-job-spec.ts";
@@ -93,7 +94,7 @@ function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedS
   const conflicts = listConflicts(old, next);
   if (conflicts.length > 0) return refuse(...conflicts);
   const warning = after.warning === before.warning ? undefined : after.warning;
-  return { kind: "job", spec: withAttachments(next, old), warning };
+  return { kind: "job", spec: withAttachments(next, old, change), warning };
 }
 
 /** Without shorthands, so that `--set` finds each property. `inputsFrom` implies the dependencies that a rerun has. */
@@ -146,9 +147,14 @@ function takeDifferences(stored: JobSpec, before: JobSpec, after: JobSpec): JobS
 }
 
 /** Fits the parts that no job file shows to the changed job. */
-function withAttachments(next: JobSpec, old: JobSpec): JobSpec {
+function withAttachments(next: JobSpec, old: JobSpec, { set }: SpecChange): JobSpec {
   const { container, setup, environment } = next;
-  const variables = new Set(environment.map(({ name }) => name));
+  const before = new Map(old.environment.map(({ name, value }) => [name, value]));
+  const changed = environment.filter(({ name, value }) => before.get(name) !== value);
+  const replaced = new Set([
+    ...changed.flatMap(({ name, value }) => listReplacedSecrets(name, value)),
+    ...listRemovedVariables(set).flatMap((name) => listReplacedSecrets(name)),
+  ]);
   // A password must not go to another registry.
   const hasSameSource = container?.image.split("/")[0] === old.container?.image.split("/")[0];
   return defined({
@@ -157,7 +163,7 @@ function withAttachments(next: JobSpec, old: JobSpec): JobSpec {
       container && defined({ ...container, login: hasSameSource ? old.container?.login : undefined }),
     pythonEnvironment: container || setup !== undefined ? undefined : old.pythonEnvironment,
     // The variables that sbatch has exported are secrets.
-    secrets: old.secrets?.filter(({ name }) => !variables.has(name)),
+    secrets: old.secrets?.filter(({ name }) => !replaced.has(name)),
     data: next.data?.map((one) => {
       const known = old.data?.find(({ name, upload }) => name === one.name && upload === one.upload);
       return defined({ ...known, ...one, path: one.path });

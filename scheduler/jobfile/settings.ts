@@ -91,3 +91,8 @@ function mergeList(list: readonly unknown[], patch: Entries, path: readonly stri
 function refusal(path: readonly string[], why: string): SettingError {
   return new SettingError(`--set ${path.join(".")}: ${why}`);
 }
+
+/** The names of the variables that these settings remove. */
+export function listRemovedVariables(pairs: readonly string[]): readonly string[] {
+  return pairs.flatMap((pair) => /^environmentVariables\.(\w+)=null$/.exec(pair)?.[1] ?? []);
+}

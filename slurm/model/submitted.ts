@@ -1,4 +1,5 @@
 import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../scheduler/jobfile/limits.ts";
+import { secretOfVariable } from "../../scheduler/model/job/batch-variables.ts";
 import { VARIABLES_LENGTH_MAX } from "../../scheduler/model/text/environment-limits.ts";
 import type { Environment } from "./batch-script.ts";
 import { CONTAINER_VARIABLE, type PlannedScript } from "./container/job-container.ts";
@@ -14,8 +15,6 @@ const OF_FILE_SYSTEM = new RegExp(
     (?:CUDA_|JAVA_|MPI_|NCCL_|PYTHON)?HOME LD_PRELOAD CONDA_\w+ VIRTUAL_ENV BASH_ENV SHELL CC CXX OPAL_PREFIX
     (?:CUDA|NCCL)_VERSION LANG LANGUAGE LC_\w+ SSL_CERT_\w+ \w+_CA_BUNDLE`.replaceAll(/\s+/g, "|")})$`,
 );
-/** The node's own values start the job, and `batch.sh` then combines them with the submitter's. */
-const COMBINED: ReadonlySet<string> = new Set(["PATH", "HOME", "PYTHONPATH"]);
 
 /** Two UTF-16 units at most for each character, so a piece fits into one secret. */
 const SCRIPT_PIECE = new RegExp(`[^]{1,${TEXT_LENGTH_MAX / 2}}`, "gu");
@@ -48,9 +47,7 @@ export function packSubmitted({ text, options, container }: PlannedScript, calle
       `your environment has more than ${VARIABLES_MAX} variables or ${VARIABLES_LENGTH_MAX} characters`,
     );
   return {
-    ...Object.fromEntries(
-      variables.map(([name, value]) => [COMBINED.has(name) ? `SBATCH_${name}` : name, value]),
-    ),
+    ...Object.fromEntries(variables.map(([name, value]) => [secretOfVariable(name), value])),
     ...Object.fromEntries(pieces),
     ...(container && { [CONTAINER_VARIABLE]: JSON.stringify(container) }),
     ...(!all && { SLURM_EXPORT_ENV: asked }),

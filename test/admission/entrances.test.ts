@@ -137,3 +137,14 @@ it("Python takes a begin time as a delay", async () => {
   const { begin } = accepted(await python("begin=timedelta(days=2)"));
   expect((Number(begin) - Date.now()) / 86_400_000).toBeCloseTo(2, 1);
 });
+
+it.each([
+  ["--env=OTHER=1", true],
+  ["--env=PYTHONPATH=/new", false],
+  ["--set=environmentVariables.PYTHONPATH=/new", false],
+  ["--set=environmentVariables.PYTHONPATH=null", false],
+])("a batch script with %s has its submitter's PYTHONPATH: %s", async (option, isKept) => {
+  entrances.bench.environment = { PYTHONPATH: "/old" };
+  const { secrets = [] } = accepted(await submit([option], SCRIPT));
+  expect(secrets.some(({ name }) => name === "SBATCH_PYTHONPATH")).toBe(isKept);
+});

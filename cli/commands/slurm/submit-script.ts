@@ -17,6 +17,8 @@ import { callsModule, moduleHomes } from "../../../slurm/model/modules.ts";
 import { withOwnSettings } from "../../../slurm/model/own-settings.ts";
 import { defaultPartition } from "../../../slurm/model/partition.ts";
 import { nodeCounts, readResources } from "../../../slurm/model/resources.ts";
+import { listReplacedSecrets } from "../../../scheduler/model/job/batch-variables.ts";
+import { listRemovedVariables } from "../../../scheduler/jobfile/settings.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
@@ -80,10 +82,18 @@ export async function prepareScript(
   const { place, attached } = await prepareSubmission(cli, mesh, withImage, request, commandsOf(script));
   const isInPlace = place.kind === "there";
   if (!isInPlace && nodeCounts(readResources(options))[0] !== 1) await warnOfOwnCopies(cli, mesh, nodes);
-  const replaced = listVariableNames(withSettings<Entries>({}, flags)["environmentVariables"]);
+  const ofOptions = variablesOfOptions({ env });
+  const ofSettings = withSettings<Entries>({}, flags)["environmentVariables"];
+  const replaced = [
+    ...ofOptions.flatMap((one) => listReplacedSecrets(one.name)),
+    ...listVariableNames(ofSettings).flatMap((one) =>
+      listReplacedSecrets(String(one), JSON.stringify(ofSettings)),
+    ),
+    ...listRemovedVariables(flags.set ?? []).flatMap((one) => listReplacedSecrets(one)),
+  ];
   const secrets = {
     ...Object.fromEntries(Object.entries(variables).filter(([variable]) => !replaced.includes(variable))),
-    ...Object.fromEntries(variablesOfOptions({ env }).map((one) => [one.name, one.value])),
+    ...Object.fromEntries(ofOptions.map((one) => [one.name, one.value])),
     SLURM_SUBMIT_HOST: hostname(),
     ...(isInPlace && { SLURM_SUBMIT_DIR: cli.cwd }),
   };
