@@ -83,6 +83,7 @@ export function requestFromOptions(
   if (
     typeof workingDirectory !== "string" ||
     request.upload === true ||
+    request.data.length > 0 ||
     locatePath(workingDirectory) === "ownFolder"
   )
     return request;
