@@ -1,5 +1,7 @@
+import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { warnOfMissingKey, warnOfVariable } from "../../../scheduler/model/job/bucket-advice.ts";
+import { isOnSharedStorage } from "../../../scheduler/model/job/declared-saves.ts";
 import { bucketUrl } from "../../../scheduler/model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Principal } from "../../../scheduler/model/users/principal.ts";
@@ -13,9 +15,10 @@ import { joinWarnings } from "./warnings.ts";
 /** Gives a job with `resumeFrom` the paths of the run that it continues. Throws a CallError if it cannot continue that. */
 export async function resolveResumeFrom(
   context: ApiContext,
-  { resumes }: JobSpec,
+  spec: JobSpec,
   isArray: boolean,
 ): Promise<Pick<JobSpec, "resumes">> {
+  const { resumes } = spec;
   if (resumes === undefined) return {};
   const store = await freshStore(context);
   const found = store.view().job(resumes.job);
@@ -30,7 +33,30 @@ export async function resolveResumeFrom(
       "resumeFrom: an array cannot resume from another job; submit a single job",
     );
   const whole = await store.wholeJob(found);
+  const why = whole && whyOutOfReach(whole, spec);
+  if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${why}`);
   return { resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id } };
+}
+
+/** Why the new job would not find the source's checkpoint; null if it may. The mesh copies none from or to shared storage. */
+function whyOutOfReach({ id, spec: source }: JobRecord, spec: JobSpec): string | null {
+  const from = findSharedDirectory(source);
+  const to = findSharedDirectory(spec);
+  // An uploaded folder may bring a shared checkpoint along.
+  if (to === null || from === to || source.checkpoint === undefined) return null;
+  if (from === null)
+    return `the checkpoint of job ${id} cannot be restored into ${to}, which is on shared storage; run the job on a copy (--upload, no workingDirectory) with a relative checkpoint directory`;
+  // Only nodes know the values of variables.
+  if (/[$~]/.test(from + to)) return null;
+  return `the checkpoint of job ${id} is in ${from} on shared storage, and is not copied to ${to}; use that directory, or copy its files and submit without resumeFrom`;
+}
+
+/** Null unless the job's checkpoint directory is on shared storage. */
+function findSharedDirectory(spec: JobSpec): string | null {
+  if (spec.checkpoint === undefined || !isOnSharedStorage(spec)) return null;
+  const { path } = spec.checkpoint;
+  const base = /^[/$~]/.test(path) ? "" : (spec.workingDirectory ?? "");
+  return posix.join(base, path, ".");
 }
 
 /** Finds the checkpoint to resume at the job's URL now, so that all nodes and attempts start from the same. */
