@@ -1,4 +1,5 @@
 import { findLauncher } from "../model/command-line/find-launcher.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import type { Toolkit } from "../model/job/toolkit.ts";
 import { launchWith } from "./command/launch-of.ts";
 import type { Entries } from "./merge-patch.ts";
@@ -31,6 +32,23 @@ export function startInstead(old: Toolkit, commandLine: string): Entries | null 
     default:
       return null;
   }
+}
+
+/**
+ * Says how `startInstead` has decided where the stored job leaves a doubt: `horovodrun` is stored like `--launcher horovod` or
+ * `--mpi`, and `torchrun` is the same with and without `--every-node`.
+ */
+export function warnOfStart(
+  old: Toolkit,
+  { toolkit, nodeCount }: JobSpec,
+  commandLine: string,
+): string | undefined {
+  if (hasLauncher(commandLine)) return undefined;
+  if ("processCount" in toolkit && toolkit.processCount > 1)
+    return `the new command also runs as ${toolkit.processCount} ranks; to run it once, add --set launcher=null`;
+  if (old.kind === "everyNode" && toolkit.kind === "customToolkit" && nodeCount > 1)
+    return "the new command runs only on the job's first node; to run it on each node, give it as --set launch.everyNode.commandLine=COMMAND";
+  return undefined;
 }
 
 /** `deepspeedCall` has replaced the launcher of a stored line by its module. */

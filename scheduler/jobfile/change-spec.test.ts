@@ -34,6 +34,11 @@ it.each([
   ["nodeCount=3", "nodes: 2", "nodes: 3"],
   ["nodes=2", "nodes: '1:3'", "nodes: 2"],
   ["nodes=1:2", IN_PLACE, `${IN_PLACE}, nodes: '1:2'`],
+  ["gpu=H100:4", "gpu: 'A100:2'", "gpu: 'H100:4'"],
+  ["gpu=H100:4", "", "gpu: 'H100:4'"],
+  ["gpu=H100", "", "gpu: H100"],
+  ["gpu=H100", "gpus: 2", "gpus: 2, gpu: H100"],
+  ["launch.everyNode.commandLine=b", "command: torchrun a.py", "launch: {everyNode: {commandLine: b}}"],
   ["gpus=1", "", "gpus: 1"],
   ["gpus=2", "gpus: 1, nodes: '1:2', spot: prefer", "gpus: 2, nodes: '1:2', spot: prefer"],
   ["priority=5", "schedulingPriority: low", "priority: 5"],
@@ -73,6 +78,8 @@ it.each([
 });
 
 it.each([
+  ["launcher=null", "launcher: ray", "type it again after --"],
+  ["launcher=ray", "", "type it again after --"],
   ["tmie=1h", "", "tmie: "],
   ["time", "", "give PROPERTY=VALUE"],
   ["confined=false", "", "confined: "],
@@ -126,4 +133,14 @@ it.each([
 ])("with the variable %s, a batch script keeps %j of its submitter", (pair, kept) => {
   const old = parse(`${SCRIPT}, secrets: {A: a, SBATCH_PATH: /old}`);
   expect(change(old, `environmentVariables.${pair}`).secrets?.map(({ name }) => name)).toEqual(kept);
+});
+
+it.each([
+  ["horovodrun -np 4 python a.py", "runs as 4 ranks"],
+  ["torchrun a.py", "only on the job's first node"],
+])("says how a plain command starts after %s, unless launcher is set", (line, warning) => {
+  const old = parse(`nodes: 2, command: ${line}`);
+  const rerun = (...set: string[]) => atOnce(changeSpec(old, { set, env: [], command: "python b.py" }));
+  expect(rerun()).toHaveProperty("warning", expect.stringContaining(warning));
+  expect(rerun("launcher=null")).toEqual({ kind: "job", spec: parse("nodes: 2, command: python b.py") });
 });

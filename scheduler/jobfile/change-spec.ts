@@ -7,8 +7,9 @@ import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
 import type { JobSpec, NamedValue } from "../model/job/job.ts";
 import { toJobFile } from "../model/job/to-job-file.ts";
 import { faultOfUnsupported } from "./batch-ai/not-supported.ts";
-import { startInstead } from "./change-command.ts";
+import { startInstead, warnOfStart } from "./change-command.ts";
 import { differs, isBatchScript, listConflicts, listFixed, needsSubmit } from "./change-rules.ts";
+import { gpuPattern, parseGpus } from "./gpu-syntax.ts";
 import { patched, type Entries } from "./merge-patch.ts";
 import { parseJobFileInSteps } from "./parse-job-file.ts";
 import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
@@ -93,7 +94,10 @@ function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedS
   const next = mapCommandLine(merged, (line) => entersFolder + line);
   const conflicts = listConflicts(old, next);
   if (conflicts.length > 0) return refuse(...conflicts);
-  const warning = after.warning === before.warning ? undefined : after.warning;
+  const ofFile = after.warning === before.warning ? undefined : after.warning;
+  const line = findNewCommand(change);
+  const ofStart = line === undefined ? undefined : warnOfStart(bare.toolkit, next, line);
+  const warning = [ofFile, ofStart].filter(Boolean).join("; ") || undefined;
   return { kind: "job", spec: withAttachments(next, old, change), warning };
 }
 
@@ -103,22 +107,43 @@ function writeLongForm(spec: JobSpec): Entries {
   return expandShorthands(JSON.parse(JSON.stringify(file))).document as Entries;
 }
 
-function writeChanged(spec: JobSpec, { set, env, command }: SpecChange): Entries {
-  const settings = command === undefined ? set : [...set, `command=${JSON.stringify(command)}`];
-  const { command: words, launcher } = mergeSettings<Entries>({}, settings);
+function listSettings({ set, command }: SpecChange): readonly string[] {
+  return command === undefined ? set : [...set, `command=${JSON.stringify(command)}`];
+}
+
+/** The line to start in the stored job's way. The parser starts one by a new launcher, and reports one of a wrong type. */
+function findNewCommand(change: SpecChange): string | undefined {
+  if (change.set.map(nameProperty).includes("launcher")) return undefined;
+  const { command } = mergeSettings<Entries>({}, listSettings(change));
+  return typeof command === "string" || Array.isArray(command) ? commandLine(command) : undefined;
+}
+
+/** `gpu` sets the size if it has a count, or if the job has asked for no GPUs. */
+function isSizedBy(gpu: unknown, { gpusPerNode }: Entries): boolean {
+  if (typeof gpu !== "string" || !gpuPattern.test(gpu)) return false;
+  return parseGpus(gpu).perNode !== undefined || !gpusPerNode;
+}
+
+function writeChanged(spec: JobSpec, change: SpecChange): Entries {
+  const { set, env } = change;
+  const settings = listSettings(change);
+  const names = settings.map(nameProperty);
+  if (names.includes("launcher") && !names.includes("command"))
+    throw new SettingError("--set launcher needs the command too: type it again after --");
+  const { gpu } = mergeSettings<Entries>({}, settings);
   const variables = new Map([...spec.environment, ...env].map((variable) => [variable.name, variable]));
   const file = writeLongForm({ ...spec, environment: [...variables.values()] });
-  const replaced = settings.flatMap((pair) => REPLACED.get(nameProperty(pair)) ?? []);
+  const replaced = names.flatMap((name) => REPLACED.get(name) ?? []);
+  if (isSizedBy(gpu, file)) replaced.push(...SIZE);
   if (set.includes("image=null")) replaced.push("containerSettings");
   const cleared = mergeSettings(
     file,
     [...new Set(replaced)].map((path) => `${path}=null`),
   );
-  // The parser starts a command by a new launcher, and reports a command of a wrong type.
-  const isCommand = typeof words === "string" || Array.isArray(words);
-  if (!isCommand || launcher !== undefined) return mergeSettings(cleared, settings);
+  const line = findNewCommand(change);
+  if (line === undefined) return mergeSettings(cleared, settings);
 
-  const start = startInstead(spec.toolkit, commandLine(words));
+  const start = startInstead(spec.toolkit, line);
   if (start === null) {
     const block = `${spec.toolkit.kind}Settings`;
     throw new SettingError(`the job has ${block} in place of a command: give --set ${block}.PROPERTY=VALUE`);
