@@ -1,9 +1,14 @@
 import { expect, it } from "vitest";
 import { FairPool, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
-import { describeStoppedJobs, warnNewJobOfStop, warnOfPlannedStop } from "./explain/planned-stops.ts";
+import {
+  describeStoppedJobs,
+  warnNewJobOfStop,
+  warnOfPlannedStop,
+  warnUpdatedJobOfStop,
+} from "./explain/planned-stops.ts";
 import { nodeId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
-import { testFacts } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "./state/testing/cluster.fixture.ts";
 
 const HOUR = 3_600_000;
 
@@ -62,4 +67,16 @@ it("an operator learns which running jobs a reservation stops", () => {
     expect.stringMatching(/without a checkpoint: job 1 of ada$/),
     expect.stringMatching(/requeued: job 2 of ada$/),
   ]);
+});
+
+it.each([
+  [60, undefined],
+  [36_000, expect.stringContaining("node a is reserved")],
+])("warns of a new time limit of %i s only if it reaches a reservation", (maxRunSeconds, warning) => {
+  const cluster = new TestCluster();
+  cluster.register("a");
+  const job = cluster.submit({ maxRunSeconds });
+  cluster.place(job, "a");
+  cluster.reserve(["a"], ["bob"], { fromMs: 7_200_000, forMs: 60_000 });
+  expect(warnUpdatedJobOfStop(cluster.state, job, cluster.now)).toEqual(warning);
 });

@@ -2738,9 +2738,10 @@ interface ChangeCalls {
     readonly requestId?: string;
     readonly onRemark?: (remark: string) => void;
   }): Promise<void>;
-  /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. */
+  /** Changes jobs in place. `pool` and `begin` apply only to queued jobs. `onRemark` gets a planned stop within a new `time`. */
   updateJob(id: number, update: JobUpdate, options?: {
     readonly requestId?: string;
+    readonly onRemark?: (remark: string) => void;
   }): Promise<void>;
   /** Adds or repairs an export, also after the end. `to` is as a job file's `export`; without it, the present one is tried again. */
   exportJob(id: number, to?: Readonly<Record<string, string>>, options?: {

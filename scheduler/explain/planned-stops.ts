@@ -64,6 +64,12 @@ export function warnArrayOfStop(view: StateView, array: JobId, now: number): str
   return undefined;
 }
 
+/** The same for a job or an array with a new time limit. */
+export function warnUpdatedJobOfStop(view: StateView, id: JobId, now: number): string | undefined {
+  const job = view.preemptionCosts.get(id)?.job;
+  return job === undefined ? warnArrayOfStop(view, id, now) : warnOfPlannedStop(view, job, now);
+}
+
 /** Tells an operator which jobs a new stop of these nodes may meet, one line for each fate. */
 export function describeStoppedJobs(
   view: StateView,

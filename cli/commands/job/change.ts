@@ -33,7 +33,7 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     return answerForJobs(cli, options, words, {
       changes: true,
       ask: async (mesh, id, typed) => {
-        await mesh.updateJob(id, update);
+        await mesh.updateJob(id, update, { onRemark: (text) => note(cli, `warning: job ${typed}: ${text}`) });
         return { document: { jobId: id }, text: () => `job ${typed} is updated\n` };
       },
     });

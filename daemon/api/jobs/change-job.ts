@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { warnUpdatedJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { remarkOnRelease } from "../../../scheduler/explain/unreported-nodes.ts";
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
@@ -64,7 +65,8 @@ export async function changeJob(
       ...roleForApply(context, by),
     }),
   );
-  return reply;
+  if (request.time === undefined) return reply;
+  return defined({ remark: warnUpdatedJobOfStop(store.view(), job, context.now()) });
 }
 
 function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "byOperator"> {

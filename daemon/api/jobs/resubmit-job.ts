@@ -3,6 +3,7 @@ import type { RerunJobRequest__Output } from "../../../proto/gen/gpumesh/v1/Reru
 import type { ResubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResubmitJobRequest.ts";
 import type { ResumeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeJobRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
+import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { warnOfKeptCounts } from "../../../scheduler/jobfile/change-rules.ts";
 import { changeSpec, type ChangedSpec, type SpecChange } from "../../../scheduler/jobfile/change-spec.ts";
 import { SettingError } from "../../../scheduler/jobfile/settings.ts";
@@ -145,7 +146,8 @@ async function rerun(
   if (outcome.kind === "faults") return { jobId: 0, faults: [...outcome.faults] };
   const job = { kind: "job", requestId, spec: outcome.value, array } as const;
   const ofExport = await new ExportCheck(context).check(requestId, job.spec);
-  const warning = joinWarnings(changed.warning, warnOfKeptCounts(unchanged, spec), ofExport);
+  const ofStop = warnNewJobOfStop(store.view(), job.spec, user.name, context.now());
+  const warning = joinWarnings(changed.warning, warnOfKeptCounts(unchanged, spec), ofExport, ofStop);
   return { jobId: await queue(context, job, user), faults: [], ...defined({ warning }) };
 }
 
