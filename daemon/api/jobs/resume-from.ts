@@ -48,7 +48,7 @@ function whyOutOfReach({ id, spec: source }: JobRecord, spec: JobSpec): string |
     return `the checkpoint of job ${id} cannot be restored into ${to}, which is on shared storage; run the job on a copy (--upload, no workingDirectory) with a relative checkpoint directory`;
   // Only nodes know the values of variables.
   if (/[$~]/.test(from + to)) return null;
-  return `the checkpoint of job ${id} is in ${from} on shared storage, and is not copied to ${to}; use that directory, or copy its files and submit without resumeFrom`;
+  return `the checkpoint of job ${id} is on shared storage, and is not copied to ${to}; use its directory (gpumesh job show ${id}), or copy its files and submit without resumeFrom`;
 }
 
 /** Null unless the job's checkpoint directory is on shared storage. */
