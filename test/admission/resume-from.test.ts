@@ -13,9 +13,9 @@ it.each([
   [REPLICATED, shared("out", "/a"), "cannot be restored into /a/out"],
   [REPLICATED, shared("/a/out"), "cannot be restored into /a/out"],
   [shared("out", "/a"), shared("/a/out/", "/b"), "accepted"],
-  [shared("out", "/a"), shared("$HOME/out"), "accepted"],
+  [shared("out", "/a"), shared("$HOME/out"), "from scratch unless $HOME/out"],
   [shared("out", "/a"), shared("out", "/b"), "is not copied to /b/out"],
-  [shared("out", "/a"), REPLICATED, "accepted"],
+  [shared("out", "/a"), REPLICATED, "from scratch unless out"],
 ])("a resume of %j as %j: %s", async (source, next, outcome) => {
   const [owner] = CALLERS;
   assert(owner);
@@ -24,7 +24,7 @@ it.each([
   const jobFile = JSON.stringify({ ...scene.job, ...next, resumeFrom });
   expect(
     await scene.call("SubmitJob", { jobFile }).then(
-      () => "accepted",
+      (reply) => (reply as { warning?: string }).warning || "accepted",
       (error: Error) => error.message,
     ),
   ).toContain(outcome);

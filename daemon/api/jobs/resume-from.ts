@@ -17,7 +17,7 @@ export async function resolveResumeFrom(
   context: ApiContext,
   spec: JobSpec,
   isArray: boolean,
-): Promise<Pick<JobSpec, "resumes">> {
+): Promise<Pick<JobSpec, "resumes"> & { readonly warning?: string }> {
   const { resumes } = spec;
   if (resumes === undefined) return {};
   const store = await freshStore(context);
@@ -35,7 +35,18 @@ export async function resolveResumeFrom(
   const whole = await store.wholeJob(found);
   const why = whole && whyOutOfReach(whole, spec);
   if (why !== null) throw new CallError(status.FAILED_PRECONDITION, `resumeFrom: ${why}`);
-  return { resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id } };
+  const warning = whole && warnOfOtherDirectory(whole, spec);
+  return {
+    resumes: { ...resumes, first: whole?.spec.resumes?.first ?? found.id },
+    ...(warning && { warning }),
+  };
+}
+
+/** Null unless the source's checkpoint is on shared storage, and only the job's nodes can tell whether they have it. */
+function warnOfOtherDirectory({ id, spec: source }: JobRecord, spec: JobSpec): string | null {
+  const from = findSharedDirectory(source);
+  if (from === null || from === findSharedDirectory(spec)) return null;
+  return `the checkpoint of job ${id} is on shared storage, and is not restored: this job begins from scratch unless ${spec.checkpoint?.path} already has those files; gpumesh job rerun ${id} --resume uses their directory`;
 }
 
 /** Why the new job would not find the source's checkpoint; null if it may. The mesh copies none from or to shared storage. */

@@ -247,7 +247,7 @@ async function parse(
   const code = codeOf(context, request);
   const map = requestedItems(context, request, spec);
   await authorizeUploads(context, user, [code.code, map.items?.content]);
-  const resumes = await resolveResumeFrom(context, spec, array !== null);
+  const { warning: ofSource, ...resumes } = await resolveResumeFrom(context, spec, array !== null);
   const complete = {
     ...(await attachData(context, request, spec, user)),
     ...resumes,
@@ -270,7 +270,7 @@ async function parse(
     spec: { ...complete, ...resumeBucket },
     array: array && { ...array.array, ...(map.items && { maxFailures: map.items.maxFailures }) },
     references: findReferences(parsed.job),
-    ...defined({ warning: joinWarnings(parsed.warning, skippedExport, resumeWarning) }),
+    ...defined({ warning: joinWarnings(parsed.warning, skippedExport, ofSource, resumeWarning) }),
   };
 }
 
