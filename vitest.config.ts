@@ -21,7 +21,7 @@ export default defineConfig({
         env: { GPUMESH_AGENT: "off" },
         globalSetup: suite.sharesMesh ? ["test/harness/shared-mesh-setup.ts"] : [],
         pool: "forks",
-        maxWorkers: suite.workers === "all cores" ? "100%" : suite.workers,
+        maxWorkers: suite.workers === "all cores" ? "100%" : (suite.workers ?? 1),
         isolate: suite.workers !== "all cores",
         sequence: { groupOrder },
         // Node itself loads the code, as it does in a daemon.
@@ -29,7 +29,7 @@ export default defineConfig({
         testTimeout: suite.testTimeoutMs,
         hookTimeout: suite.testTimeoutMs,
         setupFiles: ["test/runner/wait-timeout.ts", "test/runner/seed.ts", "test/runner/compile-cache.ts"],
-        expect: { poll: { timeout: HANG_MS, interval: suite.workers === "all cores" ? 50 : 200 } },
+        expect: { poll: { timeout: HANG_MS, interval: suite.workers === undefined ? 200 : 50 } },
       },
     })),
   },

@@ -73,6 +73,10 @@ export function whyNot(need: Need): string | undefined {
   return answers.get(need);
 }
 
+export function isNeed(name: string): name is Need {
+  return Object.hasOwn(probes, name);
+}
+
 const answers = new Map<Need, string | undefined>();
 
 const probes: Readonly<Record<Need, () => string | undefined>> = {
@@ -93,6 +97,7 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     const isInKernel = works("grep", ["-w", "xfs", "/proc/filesystems"]) || works("modinfo", ["xfs"]);
     return isInKernel ? undefined : "this kernel has no XFS";
   },
+  python: () => (works(SYSTEM_PYTHON, ["-V"]) ? undefined : `no ${SYSTEM_PYTHON} (install python3)`),
   mpi: () => {
     if (!works("mpirun.openmpi", ["--version"])) return "no Open MPI (install openmpi-bin)";
     if (!works("mpicc.mpich", ["-v"])) return "no MPICH to compile with (install mpich libmpich-dev gcc)";

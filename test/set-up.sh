@@ -1,11 +1,11 @@
 #!/bin/sh
-# Gets what `npm test` needs: the npm packages (which bring the pinned Node), and, where apt may be used, Open MPI, MPICH,
-# and Python's mpi4py and numpy. With the word `demo` it gets only what the demo needs, with `all` what .ci/run needs too: PyTorch,
-# Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba the linters, MinIO, Open MPI 5 and the frameworks
-# of test/journeys.
+# Gets what `npm test` needs: the npm packages, which bring the pinned Node. With a word, it also uses apt if it runs as root.
+# `demo` adds Open MPI, and Python's mpi4py and numpy.
+# `all` adds what .ci/run needs: MPICH, PyTorch, Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba
+# the linters, MinIO, Open MPI 5 and the frameworks of test/journeys.
 # `long` adds Debian unstable's Docker and rclone, qemu, XFS, Prometheus, Slurm, PyTorch for CUDA and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
-# Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: suites that lack another part are
+# Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: tests that lack another part are
 # named by test/run.ts.
 set -eu
 cd -- "$(dirname -- "$0")/.."
@@ -47,6 +47,7 @@ node=node_modules/.bin/node
   say "Node is $("$node" --version), and no pinned Node exists for this platform; use Linux on x64 or arm64, or Node 24"
   exit 1
 }
+[ -n "$level" ] || exit 0
 
 missing=""
 want() { # PACKAGE COMMAND...: adds the package when the command fails
@@ -57,14 +58,12 @@ want() { # PACKAGE COMMAND...: adds the package when the command fails
 want openmpi-bin command -v mpirun.openmpi
 want python3-mpi4py /usr/bin/python3 -c "import mpi4py"
 want python3-numpy /usr/bin/python3 -c "import numpy"
-if [ "$level" != demo ]; then
+if wants_all; then
   want mpich command -v mpirun.mpich
   want libmpich-dev command -v mpicc.mpich
   want libopenmpi-dev sh -c "mpicc.openmpi -show && test -e /usr/lib/$(uname -m)-linux-gnu/openmpi/include/mpi.h"
   want gcc command -v gcc
   want procps command -v ps
-fi
-if wants_all; then
   want python3-torch /usr/bin/python3 -c "import torch"
   want g++ command -v g++
   want docker.io command -v dockerd

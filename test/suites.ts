@@ -3,629 +3,188 @@ import { PLANTED_BUGS } from "./chaos/planted-bugs.ts";
 import type { Need, Program, Stage, Suite, TestSuite } from "./runner/suite.ts";
 import { MUTANTS } from "./sim/mutants/mutants.ts";
 
-/** They count all timers of their process, so they cannot share it with what other files have left running. */
-const TIMER_FILES = "daemon/**/*.timers.test.ts";
-/** Meshes that lose, upgrade or repeat something: they rarely find what the other tests with real daemons do not. */
-const CI_FILES = "test/cluster/**/*.ci.test.ts";
-const DAMAGE_FILES = "test/cluster/damage/*.long.test.ts";
-const POWER_CUT_FILES = "test/journeys/power-cuts.test.ts";
-const GLUSTERFS_FILES = "test/journeys/glusterfs.test.ts";
-const MPI_FILES = "test/cluster/**/*.mpi.test.ts";
-/** The MPI jobs that a new user runs first. */
-const EXAMPLE_FILES = "test/cluster/jobs/{demo,examples}.mpi.test.ts";
-const TORCH_FILES = "test/cluster/**/*.torch.test.ts";
+const LONG = "**/*.long.test.ts";
+const CI = "**/*.ci.test.ts";
+const DOCKER = "{daemon,test}/**/*.docker.test.ts";
+const VOLUMES = "{daemon,test}/**/*.volumes.test.ts";
 /** Disks that are full or broken. */
-const STORAGE_FILES = "{daemon,test}/**/*.storage.test.ts";
-/** Volumes on real servers, which the tests start for themselves. */
-const VOLUME_FILES = "{daemon,test}/**/*.volumes.test.ts";
-/** Containers of a real Docker, which the tests start for themselves. */
-const CONTAINER_FILES = "{daemon,test}/**/*.docker.test.ts";
-/** Real processes, deadlines and kills: right beside the code, too slow for every commit. */
-const PROCESS_FILES = "daemon/**/*.ci.test.ts";
-/** Hundreds of random histories, which have to get everywhere, and plans compared with what then happens: too slow as well. */
-const HISTORY_FILES = "scheduler/**/*.{histories,forecast}.test.ts";
-/** Processes without cgroups, and a GPU that changes hands five hundred times. */
-const LONG_PROCESS_FILES = "daemon/**/*.long.test.ts";
+const STORAGE = "{daemon,test}/**/*.storage.test.ts";
+/** They count all timers of their process, so they cannot share it with what other files have left running. */
+const TIMERS = "daemon/**/*.timers.test.ts";
+const HISTORIES = "scheduler/**/*.{histories,forecast}.test.ts";
+const PROJECT = "test/{tidy,docs}.test.ts";
+const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
+const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
+/** The files that call `borrowMesh`. */
+const SHARED_MESH = [
+  "test/cluster/jobs/bad-commands.test.ts",
+  "test/cluster/jobs/jobs.test.ts",
+  "test/cluster/jobs/on-hang.ci.test.ts",
+  "test/cluster/jobs/rerun.ci.test.ts",
+  "test/cluster/jobs/ssh.test.ts",
+  "test/cluster/jobs/stacks.test.ts",
+];
 
-/** Public workloads, and the results that were published for them. */
-const TRACE_FILES = "test/conformance/traces.test.ts";
-
-/** As many jobs as a busy mesh runs in months: their folders are real. */
-const MANY_JOB_FILES = "test/retention/**/*.long.test.ts";
-
-/** Tests with real daemons for which CI has no time. */
-const VARIANT_FILES = "test/{cluster,faults,hosts,install,manual,release,slurm}/**/*.long.test.ts";
-/** Its GPUs come from the public samples, which the other variants do not need. */
-const POOL_GPU_FILES = "test/cluster/nodes/pool-test-gpus.long.test.ts";
-const RELEASED_EXPORT_FILES = "test/release/export.long.test.ts";
-
-/** Debian's Slurm, whose recorded results test/slurm/scripts.long.test.ts expects of gpumesh. */
-const REAL_SLURM_FILES = "test/slurm/real-slurm.long.test.ts";
-/** Programs with a back end for Slurm. */
-const SLURM_TOOL_FILES = "test/slurm/tools.long.test.ts";
-
-/** NVIDIA's real programs, in scenarios that wait for several samples of the GPUs or need a mesh of their own. */
-const LONG_NVIDIA_FILES = "test/nvidia/*.long.test.ts";
-const CUDA_TORCH_FILES = "test/nvidia/torch.long.test.ts";
-
-/** Static checks of the whole project. */
-const PROJECT_FILES = "test/{tidy,docs}.test.ts";
-/** A gang loses a node, and resumes from its checkpoint. */
-const NODE_LOSS_FILES = "test/cluster/storage/checkpoints.test.ts";
-/** They only run jobs, so one mesh serves them all. */
-const SHARED_MESH_FILES = "test/cluster/jobs/{bad-commands,jobs,on-hang.ci,rerun.ci,ssh,stacks}.test.ts";
-const SOFT_ROCE_FILES = "test/vm/soft-roce.test.ts";
+const CODE_FOLDERS = "{scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
+const UNIT_FOLDERS = [`${CODE_FOLDERS}/**`, "test", "test/{tidy,runner,bench,chaos,pairs,scripts}/**"];
+const JOURNEY_FOLDERS =
+  "test/{journeys,compatibility,recipes,tools,caches,clocks,packages,monitoring,networks,endurance,retention,vm}/**";
 
 const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
+  // The rules of one module, within three seconds a file.
   {
     name: "unit",
     stage: "test",
-    include: [
-      "{scheduler,daemon,dashboard,cli,proto,runtime,slurm,transfer}/**/*.test.ts",
-      "test/*.test.ts",
-      "test/{tidy,runner,bench,chaos}/**/*.test.ts",
-      "test/pairs/table.test.ts",
-    ],
-    exclude: [
-      PROJECT_FILES,
-      PROCESS_FILES,
-      LONG_PROCESS_FILES,
-      TIMER_FILES,
-      HISTORY_FILES,
-      STORAGE_FILES,
-      VOLUME_FILES,
-      CONTAINER_FILES,
-    ],
-    needs: [],
+    include: UNIT_FOLDERS.map((folder) => `${folder}/*.test.ts`),
+    exclude: [CI, LONG, PROJECT, TIMERS, HISTORIES, STORAGE, VOLUMES, DOCKER],
     workers: "all cores",
     cores: 1.4,
     testTimeoutMs: 300_000,
     limitMinutes: 60,
   },
+  // The demo, and a gang that loses a node.
   {
-    name: "meshes",
-    stage: "ci",
-    include: [CI_FILES],
-    exclude: [SHARED_MESH_FILES],
-    needs: [],
-    workers: 2,
-    cores: 0.8,
-    testTimeoutMs: 120_000,
+    name: "smoke",
+    stage: "test",
+    include: [SMOKE],
+    unitsAtOnce: 1,
+    cores: 0.6,
+    testTimeoutMs: 600_000,
     limitMinutes: 30,
   },
+
+  // Unit tests with real processes, real deadlines or many cases.
+  {
+    name: "slow-unit",
+    stage: "ci",
+    include: [
+      ...UNIT_FOLDERS.map((folder) => `${folder}/*.ci.test.ts`),
+      TIMERS,
+      "test/{admission,raft,harness}/**/*.test.ts",
+    ],
+    exclude: [LONG],
+    workers: 2,
+    cores: 1.2,
+    testTimeoutMs: 300_000,
+    limitMinutes: 30,
+  },
+  // Daemons on hosts with a network, a system or GPUs of their own.
   {
     name: "hosts",
     stage: "ci",
-    include: ["test/hosts/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["root", "network namespaces", "mpi", "torch"],
-    workers: 1,
-    cores: 0.5,
-    testTimeoutMs: 180_000,
-    limitMinutes: 20,
+    include: ["test/{hosts,install,nvidia}/**/*.test.ts", `${JOURNEY_FOLDERS}/*.ci.test.ts`],
+    exclude: [LONG, DOCKER],
+    unitsAtOnce: 1,
+    cores: 0.6,
+    testTimeoutMs: 900_000,
+    limitMinutes: 22,
   },
+  // The manual and the dashboard, and gpumesh with Slurm's commands, MPI, PyTorch, buckets and its earlier releases.
   {
-    name: "cluster",
+    name: "interfaces",
     stage: "ci",
-    include: ["test/{cluster,harness}/**/*.test.ts", TIMER_FILES],
-    exclude: [
-      NODE_LOSS_FILES,
-      SHARED_MESH_FILES,
-      VARIANT_FILES,
-      CI_FILES,
-      MPI_FILES,
-      TORCH_FILES,
-      STORAGE_FILES,
-      VOLUME_FILES,
-      CONTAINER_FILES,
-    ],
-    needs: [],
-    workers: 1,
-    cores: 0.4,
-    testTimeoutMs: 120_000,
+    include: ["test/{manual,browser,slurm,release,buckets}/**/*.test.ts", LAUNCHERS],
+    exclude: [LONG, DOCKER, ...SHARED_MESH],
+    unitsAtOnce: 1,
+    cores: 0.7,
+    testTimeoutMs: 600_000,
     limitMinutes: 30,
   },
+  // Jobs in a real Docker.
   {
     name: "containers",
     stage: "ci",
-    include: [CONTAINER_FILES],
-    needs: ["root", "network namespaces", "mpi", "docker"],
-    workers: 1,
+    include: [DOCKER],
+    unitsAtOnce: 1,
     cores: 0.4,
-    testTimeoutMs: 120_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "all pairs",
-    stage: "long",
-    include: ["test/pairs/*.long.test.ts"],
-    needs: ["root", "network namespaces", "loop devices", "debootstrap", "minio", "release"],
-    workers: 1,
-    testTimeoutMs: 600_000,
-    limitMinutes: 43,
-  },
-  {
-    name: "raft cores",
-    stage: "ci",
-    include: ["test/raft/**/*.test.ts"],
-    needs: ["release"],
-    workers: 1,
-    cores: 1,
-    testTimeoutMs: 120_000,
-    limitMinutes: 5,
-  },
-  {
-    name: "release",
-    stage: "ci",
-    include: ["test/release/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["release", "mpi"],
-    workers: 1,
-    cores: 0.6,
-    testTimeoutMs: 300_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "slurm",
-    stage: "ci",
-    include: ["test/slurm/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["mpi"],
-    workers: 1,
-    cores: 0.5,
-    testTimeoutMs: 180_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "faults",
-    stage: "ci",
-    include: ["test/faults/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["mpi"],
-    workers: 1,
-    cores: 0.3,
-    testTimeoutMs: 120_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "nvidia",
-    stage: "ci",
-    include: ["test/nvidia/*.test.ts"],
-    exclude: [LONG_NVIDIA_FILES],
-    needs: ["root", "network namespaces", "gcc", "mpi", "nvidia"],
-    workers: 1,
-    cores: 0.6,
-    testTimeoutMs: 120_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "long nvidia",
-    stage: "long",
-    include: [LONG_NVIDIA_FILES],
-    exclude: [CUDA_TORCH_FILES],
-    needs: ["root", "network namespaces", "gcc", "mpi", "nvidia", "docker"],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "cuda torch",
-    stage: "long",
-    include: [CUDA_TORCH_FILES],
-    needs: ["root", "network namespaces", "gcc", "nvidia", "cuda torch"],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "traces",
-    stage: "ci",
-    include: [TRACE_FILES],
-    needs: ["shared data"],
-    workers: 1,
-    cores: 0.8,
-    testTimeoutMs: 120_000,
-    limitMinutes: 5,
-  },
-  {
-    name: "processes",
-    stage: "ci",
-    include: [PROCESS_FILES],
-    needs: [],
-    workers: 2,
-    cores: 0.5,
-    testTimeoutMs: 30_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "long processes",
-    stage: "long",
-    include: [LONG_PROCESS_FILES],
-    needs: [],
-    workers: 1,
-    testTimeoutMs: 560_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "sim",
-    stage: "ci",
-    include: ["test/sim/**/*.test.ts"],
-    needs: [],
-    workers: "all cores",
-    cores: 1,
-    testTimeoutMs: 120_000,
-    limitMinutes: 6,
-  },
-  {
-    name: "histories",
-    stage: "ci",
-    include: [HISTORY_FILES],
-    needs: [],
-    workers: "all cores",
-    cores: 1,
-    testTimeoutMs: 120_000,
-    limitMinutes: 6,
-  },
-  {
-    name: "admission",
-    stage: "ci",
-    include: ["test/admission/*.test.ts"],
-    needs: [],
-    workers: 1,
-    cores: 0.8,
-    testTimeoutMs: 120_000,
-    limitMinutes: 6,
-  },
-  {
-    name: "clocks",
-    stage: "long",
-    include: ["test/clocks/**/*.test.ts"],
-    needs: ["gcc"],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "packages",
-    stage: "long",
-    include: ["test/packages/**/*.test.ts"],
-    needs: [],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "journeys",
-    stage: "long",
-    include: ["test/journeys/**/*.test.ts"],
-    exclude: [POWER_CUT_FILES, GLUSTERFS_FILES],
-    needs: [
-      "root",
-      "network namespaces",
-      "loop devices",
-      "debootstrap",
-      "frameworks",
-      "open mpi 5",
-      "gcc",
-      "tools",
-    ],
-    workers: 1,
-    testTimeoutMs: 900_000,
-    limitMinutes: 22,
-  },
-  {
-    name: "damaged files",
-    stage: "long",
-    include: [DAMAGE_FILES],
-    needs: [],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "power cuts",
-    stage: "long",
-    include: [POWER_CUT_FILES],
-    needs: ["root", "network namespaces", "loop devices", "debootstrap", "frameworks"],
-    workers: 1,
-    testTimeoutMs: 900_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "glusterfs",
-    stage: "long",
-    include: [GLUSTERFS_FILES],
-    needs: ["root", "network namespaces", "loop devices", "debootstrap", "frameworks"],
-    workers: 1,
-    testTimeoutMs: 600_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "compatibility",
-    stage: "long",
-    include: ["test/compatibility/*.test.ts"],
-    needs: [
-      "root",
-      "network namespaces",
-      "loop devices",
-      "debootstrap",
-      "frameworks",
-      "compatibility",
-      "mpi",
-      "torch",
-      "storage servers",
-    ],
-    workers: 1,
-    testTimeoutMs: 600_000,
-    limitMinutes: 28,
-  },
-  {
-    name: "many jobs",
-    stage: "long",
-    include: [MANY_JOB_FILES],
-    needs: [],
-    workers: 1,
-    testTimeoutMs: 1_600_000,
-    limitMinutes: 28,
-  },
-  {
-    name: "endurance",
-    stage: "long",
-    include: ["test/endurance/**/*.test.ts"],
-    needs: ["root", "storage servers"],
-    workers: 2,
-    testTimeoutMs: 1_200_000,
-    limitMinutes: 22,
-  },
-  {
-    name: "monitoring",
-    stage: "long",
-    include: ["test/monitoring/**/*.test.ts"],
-    needs: ["prometheus", "shared data"],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 5,
-  },
-  {
-    name: "real slurm",
-    stage: "long",
-    include: [REAL_SLURM_FILES],
-    needs: ["root", "network namespaces", "mpi", "slurm"],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "slurm tools",
-    stage: "long",
-    include: [SLURM_TOOL_FILES],
-    needs: ["root", "network namespaces", "slurm tools"],
-    workers: 1,
-    testTimeoutMs: 360_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "caches",
-    stage: "long",
-    include: ["test/caches/*.test.ts"],
-    needs: ["root", "network namespaces", "docker"],
-    workers: 1,
-    testTimeoutMs: 900_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "tools",
-    stage: "long",
-    include: ["test/tools/**/*.test.ts"],
-    needs: ["root", "network namespaces", "docker", "registry", "tools"],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "browser",
-    stage: "ci",
-    include: ["test/browser/**/*.test.ts"],
-    needs: ["chromium", "shared data"],
-    workers: 1,
-    cores: 0.7,
-    testTimeoutMs: 120_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "manual",
-    stage: "ci",
-    include: ["test/manual/**/*.test.ts"],
-    exclude: [VARIANT_FILES],
-    needs: ["root", "tmux"],
-    workers: 2,
-    cores: 0.7,
-    testTimeoutMs: 120_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "vm",
-    stage: "long",
-    include: ["test/vm/**/*.test.ts"],
-    exclude: [SOFT_ROCE_FILES],
-    needs: ["root", "debootstrap", "qemu"],
-    workers: 1,
-    testTimeoutMs: 1_500_000,
-    limitMinutes: 28,
-  },
-  {
-    name: "soft-roce",
-    stage: "long",
-    include: [SOFT_ROCE_FILES],
-    needs: ["root", "debootstrap", "qemu"],
-    workers: 1,
-    testTimeoutMs: 1_500_000,
-    limitMinutes: 28,
-  },
-  {
-    name: "storage",
-    stage: "long",
-    include: [STORAGE_FILES],
-    needs: ["root", "strace"],
-    workers: 1,
-    testTimeoutMs: 180_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "volumes",
-    stage: "ci",
-    include: [VOLUME_FILES],
-    needs: ["root", "storage servers"],
-    workers: 2,
-    cores: 0.5,
-    testTimeoutMs: 120_000,
-    limitMinutes: 12,
-  },
-  {
-    name: "buckets",
-    stage: "ci",
-    include: ["test/buckets/gang.test.ts"],
-    needs: ["root", "storage servers", "minio"],
-    workers: 1,
-    cores: 0.6,
-    testTimeoutMs: 240_000,
-    limitMinutes: 5,
-  },
-  {
-    name: "long buckets",
-    stage: "long",
-    include: ["test/buckets/gang.long.test.ts", RELEASED_EXPORT_FILES],
-    needs: ["root", "storage servers", "minio", "old rclone", "debian unstable", "release"],
-    workers: 1,
-    testTimeoutMs: 240_000,
-    limitMinutes: 15,
-  },
-  {
-    name: "examples",
-    stage: "test",
-    include: [EXAMPLE_FILES],
-    needs: ["mpi"],
-    workers: 1,
-    cores: 0.6,
-    testTimeoutMs: 600_000,
-    limitMinutes: 30,
-  },
-  {
-    name: "mpi",
-    stage: "ci",
-    include: [MPI_FILES],
-    exclude: [EXAMPLE_FILES],
-    needs: ["mpi"],
-    workers: 2,
-    cores: 0.7,
-    testTimeoutMs: 180_000,
-    limitMinutes: 12,
-  },
-  {
-    name: "torch",
-    stage: "ci",
-    include: [TORCH_FILES],
-    needs: ["torch"],
-    // PyTorch listens on all addresses, and the first jobs of two meshes get the same port.
-    workers: 1,
-    cores: 0.7,
-    testTimeoutMs: 180_000,
-    limitMinutes: 8,
-  },
-  {
-    name: "networks",
-    stage: "long",
-    include: ["test/networks/**/*.test.ts"],
-    needs: ["root", "network namespaces"],
-    workers: 1,
-    testTimeoutMs: 170_000,
-    limitMinutes: 8,
-  },
-  {
-    name: "variants",
-    stage: "long",
-    include: [VARIANT_FILES],
-    exclude: [DAMAGE_FILES, POOL_GPU_FILES, RELEASED_EXPORT_FILES, REAL_SLURM_FILES, SLURM_TOOL_FILES],
-    needs: [
-      "root",
-      "network namespaces",
-      "mpi",
-      "torch",
-      "docker",
-      "loop devices",
-      "xfs",
-      "gcc",
-      "debootstrap",
-      "storage servers",
-      "release",
-    ],
-    workers: 1,
     testTimeoutMs: 300_000,
     limitMinutes: 22,
   },
-  {
-    name: "pool gpus",
-    stage: "long",
-    include: [POOL_GPU_FILES],
-    needs: ["gcc", "shared data"],
-    workers: 1,
-    testTimeoutMs: 300_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "recipes",
-    stage: "long",
-    include: ["test/recipes/**/*.test.ts"],
-    needs: ["root", "network namespaces", "mpi", "docker", "storage servers", "shared data"],
-    workers: 1,
-    testTimeoutMs: 900_000,
-    limitMinutes: 20,
-  },
-  {
-    name: "data",
-    stage: "ci",
-    include: ["test/{peers,conformance}/**/*.test.ts"],
-    exclude: [TRACE_FILES],
-    needs: ["shared data"],
-    workers: "all cores",
-    cores: 0.8,
-    testTimeoutMs: 120_000,
-    limitMinutes: 10,
-  },
-  {
-    name: "project",
-    stage: "ci",
-    include: [PROJECT_FILES],
-    needs: [],
-    workers: 1,
-    cores: 0.6,
-    testTimeoutMs: 240_000,
-    limitMinutes: 6,
-  },
-  {
-    name: "node loss",
-    stage: "test",
-    include: [NODE_LOSS_FILES],
-    needs: ["mpi"],
-    workers: 1,
-    cores: 0.4,
-    testTimeoutMs: 120_000,
-    limitMinutes: 15,
-  },
+  // Tests that only run jobs, so that one mesh serves them all.
   {
     name: "jobs",
     stage: "ci",
-    include: [SHARED_MESH_FILES],
-    needs: [],
-    workers: 1,
+    include: SHARED_MESH,
     sharesMesh: true,
     cores: 0.3,
+    testTimeoutMs: 300_000,
+    limitMinutes: 30,
+  },
+  // Features and faults on a mesh of the file's own, on loopback.
+  {
+    name: "cluster",
+    stage: "ci",
+    include: ["test/{cluster,faults}/**/*.test.ts", VOLUMES],
+    exclude: [LONG, SMOKE, LAUNCHERS, STORAGE, DOCKER, ...SHARED_MESH],
+    unitsAtOnce: 4,
+    cores: 0.4,
+    testTimeoutMs: 300_000,
+    limitMinutes: 30,
+  },
+  // Random histories in virtual time.
+  {
+    name: "simulation",
+    stage: "ci",
+    include: ["test/sim/**/*.test.ts", HISTORIES],
+    exclude: [LONG],
+    workers: "all cores",
+    cores: 1,
+    testTimeoutMs: 120_000,
+    limitMinutes: 12,
+  },
+  // Other projects' published inputs and results.
+  {
+    name: "conformance",
+    stage: "ci",
+    include: ["test/{peers,conformance}/**/*.test.ts"],
+    exclude: [LONG],
+    workers: "all cores",
+    cores: 0.8,
     testTimeoutMs: 120_000,
     limitMinutes: 15,
   },
+  // Layers, vocabulary, generated code and the manual's links.
+  {
+    name: "project",
+    stage: "ci",
+    include: [PROJECT],
+    cores: 0.6,
+    testTimeoutMs: 240_000,
+    limitMinutes: 6,
+  },
+
+  // One training under each two options and events. It comes first, because a file may take a whole slice.
+  {
+    name: "pairs",
+    stage: "long",
+    include: ["test/pairs/*.long.test.ts"],
+    unitsAtOnce: 1,
+    testTimeoutMs: 600_000,
+    limitMinutes: 43,
+  },
+  // Real frameworks, tools and networks, VMs, and months of jobs.
+  {
+    name: "journeys",
+    stage: "long",
+    include: [`${JOURNEY_FOLDERS}/*.test.ts`],
+    exclude: [CI, DOCKER],
+    unitsAtOnce: 1,
+    testTimeoutMs: 1_600_000,
+    limitMinutes: 28,
+  },
+  // Further cases of the features and faults that CI shows once.
+  {
+    name: "variants",
+    stage: "long",
+    include: [`${CODE_FOLDERS}/${LONG}`, `test/${LONG}`, STORAGE],
+    exclude: ["test/pairs/**", JOURNEY_FOLDERS],
+    unitsAtOnce: 1,
+    testTimeoutMs: 600_000,
+    limitMinutes: 22,
+  },
 ];
 
-/** The suites of vitest, the longest first. vitest.config.ts makes one project out of each. */
+/** The suites of vitest. vitest.config.ts makes one project out of each. */
 export const testSuites: readonly TestSuite[] = PROJECTS.map((suite) => ({ kind: "tests", ...suite }));
 
 const SIMULATORS: readonly (readonly [name: string, script: string, seeds: number])[] = [

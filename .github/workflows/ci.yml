@@ -17,7 +17,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 45 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 60 }}
     strategy:
       fail-fast: false
       matrix:
@@ -43,6 +43,9 @@ jobs:
       - if: github.event_name == 'schedule'
         # Exit code 3 says that slices are left.
         run: until npm run test:long -- --shard ${{ matrix.shard }}; do [ $? = 3 ] || exit 1; done
+      - if: always() && github.event_name == 'schedule'
+        name: Show the time of each unit
+        run: sed 's/^/    /' node_modules/.cache/long-times.tsv >>"$GITHUB_STEP_SUMMARY"
 
   macos-client:
     runs-on: macos-15
@@ -55,4 +58,4 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --force
-      - run: npx vitest run --project unit cli/client cli/commands/submit/code
+      - run: npx vitest run --project unit --project slow-unit cli/client cli/commands/submit/code

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import { afterAll, beforeAll } from "vitest";
 import { ContainerHarness } from "../executor/testing/container-harness.ts";
 import { PrivateEngine } from "../executor/testing/engine.fixture.ts";

@@ -1,3 +1,4 @@
+// Needs: root, storage servers
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import * as fs from "node:fs";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import Docker from "dockerode";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

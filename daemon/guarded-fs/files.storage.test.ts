@@ -1,3 +1,4 @@
+// Needs: root
 import { execFileSync } from "node:child_process";
 import {
   constants,

@@ -1,3 +1,4 @@
+// Needs: root
 import { spawnSync } from "node:child_process";
 import { chmodSync, symlinkSync } from "node:fs";
 import { expect, it } from "vitest";

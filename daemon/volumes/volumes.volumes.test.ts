@@ -1,3 +1,4 @@
+// Needs: root, storage servers
 import {
   existsSync,
   mkdirSync,

@@ -1,3 +1,4 @@
+// Needs: chromium
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { TestMesh } from "../harness/test-mesh.ts";

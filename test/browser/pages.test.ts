@@ -1,3 +1,4 @@
+// Needs: chromium
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { fleetCases } from "./cases/fleet.ts";

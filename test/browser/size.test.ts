@@ -1,3 +1,4 @@
+// Needs: chromium
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";

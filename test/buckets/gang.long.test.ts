@@ -1,3 +1,4 @@
+// Needs: root, storage servers, minio, old rclone, debian unstable
 import { testGangs } from "./gang-suite.ts";
 import { testClient } from "./client-suite.ts";
 

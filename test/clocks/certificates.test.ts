@@ -1,3 +1,4 @@
+// Needs: gcc
 import { spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

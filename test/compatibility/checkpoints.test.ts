@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, compatibility, debootstrap
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Lab } from "../journeys/lab.ts";

@@ -1,3 +1,4 @@
+// Needs: root, torch, compatibility
 import { execFile } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

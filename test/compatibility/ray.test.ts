@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, compatibility, debootstrap
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { OFFLINE, openShell, startDevelopmentMesh } from "./fleets.ts";
 

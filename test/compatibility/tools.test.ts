@@ -1,3 +1,4 @@
+// Needs: root, mpi, compatibility, storage servers
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";

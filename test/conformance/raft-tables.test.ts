@@ -1,3 +1,4 @@
+// Needs: shared data
 /** The quorum and confchange scripts of etcd-io/raft, compared by result. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

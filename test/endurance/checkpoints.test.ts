@@ -1,3 +1,4 @@
+// Needs: python
 import { describe } from "vitest";
 import { itResumesFromCheckpoints } from "../cluster/storage/checkpoints-suite.ts";
 

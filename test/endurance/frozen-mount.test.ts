@@ -1,3 +1,4 @@
+// Needs: root, storage servers
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, xfs, debootstrap
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { makeInstalledLike } from "../harness/installed-like.ts";

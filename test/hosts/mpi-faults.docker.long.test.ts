@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, docker
 import { execFileSync } from "node:child_process";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";

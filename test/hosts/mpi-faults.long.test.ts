@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi
 import { testMpiFaults } from "./mpi-faults-suite.ts";
 import { MPIS } from "./mpi-jobs.ts";
 

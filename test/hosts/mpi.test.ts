@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, gcc
 import { execFileSync } from "node:child_process";
 import {
   existsSync,

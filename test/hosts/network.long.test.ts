@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { TestMesh } from "../harness/test-mesh.ts";
 import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces
 import { testNodeLoss } from "./node-loss-suite.ts";
 import { CUTS, STALL } from "./node-loss.ts";
 

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, torch
 import { execFile, execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, torch
 import { expect, it, onTestFinished } from "vitest";
 import { poolTest } from "../harness/pool-test.ts";
 import { startOnHosts } from "./mesh-on-hosts.ts";

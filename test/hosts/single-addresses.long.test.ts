@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi
 import { expect, it, onTestFinished } from "vitest";
 import { repositoryRoot, SYSTEM_PYTHON } from "../machine.ts";
 import { startOnHosts } from "./mesh-on-hosts.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";

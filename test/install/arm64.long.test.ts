@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, debootstrap
 // The arm64 archive under qemu-user, with pages of 64 KiB. Node and its addons are arm64; the kernel, the shell and the
 // jobs are not.
 import { cpSync, existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";

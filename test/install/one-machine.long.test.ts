@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, gcc, debootstrap
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

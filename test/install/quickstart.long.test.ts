@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, debootstrap
 import { readFileSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, debootstrap
 import { rmSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
 import { makeArchive } from "./archive.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, debootstrap
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { copyBuild, joinLineIn, makeArchive } from "./archive.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, debootstrap
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { FRAMEWORKS_PREFIX } from "../machine.ts";

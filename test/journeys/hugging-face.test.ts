@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, debootstrap
 import { describe } from "vitest";
 import { itSurvivesMoveAndNodeLoss } from "./survival-suite.ts";
 

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, debootstrap
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, it } from "vitest";

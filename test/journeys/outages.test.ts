@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, open mpi 5, frameworks, gcc, debootstrap
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

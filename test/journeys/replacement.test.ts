@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, debootstrap
 import { rmSync } from "node:fs";
 import { expect, it } from "vitest";
 import { joinLineIn, makeArchive } from "../install/archive.ts";

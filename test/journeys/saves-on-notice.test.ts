@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, debootstrap
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Lab } from "./lab.ts";
 import { Training } from "./training.ts";

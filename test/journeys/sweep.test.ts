@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, debootstrap
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Job, MeshStatus, Sweep } from "../../cli/client/client.ts";
 import { Lab } from "./lab.ts";

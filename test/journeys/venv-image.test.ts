@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, loop devices, frameworks, gcc, debootstrap
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { FILES, HOST_PACKAGES } from "../chaos/image.ts";
 import { FRAMEWORKS_PREFIX } from "../machine.ts";

@@ -1,3 +1,4 @@
+// Needs: root, python
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -11,7 +12,7 @@ import { environmentFor } from "./shell.ts";
 // Each command of the manual runs against one development mesh and has to succeed, unless it is named below.
 // A page finds the mesh idle and must not rely on other pages. To run one page:
 //
-//     npx vitest run --project variants manual/commands -t docs/jobs/results.md
+//     npx vitest run manual/commands -t docs/jobs/results.md
 
 const dir = mkdtempSync(join(tmpdir(), "gm-"));
 const data = join(dir, "home/.gpumesh-dev");

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { surveyNetworks } from "../../daemon/agent/network/survey.ts";
 import { connectsAll, makeLayout, naiveChoice, segmentOf } from "./layout.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces
 import { expect, it, onTestFinished } from "vitest";
 import { describeJob } from "../../cli/commands/job/describe-job.ts";
 import { makeFileTree } from "../../runtime/file-tree.fixture.ts";

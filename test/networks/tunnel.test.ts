@@ -1,3 +1,4 @@
+// Needs: root, network namespaces
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, nvidia, gcc, docker
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, nvidia, gcc
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { findStacks } from "../../cli/commands/job/stacks.ts";
 import { addContributor, type Contributor, restrictToVideo } from "./contributor.ts";

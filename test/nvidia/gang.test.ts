@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, nvidia, gcc
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { connectedRanks, gang, type GpuMesh, NCCL_RANK, startGpuMesh } from "./gpu-mesh.ts";
 

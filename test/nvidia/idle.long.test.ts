@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, nvidia, gcc
 import { expect, it, onTestFinished } from "vitest";
 import type { GpuFacts, GpuHost } from "./gpu-host.ts";
 import { startGpuMesh } from "./gpu-mesh.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, nvidia, gcc
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, nvidia, cuda torch, gcc
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CUDA_TORCH_PREFIX, CUDA_TORCH_STACK } from "../machine.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, storage servers, docker, shared data
 import { testRecipes } from "./recipes-suite.ts";
 
 testRecipes(/./);

@@ -1,3 +1,4 @@
+// Needs: root, storage servers, minio, release
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

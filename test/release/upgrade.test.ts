@@ -1,3 +1,4 @@
+// Needs: mpi, release
 import { releases } from "./release.ts";
 import { itUpgradesFrom } from "./upgrade-suite.ts";
 

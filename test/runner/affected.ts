@@ -4,19 +4,19 @@ import { basename, dirname, join } from "node:path";
 import { repositoryRoot } from "../machine.ts";
 import { program, testSuites } from "../suites.ts";
 import { readProject, type SourceFile } from "../tidy/source-file.ts";
-import { narrowTo, testFiles } from "./selection.ts";
-import type { Suite } from "./suite.ts";
+import { testFiles, unitsOf } from "./selection.ts";
+import type { Unit } from "./suite.ts";
 
 /** No file imports them, and every test depends on them. */
 const SETTINGS = ["package.json", "package-lock.json", "vitest.config.ts"];
 
 /**
- * The suites that check the files that differ from the commit: the static checks, the changed tests, and the unit tests in those
+ * The units that check the files that differ from the commit: the static checks, the changed tests, and the unit tests in those
  * files' folders.
  *
  * @param withDependents adds the checks of layers and manual, the unit tests that depend on those files, and for a change to the daemon the meshes of `npm test`
  */
-export function suitesForChange(commit: string, withDependents: boolean): readonly Suite[] {
+export function unitsForChange(commit: string, withDependents: boolean): readonly Unit[] {
   const git = (...words: readonly string[]): readonly string[] =>
     execFileSync("git", words, { cwd: repositoryRoot, encoding: "utf8" }).split("\0").slice(0, -1);
   const changed = [
@@ -30,15 +30,16 @@ export function suitesForChange(commit: string, withDependents: boolean): readon
   const affectsAll = withDependents && changed.some((path) => SETTINGS.includes(path));
   const hasScripts = present.some((path) => !/\.(?:ts|md|json|proto)$/.test(path));
   return [
-    { ...program("checks", "test", "check:static", present, 10), cores: 1.2 },
-    ...(hasScripts ? [program("scripts", "test", "check:scripts", [], 3, ["linters"])] : []),
+    ...unitsOf({ ...program("checks", "test", "check:static", present, 10), cores: 1.2 }),
+    ...(hasScripts ? unitsOf(program("scripts", "test", "check:scripts", [], 3, ["linters"])) : []),
     ...testSuites.flatMap((suite) => {
-      const isUnit = suite.name === "unit";
+      const isUnit = suite.name === "unit" || (suite.name === "slow-unit" && withDependents);
       const isWhole = affectsAll || (!isUnit && dependents.has("daemon/main.js"));
-      if ((suite.name === "project" && withDependents) || (suite.stage === "test" && isWhole)) return suite;
+      if ((suite.name === "project" && withDependents) || (suite.stage === "test" && isWhole))
+        return unitsOf(suite);
       if (suite.stage === "long") return [];
       const chosen = isUnit ? [...findNeighbours(testFiles(suite), changed), ...dependents] : changed;
-      return narrowTo(new Set(chosen), suite);
+      return unitsOf(suite, new Set(chosen));
     }),
   ];
 }

@@ -17,6 +17,14 @@ describe("outcomeOfTests", () => {
     });
   });
 
+  it("names the files in which no test ran", () => {
+    const report = reportOf([
+      { status: "passed", tests: { a: "passed", b: "skipped" } },
+      { status: "passed", tests: { c: "skipped" } },
+    ]);
+    expect(outcomeOfTests(report, done).skippedFiles).toEqual(["file-1.test.ts"]);
+  });
+
   it("counts a file that could not be loaded as a failure", () => {
     const report = reportOf([{ status: "failed", tests: {} }]);
     expect(outcomeOfTests(report, ended)).toMatchObject({

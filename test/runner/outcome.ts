@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** How a suite ended. */
+/** How a unit ended. */
 export const Outcome = z.object({
   passed: z.number(),
   failed: z.number(),
@@ -8,7 +8,9 @@ export const Outcome = z.object({
   faults: z.array(z.string()),
   /** One for each skipped test. */
   skipReasons: z.array(z.string()),
-  /** Why the whole suite was skipped. */
+  /** The files in which every test skipped itself. */
+  skippedFiles: z.array(z.string()).readonly().optional(),
+  /** Why the file or program was not started. */
   unmetNeeds: z.array(z.string()).readonly().optional(),
   /** The seeds or fuzz inputs that passed. */
   samples: z.object({ unit: z.string(), count: z.number() }).optional(),
@@ -18,7 +20,12 @@ export type Outcome = Readonly<z.infer<typeof Outcome>>;
 
 export const EMPTY_OUTCOME: Outcome = { passed: 0, failed: 0, faults: [], skipReasons: [] };
 
-/** How the process of a suite ended. */
+/** Each fault counts as one failure. */
+export function addFaults(outcome: Outcome, faults: readonly string[]): Outcome {
+  return { ...outcome, failed: outcome.failed + faults.length, faults: [...outcome.faults, ...faults] };
+}
+
+/** How the process of a unit ended. */
 export type Exit = { readonly code: number | null; readonly timedOut: boolean };
 
 const Report = z.object({
@@ -74,8 +81,15 @@ export function outcomeOfTests(
         ({ fullName, failureMessages }) => `${name}: ${fullName}\n${beginningOf(failureMessages.join("\n"))}`,
       ),
   );
+  const skippedFiles = testResults
+    .filter(
+      ({ status, assertionResults }) =>
+        status !== "failed" && !assertionResults.some((test) => test.status === "passed"),
+    )
+    .map(({ name }) => name);
   return {
     ...EMPTY_OUTCOME,
+    skippedFiles,
     passed: numPassedTests,
     failed: numFailedTests + faults.length,
     faults: [...failedTests, ...faults],

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { suites } from "../suites.ts";
 import { runQueue } from "./queue.ts";
-import { SLICE_MINUTES } from "./selection.ts";
+import { SLICE_MINUTES } from "./run-request.ts";
 
 it("runs suites side by side while cores are left, and one without a demand alone", async () => {
   const queued = [
@@ -23,6 +23,20 @@ it("runs suites side by side while cores are left, and one without a demand alon
     },
   );
   expect(seen).toEqual(["a", "ad", "dc", "b"]);
+});
+
+it("runs no more units of a lane than its width, though cores are left", async () => {
+  const queued = ["a", "a", "a", "b"].map((name) => ({
+    lane: { name, width: 2 },
+    cores: 1,
+    limitMinutes: 1,
+  }));
+  const begun: string[] = [];
+  await runQueue(queued, { cores: 8, minutesLeft: () => Infinity }, async ({ lane }) => {
+    begun.push(lane.name);
+    await nextTurn();
+  });
+  expect(begun).toEqual(["a", "a", "b", "a"]);
 });
 
 it("begins no suite that might outlast the slice", async () => {

@@ -1,36 +1,33 @@
 import { globSync } from "node:fs";
+import { matchesGlob } from "node:path";
 import { repositoryRoot } from "../machine.ts";
-import type { Suite, TestSuite } from "./suite.ts";
+import { testSuites } from "../suites.ts";
+import type { Stage, Suite, TestSuite, Unit } from "./suite.ts";
 
-/** One call of the long run ends within this time. */
-export const SLICE_MINUTES = 44;
+const filesBySuite = new Map<TestSuite, readonly string[]>();
 
-export function testFiles({ selection, include, exclude = [] }: TestSuite): readonly string[] {
-  return (
-    selection?.files ??
-    globSync(include, { cwd: repositoryRoot, exclude: ["**/node_modules", ...exclude] }).toSorted()
-  );
+export function testFiles(suite: TestSuite): readonly string[] {
+  const exclude = ["**/node_modules", ...(suite.exclude ?? [])];
+  const files =
+    filesBySuite.get(suite) ?? globSync(suite.include, { cwd: repositoryRoot, exclude }).toSorted();
+  filesBySuite.set(suite, files);
+  return files;
 }
 
-/** In the long run each file is a suite of its own, so that a slice can end after any of them. */
-export function splitByFile(suite: Suite): readonly Suite[] {
-  if (suite.kind !== "tests" || suite.stage !== "long") return [suite];
-  return testFiles(suite).map((file) => ({
-    ...suite,
-    name: `${suite.name} (${file})`,
-    selection: { project: suite.name, files: [file] },
-  }));
+export function holds({ include, exclude = [] }: TestSuite, path: string): boolean {
+  const matches = (glob: string): boolean => matchesGlob(path, glob);
+  return include.some(matches) && !exclude.some(matches);
 }
 
-/** The suite with only those of its files; none if it has none of them. */
-export function narrowTo(files: ReadonlySet<string>, suite: TestSuite): readonly TestSuite[] {
-  const chosen = testFiles(suite).filter((file) => files.has(file));
-  return chosen.length === 0 ? [] : [{ ...suite, selection: { project: suite.name, files: chosen } }];
+/** Undefined for a path that no suite holds. */
+export function stageOf(path: string): Stage | undefined {
+  return testSuites.find((suite) => holds(suite, path))?.stage;
 }
 
-/** @param shard such as `2/4`, for the second of four machines */
-export function takeShard(suites: readonly Suite[], shard: string): readonly Suite[] {
-  const [nth = 0, count = 0] = /^\d+\/\d+$/.test(shard) ? shard.split("/").map(Number) : [];
-  if (nth < 1 || nth > count) throw new Error(`--shard ${shard}: give a share such as 2/4`);
-  return suites.filter((_, index) => index % count === nth - 1);
+/** @param only leaves out all other files */
+export function unitsOf(suite: Suite, only?: ReadonlySet<string>): readonly Unit[] {
+  if (suite.kind === "program") return [{ name: suite.name, suite, files: [] }];
+  const files = testFiles(suite).filter((file) => only?.has(file) ?? true);
+  if (suite.unitsAtOnce !== undefined) return files.map((file) => ({ name: file, suite, files: [file] }));
+  return files.length === 0 ? [] : [{ name: suite.name, suite, files }];
 }

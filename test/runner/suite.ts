@@ -1,9 +1,10 @@
-/** Something that a machine must have before a suite can run there; test/machine.ts knows how to find out. */
+/** Something that a machine must have before a test file or a program can run there; test/machine.ts knows how to find out. */
 export type Need =
   | "root"
   | "network namespaces"
   | "loop devices"
   | "xfs"
+  | "python"
   | "mpi"
   | "open mpi 5"
   | "torch"
@@ -37,15 +38,17 @@ export type Need =
  */
 export type Stage = "test" | "ci" | "long";
 
-/** Tests or checks that run in one process of their own. */
 export type Suite = TestSuite | Program;
 
+/** The part of a suite that runs in one process, with a time limit and an outcome of its own. A program has no files. */
+export type Unit = { readonly name: string; readonly suite: Suite; readonly files: readonly string[] };
+
 type Demand = {
-  /** How many cores it keeps busy on average. Suites run side by side while there are cores left. By default it runs alone. */
+  /** How many cores a unit keeps busy on average. Units run side by side while there are cores left. By default each runs alone. */
   readonly cores?: number;
 };
 
-/** Test files that vitest runs. */
+/** Test files that vitest runs. Each states its own needs: see `readNeeds`. */
 export type TestSuite = Demand & {
   readonly kind: "tests";
   readonly name: string;
@@ -53,20 +56,18 @@ export type TestSuite = Demand & {
   /** The test files, as globs relative to the repository root. Every test file belongs to exactly one suite. */
   readonly include: readonly string[];
   readonly exclude?: readonly string[];
-  readonly needs: readonly Need[];
+  /** Each file is a unit, and at most so many run at a time. By default all files are one unit. */
+  readonly unitsAtOnce?: number;
   /**
-   * How many files run at a time. Most tests with real daemons wait, so two run well on two cores. Tests of losses need the
-   * machine for themselves, because a daemon has to be back in time. Those of "all cores" share their processes too, so that
-   * the code is loaded once for each core: a test there puts back what it changes of its process.
+   * How many files of a unit run at a time; one by default. Those of "all cores" share their processes too, so that the code is
+   * loaded once for each core: a test there puts back what it changes of its process.
    */
-  readonly workers: "all cores" | 1 | 2;
+  readonly workers?: "all cores" | 2;
   readonly testTimeoutMs: number;
-  /** The suite is stopped, and has failed, after this long. In the long run, each file has this time. */
+  /** A unit is stopped, and has failed, after this long. */
   readonly limitMinutes: number;
   /** Its files take turns on one mesh: see `borrowMesh`. */
   readonly sharesMesh?: true;
-  /** Only these files of this project of vitest run. */
-  readonly selection?: { readonly project: string; readonly files: readonly string[] };
 };
 
 /**

@@ -3,7 +3,7 @@ import { Outcome } from "./outcome.ts";
 
 const INDEX_LINE_MAX = 240;
 
-/** The outcomes of a run, by the name of the suite. */
+/** The outcomes of a run, by the name of the unit or of the skipped file. */
 export const Tally = z.record(z.string(), Outcome);
 export type Tally = z.infer<typeof Tally>;
 

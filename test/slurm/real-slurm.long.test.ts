@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, slurm
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startRealSlurm } from "./real-slurm.ts";
 import { runScript, type Cluster } from "./run-script.ts";

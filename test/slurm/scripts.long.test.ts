@@ -1,3 +1,4 @@
+// Needs: mpi
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, slurm tools
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -31,7 +31,7 @@ const marks: readonly Mark[] = [
     pattern: /\b(?:it|test|describe|suite)(?:\.\w+)*\.(?:[o]nly|[s]kip|[t]odo)\b/,
     what: "a test that is left out, or that leaves all others out",
     remedy:
-      "Run it or delete it; a test that needs more than this machine has goes into a suite with that need",
+      "Run it or delete it; a test that needs more than this machine has states that in its file's line `// Needs:`",
     appliesTo: isCode,
   },
   {

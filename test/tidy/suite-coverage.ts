@@ -1,4 +1,4 @@
-import { matchesGlob } from "node:path";
+import { holds } from "../runner/selection.ts";
 import type { TestSuite } from "../runner/suite.ts";
 import { isTest, type Complaint, type SourceFile } from "./source-file.ts";
 
@@ -14,9 +14,4 @@ export function suiteComplaints({ path }: SourceFile, suites: readonly TestSuite
       remedy: "Move it, or mend the globs in test/suites.ts, so that exactly one suite holds it",
     },
   ];
-}
-
-function holds({ include, exclude = [] }: TestSuite, path: string): boolean {
-  const matches = (glob: string): boolean => matchesGlob(path, glob);
-  return include.some(matches) && !exclude.some(matches);
 }

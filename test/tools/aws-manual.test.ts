@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, tools
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

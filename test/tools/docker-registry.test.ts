@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, registry, docker
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

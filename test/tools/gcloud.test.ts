@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, python, tools
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

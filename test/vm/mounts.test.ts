@@ -1,3 +1,4 @@
+// Needs: root, storage servers, debootstrap, qemu
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Installed } from "./installed.ts";
 import { password } from "../../daemon/volumes/testing/storage-servers.fixture.ts";

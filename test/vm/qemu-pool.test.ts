@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, debootstrap, qemu
 import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

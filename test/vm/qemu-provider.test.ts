@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, python, qemu
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

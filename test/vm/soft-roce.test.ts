@@ -1,3 +1,4 @@
+// Needs: root, debootstrap, qemu
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs: root, debootstrap, qemu
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Installed } from "./installed.ts";
 import type { Vm } from "./vm.ts";

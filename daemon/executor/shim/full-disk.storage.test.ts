@@ -1,3 +1,4 @@
+// Needs: root
 import { execFileSync } from "node:child_process";
 import { mkdirSync, existsSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

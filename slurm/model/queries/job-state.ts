@@ -41,7 +41,7 @@ export function parseStates(words: readonly string[] | undefined): readonly stri
   });
 }
 
-/** The API gives causes only as text. test/slurm-queries.test.ts checks the patterns against the scheduler. */
+/** The API gives causes only as text. test/slurm-queries.ci.test.ts checks the patterns against the scheduler. */
 export function classify(job: Job): readonly [state: State, reason: string] {
   switch (job.state) {
     case "queued":

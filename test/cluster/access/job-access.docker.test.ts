@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import { chmodSync } from "node:fs";
 import { afterAll, beforeAll, describe } from "vitest";
 import { PrivateEngine } from "../../../daemon/executor/testing/engine.fixture.ts";

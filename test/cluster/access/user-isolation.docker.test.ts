@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, docker
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

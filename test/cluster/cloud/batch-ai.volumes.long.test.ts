@@ -1,3 +1,4 @@
+// Needs: root
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { BatchAiMesh } from "../../harness/batch-ai-mesh.ts";

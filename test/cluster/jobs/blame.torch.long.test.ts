@@ -1,3 +1,4 @@
+// Needs: torch
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lastWords } from "../../../cli/commands/job/last-words.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import { execFile } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

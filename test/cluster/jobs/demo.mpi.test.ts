@@ -1,3 +1,4 @@
+// Needs: mpi
 import { spawn } from "node:child_process";
 import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Needs: mpi
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, docker
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";

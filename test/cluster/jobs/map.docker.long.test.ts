@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import { execFile } from "node:child_process";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";

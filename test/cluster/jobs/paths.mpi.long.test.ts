@@ -1,3 +1,4 @@
+// Needs: mpi
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { removeShortPaths } from "../../../daemon/executor/short-path.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, docker
 import { execFileSync, spawn } from "node:child_process";
 import { chmodSync, cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

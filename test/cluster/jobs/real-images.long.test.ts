@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, python, docker
 /** Small images with the traits of widely used ones. `docker run` gives the expected output. */
 import { execFile, spawn } from "node:child_process";
 import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Needs: python
 import { spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cliProgram } from "../../../package/programs.fixture.ts";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, docker
 import { afterAll, beforeAll } from "vitest";
 import { PrivateEngine } from "../../../daemon/executor/testing/engine.fixture.ts";
 import { testAdoption } from "./adoption-suite.ts";

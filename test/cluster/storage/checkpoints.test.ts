@@ -1,3 +1,4 @@
+// Needs: python
 import { describe } from "vitest";
 import { itResumesFromCheckpoints } from "./checkpoints-suite.ts";
 

@@ -1,3 +1,4 @@
+// Needs: root, strace
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import {
   closeSync,

@@ -1,3 +1,4 @@
+// Needs: root
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

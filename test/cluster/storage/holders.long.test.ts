@@ -1,3 +1,4 @@
+// Needs: python
 import * as fs from "node:fs";
 import { execFile } from "node:child_process";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs: root
 import * as fs from "node:fs";
 import { execFile, execFileSync } from "node:child_process";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// Needs: root
 import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {

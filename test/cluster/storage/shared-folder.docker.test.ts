@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, mpi, docker
 import { execFile, execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { realpath } from "node:fs/promises";

@@ -1,3 +1,4 @@
+// Needs: python
 import { execFile } from "node:child_process";
 import { chmodSync, globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs: root, network namespaces, storage servers, docker
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, assert, beforeAll, beforeEach, expect, it } from "vitest";

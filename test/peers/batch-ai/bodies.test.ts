@@ -1,3 +1,4 @@
+// Needs: shared data
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { describeFault } from "../../../scheduler/model/fault.ts";

@@ -1,3 +1,4 @@
+// Needs: shared data
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { batchAiJobFile } from "../../../scheduler/jobfile/schema/job-file-schema.ts";

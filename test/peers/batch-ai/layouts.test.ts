@@ -1,3 +1,4 @@
+// Needs: shared data
 import { basename } from "node:path";
 import { expect, it } from "vitest";
 import { runnablePartOf } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";

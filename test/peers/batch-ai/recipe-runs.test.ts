@@ -1,3 +1,4 @@
+// Needs: python, shared data
 import {
   globSync,
   mkdirSync,

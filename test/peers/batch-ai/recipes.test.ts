@@ -1,3 +1,4 @@
+// Needs: shared data
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

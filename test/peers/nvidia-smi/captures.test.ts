@@ -1,3 +1,4 @@
+// Needs: shared data
 import { describe, expect, it } from "vitest";
 import { parseNvidiaSmiList } from "../../../daemon/hardware/nvidia-smi-parser/list.ts";
 import { parseNvidiaSmiQuery } from "../../../daemon/hardware/nvidia-smi-parser/parse-query.ts";

@@ -179,7 +179,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     bug: "thaw-by-old-order",
     what: "an order of an earlier session resumes a paused part",
     // The order to stop comes before the new lease, and takes the old order back.
-    unitTests: "daemon/agent/agent-pause.test.ts",
+    unitTests: "daemon/agent/agent-pause.ci.test.ts",
     edits: [
       { file: DEADLINES, find: "this.#orderedIn.get(part) === session", put: "this.#orderedIn.has(part)" },
     ],
@@ -230,13 +230,13 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "unfenced-for-good",
     what: "a node that was the only witness keeps its ranks without a deadline",
-    unitTests: "daemon/agent/agent-pause.test.ts",
+    unitTests: "daemon/agent/agent-pause.ci.test.ts",
     edits: [{ file: "daemon/executor/executor.ts", find: "{ allowEarlier: true }", put: "{}" }],
   },
   {
     bug: "leaves-with-last-copy",
     what: "a node leaves before its last copies have moved",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       {
         file: "scheduler/state/artifacts/clean-up.ts",
@@ -248,7 +248,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "name-counts-as-copy",
     what: "a new machine counts as a holder of what a removed node of its name had",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       {
         file: "scheduler/state/artifacts/catalogue.ts",
@@ -260,7 +260,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "copies-only-on-spot",
     what: "two copies on spot nodes count as enough",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       { file: "scheduler/state/artifacts/plan.ts", find: "(lacksCopy || isExposed)", put: "lacksCopy" },
     ],
@@ -268,13 +268,13 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "wiped-copy-counts",
     what: "a node is not asked for the copies that the catalogue counts on",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [{ file: "scheduler/state/artifacts/audit.ts", find: "isCounted: true", put: "isCounted: false" }],
   },
   {
     bug: "repaired-copy-collected",
     what: "a node deletes a copy that it got by repair",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       {
         file: "scheduler/state/artifacts/gate.ts",
@@ -286,7 +286,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "results-stay-on-spot",
     what: "the results of an ended job stay only on its spot node",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       { file: "scheduler/state/artifacts/plan.ts", find: 'atRisk === "eager"', put: 'atRisk === "keep"' },
     ],
@@ -294,7 +294,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "copies-kept-for-ever",
     what: "the record of an artifact outlives all that needed it",
-    unitTests: "scheduler/explain/copies.test.ts",
+    unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       { file: "scheduler/state/artifacts/clean-up.ts", find: " && job.removed === undefined", put: "" },
     ],

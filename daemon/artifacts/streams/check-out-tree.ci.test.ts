@@ -1,3 +1,4 @@
+// Needs: python
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";

@@ -7,35 +7,34 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 import { repositoryRoot } from "../machine.ts";
-import type { Program, Suite, TestSuite } from "./suite.ts";
+import { testFiles } from "./selection.ts";
+import type { Program, Suite, TestSuite, Unit } from "./suite.ts";
 import { endLeftBehind } from "./left-behind.ts";
-import { Outcome, outcomeOfProgram, outcomeOfTests, type Exit } from "./outcome.ts";
+import { addFaults, Outcome, outcomeOfProgram, outcomeOfTests, type Exit } from "./outcome.ts";
 import { reportFiles, REPORTS_VARIABLE, VERBOSE_VARIABLE } from "./reports.ts";
 
 export interface RunOptions {
   readonly signal: AbortSignal;
-  /** The suite gets a network namespace from which nothing can be reached. */
+  /** The unit gets a network namespace from which nothing can be reached. */
   readonly isIsolated: boolean;
   /** Is called now and then with the number of test files that have ended. */
   readonly onProgress: (files: number) => void;
 }
 
 /**
- * Runs one suite until it ends or reaches its time limit, and collects its output. Then ends all processes that the
- * suite has left, which count as one failure. Aborting `signal` stops the suite.
+ * Runs one unit until it ends or reaches its time limit, and collects its output. Then ends all processes that the
+ * unit has left, which count as one failure. Aborting `signal` stops the unit.
  */
-export async function runSuite(suite: Suite, options: RunOptions): Promise<Outcome> {
+export async function runUnit({ suite, files }: Unit, options: RunOptions): Promise<Outcome> {
   const mark = randomUUID();
   const outcome =
-    suite.kind === "tests" ? await runTests(suite, mark, options) : await runProgram(suite, mark, options);
+    suite.kind === "tests"
+      ? await runTests(suite, files, mark, options)
+      : await runProgram(suite, mark, options);
   const left = await endLeftBehind(`${MARK_NAME}=${mark}`);
   if (left.length === 0) return outcome;
   const names = left.map(({ pid, command }) => `${pid} (${command})`).join(", ");
-  return {
-    ...outcome,
-    failed: outcome.failed + 1,
-    faults: [...outcome.faults, `left processes behind, now ended: ${names}`],
-  };
+  return addFaults(outcome, [`left processes behind, now ended: ${names}`]);
 }
 
 /** Like a real machine, it has a card with a route: without one, the launch of Open MPI differs. The cable leads nowhere. */
@@ -55,18 +54,23 @@ const OUTPUT_CHARACTERS_MAX = 1_000_000;
  */
 const LAST_OUTPUT_MS = 1_000;
 
-async function runTests(suite: TestSuite, mark: string, options: RunOptions): Promise<Outcome> {
+async function runTests(
+  suite: TestSuite,
+  files: readonly string[],
+  mark: string,
+  options: RunOptions,
+): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-test-"));
   const { tests, strayErrors, skipReasons, progress } = reportFiles(folder);
   const watch = setInterval(() => options.onProgress(textOf(progress)?.length ?? 0), 1_000);
   try {
-    const { project = suite.name, files = [] } = suite.selection ?? {};
+    const isWhole = files.length === testFiles(suite).length;
     const args = [
       join(repositoryRoot, "node_modules/vitest/vitest.mjs"),
       "run",
       "--project",
-      project,
-      ...files,
+      suite.name,
+      ...(isWhole ? [] : files),
     ];
     const variables = { [MARK_NAME]: mark, [REPORTS_VARIABLE]: folder };
     const { exit, output } = await runToEnd(process.execPath, args, suite, variables, options);

@@ -1,3 +1,4 @@
+// Needs: python
 import { spawn, spawnSync } from "node:child_process";
 import {
   existsSync,

@@ -1,0 +1,135 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { readNeeds } from "./needs.ts";
+import { EMPTY_OUTCOME } from "./outcome.ts";
+import { parseRequest } from "./request.ts";
+import { LONG_TIMES, runRequest, SLICE_TALLY, type Machine } from "./run-request.ts";
+import type { Need } from "./suite.ts";
+import { writeTally } from "./tally.ts";
+
+const PLAIN_FILE = "test/cluster/damage/all-files.long.test.ts";
+const TORCH_FILE = "test/cluster/jobs/examples.torch.test.ts";
+const LONG = ["--stage", "long", "--slice"];
+
+let folder = "";
+beforeEach(() => {
+  // No slice runs out of time.
+  vi.useFakeTimers({ toFake: ["performance"] });
+  folder = mkdtempSync(join(tmpdir(), "gpumesh-runner-"));
+});
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(folder, { recursive: true });
+});
+
+describe("skips", () => {
+  it("runs a file without needs on a machine that has nothing", async () => {
+    expect(await run([PLAIN_FILE], { whyNot: () => "missing" })).toMatchObject({
+      code: 0,
+      ran: [PLAIN_FILE],
+    });
+  });
+
+  it.each([TORCH_FILE, "--only interfaces", "--stage ci --require torch"])(
+    "%s fails without PyTorch",
+    async (line) => {
+      const { code, output } = await run(line.split(" "), without("torch"));
+      expect(output).toContain(`${TORCH_FILE} failed: cannot run here: no torch`);
+      expect(code).toBe(1);
+    },
+  );
+
+  it("fails a named program that cannot run", async () => {
+    expect(await run(["--only", "scripts"], without("linters"))).toMatchObject({ code: 1, ran: [] });
+  });
+
+  it("leaves only that file out of a stage, and says why", async () => {
+    const { code, output, ran } = await run(["--stage", "ci"], without("torch"));
+    expect(output).toMatch(new RegExp(`no torch: .*${TORCH_FILE}`));
+    expect(ran).not.toContain(TORCH_FILE);
+    expect(ran).toContain("test/manual/terminal.test.ts");
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    [PLAIN_FILE, 1],
+    ["--only smoke", 1],
+    ["--only smoke --allow-skips", 0],
+  ])("%s exits with %i if the tests skip themselves", async (line, code) => {
+    const runUnit: Machine["runUnit"] = ({ files }) =>
+      Promise.resolve({ ...EMPTY_OUTCOME, skippedFiles: files });
+    expect(await run(line.split(" "), { runUnit })).toMatchObject({ code });
+  });
+
+  it("refuses an unknown need and an unknown path", () => {
+    const file = join(folder, "a.test.ts");
+    writeFileSync(file, "// Needs: root, pytorch\n");
+    expect(() => readNeeds(file)).toThrow('needs "pytorch"');
+    expect(() => parseRequest(["test/clus"])).toThrow("No suite has test/clus");
+  });
+});
+
+describe("the slices' tally", () => {
+  it("spares the next slice of its source the units that have run", async () => {
+    const file = tallyOf("new");
+    const { ran, output } = await run(LONG);
+    expect(ran).not.toContain(PLAIN_FILE);
+    expect(output).toContain(`\n${ran.length + 77} passed, 0 failed`);
+    expect(existsSync(file)).toBe(false);
+  });
+
+  it("does not count for another source", async () => {
+    tallyOf("old");
+    const { ran, output } = await run(LONG);
+    expect(ran).toContain(PLAIN_FILE);
+    expect(output).toContain(`\n${ran.length} passed, 0 failed`);
+  });
+
+  it.each([PLAIN_FILE, "--only=variants"])("is neither read nor changed for %s", async (word) => {
+    const file = tallyOf("new");
+    const before = readFileSync(file, "utf8");
+    const { ran, output } = await run([...LONG, word]);
+    expect(ran).toContain(PLAIN_FILE);
+    expect(output).toContain(`\n${ran.length} passed, 0 failed`);
+    expect(readFileSync(file, "utf8")).toBe(before);
+  });
+});
+
+it("records the time of each long unit", async () => {
+  await run([PLAIN_FILE, TORCH_FILE]);
+  expect(readFileSync(join(folder, LONG_TIMES), "utf8")).toMatch(
+    new RegExp(`^new\\t${PLAIN_FILE}\\tok\\t\\d+\\n$`),
+  );
+});
+
+/** By default the machine has everything, its source is `new`, and each unit passes one test. */
+async function run(args: readonly string[], machine: Partial<Machine> = {}) {
+  const ran: string[] = [];
+  const lines: string[] = [];
+  const code = await runRequest(parseRequest(args), {
+    whyNot: () => undefined,
+    runUnit: ({ name }) => {
+      ran.push(name);
+      return Promise.resolve({ ...EMPTY_OUTCOME, passed: 1 });
+    },
+    busySeconds: () => 0,
+    describeSource: () => "new",
+    recordsFolder: folder,
+    print: (text) => void lines.push(text),
+    signal: new AbortController().signal,
+    ...machine,
+  });
+  return { code, ran, output: lines.join("\n") };
+}
+
+function without(missing: Need): Partial<Machine> {
+  return { whyNot: (need) => (need === missing ? `no ${need}` : undefined) };
+}
+
+function tallyOf(source: string): string {
+  const file = join(folder, SLICE_TALLY);
+  writeTally(file, source, { [PLAIN_FILE]: { ...EMPTY_OUTCOME, passed: 77 } });
+  return file;
+}
