@@ -99,7 +99,7 @@ export class Scene {
   }
 
   /** Throws the refusal, or the faults of the reply. */
-  async call(name: LeaderCallName, fields: object): Promise<void> {
+  async call(name: LeaderCallName, fields: object): Promise<unknown> {
     const request = {
       ...(name !== "SubmitJobs" && name !== "DryRun" && { requestId: this.#nextId() }),
       ...fields,
@@ -109,6 +109,7 @@ export class Scene {
       : await this.#callWithCertificate(name, request);
     const text = JSON.stringify(reply);
     if (text.includes('"allowed"')) throw new Error(text);
+    return reply;
   }
 
   /** A request to the HTTPS port. */
