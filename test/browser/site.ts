@@ -1,13 +1,16 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
+import {
+  sampleDocument,
+  sampleUuid,
+} from "../../daemon/hardware/nvidia-smi-parser/testing/sample-document.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { writeFakeNvidiaSmi } from "../peers/fake-nvidia-smi.ts";
-import { samplePath } from "../peers/nvidia-smi/samples.ts";
 import { cliProgram } from "../../package/programs.fixture.ts";
 import { launchChromium } from "./chromium.ts";
 import { startDashboard, type Dashboard } from "./dashboard.ts";
@@ -26,12 +29,18 @@ export let link = "";
 
 beforeAll(async () => {
   // Of each node's two GPUs, the second is idle.
-  const busy = readFileSync(samplePath("xml/nvidia-k8stest-mock-qx-a100-healthy.xml"), "utf8");
+  const gpus = [50, 0].map((percent, index) => ({
+    pciBusId: `00000000:0${index + 1}:00.0`,
+    uuid: sampleUuid(index),
+    elements: {
+      minor_number: String(index),
+      utilization: `<gpu_util>${percent} %</gpu_util>`,
+      gpu_power_readings:
+        "<power_draw>180.00 W</power_draw><current_power_limit>400.00 W</current_power_limit>",
+    },
+  }));
   const xml = join(folder, "gpus.xml");
-  writeFileSync(
-    xml,
-    busy.replace(/(.*<gpu_util>)50/s, (_, before: string) => `${before}0`),
-  );
+  writeFileSync(xml, sampleDocument(gpus));
   await writeFakeNvidiaSmi(folder, { xml });
   const environment = (): Record<string, string> => ({ PATH: `${folder}:${process.env["PATH"] ?? ""}` });
   mesh = await TestMesh.start({

@@ -1,4 +1,4 @@
-/** A GPU in a small `nvidia-smi -q -x` document for the tests of this folder. */
+/** A GPU in a small `nvidia-smi -q -x` document for tests. */
 export interface SampleGpu {
   readonly pciBusId?: string;
   readonly uuid?: string;
