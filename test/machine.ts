@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { Need } from "./runner/suite.ts";
+import { PREPARED_DATA } from "./scripts/data-sources.ts";
 
 export const REGISTRY = "/var/cache/gpumesh-tests/registry/usr/bin/docker-registry";
 
@@ -199,7 +200,11 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     return whyNoBusybox();
   },
   "shared data": () =>
-    existsSync(sharedData) ? undefined : "no public test data in ../shared/data (see CONTRIBUTING.md)",
+    existsSync(sharedData) ? undefined : "no public test data in ../shared/data (npm run fetch-data)",
+  "prepared data": () =>
+    PREPARED_DATA.every((part) => existsSync(join(sharedData, part)))
+      ? undefined
+      : "no prepared test data, which cannot be fetched (see CONTRIBUTING.md)",
   release: () =>
     Object.values(RELEASED_COMMITS).every((commit) =>
       works("git", ["-C", repositoryRoot, "cat-file", "-e", `${commit}^{commit}`]),

@@ -251,7 +251,10 @@ function chaos(
 
 function fuzzer(name: string, stage: Stage, runs: number): Program {
   const args = ["--runs", String(runs), "--from", "1"];
-  return { ...program(name, stage, "fuzz:nvidia-smi", args, 8, ["shared data"]), sampleUnit: "fuzz inputs" };
+  return {
+    ...program(name, stage, "fuzz:nvidia-smi", args, 8, ["shared data", "prepared data"]),
+    sampleUnit: "fuzz inputs",
+  };
 }
 
 function seeded(simulator: Program): Program {

@@ -38,6 +38,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm run fetch-data
       - if: github.event_name != 'schedule'
         run: .ci/run --shard ${{ matrix.shard }}
       - if: github.event_name == 'schedule'

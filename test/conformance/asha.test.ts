@@ -1,4 +1,4 @@
-// Needs: shared data
+// Needs: shared data, prepared data
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

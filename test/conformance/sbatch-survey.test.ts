@@ -1,4 +1,4 @@
-// Needs: shared data
+// Needs: shared data, prepared data
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";

@@ -7,7 +7,7 @@ import { simulateSharing } from "../../scheduler/simulate/sharing/compare.ts";
 import { assumeResumable, buildWorkload } from "../../scheduler/simulate/sharing/workload.ts";
 import { parseClusterSize, readCluster } from "../../scheduler/simulate/traces/cluster.ts";
 import { readTrace } from "../../scheduler/simulate/traces/formats.ts";
-import { sharedData } from "../machine.ts";
+import { sharedData, whyNot } from "../machine.ts";
 
 const given = (name: string): string => readFileSync(join(sharedData, "traces", name), "utf8");
 
@@ -32,12 +32,14 @@ it("reads a cluster from Muri's table", () => {
   expect(readCluster(given("muri/n8g8.csv"))).toEqual(Array(8).fill(8));
 });
 
-it.each([
+it.for([
   ["slurm", { short: 245.99, wide: 650.28, all: 261.53, idle: 9.36, lost: 0 }],
   ["srsf", { short: 6.26, wide: 235.29, all: 37.31, idle: 0.01, lost: 1.91 }],
 ] as const)(
   "gives for %s on ThetaGPU the metrics from which the goals of sharing were set",
-  (policy, expected) => {
+  ([policy, expected], context) => {
+    const missing = whyNot("prepared data");
+    if (missing !== undefined) context.skip(missing);
     const jobs = assumeResumable(readTrace.teams(given("teams/theta-a.csv")).jobs, 60);
     const workload = buildWorkload(jobs, parseClusterSize("18x8") ?? [], 14 * 86_400_000);
     expect(simulateSharing(workload, policy)).toMatchObject(expected);

@@ -30,6 +30,7 @@ export type Need =
   | "debootstrap"
   | "qemu"
   | "shared data"
+  | "prepared data"
   | "release";
 
 /**

@@ -1,4 +1,4 @@
-// Needs: shared data
+// Needs: shared data, prepared data
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

@@ -6,6 +6,7 @@ import { describeFault } from "../../../scheduler/model/fault.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { parseJobDocument, parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { whyNot } from "../../machine.ts";
 import { readRecipe, RECIPES } from "./recipes.ts";
 
 /** Batch AI's official recipes and the sample requests of its API, read from the shared folder. */
@@ -83,7 +84,9 @@ describe("the recipes", () => {
   });
 });
 
-it("accepts the body of the API's sample request", () => {
+it("accepts the body of the API's sample request", (context) => {
+  const missing = whyNot("prepared data");
+  if (missing !== undefined) context.skip(missing);
   const sample = JSON.parse(readFileSync(join(data, "swagger-examples/PutJob.json"), "utf8")) as {
     readonly parameters: { readonly parameters: unknown };
   };

@@ -7,7 +7,7 @@ import { readSample, samplesIn } from "./samples.ts";
 
 const captures = samplesIn("captures");
 
-describe.each(captures)("$file", ({ file, gpus: indexed }) => {
+describe.each(captures)("$file", ({ file }) => {
   const capture = readSample(file);
   const list = parseNvidiaSmiList(sectionOf(capture, "nvidia-smi -L"));
 
@@ -15,16 +15,15 @@ describe.each(captures)("$file", ({ file, gpus: indexed }) => {
     const raw = sectionOf(capture, "nvidia-smi -L");
     expect(list.problems).toEqual([]);
     expect(list.gpus.map(({ uuid }) => uuid)).toEqual(raw.match(/GPU-[0-9a-f-]{36}/g));
-    expect(list.gpus.map(({ name }) => name)).toEqual([indexed?.name]);
+    expect(list.gpus.map(({ name }) => name)).toEqual(raw.match(/(?<=^GPU \d+: ).+(?= \(UUID)/gm));
     const migs = list.gpus.flatMap(({ migDevices }) => migDevices);
     expect(migs.map(({ uuid }) => uuid)).toEqual(raw.match(/MIG-[0-9a-f-]{36}/g) ?? []);
     expect(migs.map(({ index }) => index)).toEqual(migs.map((_, i) => i));
   });
 
-  it("was taken once idle and once under load, so the index counts its one GPU twice", () => {
+  it("was taken once idle and once under load, on one GPU", () => {
     const attached = [...capture.matchAll(/^Attached GPUs\s+: (\d+)$/gm)].map(([, count]) => Number(count));
     expect(attached).toEqual([1, 1]);
-    expect(indexed?.count).toBe(2);
     expect(list.gpus).toHaveLength(1);
   });
 

@@ -1,4 +1,4 @@
-// Needs: shared data
+// Needs: shared data, prepared data
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Needs: shared data
+// Needs: shared data, prepared data
 import { describe, expect, it } from "vitest";
 import { type Link, parseTopologyMatrix } from "../../../daemon/hardware/nvidia-smi-parser/topology.ts";
 import { linkStrengths } from "../../../daemon/hardware/nvidia-smi-parser/link-strengths.ts";

@@ -17,14 +17,13 @@ const unfit: Readonly<Record<string, Readonly<Record<number, string>>>> = {
   "xml/nvidia-k8stest-mock-qx-gb200-fabric-degraded.xml": { 1: "NVLink fabric is unhealthy" },
 };
 
-describe.each(documents)("$file", ({ file, driver, gpus: indexed }) => {
+describe.each(documents)("$file", ({ file }) => {
   const text = readSample(file);
   const report = parseNvidiaSmiQuery(text);
 
-  it("has the GPUs that the index names", () => {
-    expect(report.driver).toBe(driver);
-    expect(report.gpus).toHaveLength(indexed?.count ?? Number.NaN);
-    for (const gpu of report.gpus) expect(gpu.name).toBe(indexed?.name);
+  it("has the driver and the GPUs of the raw text", () => {
+    expect([report.driver]).toEqual(text.match(/(?<=<driver_version>)[^<]+/g));
+    expect(report.gpus.map(({ name }) => name)).toEqual(text.match(/(?<=<product_name>)[^<]+/g));
     const expected = cutDown[file];
     expect(report.problems).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
   });
