@@ -46,7 +46,7 @@ export function warnOfKeptCounts(old: JobSpec, next: JobSpec): string | undefine
   if (isBatchScript(old))
     return "the script's steps and SLURM_* variables still follow its #SBATCH options; to change those, run sbatch again";
   const counts = new Map<string, unknown>(Object.entries(old.toolkit));
-  const kept = Object.entries(next.toolkit).find(
+  const kept = Object.entries<unknown>({ ...next.toolkit }).find(
     ([name, count]) => PROCESS_COUNTS.includes(name) && counts.get(name) === count,
   );
   if (kept === undefined) return undefined;

@@ -25,7 +25,7 @@ it.each([
   expect(
     await scene.call("SubmitJob", { jobFile }).then(
       (reply) => (reply as { warning?: string }).warning || "accepted",
-      (error: Error) => error.message,
+      (error: unknown) => String(error),
     ),
   ).toContain(outcome);
 });
