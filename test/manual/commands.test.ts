@@ -49,6 +49,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=sweep [a-z-]+ )12/, sweep],
   [/(?<=--resume-from )12/, saved],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
+  [/--gpus 1(?= --time 5m)/, () => "--slots 1"],
   [/(?<=--rank )3/, () => "0"],
   [/(?<=-- )nvidia-smi/, () => "true"],
   [
@@ -140,6 +141,7 @@ const files: Readonly<Record<string, string>> = {
   "home/.cache/huggingface/hub/models--gpt2/snapshots/607a30d/config.json": "{}",
   "home/train.py": "open('model.pt', 'w')",
   "home/eval.py": "",
+  "home/test.py": "",
   "home/score.py": "",
   "home/images/cat.jpg": "",
   "home/prompts.txt": "a cat\n",
