@@ -18,11 +18,15 @@ const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
 /** The files that call `borrowMesh`. */
 const SHARED_MESH = [
   "test/cluster/jobs/bad-commands.test.ts",
+  "test/cluster/jobs/examples.torch.test.ts",
   "test/cluster/jobs/jobs.test.ts",
   "test/cluster/jobs/on-hang.ci.test.ts",
+  "test/cluster/jobs/on-preempt.ci.test.ts",
+  "test/cluster/jobs/pipeline.test.ts",
   "test/cluster/jobs/rerun.ci.test.ts",
   "test/cluster/jobs/ssh.test.ts",
   "test/cluster/jobs/stacks.test.ts",
+  "test/cluster/jobs/sweep.test.ts",
 ];
 
 const CODE_FOLDERS = "{scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";

@@ -1,19 +1,15 @@
 // Needs: torch
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { repositoryRoot } from "../../machine.ts";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
+
+const mesh = await borrowMesh();
 
 const examples = join(repositoryRoot, "examples");
 
 describe("the examples for PyTorch, run for real", () => {
-  let mesh: TestMesh;
-  beforeAll(async () => {
-    mesh = await TestMesh.start({ daemons: 2, slots: 2 });
-  });
-  afterAll(() => mesh?.stop());
-
   it.each(["job.yaml", "job.json"])("pytorch-gloo/%s", async (file) => {
     const lines = await linesOf(`pytorch-gloo/${file}`);
     expect(lines).toEqual(

@@ -1,11 +1,7 @@
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { TestMesh } from "../../harness/test-mesh.ts";
+import { expect, it } from "vitest";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
 
-let mesh: TestMesh;
-beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 2, slots: 1 });
-});
-afterAll(() => mesh?.stop());
+const mesh = await borrowMesh();
 
 /** Saves on SIGUSR1 and goes on, until SIGTERM kills it. */
 const TRAINING = `[ "$GPUMESH_ATTEMPT" = 1 ] || exec cat out/last
@@ -32,7 +28,7 @@ it("each node of a preempted job runs onPreempt, and the next attempt has the sa
   });
   await mesh.inState(id, "running");
   await mesh.until(async () => (await mesh.log(id)).includes("ready"), "the handler");
-  await mesh.submit({ schedulingPriority: "high", command: "true" });
+  await mesh.submit({ nodeCount: 3, slotsPerNode: 2, schedulingPriority: "high", command: "true" });
   await mesh.client.wait(id);
   await mesh.succeeded(id);
   expect(await mesh.log(id)).toBe("node 1\n");

@@ -51,20 +51,6 @@ it("every node gets the files of all nodes, which are not its own results", asyn
   expect(statSync(join(to, "score")).mode & 0o777).toBe(0o750);
 });
 
-it("the jobs of one submit pass files by name, on copies of the folder", async () => {
-  writeFileSync(join(project, "fit.sh"), "echo weights >fitted");
-  writeFileSync(join(project, "fit.yaml"), "{name: fit, command: sh fit.sh}");
-  writeFileSync(join(project, "score.yaml"), "{inputsFrom: [fit], command: grep weights fitted}");
-  expect((await gpumesh("job", "plan", "score.yaml", "fit.yaml")).stdout).toContain(
-    "score.yaml waits: needs fit to succeed",
-  );
-  const { stdout } = await gpumesh("job", "submit", "score.yaml", "fit.yaml");
-  const [score = 0, fit = 0] = stdout.split("\n").map(Number);
-  await mesh.succeeded(score);
-  expect(await written(fit)).toEqual(["code/fitted"]);
-  expect((await gpumesh("job", "show", score)).stdout).toMatch(new RegExp(`inputs from +${fit}\n`));
-});
-
 it("a job without code has its working directory listed, without the daemon's files", async () => {
   const id = await submit("echo weights >model.pt; until [ -s usage/usage.csv ]; do sleep 1; done", {
     outputs: { keep: 2 },

@@ -1,0 +1,31 @@
+import { execFile } from "node:child_process";
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { cliProgram } from "../../../package/programs.fixture.ts";
+import { borrowMesh } from "../../harness/shared-mesh.ts";
+
+const mesh = await borrowMesh();
+const project = mkdtempSync(join(mesh.dir, "pipeline-"));
+
+const gpumesh = (...words: readonly (string | number)[]) =>
+  promisify(execFile)(process.execPath, [cliProgram, ...words.map(String)], {
+    cwd: project,
+    env: { ...process.env, GPUMESH_CONTEXT: mesh.contextDir },
+  });
+
+it("the jobs of one submit pass files by name, on copies of the folder", async () => {
+  writeFileSync(join(project, "fit.sh"), "echo weights >fitted");
+  writeFileSync(join(project, "fit.yaml"), "{name: fit, command: sh fit.sh}");
+  writeFileSync(join(project, "score.yaml"), "{inputsFrom: [fit], command: grep weights fitted}");
+  expect((await gpumesh("job", "plan", "score.yaml", "fit.yaml")).stdout).toContain(
+    "score.yaml waits: needs fit to succeed",
+  );
+  const { stdout } = await gpumesh("job", "submit", "score.yaml", "fit.yaml");
+  const [score = 0, fit = 0] = stdout.split("\n").map(Number);
+  await mesh.succeeded(score);
+  const paths = (await mesh.client.jobFiles(fit)).files.map(({ path }) => path);
+  expect(paths.filter((path) => path.startsWith("code/"))).toEqual(["code/fitted"]);
+  expect((await gpumesh("job", "show", score)).stdout).toMatch(new RegExp(`inputs from +${fit}\n`));
+});
