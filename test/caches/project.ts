@@ -33,7 +33,7 @@ export class Project {
   #version = 100;
   imageVersion = this.#nextVersion();
 
-  readonly edits: Readonly<Record<string, () => void>> = {
+  readonly edits = {
     "code is saved": () => this.#write("code.py"),
     "code is saved with its old time": () => {
       const { atime, mtime } = statSync(this.#path("code.py"));

@@ -68,13 +68,13 @@ export const FILE_MUTANTS: readonly Mutant[] = [
         put: "paths",
       },
     ],
-    unitTests: "test/caches/used-node.test.ts",
+    unitTests: "test/caches/second-run.ci.test.ts",
   },
   {
     bug: "setup-loses-home",
     what: "a setup is cached although it has written to its home or a VOLUME",
     edits: [{ file: "daemon/agent/part/code-setup/setup.sh", find: " && left_all_else_unchanged", put: "" }],
-    unitTests: "test/caches/used-node.test.ts",
+    unitTests: "test/caches/second-run.ci.test.ts",
   },
   {
     bug: "setup-under-a-job",
@@ -112,7 +112,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     bug: "trusted-tmpfs",
     what: "an upload trusts the time stamps of tmpfs",
     edits: [{ file: "transfer/digest-cache.ts", find: "[0xef53, ", put: "[0x01021994, 0xef53, " }],
-    unitTests: "test/caches/used-node.test.ts",
+    unitTests: "test/caches/second-run.ci.test.ts",
   },
   {
     bug: "stored-summary",

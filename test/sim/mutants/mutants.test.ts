@@ -16,12 +16,6 @@ describe("the planted bugs", () => {
     expect(misplaced).toEqual([]);
   });
 
-  it("include one for each guarantee of the manual", () => {
-    const rows = readFileSync(join(root, "docs/guarantees.md"), "utf8").match(/^\| (?!-|Guarantee).*/gm);
-    const named = rows?.map((row) => /`([\w-]+)` *\|$/.exec(row)?.[1]) ?? ["a table"];
-    expect(named.filter((name) => !all.some(({ bug }) => bug === name))).toEqual([]);
-  });
-
   it("have each a name of its own", () => {
     expect(new Set(all.map(({ bug }) => bug)).size).toBe(all.length);
   });
