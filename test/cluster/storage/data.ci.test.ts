@@ -1,4 +1,5 @@
 import { execFile, execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -230,4 +231,24 @@ it("a sweep that has run before is checked again before its upload", async () =>
 
   expect(refusal).toContain("no secret KEY");
   expect(refusal).not.toContain("as a data set");
+});
+
+it("the nodes prefetch the data set of the job that is next in the queue", async () => {
+  writeFileSync(join(folder, "early"), "fetched\n");
+  // Less than 1 MB is not prefetched.
+  writeFileSync(join(folder, "samples"), randomBytes(2_000_000));
+  await gpumesh("data", "put", "early", folder);
+  const wholeMesh = { nodeCount: 3, slotsPerNode: 2 };
+  const running = await mesh.submit({ ...wholeMesh, command: "sleep 600" });
+  await mesh.inState(running, "running");
+  const next = await mesh.submit({
+    ...wholeMesh,
+    data: [{ name: "early" }],
+    command: "cat $GPUMESH_DATA_early/early",
+  });
+  await expect.poll(async () => (await mesh.client.why(next)).prefetch).toMatch(/data set early on .*: done/);
+
+  await mesh.client.cancel(running);
+  await mesh.succeeded(next);
+  expect(await mesh.log(next)).toBe("fetched\n");
 });
