@@ -205,7 +205,7 @@ const today = Math.floor(Date.now() / 86_400_000) * 10_000;
 
 /** All suites. The first for which cores are free runs next. A limit ends what hangs: on a busy machine a suite may take several times as long as on a quiet one. */
 export const suites: readonly Suite[] = [
-  { ...program("checks", "ci", "check:static", [], 10), cores: 1.2 },
+  { ...program("checks", "ci", "check:static", [], 20), cores: 1.2 },
   ...testSuites,
   { ...chaos("chaos", "ci", 1, 1), cores: 1.6 },
   { ...program("scripts", "ci", "check:scripts", [], 3, ["linters"]), cores: 0.6 },

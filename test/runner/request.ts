@@ -11,7 +11,8 @@ export interface Request {
   readonly units: readonly Unit[];
   /** Whether a skipped file or program is a failure. */
   readonly forbidsSkips: boolean;
-  readonly required: readonly Need[];
+  /** Whether a skip for lack of this need is a failure. */
+  readonly isRequired: (need: Need) => boolean;
   readonly isSlice: boolean;
   readonly tallyFile: string | undefined;
   readonly wantsBundle: boolean;
@@ -28,7 +29,8 @@ export class UsageError extends Error {}
  *   --only A,B      these suites, of any stage; a skipped file is a failure
  *   PATH...         these test files or folders, of any stage; a skipped file is a failure
  *   --allow-skips   with --only or PATH, only list the skipped files
- *   --require A,B   a file that is skipped for one of these needs is a failure
+ *   --require A,B   a file that is skipped for one of these needs, or with `all` for any, is a failure
+ *   --optional A,B  the exceptions from --require all
  *   --changed       the static checks, and the tests beside the files that differ from HEAD, or from --since COMMIT
  *   --affected      with --changed, also the tests that depend on those files
  *   --shard K/N     only the share of one of N machines
@@ -46,6 +48,7 @@ export function parseRequest(args: readonly string[]): Request {
       only: { type: "string" },
       "allow-skips": { type: "boolean", default: false },
       require: { type: "string", multiple: true, default: [] },
+      optional: { type: "string", multiple: true, default: [] },
       changed: { type: "boolean", default: false },
       affected: { type: "boolean", default: false },
       since: { type: "string", default: "HEAD" },
@@ -67,12 +70,17 @@ export function parseRequest(args: readonly string[]): Request {
     return isNamed ? unitsOfPaths(paths) : unitsOfStage(options.stage);
   };
   const units = takeShard(choose(), options.shard);
+  if (isNamed && units.length === 0)
+    throw new UsageError(`--shard ${options.shard} has none of the named tests.`);
+  const requiresAll = options.require.includes("all");
+  const required = parseNeeds(options.require.filter((list) => list !== "all"));
+  const optional = parseNeeds(options.optional);
   // A few unit tests end sooner than the bundle is made.
   const isQuickLoop = options.changed && !options.affected;
   return {
     units,
     forbidsSkips: isNamed && !options["allow-skips"],
-    required: options.require.flatMap((list) => list.split(",")).map(parseNeed),
+    isRequired: (need) => required.includes(need) || (requiresAll && !optional.includes(need)),
     isSlice: options.slice && !isNamed && !options.changed,
     tallyFile: options.tally,
     wantsBundle: !isQuickLoop && units.some(({ suite }) => suite.kind === "tests"),
@@ -114,7 +122,11 @@ function takeShard(units: readonly Unit[], shard: string): readonly Unit[] {
   return units.filter((_, index) => index % count === nth - 1);
 }
 
+function parseNeeds(lists: readonly string[]): readonly Need[] {
+  return lists.flatMap((list) => list.split(",")).map(parseNeed);
+}
+
 function parseNeed(name: string): Need {
   if (isNeed(name)) return name;
-  throw new UsageError(`--require ${name}: give needs that test/runner/suite.ts lists.`);
+  throw new UsageError(`There is no need ${name}; give needs that test/runner/suite.ts lists.`);
 }

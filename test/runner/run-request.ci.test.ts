@@ -32,14 +32,25 @@ describe("skips", () => {
     });
   });
 
-  it.each([TORCH_FILE, "--only interfaces", "--stage ci --require torch"])(
-    "%s fails without PyTorch",
-    async (line) => {
-      const { code, output } = await run(line.split(" "), without("torch"));
-      expect(output).toContain(`${TORCH_FILE} failed: cannot run here: no torch`);
-      expect(code).toBe(1);
-    },
-  );
+  it.each([
+    TORCH_FILE,
+    "--only jobs",
+    "--stage ci --require torch",
+    "--stage ci --require all --optional mpi",
+  ])("%s fails without PyTorch", async (line) => {
+    const { code, output } = await run(line.split(" "), without("torch"));
+    expect(output).toContain(`${TORCH_FILE} failed: cannot run here: no torch`);
+    expect(code).toBe(1);
+  });
+
+  it("passes without an optional need", async () => {
+    const args = ["--stage", "ci", "--require", "all", "--optional", "torch"];
+    expect(await run(args, without("torch"))).toMatchObject({ code: 0 });
+  });
+
+  it("refuses a shard without any of the named files", () => {
+    expect(() => parseRequest([PLAIN_FILE, "--shard", "2/4"])).toThrow("none of the named tests");
+  });
 
   it("fails a named program that cannot run", async () => {
     expect(await run(["--only", "scripts"], without("linters"))).toMatchObject({ code: 1, ran: [] });
@@ -78,6 +89,13 @@ describe("the slices' tally", () => {
     expect(ran).not.toContain(PLAIN_FILE);
     expect(output).toContain(`\n${ran.length + 77} passed, 0 failed`);
     expect(existsSync(file)).toBe(false);
+  });
+
+  it("does not spare it a unit that was skipped", async () => {
+    writeTally(join(folder, SLICE_TALLY), "new", {
+      [PLAIN_FILE]: { ...EMPTY_OUTCOME, unmetNeeds: ["no gcc"] },
+    });
+    expect((await run(LONG)).ran).toContain(PLAIN_FILE);
   });
 
   it("does not count for another source", async () => {

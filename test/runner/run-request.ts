@@ -67,7 +67,10 @@ class Run {
   async toEnd(): Promise<number> {
     const { isSlice, units, wantsSummary } = this.#request;
     const { print, signal, recordsFolder } = this.#machine;
-    const due = isSlice ? units.filter(({ name }) => !(name in this.#tally)) : units;
+    // The machine may have got since what an earlier slice lacked.
+    const hasRun = ({ name }: Unit): boolean =>
+      name in this.#tally && this.#tally[name]?.unmetNeeds === undefined;
+    const due = isSlice ? units.filter((unit) => !hasRun(unit)) : units;
     const left = await this.#runAll(due.flatMap((unit) => this.#runnablePart(unit)));
 
     if (units.some(({ suite }) => suite.stage === "long"))
@@ -92,12 +95,12 @@ class Run {
 
   /** Whether the machine meets the needs of a file or program. If not, records the skip or the failure. */
   #admit(name: string, needs: readonly Need[]): boolean {
-    const { forbidsSkips, required } = this.#request;
+    const { forbidsSkips, isRequired } = this.#request;
     const { whyNot } = this.#machine;
     const unmet = needs.filter((need) => whyNot(need) !== undefined);
     if (unmet.length === 0) return true;
     const reasons = unmet.flatMap((need) => whyNot(need) ?? []);
-    const mustRun = forbidsSkips || unmet.some((need) => required.includes(need));
+    const mustRun = forbidsSkips || unmet.some(isRequired);
     if (mustRun) this.#record(name, addFaults(EMPTY_OUTCOME, [`cannot run here: ${reasons.join("; ")}`]));
     else this.#record(name, { ...EMPTY_OUTCOME, unmetNeeds: reasons });
     return false;

@@ -1,3 +1,4 @@
+// Needs: python
 import { expect, it, onTestFinished } from "vitest";
 import { poolTest } from "../../harness/pool-test.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";

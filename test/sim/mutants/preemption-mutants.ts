@@ -17,6 +17,7 @@ export const PREEMPTION_MUTANTS: readonly Mutant[] = [
       },
       { file: PROTECTION, find: "listPreemptors(job).includes(victim.id)", put: "false" },
     ],
+    unitTests: "scheduler/preempt/victim-rules.test.ts",
   },
   {
     bug: "victim-returns",
