@@ -184,7 +184,9 @@ describe("a job in containers", () => {
     await engine.start();
     writeFileSync(join(input, "finish"), "");
     const job = await mesh.client.wait(id);
-    expect([job.exitCode, job.attempts.length, await mesh.log(id)]).toEqual([7, 1, "yes\n"]);
+    // If a daemon was slow to return, the failure is excused, and a second attempt follows.
+    expect(job.attempts[0]?.reason).toContain("exited with code 7");
+    expect([job.exitCode, await mesh.log(id)]).toEqual([7, "yes\n"]);
   });
 
   it("says why it cannot run", async () => {
