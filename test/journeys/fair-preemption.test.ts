@@ -61,7 +61,7 @@ it("a gang is preempted for a colleague, moved for a wide job, and ends with the
   await expect.poll(() => shell("gpumesh ps"), POLL).toMatch(PREEMPTED);
   expect(await shell("gpumesh job why train")).toMatch(PREEMPTED);
   expect(await shell("gpumesh events")).toContain("(train) was preempted, and waits again");
-  await expect.poll(async () => (await lab.job("test")).state, POLL).toBe("running");
+  await expect.poll(() => colleague("gpumesh ps"), POLL).toMatch(/ test +running /);
   await colleague("gpumesh cancel test");
   const afterPreemption = await training.firstStep(2);
   expect(afterPreemption).toBeGreaterThan(0);
@@ -102,5 +102,5 @@ it("a user's only gang yields to a short test, and no endless job gets its GPUs 
   expect(await tester("gpumesh run --gpus 1 --time 5m -- echo tested")).toContain("tested");
 
   await expect.poll(() => shell("gpumesh job logs only"), POLL).toMatch(/from [1-9]/);
-  expect((await lab.job("endless")).state).toBe("queued");
+  expect(await tester("gpumesh ps")).toMatch(/ endless +queued /);
 });
