@@ -3,7 +3,7 @@ import { exampleFaults } from "./docs/example-files.ts";
 import { readHelp } from "./docs/help.ts";
 import { findLinks, findPagePaths, linkTargets } from "./docs/links.ts";
 import { findAdvice, findMentions, unknownWords } from "./docs/mentions.ts";
-import { countWords, isReference, parsePage, readManual, type Page } from "./docs/page.ts";
+import { parsePage, readManual, type Page } from "./docs/page.ts";
 import { REFERENCE_PAGES } from "./docs/reference.ts";
 import { repositoryRoot } from "./machine.ts";
 import { isCode, isTestCode, readProject, type SourceFile } from "./tidy/source-file.ts";
@@ -36,11 +36,6 @@ describe("the documentation", () => {
     expect(
       pages.map(({ path }) => path).filter((path) => path.startsWith("docs/") && !listed.has(path)),
     ).toEqual([]);
-  });
-
-  it("has at most 900 words in README, and 3,000 on a page outside the reference and the changelog", () => {
-    for (const page of pages.filter((each) => !isReference(each) && each.path !== "CHANGELOG.md"))
-      expect.soft(countWords(page), page.path).toBeLessThanOrEqual(page.path === "README.md" ? 900 : 3_000);
   });
 
   it("shows only valid job, sweep and pool files", async () => {

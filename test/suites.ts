@@ -30,7 +30,7 @@ const SHARED_MESH = [
 ];
 
 const CODE_FOLDERS = "{scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
-const UNIT_FOLDERS = [`${CODE_FOLDERS}/**`, "test", "test/{tidy,runner,bench,chaos,pairs,scripts}/**"];
+const UNIT_FOLDERS = [`${CODE_FOLDERS}/**`, "test", "test/{tidy,runner,bench,chaos,docs,pairs,scripts}/**"];
 const JOURNEY_FOLDERS =
   "test/{journeys,compatibility,recipes,tools,caches,clocks,packages,monitoring,networks,endurance,retention,vm}/**";
 

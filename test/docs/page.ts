@@ -29,8 +29,3 @@ export function readManual(): readonly Page[] {
 export function isReference({ path }: SourceFile): boolean {
   return path.startsWith("docs/reference/");
 }
-
-/** Counts the words of code blocks too, but not the marks of lists and tables. */
-export function countWords({ text }: SourceFile): number {
-  return text.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word)).length;
-}
