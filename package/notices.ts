@@ -13,21 +13,14 @@ const SUPPLIED_LICENCES = new Map([
   ["split-ca", "split-ca.txt"],
 ]);
 
-/** Its copyright line is that of doc.go in github.com/etcd-io/raft. */
-const RAFT_NOTICE = `etcd-io/raft
-
-The raft core of gpumesh has its protocol and design from github.com/etcd-io/raft.
-The core of gpumesh 0.1.0 to 0.5.0 was derived from that code.
-
-Copyright 2015 The etcd Authors
-
-Licensed under the Apache License, Version 2.0. The file LICENSE has its text.
-`;
-
-/** The licences of the packages in these folders, as their terms ask for with each copy. Throws if one has no text. */
+/**
+ * The project's NOTICE, and the licences of the packages in these folders, as their terms ask for with each copy. Throws
+ * if one has no text.
+ */
 export function noticesOf(packages: readonly string[]): string {
-  const intro = "gpumesh contains the software below, each part under its own licence.\n";
-  return [intro, RAFT_NOTICE, ...packages.map(noticeOf)].join(`\n${"=".repeat(80)}\n\n`);
+  const notice = readFileSync(join(import.meta.dirname, "../NOTICE"), "utf8");
+  const intro = `${notice}\ngpumesh contains the software below, each part under its own licence.\n`;
+  return [intro, ...packages.map(noticeOf)].join(`\n${"=".repeat(80)}\n\n`);
 }
 
 function noticeOf(folder: string): string {
