@@ -5,6 +5,9 @@ import { hasErrorCode } from "../../runtime/errors.ts";
 /** A process that still ran after the suite that started it had ended. */
 export type LeftBehind = { readonly pid: number; readonly command: string };
 
+/** The variable by which the runner finds the processes of a unit. */
+export const MARK_NAME = "GPUMESH_TEST_SUITE";
+
 const GRACE_MS = 3_000;
 const POLL_MS = 100;
 

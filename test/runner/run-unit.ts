@@ -9,7 +9,7 @@ import { stripVTControlCharacters } from "node:util";
 import { repositoryRoot } from "../machine.ts";
 import { testFiles } from "./selection.ts";
 import type { Program, Suite, TestSuite, Unit } from "./suite.ts";
-import { endLeftBehind } from "./left-behind.ts";
+import { endLeftBehind, MARK_NAME } from "./left-behind.ts";
 import { addFaults, Outcome, outcomeOfProgram, outcomeOfTests, type Exit } from "./outcome.ts";
 import { reportFiles, REPORTS_VARIABLE, VERBOSE_VARIABLE } from "./reports.ts";
 
@@ -44,7 +44,6 @@ ip address add 198.51.100.2/24 dev eth0
 for link in lo eth0 end0; do ip link set "$link" up; done
 exec "$@"`;
 const IN_OWN_NETWORK = ["unshare", "--net", "sh", "-c", MAKE_NETWORK, "sh"];
-const MARK_NAME = "GPUMESH_TEST_SUITE";
 /** Of a longer output, only the end is kept. */
 const OUTPUT_CHARACTERS_MAX = 1_000_000;
 
