@@ -56,6 +56,21 @@ it("the estimate allows for the time between two marks, and is absent before the
   expect(estimate(pool, job)).toEqual([20, 31]);
 });
 
+it("a job that marks several times a minute gives an estimate, until its marks stay away", () => {
+  const pool = new FairPool(1);
+  const marking = { ...ON_TIMER, ...FOUR_HOURS, stopGrace: "1m" } as const;
+  const victim = pool.runOn("dev1", "ada", 4, marking);
+  pool.runOn("dev1", "ada", 4, FOUR_HOURS);
+  const job = pool.ask("bob", 4);
+  for (let mark = 1; mark <= 4; mark++) {
+    pool.after(0.25);
+    pool.save(victim);
+  }
+  expect(estimate(pool, job)).toEqual([29, 31]);
+  pool.after(2);
+  expect(estimate(pool, job)).toBeUndefined();
+});
+
 it("two jobs count on one victim only if it frees enough for both", () => {
   const pool = fill({ ...ON_NOTICE, ...FOUR_HOURS }, 3);
   const jobs = ["bob", "cy", "dee", "eve", "fay"].map((user) => pool.ask(user, 4, FOUR_HOURS));

@@ -55,7 +55,9 @@ it("a gang is preempted for a colleague, moved for a wide job, and ends with the
   // The job runs until it is cancelled, so that both users can look.
   await colleague("gpumesh run -d --name test --gpus 1 --time 5m -- sleep 4m");
   expect(await colleague("gpumesh ps")).toMatch(/its turn comes at /);
-  expect(await colleague("gpumesh job why test")).toMatch(/can be preempted for fair share/);
+  expect(await colleague("gpumesh job why test")).toMatch(
+    /can be preempted for fair share.*Estimated start/s,
+  );
   await expect.poll(() => shell("gpumesh ps"), POLL).toMatch(PREEMPTED);
   expect(await shell("gpumesh job why train")).toMatch(PREEMPTED);
   expect(await shell("gpumesh events")).toContain("(train) was preempted, and waits again");
