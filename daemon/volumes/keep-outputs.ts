@@ -7,7 +7,7 @@ import { attempt } from "./attempt.ts";
 
 const COPY_MS_MAX = 30_000;
 /** Of a longer output file, only the end is kept, and of a larger folder nothing. */
-const BYTES_MAX = 64 * 1024 * 1024;
+export const BYTES_MAX = 64 * 1024 * 1024;
 
 /** Copies the output files of this node's ranks. Works as the job's user, whose links may lead anywhere. */
 const FILES = `cd -- "$1" && copies=$2 bytes=$3 && shift 3 && for file; do

@@ -2,7 +2,7 @@ import { SlurmError } from "./getopt.ts";
 import { Options } from "./options.ts";
 
 /** A script reaches its node in variables, and Linux usually allows 2 MiB for all of them. */
-const SCRIPT_LENGTH_MAX = 256_000;
+export const SCRIPT_LENGTH_MAX = 256_000;
 
 /** The input variables of sbatch(1) that have an effect here, with their options. */
 const INPUT_VARIABLES = {

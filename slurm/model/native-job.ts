@@ -22,7 +22,7 @@ import { PRIORITY_POINTS_MAX } from "../../scheduler/model/job/job.ts";
 
 /** A node of an earlier release has no such variable. */
 const BATCH = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch"';
-const GRACE_SECONDS_MIN = 30;
+export const GRACE_SECONDS_MIN = 30;
 
 /** The native job file of a script, without its working directory and secrets. Throws a SlurmError. */
 export function nativeJob({ path, arguments: words, options, container }: PlannedScript, now: number) {

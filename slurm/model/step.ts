@@ -30,7 +30,7 @@ const INPUT_VARIABLES = {
 };
 
 /** Each task takes several processes. */
-const TASKS_OF_NODE_MAX = 512;
+export const TASKS_OF_NODE_MAX = 512;
 
 /** One call of srun. */
 export interface Step {

@@ -55,7 +55,7 @@ export function packSubmitted({ text, options, container }: PlannedScript, calle
 }
 
 /** Leaves some of a job's secrets for the script. */
-const VARIABLES_MAX = LIST_ENTRIES_MAX - 100;
+export const VARIABLES_MAX = LIST_ENTRIES_MAX - 100;
 
 /** The script among a job's secrets, and the names of the variables that hold it. */
 export function unpackScript(secrets: Environment): {

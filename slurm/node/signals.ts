@@ -9,7 +9,7 @@ import { SIGNALS } from "./shell-code.ts";
 /** Time for a signal to reach all nodes, which then deliver it together. */
 const SIGNAL_LEAD_MS = 1_500;
 /** As Slurm's controller, which looks at time limits so often. A job that has just begun has no handler yet. */
-const TIME_CHECK_MS = 30_000;
+export const TIME_CHECK_MS = 30_000;
 
 /** Sends a signal to the tasks of all steps, to the batch script, or to both with all their descendants. */
 export function signalCode(

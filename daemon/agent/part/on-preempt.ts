@@ -1,7 +1,7 @@
 /** The name of the job's `onPreempt` command in each part. The executor never starts one name twice. */
 export const ON_PREEMPT = "on-preempt";
 
-const AFTER_SIGTERM_MS = 5_000;
+export const AFTER_SIGTERM_MS = 5_000;
 
 /** The end of the grace period that is kept for SIGTERM, however long the command takes. */
 export function reservedForSigtermMs(graceMs: number): number {

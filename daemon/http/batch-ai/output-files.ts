@@ -10,6 +10,7 @@ import { instant, resourceOf } from "./resource-id.ts";
 import type { AuthorizedRequest, Reply } from "./route.ts";
 
 const MINUTE = 60_000;
+export const LINK_MINUTES = { least: 5, most: 600, otherwise: 60 };
 /** Where stdout, stderr and the output of the job's preparation are. */
 const LOGS_ID = "stdouterr";
 
@@ -24,7 +25,7 @@ interface Entry {
 export async function listOutputFiles(asked: AuthorizedRequest): Promise<Reply> {
   const { query, context, store, origin } = asked;
   const resource = resourceOf(asked);
-  const minutes = numberOf(asked, "linkexpiryinminutes", { least: 5, most: 600, otherwise: 60 });
+  const minutes = numberOf(asked, "linkexpiryinminutes", LINK_MINUTES);
   const folder = folderOf(query.get("outputdirectoryid"), query.get("directory") ?? ".", resource.body);
   const record = resource.job === undefined ? undefined : store.view().job(resource.job);
   const nodes = record === undefined ? [] : nodesOf(record);
