@@ -8,7 +8,7 @@ import { visible } from "../output/visible.ts";
 import { keepAddresses } from "./node/keep-addresses.ts";
 
 /** `status` says soon that the mesh is down, but waits for a change of leader to finish. */
-const TIMEOUTS = { answered: 10, unanswered: 1 };
+export const TIMEOUTS = { answered: 10, unanswered: 1 };
 const IDLE_JOBS_SHOWN = 5;
 
 /** `gpumesh status` */
