@@ -8,7 +8,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 import type { Pattern } from "./pattern.ts";
 
 /** Linux's MAX_ARG_STRLEN, without the final NUL: execve(2). */
-const ITEM_BYTES_MAX = 131_071;
+export const ITEM_BYTES_MAX = 131_071;
 const LIST_BYTES_MAX = 500e6;
 
 /** The lines of a file that are not blank; `-` is stdin. */

@@ -26,8 +26,8 @@ import { listingLine, readListing } from "./remote-items.ts";
 import { storeItems } from "./store-items.ts";
 import { PendingUpload } from "../submit/pending-upload.ts";
 
-const BATCH_DEFAULT = 100;
-const FAILURES_DEFAULT = 100;
+export const BATCH_DEFAULT = 100;
+export const FAILURES_DEFAULT = 100;
 
 export interface MapFlags extends JobFlags, GlobalOptions {
   readonly over?: string;

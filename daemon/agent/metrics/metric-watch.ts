@@ -22,7 +22,7 @@ const SEARCH_PAUSE_MS_MIN = 2_000;
 const SEARCH_SHARE_MAX = 0.01;
 const EVENT_FILES_MAX = 256;
 /** Output is parsed in small pieces, and only its end if the trial floods it: neither the daemon nor a stop waits long. */
-const OUTPUT_LIMITS = { pieceBytes: 65_536, backlogBytes: 64 * 1024 ** 2 };
+export const OUTPUT_LIMITS = { pieceBytes: 65_536, backlogBytes: 64 * 1024 ** 2 };
 const EVENT_LIMITS = { pieceBytes: RECORD_BYTES_MAX, backlogBytes: Infinity };
 const TAG_LENGTH_SHOWN_MAX = 100;
 

@@ -5,7 +5,7 @@ import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Trial } from "../../../proto/gen/gpumesh/v1/Trial.ts";
 import type { ApiContext } from "../api-context.ts";
 
-const RANKED_MAX = 1_000;
+export const RANKED_MAX = 1_000;
 
 /** Null for a job that is no trial. */
 export function presentTrial({ spec: { trial }, reading, stoppedEarly }: JobSummary): Trial | null {

@@ -34,12 +34,12 @@ import { METRIC_GOALS } from "../../model/metrics/metric.ts";
 export const TRIALS_MAX = 100_000;
 /** The most trials that any sweep may have. */
 const TRIALS_EVER = 10_000_000;
-const AT_ONCE_DEFAULT = 1_000;
-const DIVISOR_DEFAULT = 3;
+export const AT_ONCE_DEFAULT = 1_000;
+export const DIVISOR_DEFAULT = 3;
 /** Leaves space in the names of trials for a hash, or an index and some parameters. */
 const SWEEP_NAME_LENGTH_MAX = 47;
 /** How many trials of each of two kinds are checked before a sweep is accepted, see `trialsToCheck`. */
-const TRIALS_CHECKED_MAX = 150;
+export const TRIALS_CHECKED_MAX = 150;
 
 const value = z.union([text("text or a number"), z.number("text or a number")], "text or a number");
 const NAME = "letters A to Z, digits and _, not starting with a digit";

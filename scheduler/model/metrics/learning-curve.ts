@@ -1,7 +1,7 @@
 import { RUNGS_MAX } from "./limits.ts";
 import { stepOfRung, type EarlyStopping, type MetricPoint, type MetricReading } from "./metric.ts";
 
-const POINTS_MAX = 1_000;
+export const POINTS_MAX = 1_000;
 
 /** The reports of one attempt, in bounded memory. */
 export class LearningCurve {
