@@ -29,7 +29,7 @@ export interface WatchTiming {
   readonly sampler?: SamplerTiming;
 }
 
-const TIMING: WatchTiming = {
+export const TIMING: WatchTiming = {
   readIntervalMs: 300_000,
   retryMs: 30_000,
   readGapMs: 10_000,

@@ -13,7 +13,7 @@ const INTERVAL_MS = 10_000;
 /** A new daemon measures this often, a second apart, before it reports a site. Load only makes round trips longer. */
 const FIRST_ROUNDS = 3;
 /** Zones of one cloud region are 2 ms apart. */
-const SITE_ROUND_TRIP_MS_MAX = 10;
+export const SITE_ROUND_TRIP_MS_MAX = 10;
 const MEASURED_MAX = 8;
 const DIALS_MAX = 32;
 const CLONE_KEPT_MS = 86_400_000;

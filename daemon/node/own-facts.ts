@@ -48,7 +48,7 @@ import { hasContainerEngine } from "../executor/containers/toolkit.ts";
 
 const GPU_READ_TIMEOUT_MS = 30_000;
 const KNOWN_GPUS_FILE = "gpus.json";
-const HEALTH_INTERVAL_MS = 30_000;
+export const HEALTH_INTERVAL_MS = 30_000;
 
 export interface OwnFactsOptions {
   readonly config: DaemonConfig;

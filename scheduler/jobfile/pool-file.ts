@@ -24,10 +24,10 @@ import { expander } from "../model/text/expand.ts";
 
 const SECONDS_MAX = 86_400;
 const HEALTH_CHECKS_MAX = 10;
-const SETUP_TIMEOUT_DEFAULT = 3_600;
-const CHECK_INTERVAL_DEFAULT = 300;
-const CHECK_TIMEOUT_DEFAULT = 30;
-const HOOK_TIMEOUT_DEFAULT = 300;
+export const SETUP_TIMEOUT_DEFAULT = 3_600;
+export const CHECK_INTERVAL_DEFAULT = 300;
+export const CHECK_TIMEOUT_DEFAULT = 30;
+export const HOOK_TIMEOUT_DEFAULT = 300;
 /** Each running attempt has a copy of the settings for jobs. */
 const JOB_SETTINGS_LENGTH_MAX = 32_000;
 

@@ -68,9 +68,9 @@ const SERVICES = [
   "Xwayland",
 ];
 /** A service or desktop program with more memory does real work, such as a stress test or rendering. */
-const BACKGROUND_MIB_MAX = 1_024;
+export const BACKGROUND_MIB_MAX = 1_024;
 /** Older drivers count the memory that they reserve as used, so this share of a GPU proves nothing. */
-const RESERVED_SHARE_MAX = 1 / 8;
+export const RESERVED_SHARE_MAX = 1 / 8;
 /** The processes of a pool's prolog and epilog inherit this variable. */
 const POOL_HOOK_ENTRY = "GPUMESH_POOL_HOOK=";
 /** The kernel cuts the name of a process to this length: proc_pid_comm(5). */

@@ -21,7 +21,7 @@ interface PoolHooksOptions {
 }
 
 /** Only a job can show that a hook works again, so the node takes one after this time. */
-const BACKOFF: Backoff = { firstMs: 300_000, maxMs: 3_600_000 };
+export const BACKOFF: Backoff = { firstMs: 300_000, maxMs: 3_600_000 };
 
 /** Runs the pool's prolog and epilog around each attempt, and takes the node out of service when one fails. */
 export class PoolHooks {

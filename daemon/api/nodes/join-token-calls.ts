@@ -24,7 +24,7 @@ import { authorityKeyOf, checkName, checkRequestId, freshStore, resultOf, storeO
 import { CallError } from "../../mesh/call-error.ts";
 
 const VALID_DEFAULT_MS = 3_600_000;
-const VALID_MAX_MS = 7 * 24 * 3_600_000;
+export const VALID_MAX_MS = 7 * 24 * 3_600_000;
 const USES_MAX = 10_000;
 
 export async function createJoinToken(

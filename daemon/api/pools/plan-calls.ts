@@ -9,6 +9,7 @@ import { CHOICES_MAX, recentTrouble } from "../../../scheduler/model/pool/choice
 import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
 import {
+  IDLE_SECONDS_DEFAULT,
   describeLastFailure,
   type MachineShape,
   type PlanChange,
@@ -73,7 +74,7 @@ export async function createPool(
   const { cpus, memoryMib: memoryMiB } = said;
   if (cpus === undefined || memoryMiB === undefined)
     throw invalid("give the resources of one machine: --cpus and --memory, and --gpus if it has any");
-  const { idleSeconds = 300, workspace } = said;
+  const { idleSeconds = IDLE_SECONDS_DEFAULT, workspace } = said;
   const made: Plan = {
     pool: poolId(pool),
     provider,

@@ -19,8 +19,8 @@ import {
 } from "./provider.ts";
 
 /** Making a virtual machine takes minutes. */
-const CHANGE_MS_MAX = 900_000;
-const LIST_MS_MAX = 120_000;
+export const CHANGE_MS_MAX = 900_000;
+export const LIST_MS_MAX = 120_000;
 
 const errorSchema = z.object({ error: z.object({ kind: z.enum(PROBLEM_KINDS), message: z.string() }) });
 const doneSchema = z.object({});

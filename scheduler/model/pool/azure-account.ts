@@ -7,7 +7,7 @@ const SUBNET_ID =
 const IMAGE = /^(?:\/(?:subscriptions|CommunityGalleries|SharedGalleries)\/\S+|[^\s:]+(?::[^\s:]+){3})$/i;
 const HPC_IMAGES = "microsoft-dsvm:ubuntu-hpc:";
 /** A disk cannot be smaller than its image: see packer/source.pkr.hcl in Azure/azhpc-images. */
-const DISK_GIB = { min: 30, minForHpc: 64, max: 4_095 } as const;
+export const DISK_GIB = { min: 30, minForHpc: 64, max: 4_095 } as const;
 const text = z.string().max(2_000);
 const word = text.regex(/^[\w.()-]+$/, "must be one word");
 const origin = text.regex(/^https:\/\/[^/\s]+$/, "must be https://HOST");

@@ -101,6 +101,8 @@ export function isFirstStrayRefusal({ strays = [], strayRefusal }: PoolPlan, mac
   return strays.includes(machine) && strayRefusal === undefined;
 }
 
+export const IDLE_SECONDS_DEFAULT = 300;
+
 /** The fields of a plan that users may change. */
 export type PlanChange = Partial<
   Pick<
@@ -167,7 +169,7 @@ export interface Trouble extends Problem {
 }
 
 /** The pause after the first failure, and the longest one. Each is twice as long as the one before. */
-const BACKOFFS: Readonly<Record<Problem["kind"], Backoff>> = {
+export const BACKOFFS: Readonly<Record<Problem["kind"], Backoff>> = {
   quota: { firstMs: 300_000, maxMs: 3_600_000 },
   capacity: { firstMs: 60_000, maxMs: 900_000 },
   invalid: { firstMs: 600_000, maxMs: 3_600_000 },
@@ -196,10 +198,13 @@ export function troubleAfter(
   return { kind, message, since: before?.since ?? at, times, until, ...(only && { only }) };
 }
 
+export const GANG_BACKOFF: Backoff = { firstMs: 300_000, maxMs: 1_500_000 };
+
 /** The plan after it has given back a part of a gang. With more choices, each is tried less often. */
 export function withGangBackOff(plan: PoolPlan): PoolPlan {
   const { trouble, choices = [] } = plan;
   if (trouble?.at === undefined) return plan;
-  const ms = backoffMs({ firstMs: 300_000 * Math.max(1, choices.length), maxMs: 1_500_000 }, trouble.times);
+  const { firstMs, maxMs } = GANG_BACKOFF;
+  const ms = backoffMs({ firstMs: firstMs * Math.max(1, choices.length), maxMs }, trouble.times);
   return { ...plan, trouble: { ...trouble, gangsUntil: trouble.at + ms } };
 }

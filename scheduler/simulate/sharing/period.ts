@@ -3,7 +3,7 @@ import { median } from "./median.ts";
 
 const HOUR_MS = 3_600_000;
 /** A shorter pause between submissions never ends a period. */
-const PAUSE_MS_MIN = 24 * HOUR_MS;
+export const PAUSE_MS_MIN = 24 * HOUR_MS;
 
 /** In the time of the jobs' `submitMs`. */
 export interface Period {

@@ -2,10 +2,10 @@ import type { Task } from "../queue/task.ts";
 
 const DAY_MS = 86_400_000;
 /** PriorityDecayHalfLife and PriorityMaxAge are Slurm's defaults. The weights have none. */
-const HALF_LIFE_MS = 7 * DAY_MS;
-const AGE_MS_MAX = 7 * DAY_MS;
-const FAIR_SHARE_WEIGHT = 10_000;
-const AGE_WEIGHT = 1_000;
+export const HALF_LIFE_MS = 7 * DAY_MS;
+export const AGE_MS_MAX = 7 * DAY_MS;
+export const FAIR_SHARE_WEIGHT = 10_000;
+export const AGE_WEIGHT = 1_000;
 
 /** A user's usage. */
 export interface Account {

@@ -9,7 +9,7 @@ import type { Workload } from "./workload.ts";
 /** PreemptExemptTime: a job runs this long before it can be preempted. */
 export const EXEMPT_MS = 1_800_000;
 /** A requeued job waits for cred_expire. This is its default. */
-const REQUEUE_MS = 120_000;
+export const REQUEUE_MS = 120_000;
 /** Backfill plans a job without a time limit as this long. */
 const UNLIMITED_MS = 365 * 86_400_000;
 

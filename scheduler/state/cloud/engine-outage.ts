@@ -5,7 +5,7 @@ import type { Machine } from "../../model/pool/machine.ts";
 import type { State } from "../state.ts";
 
 /** An engine has this long to start or restart. */
-const ENGINE_START_MS = 180_000;
+export const ENGINE_START_MS = 180_000;
 /** Twice a job's longest backoff: without a refusal in this time, no job is trying any more. */
 export const OUTAGE_EXPIRY_MS = 600_000;
 

@@ -9,7 +9,7 @@ import { blamesImage } from "../../model/job/blame.ts";
  * At most this share of a pool's nodes is suspect at a time, but always at least one node may be. If more nodes fail
  * jobs, the jobs are at fault.
  */
-const SUSPECT_SHARE_MAX = 0.25;
+export const SUSPECT_SHARE_MAX = 0.25;
 
 /**
  * A job has succeeded on these nodes, so they are good. If it had failed on other nodes before, those nodes are

@@ -2,9 +2,9 @@ import { describeBandwidth, type Measurement, type Problem } from "./report.ts";
 
 export type Pair = readonly [string, string];
 
-const ROUNDS_MAX = 3;
+export const ROUNDS_MAX = 3;
 /** A node is slow below this share of the median. A link at half its rate is well below; noise is not. */
-const SLOW_SHARE = 0.7;
+export const SLOW_SHARE = 0.7;
 
 /** The first rounds of a round-robin tournament: no node is twice in a round, and no pair comes twice. */
 export function pairRounds(nodes: readonly string[]): readonly (readonly Pair[])[] {

@@ -6,7 +6,7 @@ import { allReduce, checkGpu, findSoftware, listVisibleGpus, type Session, type 
 /** Software, GPUs, all-reduce within nodes, six rounds of pairs, a try over TCP, all nodes, and a pause. */
 export const STEPS_MAX = 12;
 const WITHOUT_RDMA = "NCCL_IB_DISABLE=1 NCCL_IBEXT_DISABLE=1";
-const PAUSE_SECONDS = 20;
+export const PAUSE_SECONDS = 20;
 
 export interface TestRun extends Session {
   readonly report: Report;
