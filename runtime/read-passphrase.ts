@@ -10,7 +10,7 @@ export const PASSPHRASE_OPTION = [
 ] as const;
 
 const BYTES_MAX = 4_096;
-const LENGTH_MIN = 8;
+export const LENGTH_MIN = 8;
 
 interface Streams {
   readonly stdin: Readable;

@@ -37,7 +37,7 @@ const CONNECT_TIMEOUT_MS = 3_000;
 /** A handshake takes three round trips, and each of them may take a third of a second. */
 const CONNECT_TIMEOUT_LEAST_MS = 1_000;
 /** The head start of a connection attempt before others begin beside it, as in RFC 8305, section 5. */
-const HEAD_START_MS = 250;
+export const HEAD_START_MS = 250;
 /** The longest time that one daemon may take for a unary call before the client asks another one. */
 const TRY_TIMEOUT_MS = 5_000;
 const TRY_TIMEOUT_LEAST_MS = 500;

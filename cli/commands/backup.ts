@@ -13,8 +13,8 @@ import { writeToStdout } from "../output/write-result.ts";
 import { spanOf } from "./time-flags.ts";
 import { wholeNumber } from "./whole-number.ts";
 
-const EVERY_DEFAULT = "1h";
-const KEEP_DEFAULT = 24;
+export const EVERY_DEFAULT = "1h";
+export const KEEP_DEFAULT = 24;
 const FIRST_RESULT_MS_MAX = 30_000;
 const POLL_INTERVAL_MS = 250;
 

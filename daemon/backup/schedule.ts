@@ -11,7 +11,7 @@ import type { Store } from "../state-store/store.ts";
 import { createBackup } from "./backup.ts";
 
 const CHECK_INTERVAL_MS = 1_000;
-const RETRY_AFTER_MS = 60_000;
+export const RETRY_AFTER_MS = 60_000;
 
 interface BackupsOptions {
   readonly store: Store;

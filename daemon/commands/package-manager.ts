@@ -11,7 +11,7 @@ import { adminPath } from "../executor/processes/system-programs.ts";
 
 const CALL_MS_MAX = 240_000;
 /** For all packages together. A pool gives its machine 15 minutes to boot and join. */
-const LOCK_WAIT_MS_MAX = 480_000;
+export const LOCK_WAIT_MS_MAX = 480_000;
 const LOCK_RETRY_MS = 2_000;
 
 const APT_OPTIONS = ["-qy", "-o", "Acquire::Retries=0", "-o", "Acquire::http::Timeout=10"];

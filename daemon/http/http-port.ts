@@ -48,7 +48,7 @@ const REQUEST_TIMEOUT_MS = 10_000;
 /** A connection on which nothing moves for so long ends. */
 const IDLE_TIMEOUT_MS = 30_000;
 const RETRY_MS = 10_000;
-const RENEW_MS = 24 * 3_600_000;
+export const RENEW_MS = 24 * 3_600_000;
 const SIGN_AGAIN_MS = 500;
 const SIGNED_MS_MAX = 15_000;
 const MIN_VERSION = "TLSv1.2";

@@ -1,6 +1,6 @@
 import { hostname, networkInterfaces } from "node:os";
 
-const HOSTS_MAX = 64;
+export const HOSTS_MAX = 64;
 
 /** The names and addresses by which users may call this machine, the given one first. */
 export function ownHosts(host: string): readonly string[] {

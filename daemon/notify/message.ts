@@ -13,9 +13,9 @@ export interface Message {
 /** Then the message goes out, even if more happens. */
 const COLLECT_MS = 2_000;
 /** The least time between two messages, so that a bad night fills no inbox. */
-const GAP_MS = 30_000;
-const EVENTS_MAX = 100;
-const BACKOFF = { firstMs: 10_000, maxMs: 3_600_000 } as const;
+export const GAP_MS = 30_000;
+export const EVENTS_MAX = 100;
+export const BACKOFF = { firstMs: 10_000, maxMs: 3_600_000 } as const;
 
 /**
  * The message that is due now; null for none.

@@ -54,7 +54,7 @@ export type IssueResult = Issued | { readonly kind: "fault"; readonly message: s
 
 /** How long the certificates of daemons and clients are valid. They renew themselves long before, see `renewal.ts`. */
 export const CERTIFICATE_DAYS = 365;
-const AUTHORITY_YEARS = 20;
+export const AUTHORITY_YEARS = 20;
 /** A member that has missed more rotations is taken for one of another mesh. */
 const EARLIER_KEYS_MAX = 4;
 const REQUEST_CHARACTERS_MAX = 8192;

@@ -20,7 +20,7 @@ import { makePortKey } from "./installer-endpoint.ts";
 import { localAddress } from "./listen-address.ts";
 import { daemonOf } from "./lock.ts";
 
-const TOKEN_VALID_MS = 3_600_000;
+export const TOKEN_VALID_MS = 3_600_000;
 /** The user name in the first client context. */
 const FIRST_USER = "admin";
 

@@ -3,7 +3,7 @@ import { isLater, type MeshEvent } from "../../scheduler/model/events/mesh-event
 import { LineFile } from "./line-file.ts";
 
 /** These stay in memory, and after a restart. */
-const EVENTS_MAX = 10_000;
+export const EVENTS_MAX = 10_000;
 const FILE_BYTES_MAX = 8 * 1024 * 1024;
 
 /** What has happened in the mesh, as far as this voter was there. The newest events stay. */

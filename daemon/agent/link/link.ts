@@ -20,7 +20,7 @@ import { Reports } from "./reports.ts";
 import type { GpuReading } from "../../../proto/gen/gpumesh/v1/GpuReading.ts";
 
 /** As often as GPUs are sampled. */
-const READINGS_EVERY_MS = 5_000;
+export const READINGS_EVERY_MS = 5_000;
 const RENEWAL_INTERVAL_MS = 1_000;
 
 export interface LinkOptions {

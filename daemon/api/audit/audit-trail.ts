@@ -20,7 +20,7 @@ export interface AuditWish {
 }
 
 /** As many again are in the file before it. */
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
+export const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** Strangers who try again and again must not push out what users did. */
 const SAME_STRANGER_MS = 60_000;
 const STRANGERS_MAX = 1_000;

@@ -26,7 +26,7 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 
 const PLACE_LENGTH_MAX = 4_096;
-const PERSONAL_MAX = 3;
+export const PERSONAL_MAX = 3;
 
 export async function setSubscription(
   context: ApiContext,

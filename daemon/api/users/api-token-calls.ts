@@ -34,8 +34,8 @@ import { CallError } from "../../mesh/call-error.ts";
 import { requireUserSupport, roleNamed } from "./user-calls.ts";
 
 const DAY_MS = 86_400_000;
-const VALID_DEFAULT_MS = 90 * DAY_MS;
-const VALID_MAX_MS = 366 * DAY_MS;
+export const VALID_DEFAULT_MS = 90 * DAY_MS;
+export const VALID_MAX_MS = 366 * DAY_MS;
 const LOGIN_RENEWAL_MS = 30 * DAY_MS;
 const FORM = /^gmt_([0-9a-f]{8})_([A-Za-z0-9_-]{22})$/;
 

@@ -29,7 +29,7 @@ import { accountOfUser, type Principal } from "../../../scheduler/model/users/pr
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 const DAY_MS = 86_400_000;
-const VALID_MAX_MS = 7 * DAY_MS;
+export const VALID_MAX_MS = 7 * DAY_MS;
 
 export async function setPerson(
   context: ApiContext,

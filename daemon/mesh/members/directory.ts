@@ -36,7 +36,7 @@ export interface WitnessSet {
   readonly leaseMs: number;
 }
 
-const LARGE_FROM_MEMBERS = 100;
+export const LARGE_FROM_MEMBERS = 100;
 const NO_WITNESSES: WitnessSet = { generation: 0, members: [], leaseMs: 0 };
 
 /**
