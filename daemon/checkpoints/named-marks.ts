@@ -18,7 +18,7 @@ const RESULT = /best|final/i;
 /** Two whole saves differ a little in size. */
 const WHOLE_SHARE_MIN = 0.99;
 /** The validation between a save and its `best.pt` may take so much longer than before. */
-const DELAY_FACTOR = 1.5;
+export const DELAY_FACTOR = 1.5;
 const WARN_AFTER = { quietMs: 20_000, busyMs: 60_000, matches: 5 };
 const LIKELY_FILES_MAX = 3;
 

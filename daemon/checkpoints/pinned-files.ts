@@ -14,7 +14,7 @@ const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_NOATIME, COPYFILE_FICLONE, COPYFILE_
 /** Half of the lowest usual hard limit, to which Node raises its soft one. */
 const OPEN_FILES_MAX = 2_048;
 /** Without reflinks, a snapshot sets aside no more. That takes about a second. */
-const COPIED_BYTES_MAX = 1e9;
+export const COPIED_BYTES_MAX = 1e9;
 
 export class FileChanged extends Error {
   override readonly name = "FileChanged";

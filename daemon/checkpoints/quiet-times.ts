@@ -1,7 +1,7 @@
 /** A save is over when its directory has not changed for this long. */
 export const QUIET_MS = 3_000;
 /** Large saves pause for longer, for example between shards. */
-const QUIET_MS_PER_GB = 1_000;
+export const QUIET_MS_PER_GB = 1_000;
 export const QUIET_MS_MAX = 15_000;
 /** A job that saves every few seconds is never quiet for long. After `BUSY_MS`, a shorter pause will do. */
 export const SHORT_QUIET_MS = 1_000;

@@ -23,7 +23,7 @@ const STAMP_A_FILE = String.raw`set -eC; file=$1/.gpumesh-clock.$$
 date +%s.%N; true >"$file"; trap 'rm "$file"' EXIT; date +%s.%N; find "$file" -printf %C@`;
 
 /** Enough for `runs/name/step-7/model.pt`. A home folder may be far deeper. */
-const NEARBY_DEPTH = 4;
+export const NEARBY_DEPTH = 4;
 /** Shared memory, files without a name, and a batch script's output. */
 const NO_SAVE = /^\/(?:dev|proc|sys)\/| \(deleted\)$|\.(?:out|err)$/;
 

@@ -11,9 +11,9 @@ import { isByproduct, NamedMarks, staysOpen, type Listed } from "./named-marks.t
 import { listChangingDirectory } from "./shared-changes.ts";
 import { findOpenForWriting } from "./writers.ts";
 
-const LOOK_EVERY_MS = 1_000;
+export const LOOK_EVERY_MS = 1_000;
 /** Listings take at most this share of the time. */
-const LOOK_SHARE = 0.05;
+export const LOOK_SHARE = 0.05;
 const FAILURES_UNREPORTED = 10;
 /** A node names one file more than this, so status files cannot hide a change of another file. */
 const STATUS_FILES_MAX = 255;

@@ -5,7 +5,7 @@ import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.t
 
 const NEVER_QUIET_MS = 60_000;
 /** Any change is in a snapshot after `between`, if no save is in progress then, and else after `forced`. */
-const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
+export const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
 
 export interface NodeObservation extends Observation {
   /** `exited`: all of its ranks ended by their own will. `killed`: one crashed or was killed. `lost`: the machine may have crashed. */

@@ -20,7 +20,7 @@ import { diskUseOf, removeFolders } from "./disk-use.ts";
 import type { Retention } from "./retention.ts";
 
 const TICK_MS = 1_000;
-const PASS_EVERY_MS = { min: 10_000, max: 600_000 };
+export const PASS_EVERY_MS = { min: 10_000, max: 600_000 };
 const RETRY = { firstMs: 5_000, maxMs: PASS_EVERY_MS.max };
 /** From an attempt's end on, its node asks ever more seldom whether the next one has saved. */
 const SUPERSEDED = { firstMs: TICK_MS, maxMs: PASS_EVERY_MS.max };

@@ -14,7 +14,7 @@ import { checkNamedMark } from "../checkpoints/shared-marks.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 
 /** Long enough for the leader's check, and for a new leader to send the order to stop. */
-const FROZEN_MS_MAX = 60_000;
+export const FROZEN_MS_MAX = 60_000;
 
 /** A node's side of a stop at a mark. The leader's side is in `daemon/leader/mark-stops.ts`. */
 export function markPeerCalls(

@@ -33,7 +33,7 @@ type ByJob = ReadonlyMap<JobId, ComingPreemption>;
 
 /** More would hold up the leader. A search that finds a turn is the dearer kind. */
 const SEARCHES_MAX = 100;
-const TURNS_MAX = 10;
+export const TURNS_MAX = 10;
 /** Outweighs the ranks of victims: the scheduler does not wait for a better victim while it may stop another. */
 const PRICE_PER_PROTECTED_MS = 1e9;
 

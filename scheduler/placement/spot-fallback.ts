@@ -15,15 +15,15 @@ import { Draft } from "./draft.ts";
  * A job that prefers spot machines waits for them for this long, and may lose them this often. If it has a deadline, and
  * says how long it runs, only these count.
  */
-const SPOT_WAIT_MS = 30 * 60_000;
-const EVICTIONS_MAX = 3;
+export const SPOT_WAIT_MS = 30 * 60_000;
+export const EVICTIONS_MAX = 3;
 
 /** How long a dedicated machine takes to join, as long as its pool has made none. */
 const JOIN_MS_GUESSED = 5 * 60_000;
 const MARGIN_MS = 60_000;
 
 /** How long ranks run until they work: they load programs, data and saved work. The time limit has that once. */
-const BEGIN_MS = 120_000;
+export const BEGIN_MS = 120_000;
 
 /** Of each line of equal jobs, only the first ones are looked at. The others follow. */
 const LINE_SEARCHED_MAX = 1_000;

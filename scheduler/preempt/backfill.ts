@@ -33,7 +33,7 @@ type Terms =
 
 const SAFE_TERMS = ["endsInTime", "sameOwner", "moreUrgent"] as const;
 /** Victims use their grace period first. Without this, no job with the short job's own limit would end in time. */
-const RETURN_SLACK_MS = 10 * 60_000;
+export const RETURN_SLACK_MS = 10 * 60_000;
 
 /** The one place that says who may use whose reservation, and that records it. */
 export class Backfill {

@@ -9,7 +9,7 @@ import { isResumable, mayBackfill } from "../state/protection.ts";
 import { holdingOf, requestedBy, type Holding } from "./shares.ts";
 
 /** Less than a usual node. Other jobs soon fill such a gap. */
-const FEW_GPUS = 7;
+export const FEW_GPUS = 7;
 
 /**
  * Whether the GPUs that the victims free beyond the waiting job's may stay idle for any time: they are no more than

@@ -13,7 +13,7 @@ import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
-const FACTOR = 4;
+export const FACTOR = 4;
 /** No attempt is preempted sooner. */
 export const ATTEMPT_MS_MIN = 3_600_000;
 /** Of each owner and size only the largest job is tried, because each try places the queue once more. */

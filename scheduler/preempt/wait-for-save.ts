@@ -8,8 +8,8 @@ import type { Planning } from "./planning.ts";
  * How long a job waits for others to save their work: at most this share of its time in the queue or of its time
  * limit, whichever is longer. It never waits for more than an hour.
  */
-const WAIT_SHARE = 0.02;
-const WAIT_MS_MAX = 3_600_000;
+export const WAIT_SHARE = 0.02;
+export const WAIT_MS_MAX = 3_600_000;
 /** A save counts once it is replicated, so it is never brand new. In this share of the time to the next, it is as good as new. */
 const FRESH_SHARE = 0.2;
 /** What it costs that a GPU is waited for, relative to what it costs that a GPU has worked in vain. */

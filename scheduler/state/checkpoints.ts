@@ -15,7 +15,7 @@ import { locatedCheckpoint } from "./artifacts/holders.ts";
 
 const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */
-const LOAD_MS_MAX = 5 * 60_000;
+export const LOAD_MS_MAX = 5 * 60_000;
 
 /**
  * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last declared and the last finished one, the last one that was not

@@ -22,7 +22,7 @@ import { usageWith } from "./indexes/usage-index.ts";
 /**
  * What a holder has now counts as if it were held for this much longer. So its share shows as soon as its jobs start.
  */
-const HELD_ON_SECONDS = 3_600;
+export const HELD_ON_SECONDS = 3_600;
 
 type Books = Pick<StateView, "accounts" | "usageOf" | "poolSize">;
 

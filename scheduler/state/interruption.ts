@@ -15,7 +15,7 @@ export const INTERRUPTIONS_MAX = 20;
 /** An attempt that ran for this long, or saved a step, shows that the job can run. If it is interrupted, the count starts again at 1. */
 export const STEADY_RUN_MS = 10 * 60_000;
 
-const BACKOFF: Backoff = { firstMs: 1_000, maxMs: 5 * 60_000 };
+export const BACKOFF: Backoff = { firstMs: 1_000, maxMs: 5 * 60_000 };
 
 /**
  * What follows an attempt that the nodes ended, not the job. The job is tried again and not charged, until too many

@@ -35,19 +35,19 @@ export interface Protection {
 }
 
 /** A job that is cancelled at once, or soon fits anyway, preempts none of its equals. */
-const WAIT_MS = 60_000;
+export const WAIT_MS = 60_000;
 /** An attempt runs at least this many times as long as its stop and its next start take. */
-const RUN_PER_STOP = 10;
+export const RUN_PER_STOP = 10;
 /** So a stream of short jobs takes at most a quarter of a job's time. */
-const RUN_PER_ABSENCE = 3;
+export const RUN_PER_ABSENCE = 3;
 /** A longer absence had other causes than the short job. */
 const ABSENCE_MS_MAX = 2 * SHORT_MS_MAX;
 /** The minimum run time grows by this much, doubled after every `PREEMPTIONS_PER_DOUBLING`. */
-const GROWTH_MS = 60_000;
-const PREEMPTIONS_PER_DOUBLING = 3;
+export const GROWTH_MS = 60_000;
+export const PREEMPTIONS_PER_DOUBLING = 3;
 /** A program may need this long until it handles SIGTERM. */
 const STARTUP_MS_MAX = 300_000;
-const UNSAVED_IN_A_ROW_MAX = 3;
+export const UNSAVED_IN_A_ROW_MAX = 3;
 
 type View = Pick<StateView, "mesh">;
 

@@ -6,7 +6,7 @@ import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { files } from "../../guarded-fs/files.ts";
 
 /** The time between two looks. A prompt watch also reports one mark in that time at once. Each report is an entry in raft's log. */
-const LOOK_EVERY_MS = { lazy: 30_000, prompt: AT_MARK_MS / 2 };
+export const LOOK_EVERY_MS = { lazy: 30_000, prompt: AT_MARK_MS / 2 };
 /** All touches within this time cost one look. */
 const GATHER_MS = 20;
 /** Marks within this time belong to one save: each rank may touch the file. */

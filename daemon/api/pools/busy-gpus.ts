@@ -5,7 +5,7 @@ import { whyNeverPreempted } from "../../../scheduler/state/protection.ts";
 import type { Visibility } from "../../../scheduler/state/visibility.ts";
 import { gpusOf } from "../jobs/idle-jobs.ts";
 
-const GROUPS_MAX = 20;
+export const GROUPS_MAX = 20;
 const JOBS_NAMED_MAX = 3;
 
 /** Divides the GPUs of a pool's active jobs into those that fair preemption can take, and the rest. Undefined for no GPUs. */

@@ -19,7 +19,8 @@ import { withDaemonRights } from "./rights.ts";
 import { isOfEarlierBoot } from "../earlier-boot.ts";
 
 /** The store leaves this much of its disk, or a twentieth of a small one, to jobs and the daemon. */
-const FREE_BYTES_MIN = 1024 ** 3;
+export const FREE_BYTES_MIN = 1024 ** 3;
+export const SMALL_DISK_PARTS = 20;
 const SYNCS_AT_ONCE = 8;
 const DRAFT = "draft.";
 const ROOT_FILE = "root";
@@ -253,7 +254,7 @@ export function hasSpace(disk: fs.StatsFs, bytes: number): boolean {
 
 /** The space that copies leave to running jobs. */
 export function keptFreeBytes({ blocks, bsize }: fs.StatsFs): number {
-  return Math.min(FREE_BYTES_MIN, Math.ceil((blocks * bsize) / 20));
+  return Math.min(FREE_BYTES_MIN, Math.ceil((blocks * bsize) / SMALL_DISK_PARTS));
 }
 
 /** The space that large copies leave for the saves of other jobs. */

@@ -16,7 +16,7 @@ const RETRY_MS = 5_000;
 /** The node says that it hears nothing after so many failures in a row. */
 const FAILURES_MAX = 3;
 /** Long before an event that was announced days ago, the machine takes jobs as usual. */
-const TAKES_NOTHING_NEW_MS = 3_600_000;
+export const TAKES_NOTHING_NEW_MS = 3_600_000;
 /** Of each source, so that other faults of the machine still fit. */
 const NOTICES_MAX = 4;
 

@@ -4,12 +4,14 @@ import { writeMark } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 
+export const PREFETCHED_IMAGE_MS = 86_400_000;
+
 /** The images that this daemon has pulled, as a `Cache`. It never deletes one that was there before, or that a container uses. */
 export class PulledImages {
   readonly kind = null;
   readonly unusedMsMax = 14 * 86_400_000;
   /** The leader asks for an image only once, and a job may be next in the queue for long. */
-  readonly prefetchedMs = 86_400_000;
+  readonly prefetchedMs = PREFETCHED_IMAGE_MS;
   /** Has a file for each, named by its id, with the time of its last use. */
   readonly #folder: string;
 

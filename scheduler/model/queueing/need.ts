@@ -27,7 +27,7 @@ export interface Need {
   readonly from: "limit" | "history" | "run";
 }
 
-const SLOTS_PER_GPU = 8;
+export const SLOTS_PER_GPU = 8;
 
 /** A job lets its owner's smaller jobs go first for at most this many times its run time x GPUs. */
 export const DEFAULT_AGEING_FACTOR = 4;

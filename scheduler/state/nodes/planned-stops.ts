@@ -14,7 +14,7 @@ export interface PlannedStop {
 }
 
 /** A job without a time limit is taken to run on for this long. */
-const HORIZON_MS = 7 * 24 * 3_600_000;
+export const HORIZON_MS = 7 * 24 * 3_600_000;
 const NONE: readonly PlannedStop[] = [];
 
 /** The earliest first. */

@@ -3,9 +3,9 @@ import { span } from "../../../output/times.ts";
 import type { OutputComparison } from "./compare-output.ts";
 
 /** A node reports a read within this time. */
-const REPORT_MS = 5_000;
+export const REPORT_MS = 5_000;
 /** A program that prints no steps has this long to fail on the save that it has read. */
-const LOAD_MS = 30_000;
+export const LOAD_MS = 30_000;
 
 /** All that is known of a test whose job has been stopped. */
 export interface Evidence extends ResumeTest {

@@ -1,0 +1,93 @@
+import { AFTER_SIGTERM_MS } from "../../../daemon/agent/part/on-preempt.ts";
+import { GROUPS_MAX } from "../../../daemon/api/pools/busy-gpus.ts";
+import { NEARBY_DEPTH } from "../../../daemon/checkpoints/shared-changes.ts";
+import { LOOK_EVERY_MS, LOOK_SHARE } from "../../../daemon/checkpoints/shared-marks.ts";
+import { STOP_GRACE_MS } from "../../../daemon/leader/timing.ts";
+import { FROZEN_MS_MAX } from "../../../daemon/node/mark-calls.ts";
+import { TURNS_MAX } from "../../../scheduler/explain/coming-preemptions.ts";
+import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
+import { NOTICE_MS, PRIORITY_POINTS_MAX } from "../../../scheduler/model/job/job.ts";
+import { SHORT_MS_MAX } from "../../../scheduler/model/job/short-job.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../../scheduler/model/job/time-limits.ts";
+import { MIN_RUN_SECONDS_DEFAULT } from "../../../scheduler/model/pool/pool-rules.ts";
+import {
+  DEFAULT_AGEING_FACTOR,
+  LENDING_FACTOR,
+  SLOTS_PER_GPU,
+} from "../../../scheduler/model/queueing/need.ts";
+import { STEP_MS } from "../../../scheduler/model/queueing/queue-position.ts";
+import { RETURN_SLACK_MS } from "../../../scheduler/preempt/backfill.ts";
+import { FEW_GPUS } from "../../../scheduler/preempt/idle-gpus.ts";
+import {
+  GAIN_MS_MIN,
+  RETURN_OVERDUE_MS,
+  STARVATION_LIMIT_MS,
+} from "../../../scheduler/preempt/job-reservations.ts";
+import { ATTEMPT_MS_MIN, FACTOR as LONG_JOB_FACTOR } from "../../../scheduler/preempt/long-runners.ts";
+import { WAIT_MS_MAX, WAIT_SHARE } from "../../../scheduler/preempt/wait-for-save.ts";
+import { HELD_ON_SECONDS } from "../../../scheduler/state/fair-share.ts";
+import { HORIZON_MS } from "../../../scheduler/state/nodes/planned-stops.ts";
+import {
+  ASSUMED_BYTES_PER_MS,
+  PREEMPTIONS_MAX,
+  PREPARATION_MS_MIN,
+} from "../../../scheduler/state/preemption.ts";
+import {
+  GROWTH_MS,
+  PREEMPTIONS_PER_DOUBLING,
+  RUN_PER_ABSENCE,
+  RUN_PER_STOP,
+  UNSAVED_IN_A_ROW_MAX,
+  WAIT_MS,
+} from "../../../scheduler/state/protection.ts";
+import { count, days, hours, itStates, minutes, percent, seconds } from "./stated.ts";
+
+itStates("docs/jobs/preemption.md", [
+  `preempt a job at most ${PREEMPTIONS_MAX} times`,
+  `limit of ${PREEMPTIONS_MAX} preemptions by priority`,
+  `${seconds(NOTICE_MS)} by default, and at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
+  `a lost node | ${seconds(STOP_GRACE_MS)}`,
+  `still runs ${seconds(AFTER_SIGTERM_MS)} before SIGKILL`,
+  `grace period of less than ${seconds(2 * AFTER_SIGTERM_MS)}`,
+  `The delay is at most ${percent(WAIT_SHARE)}`,
+  `No such delay is longer than ${hours(WAIT_MS_MAX)}`,
+  `has waited for ${minutes(STARVATION_LIMIT_MS)}`,
+  `free at least ${minutes(GAIN_MS_MIN)} earlier`,
+  `minimum run time, ${minutes(MIN_RUN_SECONDS_DEFAULT * 1_000)} by default`,
+  `until ${minutes(WAIT_MS)} after it was submitted`,
+  `has used ${LONG_JOB_FACTOR} times the GPU time`,
+  `After ${UNSAVED_IN_A_ROW_MAX} preemptions in a row`,
+  `At most ${FEW_GPUS} GPUs become idle`,
+  `holds at most ${FEW_GPUS} GPUs already`,
+  `time limit is ${hours(SHORT_MS_MAX)} or less`,
+  `end at most ${minutes(RETURN_SLACK_MS)} after`,
+  `${RUN_PER_ABSENCE} times as long as it was away`,
+  `stay reserved until ${minutes(RETURN_OVERDUE_MS)} after`,
+  `within ${minutes(UNSAVED_MS_MAX)} after a mark`,
+  `${RUN_PER_STOP} times its _restart cost_`,
+  `size at ${(ASSUMED_BYTES_PER_MS * 8) / 1e6} Gbit/s`,
+  `if it took ${seconds(PREPARATION_MS_MIN)} or more`,
+  `by ${minutes(GROWTH_MS)} after ${PREEMPTIONS_PER_DOUBLING} fair preemptions`,
+  `Within ${seconds(AT_MARK_MS)} after a mark`,
+  `ranks, for at most ${seconds(FROZEN_MS_MAX)}`,
+  `listing the directory every ${seconds(LOOK_EVERY_MS)}`,
+  `listing takes at most ${percent(LOOK_SHARE)}`,
+  `at most ${seconds(AT_MARK_MS / 2)} of this delay`,
+  `down to ${NEARBY_DEPTH} levels`,
+  `a turn for at most ${TURNS_MAX} waiting jobs`,
+  `the ${GROUPS_MAX} largest groups`,
+]);
+
+itStates("docs/operating/scheduling.md", [
+  `first ${minutes(STARVATION_LIMIT_MS)} in the queue`,
+  `looks ${days(HORIZON_MS)} ahead`,
+  `${count(PRIORITY_POINTS_MAX)} points is worth ${days(STEP_MS)}`,
+  `a penalty of ${hours(STEP_MS / 4)}`,
+  `charged ${hours(HELD_ON_SECONDS * 1_000)} in advance`,
+  `${SLOTS_PER_GPU} CPU slots count as one GPU`,
+  `overtake it for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
+  `has used ${LONG_JOB_FACTOR} times the waiting job's need`,
+  `at least ${hours(ATTEMPT_MS_MIN)} since it last started`,
+  `preempted at most ${PREEMPTIONS_MAX} times`,
+  `within ${LENDING_FACTOR} hours per GPU-hour`,
+]);
