@@ -8,7 +8,7 @@ import { send } from "./protocol.ts";
 import { serveFront } from "./session.ts";
 import { Throttle } from "./throttle.ts";
 
-const IDLE_MS_MAX = 60_000;
+export const IDLE_MS_MAX = 60_000;
 const CHECK_EVERY_MS = 500;
 
 /**

@@ -5,7 +5,7 @@ import { AGENT_ARGUMENT, type AgentAddress } from "./address.ts";
 import type { NoAgent } from "./front.ts";
 
 /** So many commands within this time start an agent. */
-const BURST = { commands: 3, ms: 5_000 };
+export const BURST = { commands: 3, ms: 5_000 };
 const RECENT_COMMANDS_MAX = 32;
 /** After this time, a start counts as failed. */
 const START_MS_MAX = 60_000;

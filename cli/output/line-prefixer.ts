@@ -1,5 +1,5 @@
 /** The most bytes that the unfinished lines of all streams may hold together, unless a caller gives another number. */
-const HELD_BYTES_MAX = 128 * 1024 * 1024;
+export const HELD_BYTES_MAX = 128 * 1024 * 1024;
 const LINE_FEED = 0x0a;
 const NEW_LINE = Buffer.from("\n");
 

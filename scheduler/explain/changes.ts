@@ -36,7 +36,7 @@ export type Change =
  * The search tries at most this many jobs or nodes, the best first. In a large mesh it may miss the one that would
  * help.
  */
-const TRIES_MAX = 20;
+export const TRIES_MAX = 20;
 
 /**
  * The smallest change of each kind that starts the queued job now. The scheduler itself confirms each of them.

@@ -99,7 +99,7 @@ function checkpointOf(checkpoint: NonNullable<NormalisedJob["checkpoint"]>): Job
 }
 
 /** Half of PyTorch's timeout for NCCL, which would fail the job first (default_pg_nccl_timeout in torch/distributed/constants.py). */
-const ACT_ON_HANG_AFTER_SECONDS = 300;
+export const ACT_ON_HANG_AFTER_SECONDS = 300;
 
 function hangAfterSecondsOf({ hangAfter, onHang = "report" }: NormalisedJob): JobSpec["hangAfterSeconds"] {
   if (hangAfter === undefined) return onHang === "report" ? undefined : ACT_ON_HANG_AFTER_SECONDS;

@@ -2,7 +2,7 @@ import type { NetworkInterface } from "../model/node/inventory.ts";
 import type { Network, NodeInterfaces } from "./networks.ts";
 
 /** NCCL reads no more names than this (`MAX_IFS`). */
-const NAMES_MAX = 16;
+export const NAMES_MAX = 16;
 
 interface NcclInterface {
   /** The value of NCCL_SOCKET_IFNAME. */

@@ -7,7 +7,7 @@ import { chooseRdma, type RdmaChoice, type RdmaNode } from "./rdma.ts";
 type RailNode = RdmaNode & Pick<NodeInterfaces, "interfaces">;
 
 /** A node calls at least two others on each. */
-const RAILS_MAX = PROBES_MAX / 2;
+export const RAILS_MAX = PROBES_MAX / 2;
 
 /**
  * The rails of a gang: the subnets in which each node has exactly one of its chosen RoCE ports. A call over TCP says

@@ -61,7 +61,7 @@ export function chooseRdma(nodes: readonly RdmaNode[]): RdmaChoice {
   return { ports, rejected };
 }
 
-const SLOWER_FACTOR_MAX = 4;
+export const SLOWER_FACTOR_MAX = 4;
 
 /** A ConnectX card shows an RDMA port whether or not its network carries RoCE (NVIDIA/nccl#426). */
 function withoutManagementPorts(links: readonly RdmaLink[]): readonly RdmaLink[] {

@@ -28,7 +28,7 @@ export function excessOfWorkers({ spec: { toolkit }, attempt }: LaunchInput): st
 }
 
 /** Batch AI's first port: the processes of one host listen on it and on the following ones. */
-const PORT_FIRST = 2_222;
+export const PORT_FIRST = 2_222;
 
 /**
  * The addresses of all servers and workers, as Batch AI arranges them: one server on each of the first nodes, then

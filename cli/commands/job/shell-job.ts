@@ -26,6 +26,7 @@ export interface ShellFlags extends JobFlags {
   readonly idle?: string;
 }
 
+export const IDLE_DEFAULT = "30m";
 /** A timer can wait for at most 2^31 ms. */
 const IDLE_MS_MAX = 24 * 86_400_000;
 
@@ -44,7 +45,7 @@ export async function openShell(
   properties: object = {},
   commandLine?: string,
 ): Promise<number> {
-  const { idle = "30m" } = options;
+  const { idle = IDLE_DEFAULT } = options;
   const idleMs = spanOf("--idle", idle);
   if (idleMs === 0 || idleMs > IDLE_MS_MAX)
     throw new CliError(`--idle ${JSON.stringify(idle)}: give a time such as 30m, up to 24d`, EXIT.usage);

@@ -27,7 +27,7 @@ export const ROUNDS_MAX = 5;
 /** Rounds for commands that can do without a network. These take 3 s, then the commands start. */
 const ROUNDS_WITHOUT_NEED = 3;
 /** After this time the gang starts without a result: its ranks use the addresses of the mesh. */
-const SEARCH_MS_MAX = 15_000;
+export const SEARCH_MS_MAX = 15_000;
 
 export interface FindNetworkOptions {
   readonly peers: Peers;

@@ -8,9 +8,9 @@ import { readRdmaPorts, toRdmaPorts } from "../../hardware/rdma.ts";
 
 const EVERY_MS = 10_000;
 /** In each direction: ranks exchange data, whereas a download or an upload goes one way. */
-const TCP_BYTES_MIN = 2 ** 30;
+export const TCP_BYTES_MIN = 2 ** 30;
 /** The headers of IP over InfiniBand count as RDMA, so a share below this proves no use of it. */
-const RDMA_SHARE_MIN = 0.2;
+export const RDMA_SHARE_MIN = 0.2;
 
 /**
  * Notices that a gang talks over TCP although its node has RDMA. NCCL does that silently if it lacks a library. The

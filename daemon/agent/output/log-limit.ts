@@ -5,7 +5,7 @@ import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { keyOf, type OutputTimes } from "./output-times.ts";
 
 /** Disk space for each output file of a task. If a file takes more, only its end stays: half of this limit. */
-const LOG_BYTES_MAX = 1_073_741_824;
+export const LOG_BYTES_MAX = 1_073_741_824;
 const LOOK_MS = 2_000;
 export interface LogLimitOptions {
   /** The logs of all tasks that may still write. */

@@ -8,7 +8,7 @@ import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { userCommandName } from "./part-plan.ts";
 
-const DUMP_MS_MAX = 120_000;
+export const DUMP_MS_MAX = 120_000;
 
 interface RunningPart {
   readonly name: string;

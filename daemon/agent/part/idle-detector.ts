@@ -3,7 +3,7 @@ import { isUnderMpirun, ranksOfPart } from "../../../scheduler/model/job/ranks.t
 import type { AssignedEntry } from "../ledger.ts";
 
 /** Share of one CPU. Threads that only check from time to time whether there is work use less. */
-const BUSY_SHARE_MIN = 0.01;
+export const BUSY_SHARE_MIN = 0.01;
 
 /** What a command has done since it started. */
 export interface Work {

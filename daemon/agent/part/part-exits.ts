@@ -10,7 +10,7 @@ import { isUserCommand } from "./part-plan.ts";
 /** After a remote command was cut off, the report waits this long for mpirun's own exit, which says more about the job. */
 const REMOTE_FAILURE_GRACE_MS = 3_000;
 /** After a rank has lost another one, the report waits this long for the other one's end, or for that of its node. */
-const LOST_PEER_GRACE_MS = 10_000;
+export const LOST_PEER_GRACE_MS = 10_000;
 
 /** How the commands of one part have ended, and which of these exits decide the job's result. */
 export class PartExits {

@@ -7,7 +7,7 @@ import type { NodeCommands } from "./node-commands.ts";
 import type { UserCommand } from "./user-command.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 
-const CALLER_AWAY_MS_MAX = 60_000;
+export const CALLER_AWAY_MS_MAX = 60_000;
 
 /** The commands of users on this node. A command whose caller is gone without notice waits a while for it. */
 export class ExecSessions {

@@ -92,8 +92,8 @@ export function isComputing({ gpuPercent, powerW, powerLimitW }: GpuSample): boo
   return isUnderLoad ?? true;
 }
 
-const WAITING_PERCENT_MIN = 99;
-const WAITING_POWER_SHARE_MAX = 1 / 3;
+export const WAITING_PERCENT_MIN = 99;
+export const WAITING_POWER_SHARE_MAX = 1 / 3;
 
 /** The bits of `nvmlClocksEventReasons` in nvml.h. */
 const SLOWDOWN_BITS: readonly (readonly [name: string, bit: number])[] = [

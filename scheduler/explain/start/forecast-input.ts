@@ -34,7 +34,7 @@ export interface ForecastInput {
 /** So many of the newest jobs are the past. */
 const PAST_JOBS_MAX = 2_000;
 /** With more jobs that run or may go first, an answer would hold up the leader. */
-const JOBS_MAX = 2_000;
+export const JOBS_MAX = 2_000;
 /** Earlier than any time, and exact. */
 const LONG_AGO = -(2 ** 50);
 

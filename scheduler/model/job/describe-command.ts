@@ -4,7 +4,7 @@ import type { PythonScript, Toolkit } from "./toolkit.ts";
 /** `run` puts this before a command that names no file, see `textStartingIn`. */
 export const OPTIONAL_DIRECTORY = /^cd ((?:'[^']*'|\\')+) 2>\/dev\/null; /;
 
-const SUMMARY_LENGTH_MAX = 500;
+export const SUMMARY_LENGTH_MAX = 500;
 
 /** The beginning of the command, for lists and searches. Voters keep it in memory for ended jobs too. */
 export function summarizeCommand(toolkit: Toolkit): string {

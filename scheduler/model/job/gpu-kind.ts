@@ -26,7 +26,7 @@ export interface GpuTraits {
  * The least part of the sold memory that a GPU reports, because error correction takes some: a T4 of 16 GB reports 15
  * GiB.
  */
-const PART_REPORTED = 15 / 16;
+export const PART_REPORTED = 15 / 16;
 
 export function gpuTraitsOf(gpus: readonly Pick<Gpu, "name" | "memoryMiB" | "mig">[]): GpuTraits {
   const names = [...new Set(gpus.map(({ name }) => name))].toSorted();

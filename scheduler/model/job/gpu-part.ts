@@ -9,7 +9,7 @@ export type GpuPart =
 
 export const WHOLE_GPU = 1_000;
 /** Compute slices of a GPU that MIG can split. An A30 has only four, but each of them also counts as a seventh. */
-const SLICES_OF_GPU = 7;
+export const SLICES_OF_GPU = 7;
 
 /** Null where the job takes whole GPUs, or none. */
 export function gpuPartOf(shape: NodeShape): GpuPart | null {

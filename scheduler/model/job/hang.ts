@@ -1,7 +1,7 @@
 import type { JobId } from "../ids.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 
-const HANG_AFTER_SECONDS = 600;
+export const HANG_AFTER_SECONDS = 600;
 
 /** In the folder of Python modules: the folder with our sitecustomize.py. */
 export const HANG_MODULES_NAME = "on-hang";

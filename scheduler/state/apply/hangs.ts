@@ -8,9 +8,9 @@ import { settle, terminating } from "../finish.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 
-const HANGS_IN_A_ROW_MAX = 3;
+export const HANGS_IN_A_ROW_MAX = 3;
 /** Ends a job that saves the same checkpoint before each hang. */
-const HANGS_MAX = 20;
+export const HANGS_MAX = 20;
 
 /** Records a hang, and ends the attempt if the job asks for that. */
 export function noteHang(state: State, command: NoteHang): ApplyResult {
