@@ -8,7 +8,7 @@ import { every } from "../../runtime/periodic.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 
 const LOOK_EVERY_MS = 1_000;
-const AUDIT_EVERY_MS = 24 * 3_600_000;
+export const AUDIT_EVERY_MS = 24 * 3_600_000;
 export const VERIFY_EVERY_MS = 7 * AUDIT_EVERY_MS;
 const RETRY = { firstMs: 1_000, maxMs: 60_000 };
 /** An election explains so many. */

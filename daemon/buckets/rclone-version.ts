@@ -5,7 +5,7 @@ import { installAdvice } from "../../runtime/system-packages.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 
 /** `--vfs-write-back` and `no_check_bucket` came with 1.53 (rclone's changelog). Ubuntu 20.04 has 1.50. */
-const MINOR_MIN = 53;
+export const MINOR_MIN = 53;
 const ANSWER_MS_MAX = 2_000;
 
 /** By the program's path and time of change, so that each is run only once. */

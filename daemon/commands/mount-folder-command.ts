@@ -25,7 +25,7 @@ const SIZES = "max_read=65536,max_write=65536";
  */
 const FOR_ALL_ACCOUNTS = "allow_other,default_permissions";
 /** Of the memory, for what was read last from a working directory. */
-const CACHE_SHARE = 1 / 32;
+export const CACHE_SHARE = 1 / 32;
 const isRoot = process.getuid?.() === 0;
 
 interface MountedFolder {

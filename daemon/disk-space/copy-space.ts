@@ -9,10 +9,10 @@ import { hasSpace, keptFreeBytes, neighboursBytes } from "../artifacts/trees/blo
 import { diskUseOf } from "./disk-use.ts";
 
 /** The collector evicts at most every 30 s. */
-const EVICTION_MS_MAX = 45_000;
+export const EVICTION_MS_MAX = 45_000;
 const LOOK_MS = 1_000;
 /** Beside other jobs, a copy leaves this multiple of its size free, up to `neighboursBytes`. So a small copy does not wait. */
-const FREE_PER_COPIED_BYTE = 10;
+export const FREE_PER_COPIED_BYTE = 10;
 
 /** Succeeds if a file of $1 can be cloned into the folder $2. */
 const TRY_REFLINK = `probe=$(mktemp -p "$2") || exit

@@ -10,7 +10,7 @@ const LOOK_MS = 1_000;
 const QUICK_LOOK_MS = 100;
 const LOW_BYTES = 4 * 2 ** 30;
 /** The job that fills the disk is ended when this much is left, or a 25th of a small disk, so that its neighbours can write on. */
-const NEIGHBOURS_BYTES = 64 * 2 ** 20;
+export const NEIGHBOURS_BYTES = 64 * 2 ** 20;
 /** A job may take so long to fail after a write. */
 const EXCUSED_MS = 30_000;
 /** If a search finds no job to end, the next one waits so many times as long as the search took. */

@@ -35,12 +35,12 @@ export interface Disk {
 }
 
 /** The least free share of a disk, for MiB and for files. With less, a job could soon fail to write its output. */
-const FREE_SHARE_MIN = 0.05;
-const FREE_MIN = 1_024;
+export const FREE_SHARE_MIN = 0.05;
+export const FREE_MIN = 1_024;
 const HANGING_TOLD_MAX = 8;
 const KIND_LENGTH_MAX = 256;
 /** A full disk counts as full until its free space is this many times the minimum. */
-const RELIEF = 1.5;
+export const RELIEF = 1.5;
 /** Programs that compare times or sign requests fail if a clock is minutes off. This limit warns before that. */
 const CLOCK_OFF_MAX_MS = 30_000;
 

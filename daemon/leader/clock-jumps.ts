@@ -7,7 +7,7 @@ import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 1_000;
 /** How long a new time must last: if most nodes have it too, while others may yet connect, and against them. */
-const WAIT_MS = { agreed: 3_000, min: 30_000, max: 3_600_000 };
+export const WAIT_MS = { agreed: 3_000, min: 30_000, max: 3_600_000 };
 /** Without a peer, a jump of a day must last for 7 minutes. */
 const JUMP_TO_WAIT = 200;
 

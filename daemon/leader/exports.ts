@@ -22,7 +22,7 @@ import { remainsOf } from "../../scheduler/model/job/removal.ts";
 const CHECK_INTERVAL_MS = 1_000;
 /** For each node. A check of credentials must not wait for a copy. */
 const AT_ONCE_MAX = { copies: 2, checks: 4 };
-const RETRY = { firstMs: 5_000, maxMs: 300_000 };
+export const RETRY = { firstMs: 5_000, maxMs: 300_000 };
 /** A pool has the time of so many tries to order a machine in place of its last exporter. */
 const TRIES_WITHOUT_EXPORTER = 3;
 

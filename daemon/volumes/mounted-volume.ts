@@ -26,7 +26,7 @@ const LOOK_MS = 100;
 const MOUNT_AGAIN_MS = 2_000;
 const LOG_BYTES = 8_192;
 /** The part of the free disk that the copies of one volume may take. */
-const CACHE_PART = 0.2;
+export const CACHE_PART = 0.2;
 const NAMED_MAX = 3;
 /** A node that lacks the tool for one of these volumes has a folder of its own instead. */
 const OPTIONAL = new Map([

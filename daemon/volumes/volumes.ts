@@ -16,7 +16,7 @@ import { MountedVolume } from "./mounted-volume.ts";
 import { isServerDown } from "./outage.ts";
 import { unsavedFiles } from "./unsaved.ts";
 
-const STALL_MS_MAX = 600_000;
+export const STALL_MS_MAX = 600_000;
 const END_MS_MAX = 2_000;
 
 export interface VolumesOptions {

@@ -13,7 +13,7 @@ import {
 } from "./worker-calls.ts";
 
 const PROGRAM = fileURLToPath(new URL("./worker-main.js", import.meta.url));
-const IDLE_MS_MAX = 30_000;
+export const IDLE_MS_MAX = 30_000;
 const MISSED_HEARTBEATS_MAX = 12;
 /** With a million files, V8 would let the heap grow to several times what is alive. */
 const SMALL_HEAP = ["--max-semi-space-size=2", "--heap-growing-percent=10"];

@@ -17,6 +17,8 @@ import { keptSecrets } from "./secrets.ts";
 import { toolkitOf } from "./to-toolkit.ts";
 import { toBucket, toVolumes } from "./volumes/volumes.ts";
 
+export const EXPORT_EVERY_DEFAULT = "1h";
+
 /**
  * The job as the scheduler knows it. Its secrets refer to those of the mesh until the caller gives them other values.
  * Throws for a job for which `notSupportedYet` is not empty.
@@ -120,7 +122,7 @@ function parseResumeFrom(
 
 function exportOf({ export: written, shared }: NormalisedJob): JobSpec["export"] {
   if (written === undefined || typeof written === "boolean") return undefined;
-  const { every = "1h" } = typeof written === "string" ? {} : written;
+  const { every = EXPORT_EVERY_DEFAULT } = typeof written === "string" ? {} : written;
   return { bucket: toBucket("export", written), everySeconds: secondsOf(every), merge: shared === true };
 }
 

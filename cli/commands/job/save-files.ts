@@ -20,8 +20,8 @@ import { describe, type PlacedFile } from "./place-files.ts";
 
 const AT_ONCE = 6;
 /** For fewer bytes and files, a node need not start its transfer process. */
-const DIRECT_BYTES_MIN = 4_000_000;
-const DIRECT_FILES_MIN = 32;
+export const DIRECT_BYTES_MIN = 4_000_000;
+export const DIRECT_FILES_MIN = 32;
 const NAMED_MAX = 5;
 
 export interface SaveOptions {

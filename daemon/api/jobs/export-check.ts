@@ -13,7 +13,7 @@ import { storeOf, type ApiContext } from "../api-context.ts";
 import { joinWarnings } from "./warnings.ts";
 
 /** For all checks of one call. A client repeats its call after 5 s. */
-const CHECK_MS_MAX = 4_000;
+export const CHECK_MS_MAX = 4_000;
 /** A loop of submits pays for one check in this time. */
 const REMEMBERED_MS = 60_000;
 /** Below the URL, because a new job has no folder yet. */

@@ -11,7 +11,7 @@ import { sendLogs, type AppendLogs, type LogFolder } from "./send-logs.ts";
 import { hasRebootMark } from "../results/reboot-mark.ts";
 import { restoreLog, type OwnLog, type ReadCopy } from "./restore-log.ts";
 
-const SHIP_EVERY_MS = 5_000;
+export const SHIP_EVERY_MS = 5_000;
 const CALL_MS_MAX = 10_000;
 /** For so long the leader's list of holders counts. */
 const HOLDERS_MS_MAX = 60_000;

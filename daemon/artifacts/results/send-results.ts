@@ -17,7 +17,7 @@ import { UnreadableResults, type MadeResults } from "./made-results.ts";
 
 const IDLE_MS_MAX = 60_000;
 /** For so long nodes are asked again after the last progress, for example while all are restarted. */
-const TRY_MS_MAX = 600_000;
+export const TRY_MS_MAX = 600_000;
 const TRY_EVERY_MS = 5_000;
 const FAULTS_NAMED_MAX = 3;
 /** Copies that no job has asked for leave this much of a disk free. */

@@ -2,9 +2,9 @@ import { availableParallelism } from "node:os";
 import { NICE, WorkerProcess } from "../../workers/worker-process.ts";
 import type { calls } from "./transfer-worker.ts";
 
-const LANES_MAX = 8;
+export const LANES_MAX = 8;
 /** A further process pays for its start with so many bytes. */
-const BYTES_PER_LANE = 256e6;
+export const BYTES_PER_LANE = 256e6;
 
 /** A node's transfer processes. Each starts on demand. The first serves all small transfers. */
 export class Lanes {

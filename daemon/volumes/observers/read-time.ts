@@ -7,7 +7,7 @@ const PAUSE_MS_MAX = 5;
 const ROUND_TRIPS = 8;
 const WINDOW_MS = 60_000;
 /** Of a window. The largest upload, 1 GiB, is read once in less at 1 Gbit/s. */
-const READING_MS_MAX = 15_000;
+export const READING_MS_MAX = 15_000;
 const ENTRIES_MAX = 256;
 const NAMED_MAX = 4;
 /** Of the time of the slowest entry. */

@@ -14,7 +14,7 @@ const SECTOR_BYTES = 512;
 const FOUND_MAX = 4;
 const REMEMBERED_MAX = 128;
 /** A reader that polls a file has it open for less, and gets one whole version. */
-const HELD_MS_MIN = 1_000;
+export const HELD_MS_MIN = 1_000;
 /** Nodes that prepare their data one after the other also pass a lock on, but only a few times. */
 const LOCK_TURNS_MIN = 5;
 

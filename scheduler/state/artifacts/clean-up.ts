@@ -15,8 +15,8 @@ import { canHold, durability } from "./placement.ts";
 const CHANGES_MAX = 1_000;
 
 /** A spot machine may come back with its disk. It is forgotten after this time, or after the second if it had no notice. */
-const EVICTED_MS_MAX = 86_400_000;
-const LOST_SPOT_MS_MAX = 7 * EVICTED_MS_MAX;
+export const EVICTED_MS_MAX = 86_400_000;
+export const LOST_SPOT_MS_MAX = 7 * EVICTED_MS_MAX;
 
 /** The next command that keeps the state from growing with age; null for none. This reads every job. */
 export function nextCleanUp(view: StateView, all: ReadonlyMap<string, Artifact>, at: number): Command | null {

@@ -18,7 +18,7 @@ import {
 import { resultsKey, type ResultPart } from "../../model/job/results.ts";
 
 /** A reboot should move no terabytes. So repair waits for a lost holder as long as the copy would take at this rate. */
-const WAIT_BYTES_PER_MS = 10_000;
+export const WAIT_BYTES_PER_MS = 10_000;
 
 export interface DueCopy {
   readonly artifact: Artifact;

@@ -30,7 +30,7 @@ import type { NodeRecord } from "../../model/node/node.ts";
 /** Attempt numbers have 32 bits. */
 const ATTEMPT_DIGITS = 10;
 /** A job that is back in the queue for a shorter time keeps the interval of its export. */
-const QUEUED_MS_MIN = 60_000;
+export const QUEUED_MS_MIN = 60_000;
 
 /** No other job of any mesh has this folder. */
 export function exportFolder({ files, mesh }: StateView, { id, spec }: JobSummary): string {

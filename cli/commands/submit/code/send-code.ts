@@ -10,7 +10,7 @@ import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
 
 const GIB_MAX = 1;
-const BYTES_MAX = GIB_MAX * 1024 ** 3;
+export const BYTES_MAX = GIB_MAX * 1024 ** 3;
 const LARGEST_NAMED = 5;
 
 export interface CodeRequest {

@@ -11,8 +11,8 @@ import { setupsFolder } from "../part-plan.ts";
 import { removeLayers } from "./setup-layer.ts";
 
 const CLEAN_MS_MAX = 600_000;
-const UNUSED_MINUTES_MAX = { normal: 14 * 24 * 60, urgent: 60 };
-const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
+export const UNUSED_MINUTES_MAX = { normal: 14 * 24 * 60, urgent: 60 };
+export const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
 const COMPILE_CACHE_LINK = join(TMP_FOLDER_NAME, COMPILE_CACHE_NAME);
 
 /**
