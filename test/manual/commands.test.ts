@@ -49,7 +49,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=sweep [a-z-]+ )12/, sweep],
   [/(?<=--resume-from )12/, saved],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
-  [/--gpus 1(?= --time 5m)/, () => "--slots 1"],
+  [/--gpus 1(?= --time 5m| --upload)/, () => "--slots 1"],
   [/(?<=--rank )3/, () => "0"],
   [/(?<=-- )nvidia-smi/, () => "true"],
   [
