@@ -38,6 +38,12 @@ describe("the documentation", () => {
     ).toEqual([]);
   });
 
+  it("gives properties their short names in the guides", () => {
+    const longNames = /\b(?:maxWallClockTime|nodeCount|gpusPerNode)\b/g;
+    const guides = pages.filter(({ path }) => /^docs\/(?:jobs|operating|slurm)\//.test(path));
+    expect(collect(guides, ({ prose }) => prose.match(longNames) ?? [])).toEqual([]);
+  });
+
   it("shows only valid job, sweep and pool files", async () => {
     for (const { path, blocks } of pages)
       for (const { code } of blocks.filter(({ language }) => language === "yaml"))
