@@ -21,7 +21,12 @@ describe("what a node removes by itself", () => {
     expect(selectForDeletion(attempts, rules, DISK_BYTES)).toEqual({ folders: ["99.1"], outputs: ["31.1"] });
   });
 
-  it("keeps output within its share of the disk, whatever there is, and no newer one goes before an older one", () => {
+  it("spares older output when one attempt's alone exceeds the share", () => {
+    const attempts = [ended(1), ended(2, 101), ended(3), ended(4)];
+    expect(selectForDeletion(attempts, DEFAULT_RETENTION_POLICY, DISK_BYTES).outputs).toEqual(["2.1"]);
+  });
+
+  it("keeps output within its share of the disk, and of those that fit it, the oldest go first", () => {
     const attempt = fc.record({ daysAgo: fc.nat(29), bytes: fc.nat(60) });
     fc.assert(
       fc.property(fc.array(attempt), (list) => {

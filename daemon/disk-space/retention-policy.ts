@@ -53,15 +53,18 @@ export function selectForDeletion(
 ): Deletion {
   const folders: string[] = [];
   const outputs: string[] = [];
-  let budgetBytes = rules.outputShare * diskBytes;
+  const shareBytes = rules.outputShare * diskBytes;
+  let budgetBytes = shareBytes;
   for (const { name, ageMs, outputBytes } of attempts.toSorted((a, b) => a.ageMs - b.ageMs)) {
     if (ageMs > rules.filesMs) {
       folders.push(name);
       continue;
     }
     if (outputBytes === 0) continue;
-    budgetBytes -= outputBytes;
-    if (budgetBytes < 0 || ageMs > rules.outputMs) outputs.push(name);
+    // Deleting older output would not make it fit.
+    const isTooLarge = outputBytes > shareBytes;
+    if (!isTooLarge) budgetBytes -= outputBytes;
+    if (isTooLarge || budgetBytes < 0 || ageMs > rules.outputMs) outputs.push(name);
   }
   return { folders, outputs };
 }
