@@ -75,6 +75,7 @@ async function printRanking(cli: Cli, options: BestFlags, mesh: Mesh, sweep: Swe
     .filter(({ state, trial }) => state === "succeeded" && trial?.value === undefined)
     .map(({ id }) => ({ jobId: id, reason: `it did not report ${sweep.metric?.name}` }));
   await present(cli, options, { trials, leftOut }, () => describeRanking(ranked));
+  if (sweep.warning) note(cli, `warning: ${sweep.warning}`);
   noteLeftOut(cli, leftOut, jobs.length);
   return EXIT.ok;
 }

@@ -8,7 +8,7 @@ import { PatternReader, SlowPattern, type Reading } from "../../../runtime/patte
 export const PICKS = ["last", "mean", "min", "max"] as const;
 export type MetricPick = (typeof PICKS)[number];
 
-/** The name of a metric, or a pattern for the lines of stdout. */
+/** The name of a metric, or a pattern for the lines of a log. */
 export type Metric = string | RegExp;
 
 /** No name is a useful pattern, because its match would not be a number. */
@@ -48,14 +48,14 @@ export async function measureAll(
     };
     const isName = typeof metric === "string";
     // Python's logging writes to stderr.
-    for (const stream of isName ? (["stdout", "stderr"] as const) : (["stdout"] as const)) {
+    for (const stream of ["stdout", "stderr"] as const) {
       const reader = isName ? new OutputReader({ name: metric }, take) : new PatternReader(metric, take);
       const reason = await feed(reader, mesh.logs(id, { stream }));
       if (reason !== null) return { kind: "unread", reason };
       const value = pickFrom(values, pick);
       if (value !== null) return { kind: "value", value };
     }
-    const reason = isName ? `it did not print ${metric}` : "nothing in its stdout matches --metric";
+    const reason = isName ? `it did not print ${metric}` : "nothing in its stdout or stderr matches --metric";
     return { kind: "none", reason };
   };
   const results: (readonly [Job, Measured])[] = [];

@@ -155,7 +155,7 @@ describe("gpumesh sweep", () => {
     ]);
     const lost = "the rest of stdout of task-0 (attempt 1) on node node-a is lost: its folder was removed";
     expect(stderr).toBe(
-      `1 of 4 trials left out: job 12: nothing in its stdout matches --metric\n1 of 4 trials left out: job 13: ${lost}\n`,
+      `1 of 4 trials left out: job 12: nothing in its stdout or stderr matches --metric\n1 of 4 trials left out: job 13: ${lost}\n`,
     );
     expect(exitCode).toBe(1);
     expect(JSON.parse((await gpumesh(...best, "--output", "json")).stdout)).toMatchObject({
@@ -166,6 +166,22 @@ describe("gpumesh sweep", () => {
     expect(await gpumesh("sweep", "best", "9", "--metric", "(")).toMatchObject({ exitCode: 2 });
     expect((await gpumesh(...best.with(4, "loss"))).stdout).toBe(stdout);
     expect((await gpumesh("sweep", "best", "9")).stderr).toContain("sweep 9 has no metric");
+  });
+
+  it.each(["loss", "loss=(.+)"])("finds the metric %s in stderr", async (metric) => {
+    await bench.serve({
+      GetSweep: (_, reply) => reply(null, sweep),
+      ListJobs: (_, reply) => reply(null, { jobs: [trial(10, "0.1")] }),
+      GetJob: (_, reply) => reply(null, trial(10, "0.1")),
+      ReadLog: (call) => {
+        call.write({
+          data: Buffer.from(call.request.stream === "STDERR" ? "loss=0.5\n" : "done\n"),
+          end: true,
+        });
+        call.end();
+      },
+    });
+    expect((await gpumesh("sweep", "best", "9", "--metric", metric)).stdout).toMatch(/\n0\.5 +10 /);
   });
 
   it("ranks by its own metric without reading logs", async () => {
@@ -181,13 +197,14 @@ describe("gpumesh sweep", () => {
           trialsByState: { running: 1, cancelled: 1 },
           stoppedEarly: 1,
           metric: { name: "loss", goal: "minimize" },
+          warning: "job 10 matches a part of a number",
           ranking: jobs.toReversed().map(({ id, trial }) => ({ jobId: id, trial })),
         }),
       ListJobs: (_, reply) => reply(null, { jobs }),
     });
-    expect((await gpumesh("sweep", "best", "9")).stdout).toMatch(
-      /\n1e-7 +10 +running +8.*\nNaN +11 +stopped early +5/,
-    );
+    const best = await gpumesh("sweep", "best", "9");
+    expect(best.stderr).toBe("warning: job 10 matches a part of a number\n");
+    expect(best.stdout).toMatch(/\n1e-7 +10 +running +8.*\nNaN +11 +stopped early +5/);
     const { stdout } = await gpumesh("sweep", "show", "9");
     expect(stdout).toContain("6, 1 running, 1 stopped early, 4 to come");
     expect(stdout).toMatch(/\n10 +running +1e-7 .*\n11 +stopped early +NaN/);

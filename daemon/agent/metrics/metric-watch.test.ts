@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { EVENT_FILES } from "./event-files.fixture.ts";
 import { MetricWatch, type MetricWatchOptions } from "./metric-watch.ts";
 
@@ -22,6 +22,7 @@ function setUp(options: Partial<MetricWatchOptions> = {}) {
     user: undefined,
     owner: null,
     saveCurve: () => Promise.resolve(),
+    warn: (text) => expect.unreachable(text),
     onError: (error) => expect.unreachable(String(error)),
     ...options,
   });
@@ -53,6 +54,20 @@ it("counts a value once that goes to several places, and leaves out the half lin
   write(EVENTS, EVENT_FILES.torch);
   for (const name of ["out", "err"]) write(name, "val/loss=3\nval/loss=2\nval/loss=0.");
   expect(await watch.finish(false)).toEqual({ last: { step: 2, value: "2" }, rungs: [] });
+});
+
+it("warns once, while the trial runs, if a pattern matches only a part of a number", async () => {
+  const warn = vi.fn<MetricWatchOptions["warn"]>(async () => undefined);
+  const { watch, write } = setUp({ metric: { name: String.raw`acc (\d+)`, goal: "maximize" }, warn });
+  write("out", "acc 0\n");
+  await watch.look();
+  expect(warn).not.toHaveBeenCalled();
+  write("out", "acc 0.93\n");
+  await watch.look();
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("0.93, which counts as 0"));
+  write("out", "acc 0.95\n");
+  await watch.finish(true);
+  expect(warn).toHaveBeenCalledOnce();
 });
 
 it("leaves out the event files of earlier jobs", async () => {

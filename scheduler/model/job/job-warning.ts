@@ -4,6 +4,8 @@ export const JOB_WARNING_KINDS = [
   "droppedSave",
   "namedMark",
   "unreadableResults",
+  "partialMetric",
+  "conflictingInputs",
 ] as const;
 
 export type JobWarningKind = (typeof JOB_WARNING_KINDS)[number];
