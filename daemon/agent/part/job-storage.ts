@@ -26,6 +26,8 @@ export interface WantedCode extends Wanted {
 export interface WantedInput
   extends Pick<WantedCode, "folder" | "user" | "onBytes">, Pick<WantedCopy, "part"> {
   readonly input: JobResults;
+  /** Called if tasks of an array wrote different files to one path. */
+  readonly warn: (text: string) => Promise<void>;
 }
 
 export interface WantedBatch extends Pick<WantedCode, "folder" | "user" | "onBytes"> {

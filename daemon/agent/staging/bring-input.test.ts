@@ -7,7 +7,7 @@ import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
-import type { JobStorage } from "../part/job-storage.ts";
+import type { JobStorage, WantedInput } from "../part/job-storage.ts";
 import { bringInput } from "./bring-input.ts";
 
 let root: string;
@@ -40,15 +40,26 @@ const copy: Transfers["copy"] = async (from, _, { folder }, { onBytes }) => {
 
 const withSpace = vi.fn<JobStorage["withSpace"]>((_, write) => write());
 
+const warn = vi.fn<WantedInput["warn"]>(async () => undefined);
+
 function bring(...nodes: readonly string[]) {
+  return bringTasks(nodes);
+}
+
+/** Each task is the list of its nodes. */
+function bringTasks(...tasks: readonly (readonly string[])[]) {
+  warn.mockClear();
   const job = jobId(1);
-  const parts = nodes.map(nodeId).map((node) => ({ job, attempt: 1, node, holders: [node] }));
+  const parts = tasks.flatMap((nodes, index) =>
+    nodes.map(nodeId).map((node) => ({ job: jobId(job + index), attempt: 1, node, holders: [node] })),
+  );
   const wanted = {
     part: "2.1",
     input: { job, parts },
     folder: join(root, "code"),
     user: undefined,
     onBytes: () => undefined,
+    warn,
   };
   return bringInput(
     { directory: mesh.directory, transfers: { copy, measure: async () => 7 }, withSpace, drafts: root },
@@ -66,6 +77,26 @@ it("takes the newest version of each file and link, also over newer code", async
   expect(sh("cd code; echo $(cat a b; readlink last best; stat -c %a a b; ls ..)")).toBe(
     "n1 n2 b a 664 750 code n1 n2\n",
   );
+});
+
+it("warns if tasks wrote different files to one path, and takes the newest", async () => {
+  sh(`mkdir n3; for node in n1 n2; do mkdir $node/out; echo $node >"$node/out/all scores.csv"; done
+    touch -d 2020-01-01 n2/out/* n3/other`);
+  await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
+  expect(await bringTasks(["n1"], ["n2"], ["n3"])).toEqual({ kind: "prepared" });
+  expect(sh("cat code/out/* code/other")).toBe("n1\n");
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.csv.*job files get 1/)]]);
+});
+
+it("does not warn of equal files, bytecode, lists of changes, or the versions of one task's nodes", async () => {
+  sh(String.raw`for node in n1 n2 n3; do
+      mkdir -p $node/__pycache__; echo $node >$node/__pycache__/a.pyc
+      echo same >$node/config; printf '+%s\0' $node >$node/.gpumesh-tree
+    done
+    echo old >n2/model; echo new >n3/model`);
+  await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
+  expect(await bringTasks(["n1"], ["n2", "n3"])).toEqual({ kind: "prepared" });
+  expect(warn).not.toHaveBeenCalled();
 });
 
 it("writes through no link of the working directory", async () => {

@@ -24,14 +24,24 @@ interface Mesh extends Pick<JobStorage, "withSpace"> {
   readonly drafts: string;
 }
 
-// $1 is the staging folder: one node's files arrive in `part`, and are merged into `all`. $2 is the working directory.
-// With these options cp makes hard links, and writes through no symbolic link.
+// $1 is the staging folder: one node's files arrive in `part`, and are merged into `task`, and each task's into `all`.
+// $2 is the working directory. With these options cp makes hard links, and writes through no symbolic link.
 const OVERLAY = "cp -RPlT --remove-destination";
 const BEGIN = `rm -rf "$1" && mkdir -m 700 "$1" && mkdir "$1/all"`;
 /** The daemon writes nothing inside a user's folder, so the user takes the download from $3. */
 const TAKE_PART = `rm -rf "$1/part" && mv -T "$3/code" "$1/part"`;
 /** The newest version wins: after a restore, each node also has old versions of the files that other nodes rewrite. */
-const MERGE_PART = `${OVERLAY} --update "$1/part" "$1/all"`;
+const MERGE_PART = `${OVERLAY} --update "$1/part" "$1/task"`;
+const MERGE_TASK = `${OVERLAY} --update "$1/task" "$1/all" && rm -rf "$1/task"`;
+/** Fails at a file that an earlier task wrote with other contents. */
+const CHECK_TASK = String.raw`cd "$1/task" &&
+find . -name __pycache__ -prune -o -type f ! -name ${TREE_CHANGES_NAME} -exec sh -c '
+  for file; do
+    if [ -f "../all/$file" ] && ! cmp -s "$file" "../all/$file"; then
+      printf "several tasks wrote different versions of %s\n" "$file" >&2
+      exit 1
+    fi
+  done' sh {} +`;
 const HAS_FILES = `[ -n "$(ls -A "$1/all")" ]`;
 const FINISH = `cd "$2" || exit
 if [ -f "$1/all/${TREE_CHANGES_NAME}" ]; then
@@ -56,24 +66,31 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
   if (parts.length === 0) return gone(job, "they were removed");
   try {
     await run(BEGIN);
-    for (const part of parts) {
-      const draft = join(mesh.drafts, `${hash("sha256", `${folder} ${job} ${part.node}`)}.input`);
-      try {
-        const fetched = await fromAnyHolder(mesh, part, (source) =>
-          download(mesh, source, part, { ...wanted, folder: draft }, signal),
-        );
-        if (fetched.kind === "refused") return fetched;
-        await run(TAKE_PART, draft);
-      } finally {
-        await removeFolder(draft);
+    const tasks = Map.groupBy(parts, (part) => part.job);
+    let conflict: string | null = null;
+    for (const taskParts of tasks.values()) {
+      for (const part of taskParts) {
+        const draft = join(mesh.drafts, `${hash("sha256", `${folder} ${job} ${part.node}`)}.input`);
+        try {
+          const fetched = await fromAnyHolder(mesh, part, (source) =>
+            download(mesh, source, part, { ...wanted, folder: draft }, signal),
+          );
+          if (fetched.kind === "refused") return fetched;
+          await run(TAKE_PART, draft);
+        } finally {
+          await removeFolder(draft);
+        }
+        await run(MERGE_PART);
       }
-      await run(MERGE_PART);
+      if (tasks.size > 1) conflict ??= await runScript(CHECK_TASK, [staging], user, signal);
+      await run(MERGE_TASK);
     }
     if ((await runScript(HAS_FILES, [staging], user)) !== null)
       return readyUnless(
         `job ${job} left no files in its working directory, so there are no inputs; to see where it wrote: gpumesh job files ${job}`,
       );
     await run(FINISH);
+    if (conflict !== null) await wanted.warn(describeConflict(job, conflict));
     return READY;
   } catch (error) {
     return readyUnless(
@@ -149,6 +166,11 @@ async function download(
     if (isDiskFull(error)) return reserved;
     throw error;
   });
+}
+
+function describeConflict(job: number, conflict: string): string {
+  const advice = `Give each task's files their own names (in a map: with {run}), or fetch all versions: gpumesh job files get ${job}`;
+  return `the inputs from job ${job} have only the newest version of each file, but ${conflict}. ${advice}`;
 }
 
 function gone(job: number, why: string): Readiness {

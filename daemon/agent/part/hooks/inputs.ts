@@ -23,6 +23,7 @@ export function inputsOf(
       const [folder, done] = [join(handle.dir, CODE_FOLDER_NAME), join(handle.dir, INPUTS_MARK)];
       if (inputs === undefined || existsSync(done) || isCodeLinked(entry, handle.dir)) return READY;
       if (!hasCodeFolder(entry.spec)) return readyUnless(IN_PLACE);
+      const warn = (text: string): Promise<void> => storage.warn(entry, "conflictingInputs", text);
       for (const input of inputs) {
         let bytes = 0;
         const onBytes = (more: number): void => {
@@ -30,7 +31,7 @@ export function inputsOf(
           activity = `is fetching inputs from job ${input.job}: ${formatBytes(bytes)} so far`;
         };
         const brought = await storage
-          .bringInput({ part: handle.id, input, folder, user, onBytes }, signal)
+          .bringInput({ part: handle.id, input, folder, user, onBytes, warn }, signal)
           .finally(() => (activity = null));
         if (brought.kind === "refused") return brought;
       }
