@@ -1,7 +1,7 @@
 import { TIMEOUTS } from "../../../cli/commands/status.ts";
 import { DEFAULT_RETENTION_POLICY } from "../../../daemon/disk-space/retention-policy.ts";
 import { NODE_TIMEOUT_MS_DEFAULT } from "../../../scheduler/model/job/pause.ts";
-import { days, itStates, minutes, percent, seconds } from "./stated.ts";
+import { days, itStates, minutes, percent } from "./stated.ts";
 
 itStates("docs/troubleshooting.md", [
   `keeps logs for ${days(DEFAULT_RETENTION_POLICY.outputMs)} after the job's end`,
