@@ -22,7 +22,9 @@ const read = () => JSON.parse(fs.readFileSync(0, "utf8"));
 
 let dir = "";
 beforeEach(() => (dir = mkdtempSync(join(tmpdir(), "gm-provider-"))));
-afterEach(() => rmSync(dir, { recursive: true }));
+afterEach(() => {
+  for (const folder of [dir, `${dir}-run`]) rmSync(folder, { recursive: true, force: true });
+});
 
 function providerWith(changed: Partial<typeof programs> = {}, listMsMax = HANG_MS): CommandProvider {
   const all = { ...programs, ...changed };
@@ -53,10 +55,23 @@ describe("a provider of three programs", () => {
       message: "test's program list ended with exit code 3 and printed no valid answer: no network",
     });
     expect(await problemOf('console.log("[]")')).toMatchObject({ kind: "passing" });
+    expect(await problemOf('console.log(`{"vms": []}`); process.exitCode = 1')).toMatchObject({
+      kind: "passing",
+    });
     expect(await problemOf("setInterval(() => {}, 1000)", 300)).toMatchObject({
       message: expect.stringContaining("did not end within 300 ms"),
     });
     expect(readdirSync(`${dir}-run`)).toEqual([]);
-    rmSync(`${dir}-run`, { recursive: true });
+  });
+
+  it.each([
+    ['{"error": "denied"}', 0, { problem: { kind: "passing", message: expect.stringContaining("denied") } }],
+    ['{"error": {"kind": "auth", "message": "denied"}}', 0, { problem: { kind: "passing" } }],
+    ['{"error": {"kind": "quota", "message": "none"}}', 1, { problem: { kind: "quota" } }],
+    ["{}", 1, { problem: { kind: "passing" } }],
+    ['{"id": "i-1", "error": null}', 0, { kind: "done" }],
+  ])("checks the answer %s with exit code %i", async (answer, exitCode, outcome) => {
+    const provider = providerWith({ delete: `console.log('${answer}'); process.exitCode = ${exitCode};` });
+    expect(await provider.delete("vm", "m1", new AbortController().signal)).toMatchObject(outcome);
   });
 });

@@ -23,8 +23,13 @@ export const CHANGE_MS_MAX = 900_000;
 export const LIST_MS_MAX = 120_000;
 
 const errorSchema = z.object({ error: z.object({ kind: z.enum(PROBLEM_KINDS), message: z.string() }) });
-const doneSchema = z.object({});
-const listSchema = z.object({
+const doneSchema = z.object({
+  error: z
+    .unknown()
+    .refine((error) => !error)
+    .optional(),
+});
+const listSchema = doneSchema.extend({
   vms: z.array(z.object({ name: z.string().min(1), state: z.enum(MACHINE_STATES) })),
 });
 
@@ -97,28 +102,28 @@ export class CommandProvider implements Provider {
       const who = `${record.name}'s program ${task}`;
       if (end.kind !== "exited")
         return failed("passing", `${who} failed: ${end.kind === "failed" ? end.reason : "no /bin/sh"}`);
-      return answerIn(end.stdout, schema) ?? failed("passing", whyUseless(who, end));
+      return answerIn(end, schema) ?? failed("passing", whyUseless(who, end));
     } finally {
       await rm(place, { recursive: true, force: true });
     }
   }
 }
 
-/** The answer or the error that the program has printed; null if it is neither. */
+/** The answer or the error that the program has printed; null if it is neither. An answer needs exit code 0. */
 function answerIn<T>(
-  text: string,
+  { exitCode, stdout }: { exitCode: number; stdout: string },
   schema: z.ZodType<T>,
 ): { readonly kind: "value"; readonly value: T } | Failure | null {
   let document: unknown;
   try {
-    document = JSON.parse(text);
+    document = JSON.parse(stdout);
   } catch {
     return null;
   }
   const problem = errorSchema.safeParse(document).data?.error;
   if (problem !== undefined) return failed(problem.kind, oneLine(problem.message));
   const value = schema.safeParse(document);
-  return value.success ? { kind: "value", value: value.data } : null;
+  return value.success && exitCode === 0 ? { kind: "value", value: value.data } : null;
 }
 
 function whyUseless(
