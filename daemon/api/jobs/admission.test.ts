@@ -67,11 +67,11 @@ async function meshOfFormat(format: number, facts: Partial<NodeFacts> = {}) {
         },
         { ...caller(user, store), ...rights },
       ),
-    resume: (id: number, resumeArgs = "", afterMs = 0) =>
+    resume: (id: number, resumeArgs = "", afterMs = 0, rights: Partial<Principal> = {}) =>
       resumeJob(
         contextOf(store, { now: () => NOW + afterMs }),
         { ...next(), jobId: id, resumeArgs },
-        caller("ann", store),
+        { ...caller("ann", store), ...rights },
       ),
     cancel: (id: number) => propose(store, { kind: "cancelJob", ...next(), job: jobId(id) }),
     remove: (id: number) => propose(store, { kind: "removeJobs", ...next(), jobs: [jobId(id)] }),
@@ -314,4 +314,14 @@ it("a changed rerun reads nothing that a submit of its user could not", async ()
   await expect(mesh.change(4, "root", { role: "contributor", isReduced: true })).rejects.toThrow(
     "higher role",
   );
+});
+
+it("new resume arguments count as a change", async () => {
+  const mesh = await meshOfFormat(3);
+  await mesh.submit("checkpoint: out\nresumeArgs: last\nsecrets: {KEY: value}\n");
+  await mesh.cancel(1);
+  const reduced = { role: "contributor", isReduced: true } as const;
+  await expect(mesh.resume(1, "$KEY", 0, reduced)).rejects.toThrow("higher role");
+  for (const same of ["", "last"])
+    await expect(mesh.resume(1, same, 0, reduced)).rejects.toThrow("ended with no checkpoint");
 });

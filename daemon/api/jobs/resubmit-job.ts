@@ -129,7 +129,9 @@ async function rerun(
   const known = store.view().madeByRequest(requestId);
   if (known !== null) return { jobId: known, faults: [] };
   const { earlier, array } = failed ? failedTasks(store, jobId) : await singleJob(store, jobId);
-  const why = whyPrivate(store, earlier, user) ?? (change ? whyUnchangeable(store, earlier, user) : null);
+  const hasNewArgs = resumeArgs !== "" && resumeArgs !== earlier.spec.resumeArgs;
+  const isChanged = change !== undefined || hasNewArgs;
+  const why = whyPrivate(store, earlier, user) ?? (isChanged ? whyUnchangeable(store, earlier, user) : null);
   if (why !== null) throw refusal(jobId, why, status.PERMISSION_DENIED);
   const expired = describeExpiredUpload(store.view(), earlier, context.now());
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
