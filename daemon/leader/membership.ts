@@ -45,7 +45,7 @@ export function removedFrom(view: StateView, raft: Members): Removed {
 
 export function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
   return (mesh?.people ?? []).map((user) => {
-    const { name, number, role, workspace, removed } = user;
+    const { name, number, role, workspace, removed, isNameReused } = user;
     const account = accountOfUser(mesh, user);
     return {
       name,
@@ -53,6 +53,7 @@ export function usersFrom({ mesh }: StateView): readonly PersonOfMesh[] {
       role: removed === undefined ? role : null,
       ...(workspace && { workspace }),
       ...(account && { account: formatAccount(account) }),
+      ...(isNameReused && { isNameReused }),
     };
   });
 }

@@ -162,6 +162,7 @@ const directorySchema = z.object({
         role: z.enum(USER_ROLES).nullable(),
         workspace: z.string().exactOptional(),
         account: z.string().exactOptional(),
+        isNameReused: z.literal(true).exactOptional(),
       }),
     )
     .default([]),

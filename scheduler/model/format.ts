@@ -115,6 +115,7 @@ const FEATURES = {
   preemptionSums: 8,
   reservedBackfill: 8,
   resumeTests: 8,
+  reusedNames: 8,
   shortJobs: 8,
   unreadableResults: 8,
 } as const;

@@ -1,9 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
 import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { whyNotValid, whyUsedUp } from "../../../scheduler/model/tokens/join-token.ts";
+import { findRequiredNumber } from "../../../scheduler/model/users/user.ts";
 import type { JoinReply } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinRequest__Output } from "../../../proto/gen/gpumesh/v1/JoinRequest.ts";
 import { directoryMessage } from "../../mesh/members/directory-wire.ts";
@@ -73,8 +75,10 @@ async function admit(context: ApiContext, request: JoinRequest__Output): Promise
   if (mesh === null) throw new Error("a join token was requested before the mesh existed");
   const grant = { meshId: mesh.id, name: name.data, days: CERTIFICATE_DAYS, now: new Date() };
   const member = numbered ? { member: result.number } : {};
+  const user = defined({ person: findRequiredNumber(mesh.people, name.data) });
   const issue = async (role: Role, key: Uint8Array): Promise<string> =>
-    (await certifyKey(mesh.authority, key, { ...grant, ...member, role })).certificatePem;
+    (await certifyKey(mesh.authority, key, { ...grant, ...member, ...(role === "client" && user), role }))
+      .certificatePem;
   const { pool = "", spot = false } = tokens.get(request.tokenId) ?? {};
   const first = context.directory
     .members()

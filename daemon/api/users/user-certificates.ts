@@ -2,7 +2,9 @@ import { status } from "@grpc/grpc-js";
 import type { IssueToUserReply } from "../../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
 import type { IssueToUserRequest__Output } from "../../../proto/gen/gpumesh/v1/IssueToUserRequest.ts";
 import type { UserCertificatesHandlers } from "../../../proto/gen/gpumesh/v1/UserCertificates.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
+import { findRequiredNumber } from "../../../scheduler/model/users/user.ts";
 import { peerIdentity } from "../../mesh/tls/channels.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
@@ -44,6 +46,7 @@ async function issue(context: ApiContext, request: IssueToUserRequest__Output): 
     meshId: mesh.id,
     role: "client",
     name: request.name,
+    ...defined({ person: findRequiredNumber(mesh.people, request.name) }),
     requestPem: request.certificateRequest,
     days: CERTIFICATE_DAYS,
     now: new Date(),

@@ -35,12 +35,13 @@ export function removedOf({ removed }: Directory__Output): Removed | undefined {
 
 /** The users in a directory message; undefined if it comes from an older version. */
 export function usersOf(directory: Directory__Output): readonly PersonOfMesh[] | undefined {
-  return directory.people?.people.map(({ name, number, role, workspace, account }) => ({
+  return directory.people?.people.map(({ name, number, role, workspace, account, isNameReused }) => ({
     name,
     number,
     role: isUserRole(role) ? role : null,
     ...(workspace !== "" && { workspace }),
     ...(account !== undefined && { account }),
+    ...(isNameReused && { isNameReused }),
   }));
 }
 

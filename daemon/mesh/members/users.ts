@@ -1,9 +1,9 @@
 import type { Access } from "../../../scheduler/model/users/principal.ts";
-import type { UserRole } from "../../../scheduler/model/users/user.ts";
+import type { UserRecord, UserRole } from "../../../scheduler/model/users/user.ts";
 import type { Identity } from "../../security/identity.ts";
 
 /** Somebody who was given access, as every daemon knows it. */
-export interface PersonOfMesh extends Pick<Access, "workspace"> {
+export interface PersonOfMesh extends Pick<Access, "workspace">, Pick<UserRecord, "isNameReused"> {
   readonly name: string;
   readonly number: number;
   /** Null once the access has ended. */
@@ -14,8 +14,8 @@ export interface PersonOfMesh extends Pick<Access, "workspace"> {
 
 export const unknownUsers: readonly PersonOfMesh[] = [];
 
-/** The caller's name, and the number of the user if the certificate has one. */
-type Caller = Pick<Identity, "name" | "person">;
+/** The caller's name, and the number of the user if the certificate has one. A forwarded caller has only a name. */
+type Caller = Pick<Identity, "name"> & Partial<Identity>;
 
 /**
  * The caller's access; null if it has ended, undefined while this daemon has not heard of the user yet. A
@@ -23,11 +23,12 @@ type Caller = Pick<Identity, "name" | "person">;
  */
 export function accessOf(
   users: readonly PersonOfMesh[],
-  { name, person: userNumber }: Caller,
+  { name, role: certifiedAs, person: userNumber }: Caller,
 ): Access | null | undefined {
   const known = users.find((one) => one.name === name);
   if (known === undefined) return userNumber === undefined ? { role: "owner" } : undefined;
   if (userNumber !== undefined && known.number < userNumber) return undefined;
+  if (known.isNameReused && certifiedAs === "client" && userNumber === undefined) return null;
   const { role, workspace, number } = known;
   if (role === null || (userNumber !== undefined && number !== userNumber)) return null;
   return { role, ...(workspace !== undefined && { workspace }) };

@@ -12,6 +12,8 @@ export interface UserRecord {
   readonly name: string;
   /** Never used again: the credentials of an earlier user of this name have another one. */
   readonly number: number;
+  /** A removed user had this name, so credentials without a number are revoked. */
+  readonly isNameReused?: true;
   readonly role: UserRole;
   /** The only workspace that the role is for; absent for all. */
   readonly workspace?: string;
@@ -28,6 +30,14 @@ export interface UserRecord {
 
 export function mayDo(role: UserRole, needed: UserRole): boolean {
   return USER_ROLES.indexOf(role) >= USER_ROLES.indexOf(needed);
+}
+
+/** The number that new credentials of this name must carry; undefined if the name is enough. */
+export function findRequiredNumber(
+  users: readonly UserRecord[] | undefined,
+  name: string,
+): number | undefined {
+  return users?.find((user) => user.name === name && user.isNameReused)?.number;
 }
 
 /** The name of a user's own token or notification, which no other user can take. */

@@ -1,5 +1,6 @@
 import type { ApplyResult } from "../../model/command.ts";
 import { defined } from "../../model/defined.ts";
+import { supports } from "../../model/format.ts";
 import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
 import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
 import { personalName, USERS_MAX, type UserRecord } from "../../model/users/user.ts";
@@ -26,7 +27,10 @@ export function setPerson(state: State, command: SetPerson): ApplyResult {
     const number = isNew
       ? Math.max(state.mesh.restoreEpoch ?? 0, ...users.map((user) => user.number)) + 1
       : known.number;
-    const before: UserRecord = isNew ? { name, number, role: "contributor", at, by } : known;
+    const isNameReused = known?.removed !== undefined && supports(state, "reusedNames");
+    const before: UserRecord = isNew
+      ? { name, number, role: "contributor", at, by, ...(isNameReused && { isNameReused }) }
+      : known;
     const user = { ...mapped(within(before, workspace), command.account), role: role ?? before.role };
     if (token !== undefined) {
       const terms = { person: { name, number }, uses: 1, by };

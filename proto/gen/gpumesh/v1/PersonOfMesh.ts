@@ -20,7 +20,12 @@ export interface PersonOfMesh {
    * The account of the user's jobs, as NAME or NAME:UID; absent if each node decides.
    */
   'account'?: (string);
+  /**
+   * A removed user had this name, so credentials without a number are revoked.
+   */
+  'isNameReused'?: (boolean);
   '_account'?: "account";
+  '_isNameReused'?: "isNameReused";
 }
 
 export interface PersonOfMesh__Output {
@@ -41,5 +46,10 @@ export interface PersonOfMesh__Output {
    * The account of the user's jobs, as NAME or NAME:UID; absent if each node decides.
    */
   'account'?: (string);
+  /**
+   * A removed user had this name, so credentials without a number are revoked.
+   */
+  'isNameReused'?: (boolean);
   '_account'?: "account";
+  '_isNameReused'?: "isNameReused";
 }
