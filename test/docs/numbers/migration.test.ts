@@ -20,7 +20,7 @@ itStates("docs/slurm/scripts.md", [
   `${count(TEXT_LENGTH_MAX)} characters each and ${count(VARIABLES_LENGTH_MAX)} characters in total`,
   `no earlier than ${seconds(TIME_CHECK_MS)} after the job's start`,
   `grace period is at least ${GRACE_SECONDS_MIN} s and at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
-  `Only ${seconds(AFTER_SIGTERM_MS)} of the grace period are left`,
+  `at the latest ${seconds(AFTER_SIGTERM_MS)} before SIGKILL`,
 ]);
 
 itStates("docs/slurm/steps.md", [`at most ${count(TASKS_OF_NODE_MAX)} tasks on a node`]);
