@@ -57,8 +57,8 @@ itStates("docs/jobs/preemption.md", [
   `until ${minutes(WAIT_MS)} after it was submitted`,
   `has used ${LONG_JOB_FACTOR} times the GPU time`,
   `After ${UNSAVED_IN_A_ROW_MAX} preemptions in a row`,
-  `At most ${FEW_GPUS} GPUs become idle`,
-  `holds at most ${FEW_GPUS} GPUs already`,
+  `leave up to ${FEW_GPUS} GPUs idle`,
+  `hold at most ${FEW_GPUS} GPUs already`,
   `time limit is ${hours(SHORT_MS_MAX)} or less`,
   `end at most ${minutes(RETURN_SLACK_MS)} after`,
   `${RUN_PER_ABSENCE} times as long as it was away`,
@@ -70,12 +70,15 @@ itStates("docs/jobs/preemption.md", [
   `by ${minutes(GROWTH_MS)} after ${PREEMPTIONS_PER_DOUBLING} fair preemptions`,
   `Within ${seconds(AT_MARK_MS)} after a mark`,
   `ranks, for at most ${seconds(FROZEN_MS_MAX)}`,
-  `listing the directory every ${seconds(LOOK_EVERY_MS)}`,
-  `listing takes at most ${percent(LOOK_SHARE)}`,
   `at most ${seconds(AT_MARK_MS / 2)} of this delay`,
   `down to ${NEARBY_DEPTH} levels`,
   `a turn for at most ${TURNS_MAX} waiting jobs`,
   `the ${GROUPS_MAX} largest groups`,
+]);
+
+itStates("docs/internals/checkpoints.md", [
+  `listing the directory every ${seconds(LOOK_EVERY_MS)}`,
+  `listing takes at most ${percent(LOOK_SHARE)}`,
 ]);
 
 itStates("docs/operating/scheduling.md", [
@@ -86,7 +89,7 @@ itStates("docs/operating/scheduling.md", [
   `charged ${hours(HELD_ON_SECONDS * 1_000)} in advance`,
   `${SLOTS_PER_GPU} CPU slots count as one GPU`,
   `overtake it for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
-  `has used ${LONG_JOB_FACTOR} times the waiting job's need`,
+  `has used ${LONG_JOB_FACTOR} times the GPU-hours`,
   `at least ${hours(ATTEMPT_MS_MIN)} since it last started`,
   `preempted at most ${PREEMPTIONS_MAX} times`,
   `within ${LENDING_FACTOR} hours per GPU-hour`,
