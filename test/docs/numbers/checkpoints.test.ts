@@ -21,7 +21,7 @@ itStates("docs/jobs/checkpoints.md", [
   `kept for ${days(RETENTION_MS)} after the job has succeeded`,
   `(unchanged) for ${seconds(QUIET_MS)}`,
   `${seconds(QUIET_MS_PER_GB)} more for each GB, up to ${seconds(QUIET_MS_MAX)}`,
-  `Within ${seconds(STALE_MS_MAX.forced)} of any other change`,
+  `Within ${seconds(STALE_MS_MAX.forced)} of any change`,
   `freezes the ranks for at most ${seconds(FREEZE_MS_MAX)}`,
   `at most ${TREE_FILES_MAX / 1e6} million files`,
   `leave ${gibibytes(FREE_BYTES_MIN)} of a node's disk free, or ${percent(1 / SMALL_DISK_PARTS)}`,
