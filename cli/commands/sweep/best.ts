@@ -94,7 +94,8 @@ async function rankByOutput(
   const trials = results
     .flatMap(([job, result]) => (result.kind === "value" ? entry(job, result.value) : []))
     .toSorted(
-      ({ figure: a }, { figure: b }) => Number(Number.isNaN(a)) - Number(Number.isNaN(b)) || sign * (a - b),
+      ({ figure: a }, { figure: b }) =>
+        Number(Number.isFinite(b)) - Number(Number.isFinite(a)) || sign * (a - b),
     );
   const leftOut = results.flatMap(([job, result]) =>
     result.kind === "value" ? [] : { jobId: job.id, reason: result.reason },

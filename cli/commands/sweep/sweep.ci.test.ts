@@ -128,6 +128,21 @@ describe("gpumesh sweep", () => {
     });
   });
 
+  it("ranks a trial that printed an infinite value last", async () => {
+    const trials = [trial(10, "0.1"), trial(11, "0.01")];
+    await bench.serve({
+      GetSweep: (_, reply) => reply(null, sweep),
+      ListJobs: (_, reply) => reply(null, { jobs: trials }),
+      GetJob: ({ request }, reply) => reply(null, trials.find(({ id }) => id === request.jobId) ?? job()),
+      ReadLog: (call) => {
+        call.write({ data: Buffer.from(call.request.jobId === 10 ? "loss=-inf\n" : "loss=1\n"), end: true });
+        call.end();
+      },
+    });
+    const { stdout } = await gpumesh("sweep", "best", "9", "--metric", "loss", "--minimize");
+    expect(stdout).toMatch(/\n1 +11 .*\n-Infinity +10 /);
+  });
+
   it("names the best trial by a metric in its output", async () => {
     const trials = [trial(10, "0.1"), trial(11, "0.01"), trial(12, "1"), trial(13, "2")];
     await bench.serve({
