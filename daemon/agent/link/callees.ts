@@ -11,15 +11,18 @@ export interface Callee {
 
 /**
  * Chooses the next member to call: the leader that the last one named, else the voters in turn, or all members if no
- * voter is known. If a leader does not answer directly, the next call to it goes through a member that still names it.
+ * voter is known. If a leader does not answer directly, the next call to it goes through another member that still
+ * names it.
  */
 export class Callees {
+  readonly #self: string;
   readonly #directory: Directory;
   #hint: { readonly leader: string; readonly by: string } | null = null;
   #silent: string | null = null;
   #turn = 0;
 
-  constructor(directory: Directory) {
+  constructor(self: string, directory: Directory) {
+    this.#self = self;
     this.#directory = directory;
   }
 
@@ -31,7 +34,7 @@ export class Callees {
     const hint = this.#hint;
     this.#hint = null;
     if (hint !== null) {
-      const through = hint.leader === this.#silent ? hint.by : null;
+      const through = hint.leader === this.#silent && hint.by !== this.#self ? hint.by : null;
       this.#silent = null;
       return { name: hint.leader, through, isHinted: true };
     }

@@ -112,7 +112,7 @@ export class Link {
 
   constructor(options: LinkOptions) {
     this.#options = options;
-    this.#callees = new Callees(options.directory);
+    this.#callees = new Callees(options.self, options.directory);
   }
 
   start(): void {
