@@ -53,9 +53,21 @@ export class DiskWatch {
     this.#identity = identityOf(options.folder);
   }
 
-  /** First frees some space, if needed, for what a starting daemon writes. */
+  get folder(): string {
+    return this.#options.folder;
+  }
+
+  hasSpace(): boolean {
+    return this.#reserve.hasSpace();
+  }
+
+  /** Frees some space, if needed, for what a starting daemon writes. */
+  makeSpaceToStart(): void {
+    if (!this.hasSpace()) this.#reserve.giveUp(true);
+  }
+
   start(): void {
-    if (!this.#reserve.hasSpace()) this.#reserve.giveUp(true);
+    this.makeSpaceToStart();
     const look = (): void => {
       this.#look();
       this.#timer = setTimeout(look, this.#isCrowded(LOW_BYTES, 1) ? QUICK_LOOK_MS : LOOK_MS).unref();

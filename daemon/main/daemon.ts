@@ -54,6 +54,7 @@ import { followAddress, followInterface } from "../setup/present-address.ts";
 import { openStorage, type NodeStorage } from "../node/artifact-services/open-storage.ts";
 import { diskUsers, type DiskUser } from "../disk-space/disk-users.ts";
 import { DiskWatch } from "../disk-space/disk-watch.ts";
+import { explainFullDisk, withReserve } from "../disk-space/full-disk-start.ts";
 import { AuditTrail } from "../api/audit/audit-trail.ts";
 import { HttpService, openHttp } from "../http/http-service.ts";
 import { OwnCertificate, renewalBy } from "../node/own-certificate.ts";
@@ -191,15 +192,13 @@ export class Daemon {
       return watch;
     };
     const disk = watchDisk(folder.path);
-    const unlockFolder = await lockDataFolder(folder).catch(async (error: unknown) => {
-      await disk.stop();
-      throw error;
-    });
+    let unlockFolder: (() => Promise<void>) | undefined;
     const unlock = async (): Promise<void> => {
       for (const watch of watches) await watch.stop();
-      await unlockFolder();
+      await unlockFolder?.();
     };
     try {
+      unlockFolder = await withReserve(watches, () => lockDataFolder(folder));
       // A daemon that was killed has left it.
       rmSync(folder.readyFile, { force: true });
       const config = await followAddress(folder, stored);
@@ -224,9 +223,10 @@ export class Daemon {
       daemon.#unlock = unlock;
       return daemon;
     } catch (error) {
+      const failure = explainFullDisk(watches, error);
       await daemon?.stop();
       await unlock();
-      throw error;
+      throw failure;
     }
   }
 
@@ -257,7 +257,7 @@ export class Daemon {
       this.#raft.followDirectory();
     });
 
-    const execution = prepareExecution(folder, this.#config, this.#facts);
+    const execution = await withReserve(disks, () => prepareExecution(folder, this.#config, this.#facts));
     // A search that fails must not hide the command's exit.
     execution.executor.findCulprit = async () =>
       (await Promise.all(disks.map((disk) => disk.findCulprit().catch(() => null)))).find(Boolean) ?? null;
@@ -267,7 +267,7 @@ export class Daemon {
       folder.executor,
       agent.parts().map((part) => part.name),
     );
-    await this.#startShell(agent);
+    await this.#startShell(agent, disks);
     await this.#raft.start();
     // A voter can do this while all certificates of the mesh have ended.
     if (this.#raft.replica !== null) await this.#certificate.check();
@@ -295,7 +295,7 @@ export class Daemon {
     }
     await this.#facts.watch(() => agent.factsChanged());
     await this.#openHttpPort(http);
-    writeDisposable(folder.readyFile, `${advertise}\n`, 0o644);
+    await withReserve(disks, () => writeDisposable(folder.readyFile, `${advertise}\n`, 0o644));
     log(`serving on ${advertise} as ${name} of mesh ${meshId}`);
   }
 
@@ -401,13 +401,13 @@ export class Daemon {
     return agent;
   }
 
-  async #startShell(agent: Agent): Promise<void> {
+  async #startShell(agent: Agent, disks: readonly DiskWatch[]): Promise<void> {
     const folder = this.#options.folder.bin;
     const shell = new ShellRequests({ agent, peers: this.#peers, self: this.#config.name, folder });
     this.#stopBeforeRaft.push(() => shell.stop());
-    await shell.start();
+    await withReserve(disks, () => shell.start());
     const mesh = { peers: this.#peers, leaderName: (): string | null => this.#leaderName() };
-    this.#stopBeforeRaft.push(await serveSlurmCommands(agent, mesh, folder));
+    this.#stopBeforeRaft.push(await withReserve(disks, () => serveSlurmCommands(agent, mesh, folder)));
   }
 
   #createHttpService({ blobStore, receiptsRoot }: NodeStorage): HttpService {
