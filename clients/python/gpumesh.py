@@ -499,7 +499,7 @@ class Mesh:
         warnings.warn(f"the job does not use {sys.prefix}, which its nodes may lack: give setup or image", stacklevel=3)
         return {}
 
-    def _upload(self, folder, data_paths):
+    def _upload(self, folder, data_paths=()):
         """Sends the chunks that the leader lacks, again if another leader takes over."""
 
         def put(*messages):

@@ -3,6 +3,7 @@ import type { Node } from "../../cli/client/client.ts";
 import { DATA_DISK } from "../chaos/host.ts";
 import { joinLineIn } from "../install/archive.ts";
 import type { CleanMachine } from "../install/clean-machines.ts";
+import { parseJsonOutput } from "../install/json-output.ts";
 import type { Row } from "./choices.ts";
 import { BALLAST_BYTES, BUCKET_ACCESS, POOL_SIZE, USERS, type Site } from "./site.ts";
 import { POLLING, type Training } from "./training.ts";
@@ -62,7 +63,7 @@ async function goOnAndRequeue(training: Training): Promise<void> {
 async function moveVotesToSpares({ head, spares }: Site): Promise<() => Promise<unknown>> {
   const line = joinLineIn(await head.does("gpumesh join-token --pool head"));
   await Promise.all(spares.map((spare) => spare.does(line)));
-  const { nodes } = JSON.parse(await head.does("gpumesh -o json node list")) as { nodes: Node[] };
+  const { nodes } = parseJsonOutput(await head.does("gpumesh -o json node list")) as { nodes: Node[] };
   const namesOf = (machines: readonly CleanMachine[]) =>
     nodes
       .filter((node) => machines.some(({ address }) => node.address.startsWith(`${address}:`)))
@@ -71,7 +72,7 @@ async function moveVotesToSpares({ head, spares }: Site): Promise<() => Promise<
   for (const name of workers) await head.does(`gpumesh mesh demote ${name}`);
   const untilMembersAre = (names: readonly string[]) =>
     vi.waitFor(async () => {
-      const { members } = JSON.parse(await head.does("gpumesh -o json mesh voters")) as {
+      const { members } = parseJsonOutput(await head.does("gpumesh -o json mesh voters")) as {
         members: { name: string; role: string }[];
       };
       expect(members.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
@@ -204,7 +205,7 @@ async function prefetchAndMove(site: Site, trainings: readonly Training[]): Prom
     try {
       await vi.waitFor(async () => {
         const why = await training.shell(`gpumesh -o json job why ${training.id}`);
-        const { prefetch = "" } = JSON.parse(why) as { prefetch?: string };
+        const { prefetch = "" } = parseJsonOutput(why) as { prefetch?: string };
         if (data !== "none") expect(prefetch).toMatch(/^data set .*: done/m);
         if (software === "venv") expect(prefetch).toMatch(/^environment .*: done/m);
         expect(prefetch).not.toMatch(/: (?:waiting|fetching|not fetched)/);

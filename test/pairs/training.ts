@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, vi } from "vitest";
 import type { Job } from "../../cli/client/client.ts";
 import { untilOrThrow } from "../harness/test-daemon.ts";
+import { parseJsonOutput } from "../install/json-output.ts";
 import { choicesOf, type Row, type Setting } from "./choices.ts";
 import { BALLAST_BYTES, SALT, WAIT_SECONDS_MAX, type Site } from "./site.ts";
 import { ownerOf, submit } from "./submit.ts";
@@ -47,7 +48,7 @@ export class Training {
   }
 
   async show(): Promise<Job> {
-    return JSON.parse(await this.shell(`gpumesh -o json job show ${this.#id}`)) as Job;
+    return parseJsonOutput(await this.shell(`gpumesh -o json job show ${this.#id}`)) as Job;
   }
 
   async start(): Promise<void> {
@@ -67,7 +68,7 @@ export class Training {
       const list = await this.shell(
         `gpumesh -o json job list ${kind === "array" ? `--array ${this.#id}` : ""}`,
       );
-      const { jobs } = JSON.parse(list) as { jobs: Job[] };
+      const { jobs } = parseJsonOutput(list) as { jobs: Job[] };
       return jobs.find(({ member, trial }) => (member?.arrayId ?? trial?.sweepId) === this.#id)?.id;
     };
     this.#id = await vi.waitUntil(findMember, POLLING);
