@@ -8,6 +8,7 @@ import { untilOrThrow } from "../harness/test-daemon.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
 import { CleanMachines, MAKE_FUSE, type CleanMachine } from "../install/clean-machines.ts";
+import { parseJsonOutput } from "../install/json-output.ts";
 import { FRAMEWORKS_PREFIX, OPEN_MPI_5_PREFIX } from "../machine.ts";
 import { simulateGpus } from "./simulate-gpus.ts";
 
@@ -124,7 +125,7 @@ export class Lab {
   }
 
   async job(name: string): Promise<Job> {
-    return JSON.parse(await this.machine(LAPTOP).does(`gpumesh job show ${name} --output json`)) as Job;
+    return parseJsonOutput(await this.machine(LAPTOP).does(`gpumesh job show ${name} --output json`)) as Job;
   }
 
   /** An ordinary training must get none. */
@@ -213,7 +214,7 @@ export class Lab {
 
   async #hasAllVoters(): Promise<boolean> {
     const status = await this.owner.does("gpumesh status --output json");
-    return (JSON.parse(status) as { voters: readonly string[] }).voters.length === VOTERS.length;
+    return (parseJsonOutput(status) as { voters: readonly string[] }).voters.length === VOTERS.length;
   }
 
   async #logIn(): Promise<void> {
