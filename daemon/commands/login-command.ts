@@ -10,6 +10,7 @@ import { parseJoinToken } from "../security/join-token.ts";
 import { askMesh } from "../setup/ask-mesh.ts";
 import { mustBeWritable, wantsContext } from "../setup/context-location.ts";
 import { SetupError } from "../setup/data-folder.ts";
+import { isContextRevoked } from "../setup/revoked-context.ts";
 import { formatExamples } from "./examples.ts";
 import { contextOption, defaultContextDir, withPort } from "./node-options.ts";
 
@@ -49,7 +50,9 @@ async function logIn(text: string, contextDir: string, through: string | undefin
       through === undefined ? "\nIf you connect through a forwarded port, add --address 127.0.0.1:PORT" : "";
     throw error instanceof ChannelError ? new SetupError(error.message + hint) : error;
   });
-  if (!(await wantsContext(contextDir, digest, authorityPem)))
+  const isWanted =
+    (await wantsContext(contextDir, digest, authorityPem)) || (await isContextRevoked(contextDir, address));
+  if (!isWanted)
     throw new SetupError(
       `${contextDir} already has valid credentials for this mesh, so nothing was changed. To log in as another user, give another --context-dir`,
     );

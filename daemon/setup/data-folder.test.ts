@@ -39,11 +39,14 @@ describe("a data folder", () => {
 
   it("returns what was written, and hides it from other users", async () => {
     await folder.writeConfig(config);
-    const directory = new Directory("m1", members, { generation: 2, members: ["x"], leaseMs: 6_000 });
+    const witnesses = { generation: 2, members: ["x"], leaseMs: 6_000 };
+    const users = [{ name: "ada", number: 2, role: "reader", isNameReused: true }] as const;
+    const directory = new Directory("m1", members, witnesses, undefined, users);
     await folder.writeDirectory(directory);
     await folder.writeBootstrap(meshBootstrap);
     expect(folder.readConfig()).toEqual(config);
     expect(folder.readDirectory()).toEqual(directory);
+    expect(folder.readDirectory()?.people()).toEqual(users);
     expect(folder.readBootstrap()).toEqual(meshBootstrap);
     expect(statSync(folder.path).mode & 0o777).toBe(0o700);
     for (const file of readdirSync(folder.path))

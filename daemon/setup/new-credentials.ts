@@ -6,8 +6,10 @@ import { readClientContext, writeClientContext } from "../security/credentials-s
 import { askMesh } from "./ask-mesh.ts";
 import { contextAddresses, wantsContext } from "./context-location.ts";
 import type { DataFolder } from "./data-folder.ts";
+import { localAddress } from "./listen-address.ts";
 import { channelToDaemon, readOwnDaemon } from "./own-daemon.ts";
-import { handOverContext, pendingContext, type ContextOwner } from "./service/context-owner.ts";
+import { isContextRevoked } from "./revoked-context.ts";
+import { asOwner, type ContextOwner } from "./service/context-owner.ts";
 
 export interface NewCredentials {
   readonly user: string;
@@ -30,7 +32,9 @@ export async function newCredentials(
   const daemon = await readOwnDaemon(folder);
   const { authorityPem } = daemon.credentials;
   const digest = spkiDigestOf(new X509Certificate(authorityPem));
-  const isWanted = await wantsContext(owner.contextDir, digest, authorityPem);
+  const isWanted =
+    (await wantsContext(owner.contextDir, digest, authorityPem)) ||
+    (await isContextRevoked(owner.contextDir, localAddress(daemon.config)));
   const present = await readClientContext(owner.contextDir);
   if (!isWanted && present.kind === "found")
     return { user: present.identity.name, endsAt: present.notAfter, isNew: false };
@@ -48,8 +52,7 @@ export async function newCredentials(
     addresses: contextAddresses([address], folder.readDirectory()),
   };
   if (process.getuid?.() === 0) {
-    await writeClientContext(pendingContext(folder), context);
-    await handOverContext(folder, owner);
+    await asOwner(owner, () => writeClientContext(owner.contextDir, context));
   } else {
     await writeClientContext(owner.contextDir, context);
   }

@@ -42,6 +42,11 @@ async function issue(context: ApiContext, request: IssueToUserRequest__Output): 
   const { mesh } = (await freshStore(context)).view();
   if (mesh === null)
     throw new CallError(status.UNAVAILABLE, "the mesh is still being created; try again shortly");
+  if (mesh.people?.some(({ name, removed }) => name === request.name && removed !== undefined))
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `the user ${request.name} was removed; give another name with --name, or ask an owner to run: gpumesh user create ${request.name}`,
+    );
   const issued = await issueCertificate(mesh.authority, {
     meshId: mesh.id,
     role: "client",

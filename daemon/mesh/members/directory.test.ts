@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import type { Directory__Output } from "../../../proto/gen/gpumesh/v1/Directory.ts";
+import { messageOf, READ_OPTIONS } from "../../../proto/load.ts";
 import { Directory } from "./directory.ts";
 import type { Member, WitnessSet } from "./directory.ts";
-import { directoryMessage, membersOf } from "./directory-wire.ts";
+import { directoryMessage, membersOf, usersOf } from "./directory-wire.ts";
 
 const one: Member = { name: "one", number: 1, address: "one:1", raftRole: "voter" };
 const two: Member = { name: "two", number: 2, address: "", raftRole: "client" };
@@ -50,6 +52,15 @@ describe("a directory", () => {
     directory.takeNextWitnesses();
     directory.replace([one], set(1));
     expect([directory.witnesses(), directory.nextWitnesses()]).toEqual([set(3), null]);
+  });
+
+  it("says over the wire that a user's name was reused", () => {
+    const users = [{ name: "ada", number: 2, role: "reader", isNameReused: true }] as const;
+    const type = messageOf("Directory");
+    const sent = directoryMessage(new Directory("mesh", [], undefined, undefined, users));
+    const bytes = type.encode(type.fromObject(sent)).finish();
+    const received = type.toObject(type.decode(bytes), READ_OPTIONS) as Directory__Output;
+    expect(usersOf(received)).toEqual(users);
   });
 
   it("is the same after encoding, and a role of a newer version becomes client", () => {

@@ -37,5 +37,5 @@ export function accessOf(
 /** Why the mesh refuses credentials of a user, as text for that user; null if it does not. */
 export function whyNoAccess(users: readonly PersonOfMesh[], identity: Identity): string | null {
   if (identity.role !== "client" || accessOf(users, identity) !== null) return null;
-  return `${identity.name}'s access to this mesh has ended; an owner can restore it: gpumesh user create ${identity.name}`;
+  return `${identity.name}'s access to this mesh has ended; for new credentials, type the login command that an owner gets from: gpumesh user create ${identity.name}`;
 }

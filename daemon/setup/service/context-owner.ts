@@ -58,7 +58,7 @@ export async function handOverContext(folder: DataFolder, owner: ContextOwner): 
  * Runs this with the rights of the owner. So the files belong to them, and also a home folder on a file server that
  * refuses root is open. Nothing else may run in this process meanwhile.
  */
-async function asOwner<T>({ uid, gid }: ContextOwner, act: () => Promise<T>): Promise<T> {
+export async function asOwner<T>({ uid, gid }: ContextOwner, act: () => Promise<T>): Promise<T> {
   process.setegid?.(gid);
   process.seteuid?.(uid);
   try {

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { chmodSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -79,4 +79,34 @@ it("a contributor's commands have no rights on the machine", async () => {
   await mesh.inState(owners, "running");
   expect(await type("carl", "job", "exec", String(owners), "--", "id")).toContain("needs the role operator");
   await mesh.client.cancel(owners, { now: true });
+});
+
+it("login and credentials replace only credentials that the mesh refuses, also after a restart", async () => {
+  const daemon = mesh.daemon("n2");
+  const logIn = async (): Promise<string> => {
+    const { token } = await mesh.client.setPerson("dora", { login: true });
+    return type("laptop", "login", token, "--address", daemon.address);
+  };
+  const getCredentials = () => type("node", "credentials", "--name", "dora", "--data", daemon.folder);
+  const readKey = () => readFileSync(join(mesh.dir, "node", "client.key"), "utf8");
+  const untilSaid = (ask: () => Promise<string>, text: string) =>
+    mesh.until(async () => (await ask()).includes(text), `the answer "${text}"`);
+  await untilSaid(getCredentials, "has the new credentials");
+  expect(await logIn()).toContain("Logged in as dora");
+  const firstKey = readKey();
+  expect(await getCredentials()).toContain("already has valid credentials");
+  expect(await logIn()).toContain("already has valid credentials");
+
+  await mesh.client.removePerson("dora");
+  await untilSaid(getCredentials, "the user dora was removed");
+  expect(await type("laptop", "status")).toMatch(/type the login command.*gpumesh user create dora/);
+  expect(await logIn()).toContain("Logged in as dora");
+  await untilSaid(() => type("laptop", "node", "list"), "STATE");
+
+  await daemon.stop();
+  expect(await getCredentials()).toContain("already has valid credentials");
+  expect(readKey()).toBe(firstKey);
+  await daemon.start();
+  await untilSaid(getCredentials, "has the new credentials");
+  await untilSaid(() => type("node", "node", "list"), "STATE");
 });
