@@ -36,8 +36,8 @@ export async function writeBundle(
   await writeFile(file, await packed(pages), { mode: 0o600, flag: "wx" });
   const rows = pages.map((page) => [page.name, formatBytes(Buffer.byteLength(page.text)), page.about]);
   const remark =
-    `${visible(file)} has no job files, outputs, variables, keys or tokens.\n` +
-    "It names users, jobs, machines and addresses.\n";
+    `${visible(file)} has no job files, logs of jobs, variables, keys or tokens.\n` +
+    "It names users, jobs, machines and addresses. A failed job's reason may quote that job's output.\n";
   const files = pages.map(({ name, about }) => ({ name, about }));
   await present(
     cli,

@@ -85,7 +85,7 @@ it("warns if tasks wrote different files to one path, and takes the newest", asy
   await Promise.all([serve("n1"), serve("n2"), serve("n3")]);
   expect(await bringTasks(["n1"], ["n2"], ["n3"])).toEqual({ kind: "prepared" });
   expect(sh("cat code/out/* code/other")).toBe("n1\n");
-  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.csv.*job files get 1/)]]);
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/out\/all scores\.csv.*job files get 1_INDEX/)]]);
 });
 
 it("does not warn of equal files, bytecode, lists of changes, or the versions of one task's nodes", async () => {

@@ -169,7 +169,7 @@ async function download(
 }
 
 function describeConflict(job: number, conflict: string): string {
-  const advice = `Give each task's files their own names (in a map: with {run}), or fetch all versions: gpumesh job files get ${job}`;
+  const advice = `Give each task's files their own names (in a map: with {run}), or fetch one task's version: gpumesh job files get ${job}_INDEX`;
   return `the inputs from job ${job} have only the newest version of each file, but ${conflict}. ${advice}`;
 }
 

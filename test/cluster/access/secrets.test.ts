@@ -146,6 +146,7 @@ it("the file for support has none of the mesh's secrets, byte by byte", async ()
   const program = cliProgram;
   const ran = spawnSync(process.execPath, [program, ...words], { encoding: "utf8" });
   expect(ran).toMatchObject({ status: 0, stderr: "" });
+  expect(ran.stdout).toContain("may quote that job's output");
   const bundle = gunzipSync(readFileSync(file));
   for (const part of ["nodes.json", "jobs.json", "daemon.log", "leading in term"])
     expect(bundle.includes(part)).toBe(true);
