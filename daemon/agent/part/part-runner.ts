@@ -46,7 +46,7 @@ import { hasLeftCode } from "../tunnel/kept-children.ts";
 import { readBootId } from "../../executor/boot-clock.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
-const REMOTE_COMMANDS_MAX = 4_096;
+export const REMOTE_COMMANDS_MAX = 4_096;
 
 /**
  * One attempt's part on this node, from its assignment to its last entry in the ledger. An order may come twice and in any

@@ -57,7 +57,7 @@ interface Failures {
   readonly cause: string;
 }
 
-const BACK_OFFS_MS = [30_000, 240_000];
+export const BACK_OFFS_MS = [30_000, 240_000];
 
 /** When (Unix ms) the pool may order again after failed machines; Infinity if only a user can let it. */
 export function backOffUntil({ failures }: Pick<PoolPlan, "failures">): number {

@@ -1,3 +1,4 @@
+import { WAIT_MINUTES_DEFAULT } from "../../../cli/commands/job/test-resume/test-resume.ts";
 import { LOAD_MS, REPORT_MS } from "../../../cli/commands/job/test-resume/verdict.ts";
 import { FREE_SHARE_MIN, PREFETCHED_MS } from "../../../daemon/artifacts/cache.ts";
 import { FREE_BYTES_MIN, SMALL_DISK_PARTS } from "../../../daemon/artifacts/trees/block-store.ts";
@@ -37,6 +38,7 @@ itStates("docs/jobs/checkpoints.md", [
 
 itStates("docs/jobs/test-resume.md", [
   `last mark is at most ${minutes(UNSAVED_MS_MAX)} old`,
+  `waits at most ${WAIT_MINUTES_DEFAULT} minutes`,
   `watches for ${seconds(REPORT_MS)} more`,
   `watches for ${seconds(LOAD_MS)} to see`,
 ]);

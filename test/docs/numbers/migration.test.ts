@@ -1,4 +1,5 @@
 import { AFTER_SIGTERM_MS } from "../../../daemon/agent/part/on-preempt.ts";
+import { REMOTE_COMMANDS_MAX } from "../../../daemon/agent/part/part-runner.ts";
 import { LINK_MINUTES } from "../../../daemon/http/batch-ai/output-files.ts";
 import { BYTES_MAX } from "../../../daemon/volumes/keep-outputs.ts";
 import { TEXT_LENGTH_MAX } from "../../../scheduler/jobfile/limits.ts";
@@ -23,7 +24,11 @@ itStates("docs/slurm/scripts.md", [
   `at the latest ${seconds(AFTER_SIGTERM_MS)} before SIGKILL`,
 ]);
 
-itStates("docs/slurm/steps.md", [`at most ${count(TASKS_OF_NODE_MAX)} tasks on a node`]);
+itStates("docs/slurm/steps.md", [
+  `at most ${count(TASKS_OF_NODE_MAX)} tasks on a node`,
+  `at most ${count(REMOTE_COMMANDS_MAX)} steps on a node`,
+  `one of the ${count(REMOTE_COMMANDS_MAX)}`,
+]);
 
 itStates("docs/slurm/commands.md", [`lists a job for ${hours(MIN_JOB_AGE_SECONDS * 1_000)} after its end`]);
 

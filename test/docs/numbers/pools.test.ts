@@ -4,6 +4,7 @@ import { CHANGE_MS_MAX, LIST_MS_MAX } from "../../../daemon/cloud/providers/comm
 import { DISK_GIB } from "../../../scheduler/model/pool/azure-account.ts";
 import { JOIN_MS_MAX, PROBATION_MS } from "../../../scheduler/model/pool/machine.ts";
 import {
+  BACK_OFFS_MS,
   BACKOFFS,
   backOffUntil,
   GANG_BACKOFF,
@@ -17,6 +18,7 @@ import { hours, itStates, minutes, percent, seconds } from "./stated.ts";
 const { passing, capacity, quota, invalid } = BACKOFFS;
 const range = ({ firstMs, maxMs }: typeof GANG_BACKOFF): string => `${firstMs / 60_000} to ${minutes(maxMs)}`;
 const delayMsAfter = (rounds: number): number => backOffUntil({ failures: { rounds, at: 0, cause: "" } });
+const failuresMax = BACK_OFFS_MS.length + 1;
 const powerOffSecondsMin = vmOptions.shape.powerOffAfterSeconds.unwrap().minValue ?? 0;
 
 itStates("docs/operating/pools.md", [
@@ -29,6 +31,8 @@ itStates("docs/operating/pools.md", [
   `healthy ${minutes(PROBATION_MS)} after joining`,
   `waits ${seconds(delayMsAfter(1))} after the first failure`,
   `${minutes(delayMsAfter(2))} after the second`,
+  `after ${failuresMax} failures the pool stops`,
+  `After ${failuresMax} failures in a row`,
   `refuses jobs for ${minutes(ENGINE_START_MS)}`,
 ]);
 

@@ -10,6 +10,8 @@ import type { Test } from "./conduct.ts";
 import { describeTest } from "./report.ts";
 import { reachVerdict, type Evidence } from "./verdict.ts";
 
+export const WAIT_MINUTES_DEFAULT = 5;
+
 const EXIT_CODES = { passed: EXIT.ok, failed: EXIT.failed, inconclusive: EXIT.warned } as const;
 
 /** `gpumesh job test-resume` */
@@ -18,7 +20,11 @@ export function addTestResumeCommand(group: Command, bind: Bind): void {
     .command("test-resume")
     .description("stop a running job once as preemption would, restart it, and report whether it resumed")
     .argument("<id>", "the job's number or name")
-    .option("--wait <duration>", "the longest time that the restarted program needs to load its save", "5m")
+    .option(
+      "--wait <duration>",
+      "the longest time that the restarted program needs to load its save",
+      `${WAIT_MINUTES_DEFAULT}m`,
+    )
     .option("--yes", "do not ask");
   bind<{ readonly wait: string; readonly yes?: true }>(command, async (cli, options, [word]) => {
     requireOwnProcess(cli);
