@@ -1,16 +1,24 @@
 import { randomUUID, X509Certificate } from "node:crypto";
 import { Metadata } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import type { IssueToUserReply } from "../../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
-import { usersFrom } from "../../leader/membership.ts";
-import { Directory } from "../../mesh/members/directory.ts";
-import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
-import { createKeyAndRequest } from "../../security/ca.ts";
-import { contextOf, machine, MESH_ID, NOW, propose, SECRET, storeOfMesh } from "../api.fixture.ts";
-import { authenticate } from "../middleware/authenticate.ts";
-import { forwardedFor } from "../middleware/forward.ts";
-import { join } from "../nodes/join-service.ts";
-import { userCertificates } from "./user-certificates.ts";
+import type { IssueToUserReply } from "../../proto/gen/gpumesh/v1/IssueToUserReply.ts";
+import { usersFrom } from "../../daemon/leader/membership.ts";
+import { Directory } from "../../daemon/mesh/members/directory.ts";
+import { makeMesh } from "../../daemon/mesh/tls/listener.fixture.ts";
+import { createKeyAndRequest } from "../../daemon/security/ca.ts";
+import {
+  contextOf,
+  machine,
+  MESH_ID,
+  NOW,
+  propose,
+  SECRET,
+  storeOfMesh,
+} from "../../daemon/api/api.fixture.ts";
+import { authenticate } from "../../daemon/api/middleware/authenticate.ts";
+import { forwardedFor } from "../../daemon/api/middleware/forward.ts";
+import { join } from "../../daemon/api/nodes/join-service.ts";
+import { userCertificates } from "../../daemon/api/users/user-certificates.ts";
 
 function callWith(certificatePem: string, fields: object = {}): never {
   const sslPeerCertificate = new X509Certificate(certificatePem);
