@@ -27,6 +27,8 @@ afterAll(async () => {
 });
 
 it("top follows the jobs, and gives the screen back at Ctrl-C", async () => {
+  // Keys that come before the prompt are echoed twice.
+  await expect.poll(screen).toMatch(/^\$/);
   type("gpumesh top", "Enter");
   await expect.poll(screen).toContain("slots 0/4   jobs 0 running, 0 queued");
   await submit("training", "exec sleep 600");
