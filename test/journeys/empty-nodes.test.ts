@@ -51,6 +51,10 @@ it("PyTorch travels to empty nodes once, and a checkpoint of 5 GB survives its n
     })
     .toBeGreaterThan(checkpointBytes);
   await lab.machine((await lab.job("train")).attempts[0]?.parts[0]?.node ?? "").off();
+  // The node timeout alone takes up to 5 minutes, so the restore gets a wait of its own.
+  await expect
+    .poll(async () => (await lab.job("train")).attempts, { interval: SAMPLE_EVERY_MS, timeout: 400_000 })
+    .toHaveLength(2);
   expect(await training.firstStep(2)).toBe(1);
   const [saved, ...restored] = (await training.ended).match(/weights \w{64}/g) ?? [];
   expect(restored).toEqual([saved]);
