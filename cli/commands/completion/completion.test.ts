@@ -38,6 +38,14 @@ it.each([
   expect([exitCode, found.join(" ")]).toEqual([0, expected]);
 });
 
+it("waits for a mesh that takes more than a second to answer", async () => {
+  await bench.serve({
+    ListJobs: (_, reply) => void setTimeout(() => reply(null, { jobs: [job({ id: 12 })] }), 1_100),
+  });
+  const { stdout } = await bench.run(["complete", "--", "job", "show", "tr"]);
+  expect(stdout).toBe("train\n");
+});
+
 it("completes the words that it knows without a mesh", async () => {
   const { stdout, exitCode } = await bench.run(["complete", "--", "job", "files", ""]);
   expect([exitCode, stdout.split("\n").slice(0, 3)]).toEqual([0, ["get", "cat", "tail"]]);

@@ -6,8 +6,8 @@ import { jobsOfUser } from "../job/choice/job-words.ts";
 import { nextWord, type NextWord } from "./next-word.ts";
 import { SCRIPTS } from "./scripts.ts";
 
-/** Nobody waits longer for a word. */
-const TIMEOUTS = { answered: 1, unanswered: 1 };
+/** The user's shell waits meanwhile. But the handshake alone may take a second on a distant or busy mesh. */
+export const TIMEOUTS = { answered: 6, unanswered: 1 };
 const JOBS_MAX = 200;
 
 /** `gpumesh completion`, and `gpumesh complete`, which its scripts call */

@@ -1,3 +1,4 @@
+import { TIMEOUTS as COMPLETION_TIMEOUTS } from "../../../cli/commands/completion/completion.ts";
 import { TIMEOUTS } from "../../../cli/commands/status.ts";
 import { DEFAULT_RETENTION_POLICY } from "../../../daemon/disk-space/retention-policy.ts";
 import { NODE_TIMEOUT_MS_DEFAULT } from "../../../scheduler/model/job/pause.ts";
@@ -10,3 +11,5 @@ itStates("docs/troubleshooting.md", [
 ]);
 
 itStates("docs/quickstart.md", [`restarts by itself within about ${minutes(NODE_TIMEOUT_MS_DEFAULT)}`]);
+
+itStates("docs/jobs/submitting.md", [`The shell waits up to ${COMPLETION_TIMEOUTS.answered} s`]);
