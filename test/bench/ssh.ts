@@ -14,7 +14,9 @@ const ROUNDS = 3;
 export async function run(): Promise<BenchResult> {
   const mesh = await TestMesh.start({ daemons: 1 });
   const PATH = `${join(repositoryRoot, "package")}:${process.env["PATH"]}`;
-  const options = { cwd: mesh.dir, env: { ...process.env, PATH, GPUMESH_CONTEXT: mesh.contextDir } };
+  // `ssh-config` keeps a host key in HOME.
+  const env = { ...process.env, PATH, HOME: mesh.dir, GPUMESH_CONTEXT: mesh.contextDir };
+  const options = { cwd: mesh.dir, env };
   const seconds = async (line: string): Promise<number> => {
     const begun = performance.now();
     await promisify(execFile)("sh", ["-c", line], options);
