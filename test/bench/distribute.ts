@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { filesOfFolder } from "../../cli/commands/submit/code/files-of-folder.ts";
 import { packFolder } from "../../cli/commands/submit/code/pack-folder.ts";
-import { cliProgram } from "../../package/programs.fixture.ts";
+import { writeBundle } from "../../package/bundle.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { table } from "../../cli/output/table.ts";
 import { repositoryRoot } from "../machine.ts";
@@ -25,16 +26,16 @@ const SMALL_FILE_BYTES = 3_000;
 const FILES_PER_FOLDER = 1_000;
 
 /**
- * Runs a project on 8 daemons of this machine, then edits one small file and runs it again. Times each from the upload until the
+ * Runs a project on 8 bundled daemons, then edits one small file and runs it again. Times each from the upload until the
  * job starts, beside `rsync -a` over ssh to all nodes at once. After an edit, each of rsync's nodes also makes a private copy. Counts
  * the bytes that leave the sender, beside those of a tar file in chunks. Needs root, rsync and openssh-server.
  *
- * Then it does the same with a data folder of small files, from the start of `gpumesh run --data` until the job has run. For the edit, rsync
+ * `--only-data` does the same with a data folder of small files, from the start of `gpumesh run --data` until the job has run. For the edit, rsync
  * makes a new version with `--link-dest`.
  *
  *   --nodes N     the number of daemons (8)
  *   --files N     the number of small files (100,000)
- *   --only-data   leaves out the projects
+ *   --only-data   measures the data folder instead of the projects
  */
 export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   const { values } = parseArgs({
@@ -49,7 +50,10 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   if (!Number.isInteger(nodes) || nodes < 1)
     throw new Error(`--nodes wants a whole number from 1 on: ${values.nodes}`);
   await using stack = new AsyncDisposableStack();
-  const mesh = stack.adopt(await TestMesh.start({ daemons: nodes, slots: 1 }), (started) => started.stop());
+  const bundle = stack.use(fs.mkdtempDisposableSync(join(tmpdir(), "gm-bundle-"))).path;
+  await writeBundle(bundle);
+  const options = { daemons: nodes, slots: 1, program: () => join(bundle, "daemon/main.js") };
+  const mesh = stack.adopt(await TestMesh.start(options), (started) => started.stop());
   await setUpSsh(mesh.dir);
   const rows = [];
   for (const [project, fill] of values["only-data"] ? [] : Object.entries(PROJECTS)) {
@@ -73,7 +77,8 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
       (bytes / chunkBytes).toFixed(2),
     ].map(String),
   );
-  const data = await measureData(mesh, Number(values.files));
+  const cliProgram = join(bundle, "cli/main.js");
+  const data = values["only-data"] ? await measureData(mesh, cliProgram, Number(values.files)) : [];
   for (const { step, ms, rsyncMs } of data)
     cells.push(
       [`${values.files} small files`, step, ms, rsyncMs, (ms / rsyncMs).toFixed(2), "", "", ""].map(String),
@@ -81,7 +86,7 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
   return { table: table(heads, cells, 120), result: { rows, data } };
 }
 
-async function measureData(mesh: TestMesh, files: number) {
+async function measureData(mesh: TestMesh, cliProgram: string, files: number) {
   const project = fs.mkdtempSync(join(mesh.dir, "project-"));
   const folder = join(project, "images");
   for (let file = 0; file < files; file++) {
@@ -158,12 +163,12 @@ async function sendChunks(mesh: TestMesh, folder: string): Promise<number> {
   return bytes;
 }
 
-/** sshd serves each connection on its standard input. */
+/** sshd serves each connection on its standard input. With the account's own HOME, the time of its .bashrc would count for rsync. */
 async function setUpSsh(folder: string): Promise<void> {
   const key = join(folder, "key");
   await sh(`mkdir -p /run/sshd && ssh-keygen -q -t ed25519 -N "" -f key`, folder);
   const settings = [
-    `ProxyCommand /usr/sbin/sshd -i -f /dev/null -h ${key} -o AuthorizedKeysFile=${key}.pub -o StrictModes=no`,
+    `ProxyCommand /usr/sbin/sshd -i -f /dev/null -h ${key} -o AuthorizedKeysFile=${key}.pub -o StrictModes=no -o SetEnv=HOME=${folder}`,
     `IdentityFile ${key}`,
     "StrictHostKeyChecking no",
     "UserKnownHostsFile /dev/null",

@@ -2,9 +2,10 @@ import { execFile } from "node:child_process";
 import { mkdtempDisposableSync } from "node:fs";
 import { promisify } from "node:util";
 
+/** With the account's own HOME, the time of its .bashrc would count for rsync. */
 const SSHD = {
   setUp: `mkdir -p /run/sshd; ssh-keygen -q -t ed25519 -N "" -f key
-      /usr/sbin/sshd -d -f /dev/null -h $PWD/key -o ListenAddress=$HOST:7022 -o AuthorizedKeysFile=$PWD/key.pub -o StrictModes=no 2>log &`,
+      /usr/sbin/sshd -d -f /dev/null -h $PWD/key -o ListenAddress=$HOST:7022 -o AuthorizedKeysFile=$PWD/key.pub -o StrictModes=no -o SetEnv=HOME=$PWD 2>log &`,
   ready: "Server listening",
 };
 const RSYNC = `rsync -a -e "ssh -q -F /dev/null -p 7022 -i key -c aes128-gcm@openssh.com -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null" "$FROM/" $HOST:$PWD/to`;
