@@ -99,6 +99,18 @@ it("does not warn of equal files, bytecode, lists of changes, or the versions of
   expect(warn).not.toHaveBeenCalled();
 });
 
+it.each([
+  ["tasks", [["n1"], ["n2"]]],
+  ["nodes", [["n1", "n2"]]],
+])("applies the removals and empty folders of all %s, and keeps a file that one wrote", async (_, tasks) => {
+  sh(String.raw`touch code/a code/b code/rewritten code/untouched; echo new >n1/rewritten
+    printf '%s\0' f./a +./empty1 >n1/.gpumesh-tree
+    printf '%s\0' f./b f./rewritten +./empty2 >n2/.gpumesh-tree`);
+  await Promise.all([serve("n1"), serve("n2")]);
+  expect(await bringTasks(...tasks)).toEqual({ kind: "prepared" });
+  expect(sh("echo $(ls -A code; cat code/rewritten)")).toBe("empty1 empty2 rewritten untouched new\n");
+});
+
 it("writes through no link of the working directory", async () => {
   sh("mkdir n1/out elsewhere; touch n1/out/model; ln -s ../elsewhere code/out");
   await serve("n1");

@@ -27,25 +27,27 @@ interface Mesh extends Pick<JobStorage, "withSpace"> {
 // $1 is the staging folder: one node's files arrive in `part`, and are merged into `task`, and each task's into `all`.
 // $2 is the working directory. With these options cp makes hard links, and writes through no symbolic link.
 const OVERLAY = "cp -RPlT --remove-destination";
-const BEGIN = `rm -rf "$1" && mkdir -m 700 "$1" && mkdir "$1/all"`;
+const BEGIN = `rm -rf "$1" && mkdir -m 700 "$1" && mkdir "$1/all" && : >"$1/changes"`;
 /** The daemon writes nothing inside a user's folder, so the user takes the download from $3. */
 const TAKE_PART = `rm -rf "$1/part" && mv -T "$3/code" "$1/part"`;
+/** Each part lists its own removals under the same name, so the lists are joined before the files are merged. */
+const TAKE_CHANGES = `list="$1/part/${TREE_CHANGES_NAME}"
+[ ! -f "$list" ] || { sort -zu -o "$1/changes" "$1/changes" "$list" && rm -f "$list"; }`;
 /** The newest version wins: after a restore, each node also has old versions of the files that other nodes rewrite. */
 const MERGE_PART = `${OVERLAY} --update "$1/part" "$1/task"`;
 const MERGE_TASK = `${OVERLAY} --update "$1/task" "$1/all" && rm -rf "$1/task"`;
 /** Fails at a file that an earlier task wrote with other contents. */
 const CHECK_TASK = String.raw`cd "$1/task" &&
-find . -name __pycache__ -prune -o -type f ! -name ${TREE_CHANGES_NAME} -exec sh -c '
+find . -name __pycache__ -prune -o -type f -exec sh -c '
   for file; do
     if [ -f "../all/$file" ] && ! cmp -s "$file" "../all/$file"; then
       printf "several tasks wrote different versions of %s\n" "$file" >&2
       exit 1
     fi
   done' sh {} +`;
-const HAS_FILES = `[ -n "$(ls -A "$1/all")" ]`;
+const HAS_FILES = `[ -s "$1/changes" ] || [ -n "$(ls -A "$1/all")" ]`;
 const FINISH = `cd "$2" || exit
-if [ -f "$1/all/${TREE_CHANGES_NAME}" ]; then
-  sort -z "$1/all/${TREE_CHANGES_NAME}" >"$1/changes" && rm "$1/all/${TREE_CHANGES_NAME}" || exit
+if [ -s "$1/changes" ]; then
   ${LIST_TREE} | comm -z -12 - "$1/changes" | sort -zr | cut -zc2- | xargs -0r rm -df 2>/dev/null
   sed -zn 's/^+//p' "$1/changes" | xargs -0r mkdir -p -- || exit
 fi
@@ -80,6 +82,7 @@ export async function bringInput(mesh: Mesh, wanted: WantedInput, signal: AbortS
         } finally {
           await removeFolder(draft);
         }
+        await run(TAKE_CHANGES);
         await run(MERGE_PART);
       }
       if (tasks.size > 1) conflict ??= await runScript(CHECK_TASK, [staging], user, signal);
