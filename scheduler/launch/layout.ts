@@ -1,3 +1,4 @@
+import { supports } from "../model/format.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
 import { isInProject } from "../model/data/project-data.ts";
@@ -56,6 +57,16 @@ export function hasCodeFolder(spec: JobSpec): boolean {
   return code !== undefined || sharedWorkingDirectory === true || (workingDirectory === null && isNeeded);
 }
 
+/**
+ * The name of TMPDIR, which is deleted when the attempt ends. A job that starts in the attempt's folder may put results
+ * into ./tmp, so its TMPDIR has another name, as short for sockets. Checkpoints need `tmp`, also in the Python client.
+ */
+export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): string {
+  const startsInAttemptDir = spec.workingDirectory === null && !hasCodeFolder(spec);
+  const ownsTmp = startsInAttemptDir && spec.checkpoint === undefined && supports(attempt, "tmpResults");
+  return ownsTmp ? ".gm" : TMP_FOLDER_NAME;
+}
+
 /** Whether the path is the folder or lies below it. Both are normalised. */
 export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
@@ -74,7 +85,7 @@ export function layoutOf(input: LaunchInput): Layout {
   const { workspace, experiment } = input.spec;
   return {
     jobTemp: `${attemptDir}/work`,
-    tmp: `${shortAttemptDir}/${TMP_FOLDER_NAME}`,
+    tmp: `${shortAttemptDir}/${tmpFolderName(input)}`,
     code: `${attemptDir}/${CODE_FOLDER_NAME}`,
     mounts: `${attemptDir}/mounts`,
     setup: `${shortAttemptDir}/${SETUP_LINK_NAME}`,

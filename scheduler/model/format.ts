@@ -117,6 +117,7 @@ const FEATURES = {
   resumeTests: 8,
   reusedNames: 8,
   shortJobs: 8,
+  tmpResults: 8,
   unreadableResults: 8,
 } as const;
 

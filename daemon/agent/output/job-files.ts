@@ -10,10 +10,11 @@ import {
   SAVE_BEGIN_NAME,
   SETUP_LINK_NAME,
   STOP_FILE_NAME,
-  TMP_FOLDER_NAME,
+  tmpFolderName,
   USAGE_FOLDER_NAME,
 } from "../../../scheduler/launch/layout.ts";
-import { SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
+import { supports } from "../../../scheduler/model/format.ts";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
@@ -47,14 +48,7 @@ export const TRACES = [
   INPUTS_MARK,
   CODE_READY_MARK,
 ] as const;
-const DAEMON_NAMES = [
-  ...TRACES,
-  REMOTE_FOLDER_NAME,
-  TMP_FOLDER_NAME,
-  SHARED_FOLDER_NAME,
-  "volume-logs",
-  "volume-outputs",
-];
+const DAEMON_NAMES = [...TRACES, REMOTE_FOLDER_NAME, "volume-logs", "volume-outputs"];
 
 /** Beside the job's copy of a folder: made when the copy was complete. Newer files were written by the job. */
 export const unpackedMark = (folder: string): string => `${folder}.unpacked`;
@@ -94,8 +88,12 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   } else if (workingDirectory === dir) {
     const listedApart = folders.map(({ path }) => relative(dir, path));
     const dataSets = copies.map(({ target }) => relative(dir, target));
+    const listsShared =
+      supports(entry.attempt, "tmpResults") && !isFolderOfFirstNode(entry.spec, entry.attempt);
     const except = [
       ...DAEMON_NAMES,
+      tmpFolderName(entry),
+      ...(listsShared ? [] : [SHARED_FOLDER_NAME]),
       ...launch.files.map(({ path }) => basename(path)),
       ...listedApart,
       ...dataSets,

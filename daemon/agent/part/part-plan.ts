@@ -10,6 +10,7 @@ import {
   dataFolderOf,
   PRIVATE_FOLDER_NAME,
   REMOTE_FOLDER_NAME,
+  tmpFolderName,
 } from "../../../scheduler/launch/layout.ts";
 import {
   isFolderOfFirstNode,
@@ -53,6 +54,8 @@ export interface PartPlan extends Omit<StablePaths, "view"> {
   readonly launch: LaunchResult;
   /** The checkpoint directory by the daemon's own path; null if none is replicated. */
   readonly checkpointDir: string | null;
+  /** The name of TMPDIR in the attempt's folder. */
+  readonly tmpName: string;
   /** The path by which the job finds the attempt's own folder on each of its nodes. */
   readonly commonDir: string;
   /** The uid of its user; null for the daemon's own. */
@@ -184,6 +187,7 @@ export function planPart(
     ...stable,
     jobLaunch: withWarning(stable.jobLaunch, partIndex === 0 ? attempt.notShared : undefined),
     checkpointDir,
+    tmpName: tmpFolderName(entry),
     commonDir: view?.mounts.find(({ source }) => source === dir)?.target ?? shortAttemptDir,
     owner,
     setups,

@@ -47,7 +47,7 @@ describe("a mesh whose folder has a long path with special characters", () => {
     const attempt = await succeededAttempt(id);
     const [list, folder = "", onDisk] = (await mesh.log(id)).split("\n");
     expect(list).toBe("[1]");
-    expect(mesh.daemons.map((daemon) => join(daemon.folder, `jobs/${attempt}/tmp`))).toContain(onDisk);
+    expect(mesh.daemons.map((daemon) => join(daemon.folder, `jobs/${attempt}/.gm`))).toContain(onDisk);
     expect(`${folder}${raySocket}`.length).toBeLessThanOrEqual(SOCKET_BYTES_MAX);
   });
 });

@@ -16,12 +16,30 @@ afterAll(() => mesh?.stop());
 const gpumesh = (...words: readonly string[]) =>
   promisify(execFile)(process.execPath, [cliProgram, ...words]);
 
+it("files in ./tmp and ./shared are results and inputs, and those in TMPDIR are not", async () => {
+  const write = "mkdir -p tmp shared && echo a >>tmp/model && echo b >>shared/x && touch $TMPDIR/key";
+  // The first job starts in the attempt's folder, and the second in a folder like that of uploaded code.
+  const first = await mesh.submit({ slotsPerNode: 1, command: write });
+  const command = `cat tmp/model shared/x && ${write}`;
+  const second = await mesh.submit({ slotsPerNode: 1, inputsFrom: [first], command });
+  await mesh.succeeded(second);
+  expect(await mesh.log(second)).toBe("a\nb\n");
+  for (const id of [first, second]) {
+    const paths = (await mesh.client.jobFiles(id)).files.map(({ path }) => path);
+    expect(paths.filter((path) => path.startsWith("code/")).toSorted()).toEqual([
+      "code/shared/x",
+      "code/tmp/model",
+    ]);
+  }
+});
+
 it("results that are kept on two nodes can be fetched after the node that made them is gone", async () => {
   const steps = [
     "mkdir $GPUMESH_OUTPUT_MODEL/best",
     "echo weights >$GPUMESH_OUTPUT_MODEL/best/model.pt",
     "ln -s best/model.pt $GPUMESH_OUTPUT_MODEL/latest",
     "chmod 750 $GPUMESH_OUTPUT_MODEL/best/model.pt",
+    "echo draft >tmp/model.pt",
     "echo trained",
   ];
   const id = await mesh.submit({
@@ -42,6 +60,7 @@ it("results that are kept on two nodes can be fetched after the node that made t
     const to = join(mesh.dir, "got");
     await gpumesh("job", "files", "get", String(id), "--to", to);
     expect(readFileSync(join(to, "outputs/MODEL/best/model.pt"), "utf8")).toBe("weights\n");
+    expect(readFileSync(join(to, "tmp/model.pt"), "utf8")).toBe("draft\n");
     expect(readlinkSync(join(to, "outputs/MODEL/latest"))).toBe("best/model.pt");
     expect(readFileSync(join(to, "logs/stdout.txt"), "utf8")).toBe("trained\n");
     expect(statSync(join(to, "outputs/MODEL/best/model.pt")).mode & 0o777).toBe(0o750);

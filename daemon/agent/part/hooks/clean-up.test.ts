@@ -20,7 +20,7 @@ it("leaves only what the job has written", async () => {
   // The job may give its file an old date, as cp -p does.
   writeFileSync(join(folder, "code/results/model.pt"), "trained");
   execFileSync("touch", ["-d", "2001-01-01", join(folder, "code/results/model.pt")]);
-  await cleanUp(folder, undefined, fail);
+  await cleanUp(folder, "tmp", undefined, fail);
   const left = readdirSync(folder, { recursive: true, encoding: "utf8" }).toSorted();
   expect(left).toEqual([
     "code",
@@ -36,7 +36,7 @@ it("leaves a copy as it is that was never complete", async () => {
   const folder = temporaryFolder();
   mkdirSync(join(folder, "code"));
   writeFileSync(join(folder, "code/unknown"), "");
-  await cleanUp(folder, undefined, fail);
+  await cleanUp(folder, "tmp", undefined, fail);
   expect(readdirSync(join(folder, "code"))).toEqual(["unknown"]);
 });
 
@@ -47,6 +47,6 @@ it("removes read-only folders from the temporary files of a user who is not root
     cwd: folder,
   });
   if (user !== undefined) execFileSync("chown", ["-R", user, folder]);
-  await cleanUp(folder, user, fail);
+  await cleanUp(folder, "tmp", user, fail);
   expect(readdirSync(folder)).toEqual([]);
 });

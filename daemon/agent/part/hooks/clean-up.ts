@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "../../../../runtime/logger.ts";
-import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
 import { unpackedMark } from "../../output/job-files.ts";
 import { runScript } from "./run-script.ts";
 
@@ -14,9 +14,14 @@ const SCRIPT = `rm -rf "$1" 2>/dev/null || { find "$1" -xdev -type d ! -perm -70
  * Removes what nobody needs of an attempt that has ended: its temporary files, and the files that came with the job. What
  * the job has written elsewhere may be the only copy, and stays. Works as the job's user, like the job itself.
  */
-export async function cleanUp(attemptDir: string, user: string | undefined, log: Logger): Promise<void> {
+export async function cleanUp(
+  attemptDir: string,
+  tmpName: string,
+  user: string | undefined,
+  log: Logger,
+): Promise<void> {
   const code = join(attemptDir, CODE_FOLDER_NAME);
-  const tmp = join(attemptDir, TMP_FOLDER_NAME);
+  const tmp = join(attemptDir, tmpName);
   if (!existsSync(code) && namesIn(tmp).length === 0) return;
   const fault = await runScript(SCRIPT, [tmp, code, unpackedMark(code)], user);
   if (fault !== null) log(`cannot clean up ${attemptDir}: ${fault}`, "warn");

@@ -20,7 +20,7 @@ import { whyUnusable } from "../../../executor/mesh-account.ts";
 /** The executor's records, and the job's folders and files. */
 export function filesOf(
   { executor, log }: Pick<PartContext, "executor" | "log">,
-  { handle, setup, owner, jobFolder }: PartPlan,
+  { handle, setup, owner, jobFolder, tmpName }: PartPlan,
   launch: PartLaunch,
 ): PreparationHook {
   const moveBack = (): void => {
@@ -58,7 +58,7 @@ export function filesOf(
       moveBack();
       // While it is there, its target counts as in use.
       await rm(join(handle.dir, SETUP_LINK_NAME), { force: true });
-      await cleanUp(handle.dir, setup.user, log);
+      await cleanUp(handle.dir, tmpName, setup.user, log);
     },
   };
 }

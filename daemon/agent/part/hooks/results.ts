@@ -1,6 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
-import { isWithin } from "../../../../scheduler/launch/layout.ts";
+import { isWithin, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { SHARED_FOLDER_NAME } from "../../../../scheduler/launch/shared-folder.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
 import { findFiles } from "../../../artifacts/results/find-files.ts";
 import { isLog, type WrittenFolder } from "../../../artifacts/results/made-results.ts";
@@ -133,8 +134,15 @@ async function mayHaveResults(
 ): Promise<boolean> {
   if (!isOwn(path, attemptDir)) return true;
   if (isLog(name)) return false;
-  return readdir(path).then(
-    (entries) => entries.some((entry) => !except.includes(entry)),
-    (error: unknown) => !hasErrorCode(error, "ENOENT"),
-  );
+  try {
+    const premade = path === attemptDir ? [TMP_FOLDER_NAME, SHARED_FOLDER_NAME] : [];
+    for (const entry of await readdir(path)) {
+      if (except.includes(entry)) continue;
+      if (!premade.includes(entry)) return true;
+      if (await mayHaveResults({ name, path: `${path}/${entry}` }, attemptDir)) return true;
+    }
+    return false;
+  } catch (error) {
+    return !hasErrorCode(error, "ENOENT");
+  }
 }
