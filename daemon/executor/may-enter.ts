@@ -3,6 +3,8 @@ import { asUser, runAs } from "./run-as.ts";
 import { files } from "../guarded-fs/files.ts";
 
 const ENTER_MS_MAX = 2_000;
+/** processes/graft.sh gives this date to the folders that it creates only to mount on. They count as missing. */
+const ENTER = 'cd -- "$1" && [ "$(stat -c %Y .)" != 2 ]';
 
 /** Whether a job of this user could start in the folder; undefined for the daemon's own user. */
 export async function mayEnter(path: string, user: string | undefined): Promise<boolean> {
@@ -11,7 +13,7 @@ export async function mayEnter(path: string, user: string | undefined): Promise<
   // On a file system that hangs, the child below could not be ended.
   const found = await files.look(path).catch(() => null);
   if (found === null || found.isFile) return false;
-  const argv = ["/bin/sh", "-c", 'cd -- "$1"', "sh", path];
+  const argv = ["/bin/sh", "-c", ENTER, "sh", path];
   const [program = "", ...words] = as.kind === "user" ? asUser(as.user, argv) : argv;
   return new Promise((resolve) => {
     execFile(program, words, { env: {}, timeout: ENTER_MS_MAX }, (error) => resolve(error === null));

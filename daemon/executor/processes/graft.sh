@@ -1,6 +1,6 @@
 #!/bin/sh
 # Mounts folders read-only at paths that need not exist, then becomes the command. It runs as root in a mount namespace
-# that passes no mount on, and creates files only in SCRATCH, which only root can reach.
+# that passes no mount on. Root creates files only in SCRATCH, which only root can reach.
 # usage: graft.sh SCRATCH UID GID GROUPS_OPTION HOME [SOURCE TARGET]... -- COMMAND...
 #
 # The job's user chooses the targets and the files, and may own folders on the way. So each mount is built in SCRATCH,
@@ -16,7 +16,8 @@ umask 022
 
 mount() { command mount --no-mtab --no-canonicalize "$@"; }
 make_read_only() { mount -o remount,bind,ro,nosuid,nodev none "$1"; }
-user_may_enter() { setpriv --reuid "$uid" --regid "$gid" "$groups_option" -- test -x .; }
+as_user() { setpriv --reuid "$uid" --regid "$gid" "$groups_option" -- "$@" 8<&-; }
+user_may_enter() { as_user test -x .; }
 only_root_writes() { [ -n "$(find . -maxdepth 0 -uid 0 -perm -001 ! -perm /022)" ]; }
 
 # Root still runs programs here, so no target may hold their files, libraries or user databases.
@@ -43,6 +44,21 @@ approach() {
     echo "nothing can be mounted at $1, which is a system folder of this node: use another path, or --setup" >&2
     exit 126
   fi
+}
+
+# Programs must be able to write in the home and in folders such as /tmp, so no stand-in should cover these.
+# shellcheck disable=SC3065 # dash, bash and busybox all have -k.
+must_stay_writable() { [ "$PWD" = "$home" ] || [ -k . ]; }
+
+# The job's user creates $rest. The folders stay, because rmdir would detach other jobs' mounts (mount_namespaces(7)).
+# Their date tells may-enter.ts that they are placeholders, until somebody adds an entry.
+make_mount_point() {
+  made=./${rest%/}
+  as_user mkdir -p "$made" || return
+  while [ "$made" != . ]; do
+    as_user touch -chd @2 "$made"
+    made=${made%/*}
+  done
 }
 
 # Gives the folder $1 all entries of the working directory that it lacks. Mounts keep resolved paths as they are, but
@@ -76,13 +92,8 @@ cover() {
   mount --bind "$stand_in" "$stand_in"
   mount --move "$1" "$stand_in/$rest"
   if user_may_enter; then mirror "$stand_in"; fi
-  # New entries would be lost, so only folders in which programs keep caches take any.
-  # shellcheck disable=SC3065 # dash, bash and busybox all have -k.
-  if [ "$PWD" = "$home" ]; then
-    echo "gpumesh: warning: new files and folders directly in $home are temporary, because an uploaded environment or data set is mounted there" >&2
-  elif [ ! -k . ]; then
-    make_read_only "$stand_in"
-  fi
+  # New entries would be lost.
+  make_read_only "$stand_in"
   if [ "$PWD" = / ]; then pivot_root "$stand_in" "$stand_in/$original"; else mount --move "$stand_in" .; fi
 }
 
@@ -99,6 +110,7 @@ stage() {
 stage "$@"
 while [ "$1" != -- ]; do
   approach "$2"
+  if [ -n "$rest" ] && must_stay_writable && make_mount_point; then approach "$2"; fi
   if [ -z "$rest" ]; then mount --move "$scratch/$#" .; else cover "$scratch/$#"; fi
   shift 2
 done

@@ -46,7 +46,7 @@ export function withFolders(
   return [...words, ...(isOther && isMoved ? withoutNewPrivileges() : [])].map(quote);
 }
 
-/** Folders that commands can only read, at paths that the node need not have and does not get. */
+/** Folders that commands can only read, at paths that the node need not have. */
 export interface Grafts {
   /** A target comes before those inside it. */
   readonly mounts: readonly FolderMount[];

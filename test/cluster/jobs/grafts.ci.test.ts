@@ -1,9 +1,21 @@
 // Needs: root
 import { spawnSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { beforeEach, expect, it } from "vitest";
+import { mayEnter } from "../../../daemon/executor/may-enter.ts";
 import { withGrafts } from "../../../daemon/executor/processes/own-mounts.ts";
 import { asUser } from "../../../daemon/executor/run-as.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
@@ -19,6 +31,7 @@ beforeEach((context) => {
     ".": 0o755,
     source: 0o755,
     home: 0o777,
+    sticky: 0o1777,
     closed: 0o700,
     scratch: 0o700,
   })) {
@@ -48,10 +61,31 @@ it("leads through a folder that is closed to the user, and shows nothing else of
   expect(run(["closed/env"], "cat closed/env/file; ls -A closed").stdout).toBe("source\nenv\n");
 });
 
-it("keeps the home writable, and warns that new entries are temporary", () => {
-  const { stdout, stderr } = run(["home/env"], "mkdir home/.cache && cat home/file");
-  expect(stdout).toBe("home\n");
-  expect(stderr).toContain("are temporary");
+it.each(["home", "sticky"])(
+  "keeps new entries of the %s folder, where the user makes the mount point",
+  (name) => {
+    const line = `cd ${name} && mkdir -p out && cat project/env/file >>out/model`;
+    expect(run([`${name}/project/env`], line).stderr).toBe("");
+    expect(run([`${name}/project/env`], line).stderr).toBe("");
+    expect(readFileSync(join(dir, name, "out/model"), "utf8")).toBe("source\nsource\n");
+    expect(readdirSync(join(dir, name, "project/env"))).toEqual([]);
+    expect(statSync(join(dir, name, "project")).uid).toBe(65_534);
+  },
+);
+
+it("does not take the way to a mount point for the user's project, until it has files", async () => {
+  run(["home/project/env"], "true");
+  expect(await mayEnter(join(dir, "home/project"), undefined)).toBe(false);
+  writeFileSync(join(dir, "home/project/train.py"), "");
+  expect(await mayEnter(join(dir, "home/project"), undefined)).toBe(true);
+});
+
+it("refuses new entries if the user cannot make the mount point, and creates nothing behind a link", () => {
+  symlinkSync("../closed/new", join(dir, "home/env"));
+  const { stdout, stderr } = run(["home/env"], "cat home/env/file; mkdir home/out");
+  expect(stdout).toBe("source\n");
+  expect(stderr).toContain("Read-only");
+  expect(readdirSync(join(dir, "closed"))).toEqual(["file"]);
 });
 
 it("refuses a system folder, also behind a link", () => {
