@@ -45,6 +45,8 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
   let marked: typeof taken | undefined;
   let [idleAt, sameAt] = [performance.now(), performance.now()];
   let [failures, retryAt, isReported] = [0, 0, false];
+  /** The present look has found ranks that still run. */
+  let hasRanks = false;
   const report = async (problem: string): Promise<void> => {
     isReported ||= await options.reportProblem(problem).then(
       () => true,
@@ -54,7 +56,9 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
 
   /** Returns whether a later look could find a save. */
   const look = async (): Promise<boolean> => {
+    hasRanks = false;
     const nodes = await options.observe();
+    hasRanks = nodes.some(({ ranks }) => ranks === "running");
     options.silence.answered();
     const [now, runningMs] = [performance.now(), options.runningMs?.() ?? Infinity];
     if (!hasChanged({ nodes, taken })) sameAt = now;
@@ -77,7 +81,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       retryAt = now + Math.min(RETRY_MS_MAX, RETRY_FACTOR * (performance.now() - now));
       if (Math.min(now - sameAt, runningMs) > OVERDUE_MS) await report(OVERDUE);
     }
-    if (nodes.some(({ ranks }) => ranks === "running")) return true;
+    if (hasRanks) return true;
     if (holdsSaveOnNotice(nodes, taken)) await options.reportSaveOnNotice?.();
     return false;
   };
@@ -97,7 +101,8 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
         retryAt = performance.now() + backoffMs({ firstMs: options.everyMs, maxMs: RETRY_MS_MAX }, failures);
         if (failures > FAILURES_UNREPORTED && !signal.aborted && !(error instanceof NodeSilent)) {
           await report(errorMessage(error));
-          if (endsAt !== null) return;
+          // The cause may be a save at SIGTERM that overwrites the marked one.
+          if (isLast || (endsAt !== null && !hasRanks)) return;
         }
       }
     }

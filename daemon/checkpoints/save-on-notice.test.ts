@@ -5,6 +5,7 @@ import type { NodeObservation } from "./snapshot-policy.ts";
 const idle = { ranks: "exited", markedAt: 0, onNotice: "" } as NodeObservation;
 const saved = { ...idle, onNotice: "written" } as const;
 const marked = { ...idle, markedAt: 9, onNotice: "marked" } as const;
+const savedAgain = { ...marked, onNotice: "written after mark" } as const;
 
 it.each<[string, boolean, NodeObservation[], NodeObservation[]?]>([
   ["one node has saved, and all have exited", true, [saved, idle]],
@@ -15,6 +16,8 @@ it.each<[string, boolean, NodeObservation[], NodeObservation[]?]>([
   ["a node has marked and was then killed", true, [{ ...marked, ranks: "killed" }, idle]],
   ["the snapshot is of an earlier mark", false, [marked], [{ ...idle, markedAt: 5 }]],
   ["a job that marks has written without a mark", true, [{ ...idle, markedAt: 5 }, saved]],
+  ["all have marked, and one has saved again", true, [savedAgain, marked]],
+  ["another node has not reached that mark", false, [savedAgain, { ...saved, markedAt: 5 }]],
 ])("a save on notice, if %s: %s", (_, holds, nodes, taken = nodes) => {
   expect(holdsSaveOnNotice(nodes, taken)).toBe(holds);
 });

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { mayBeSave } from "./save-detector.ts";
-import { hasUnmarkedSaveOnNotice, type NodeObservation } from "./snapshot-policy.ts";
+import { hasUnmarkedSaveOnNotice, haveMarkedOnNotice, type NodeObservation } from "./snapshot-policy.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
 const TICK_MS = 10;
@@ -31,7 +31,6 @@ export function holdsSaveOnNotice(
   taken: readonly NodeObservation[],
 ): boolean {
   if (hasUnmarkedSaveOnNotice(taken)) return true;
-  const marking = nodes.filter(({ markedAt }) => markedAt > 0);
   const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
-  return marking.length > 0 && hasLastMarks && marking.every(({ onNotice }) => onNotice === "marked");
+  return hasLastMarks && haveMarkedOnNotice(nodes);
 }

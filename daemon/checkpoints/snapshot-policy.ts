@@ -13,7 +13,7 @@ export interface NodeObservation extends Observation {
   /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
   readonly cutOffMs: number;
   /** The way in which the ended ranks of a job with `savesOnNotice` saved after the order to stop. */
-  readonly onNotice?: "marked" | "written" | "";
+  readonly onNotice?: "marked" | "written" | "written after mark" | "";
   /** `succeeded`: the ranks have exited with 0 by themselves. `stopped`: they have got SIGTERM. `failed`: one has ended by itself, and not all with 0. */
   readonly ending?: "succeeded" | "stopped" | "failed" | "";
 }
@@ -120,7 +120,14 @@ function decideByGuess(input: PolicyInput): Decision {
 export function hasUnmarkedSaveOnNotice(nodes: readonly NodeObservation[]): boolean {
   const haveExited = nodes.every(({ ranks }) => ranks === "exited");
   const acts = new Set(nodes.map(({ onNotice }) => onNotice));
+  if (acts.has("written after mark")) return haveExited && haveMarkedOnNotice(nodes);
   return haveExited && acts.has("written") && !acts.has("marked");
+}
+
+/** Whether each node that marks has done so after the order to stop. */
+export function haveMarkedOnNotice(nodes: readonly NodeObservation[]): boolean {
+  const acts = nodes.filter(({ markedAt }) => markedAt > 0).map(({ onNotice }) => onNotice);
+  return acts.length > 0 && acts.every((act) => act === "marked" || act === "written after mark");
 }
 
 function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {

@@ -1,18 +1,20 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished } from "vitest";
+import { FORMAT } from "../../scheduler/model/format.ts";
+import type { AssignedEntry } from "../agent/ledger.ts";
 import { assignedEntry, cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
 import { Lanes } from "../artifacts/streams/lanes.ts";
+import { decideSnapshot } from "./snapshot-policy.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 afterEach(cleanUp);
 
-it("a directory whose ranks are frozen is not quiet, because they may be in the middle of a save", async () => {
+async function watchDirectory(entry: AssignedEntry, runningMs = () => Infinity) {
   const attemptDir = temporaryFolder();
   const [folder, mark, held] = [join(attemptDir, "out"), join(attemptDir, "mark"), join(attemptDir, "held")];
-  let runningMs = Infinity;
   const place = {
-    entry: await assignedEntry(),
+    entry,
     folder,
     mark,
     held,
@@ -24,11 +26,17 @@ it("a directory whose ranks are frozen is not quiet, because they may be in the 
   };
   mkdirSync(folder);
   const directory = new WatchedDirectory(
-    { ...place, runningMs: () => runningMs },
+    { ...place, runningMs },
     { store: temporaryFolder(), lanes: new Lanes() },
   );
   onTestFinished(() => directory.close());
   await directory.prepare(null, {});
+  return { directory, folder, mark };
+}
+
+it("a directory whose ranks are frozen is not quiet, because they may be in the middle of a save", async () => {
+  let runningMs = Infinity;
+  const { directory, folder } = await watchDirectory(await assignedEntry(), () => runningMs);
   writeFileSync(join(folder, "model.pt"), "half of it");
   const quietMs = async (): Promise<number> => (await directory.observe()).quietMs;
   await expect.poll(quietMs, { timeout: 20_000 }).toBeGreaterThan(500);
@@ -37,3 +45,31 @@ it("a directory whose ranks are frozen is not quiet, because they may be in the 
   runningMs = 100;
   expect(await quietMs()).toBe(100);
 });
+
+const PROMISE = { savesOnNotice: true } as const;
+it.each([
+  ["saves again", "exit", PROMISE, "model.pt", 0],
+  ["is killed in a save", "mark", PROMISE, "model.pt", 137],
+  ["writes a log", "mark", PROMISE, "train.log", 0],
+  ["flushes an interrupted save", "mark", PROMISE, "half.pt", 0],
+  ["gets SIGTERM in a save", "mark", { ...PROMISE, onPreempt: "save" }, "model.pt", 0],
+  ["saves without having promised to", "mark", {}, "model.pt", 0],
+])(
+  "a job that marks in its grace period and then %s resumes from its %s",
+  async (_, at, more, file, code) => {
+    const entry = await assignedEntry({ notice: { at: 1, open: ["half.pt"] } });
+    const { directory, folder, mark } = await watchDirectory({
+      ...entry,
+      attempt: { ...entry.attempt, format: FORMAT },
+      spec: { ...entry.spec, ...more },
+    });
+    writeFileSync(mark, "");
+    const path = join(folder, file);
+    do writeFileSync(path, "weights");
+    while (statSync(path).ctimeMs <= statSync(mark).ctimeMs);
+    await directory.ended([{ command: "task-0", code, endedBy: "stopped", reason: null }]);
+    const nodes = [await directory.observe()];
+    const decision = decideSnapshot({ automatic: true, nodes, taken: [], pendingMs: 0, staleMs: 0 });
+    expect(decision).toMatchObject({ at: [at] });
+  },
+);

@@ -268,10 +268,9 @@ export class WatchedDirectory {
     this.#hurries.dispose();
   }
 
-  async #findSaveOnNotice({ markedAt }: Observation): Promise<"marked" | "written" | ""> {
+  async #findSaveOnNotice({ markedAt }: Observation): Promise<NonNullable<NodeObservation["onNotice"]>> {
     const { noticeAt } = this;
     if (noticeAt === null || !declaresSaveOnNotice(this.entry.spec)) return "";
-    if (isAfterNotice(markedAt, noticeAt)) return "marked";
     // A program without a handler writes its status file until the signal kills it.
     const except = this.#hasExitedWithZero ? "known logs" : "all logs";
     const writtenAt = await this.#worker.call("lastWriteAt", {
@@ -279,7 +278,11 @@ export class WatchedDirectory {
       except,
       openAtNotice: this.#notice?.open ?? [],
     });
-    return isAfterNotice(writtenAt, noticeAt) ? "written" : "";
+    if (!isAfterNotice(markedAt, noticeAt)) return isAfterNotice(writtenAt, noticeAt) ? "written" : "";
+    // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
+    const mayBeCutOff = this.entry.spec.onPreempt !== undefined && !(await this.wasQuietAtStop());
+    const hasSavedAgain = writtenAt > markedAt && this.#hasExitedWithZero && !mayBeCutOff;
+    return hasSavedAgain && supports(this.entry.attempt, "declaredSaves") ? "written after mark" : "marked";
   }
 
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */

@@ -45,7 +45,7 @@ export interface DirectoryObservation {
    */
   'restored'?: (string);
   /**
-   * What the ended ranks of a job with savesOnNotice did after the order to stop: marked or written; else empty.
+   * What the ended ranks of a job with savesOnNotice did after the order to stop: marked, written, or written after mark; else empty.
    */
   'onNotice'?: (string);
   /**
@@ -101,7 +101,7 @@ export interface DirectoryObservation__Output {
    */
   'restored': (string);
   /**
-   * What the ended ranks of a job with savesOnNotice did after the order to stop: marked or written; else empty.
+   * What the ended ranks of a job with savesOnNotice did after the order to stop: marked, written, or written after mark; else empty.
    */
   'onNotice': (string);
   /**

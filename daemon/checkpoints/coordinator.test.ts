@@ -1,0 +1,37 @@
+import { expect, it } from "vitest";
+import { coordinateSnapshots } from "./coordinator.ts";
+import type { GangSilence } from "./gang-silence.ts";
+import { FileChanged } from "./pinned-files.ts";
+import type { NodeObservation } from "./snapshot-policy.ts";
+
+const saved = { ranks: "exited", markedAt: 1, onNotice: "written" } as NodeObservation;
+const saving = { ...saved, ranks: "running", onNotice: "" } as const;
+
+it.each([
+  ["exited", ["exit"]],
+  ["killed", []],
+] as const)(
+  "a slow node overwrites its marked save at SIGTERM, and ends as %s: %j",
+  async (ranks, expected) => {
+    const slowNode = [saving, saving, saving];
+    const taken: unknown[] = [];
+    await coordinateSnapshots(
+      {
+        automatic: true,
+        canForce: true,
+        observe: async () => [saved, slowNode.shift() ?? { ...saved, ranks }],
+        snapshot: async (_, { at }) => {
+          if (at.includes("mark")) throw new FileChanged("model.pt");
+          taken.push(at[0]);
+          return true;
+        },
+        reportProblem: async () => undefined,
+        silence: { answered() {} } as GangSilence,
+        endsAt: () => Infinity,
+        everyMs: 0,
+      },
+      new AbortController().signal,
+    );
+    expect(taken).toEqual(expected);
+  },
+);
