@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { HashName } from "../../transfer/digest.ts";
+import { isKnownLog, isNamedAsLog } from "../../transfer/save-names.ts";
 import type { CoveredFile } from "../artifacts/results/coverage.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
@@ -39,7 +40,7 @@ import {
   type Restore,
   type RestoreSource,
 } from "./restore-directory.ts";
-import { isKnownLog, isNamedAsLog, SaveDetector, type Sampler } from "./save-detector.ts";
+import { SaveDetector, type Sampler } from "./save-detector.ts";
 import { showsSave } from "./save-on-notice.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";

@@ -33,7 +33,7 @@ import { GangSilence } from "./gang-silence.ts";
 import { GangSnapshots, lookEveryMs } from "./gang-snapshots.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
-import { SharedDirectories } from "./shared-directory.ts";
+import { SharedDirectories, whyNothingToResume } from "./shared-directory.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 /** Each has two holders, and 32 MiB on their way. */
@@ -91,6 +91,8 @@ export class Checkpoints implements JobCheckpoints {
     const step = place.kind === "stand-in" ? undefined : from;
     try {
       if (step?.snapshot !== undefined) return await this.#restoreTree(place, step, progress);
+      const reason = await whyNothingToResume(place);
+      if (reason !== null) return { kind: "refused", reason };
       const gang = parts.map(({ node }) => node);
       const brought = step
         ? await this.#options.steps.bring({ ...place, step, gang, onBytes }, signal)

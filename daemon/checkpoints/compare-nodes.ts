@@ -1,7 +1,7 @@
 import type { GangWrites } from "../../scheduler/model/job/checkpoint.ts";
 import { shownPath } from "../../transfer/manifest.ts";
+import { isKnownLog } from "../../transfer/save-names.ts";
 import { RESTORED, withParents, type NodeEntry } from "./merge.ts";
-import { isKnownLog } from "./save-detector.ts";
 
 /** Where the separate directories of a gang differ from what its program would have on one disk. */
 export interface Comparison {

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { mayBeSave } from "./save-detector.ts";
+import { mayBeSave } from "../../transfer/save-names.ts";
 import { hasUnmarkedSaveOnNotice, haveMarkedOnNotice, type NodeObservation } from "./snapshot-policy.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */

@@ -2,10 +2,10 @@
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
 import { shownPath } from "../../transfer/manifest.ts";
+import { isKnownLog, WEIGHTS } from "../../transfer/save-names.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { asUser, findUser } from "../executor/run-as.ts";
 import type { Listed } from "./named-marks.ts";
-import { isKnownLog, WEIGHTS } from "./save-detector.ts";
 import { findMapped, findOpenForWriting } from "./writers.ts";
 
 const LISTING_BYTES_MAX = 32 * 2 ** 20;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
+import { isKnownLog, mayBeSave } from "../../transfer/save-names.ts";
 import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
 import { findFiles } from "../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
@@ -7,7 +8,6 @@ import { files } from "../guarded-fs/files.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
 import { SHORT_QUIET_MS } from "./quiet-times.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
-import { isKnownLog, mayBeSave } from "./save-detector.ts";
 import { isAfterNotice, showsSave } from "./save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
 import { haveRanksExited, usesLauncher } from "./snapshot-policy.ts";
@@ -125,6 +125,15 @@ export class SharedDirectories {
     await reportCheckpoint(this.#mesh, entry, { step });
     return at;
   }
+}
+
+/** Why a job on a copy cannot continue another job's checkpoint on shared storage; null if it has brought a save along, or needs none. */
+export async function whyNothingToResume(place: CheckpointLocation): Promise<string | null> {
+  const { attempt, spec } = place.entry;
+  const isFromSharedStorage = attempt.from?.attempt === 0 && attempt.from.parts.length === 0;
+  if (place.kind !== "replicated" || !isFromSharedStorage) return null;
+  if ((await findLastWrite(place, mayBeSave)) > 0) return null;
+  return `the checkpoint to resume is on shared storage, and this job's ${spec.checkpoint?.path} has no save; to continue on shared storage: gpumesh job rerun ${spec.resumes?.job} --resume`;
 }
 
 /** Unix ms; 0 for none. */

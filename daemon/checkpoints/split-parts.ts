@@ -1,7 +1,7 @@
 import { ManifestWriter, type FileEntry } from "../../transfer/manifest.ts";
+import { isKnownLog } from "../../transfer/save-names.ts";
 import type { StoredTree } from "../artifacts/trees/block-store.ts";
 import { mergeNodes, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
-import { isKnownLog } from "./save-detector.ts";
 
 /** The files of a checkpoint that one node holds. */
 export interface CheckpointPart {

@@ -13,9 +13,9 @@ it.each([
   [REPLICATED, shared("out", "/a"), "cannot be restored into /a/out"],
   [REPLICATED, shared("/a/out"), "cannot be restored into /a/out"],
   [shared("out", "/a"), shared("/a/out/", "/b"), "accepted"],
-  [shared("out", "/a"), shared("$HOME/out"), "from scratch unless $HOME/out"],
+  [shared("out", "/a"), shared("$HOME/out"), "cannot continue unless $HOME/out"],
   [shared("out", "/a"), shared("out", "/b"), "is not copied to /b/out"],
-  [shared("out", "/a"), REPLICATED, "from scratch unless out"],
+  [shared("out", "/a"), REPLICATED, "cannot continue unless out"],
 ])("a resume of %j as %j: %s", async (source, next, outcome) => {
   const [owner] = CALLERS;
   assert(owner);

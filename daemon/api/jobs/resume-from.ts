@@ -46,7 +46,7 @@ export async function resolveResumeFrom(
 function warnOfOtherDirectory({ id, spec: source }: JobRecord, spec: JobSpec): string | null {
   const from = findSharedDirectory(source);
   if (from === null || from === findSharedDirectory(spec)) return null;
-  return `the checkpoint of job ${id} is on shared storage, and is not restored: this job begins from scratch unless ${spec.checkpoint?.path} already has those files; gpumesh job rerun ${id} --resume uses their directory`;
+  return `the checkpoint of job ${id} is on shared storage, and is not restored: this job cannot continue unless ${spec.checkpoint?.path} already has those files; gpumesh job rerun ${id} --resume uses their directory`;
 }
 
 /** Why the new job would not find the source's checkpoint; null if it may. The mesh copies none from or to shared storage. */

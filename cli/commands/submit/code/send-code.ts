@@ -1,5 +1,5 @@
-import { realpathSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, realpathSync } from "node:fs";
+import { join, relative } from "node:path";
 import type { Mesh } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -8,6 +8,9 @@ import type { FolderFile } from "./files-of-folder.ts";
 import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
 import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
+import { needsRestore } from "../resume-from.ts";
+import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
+import { mayBeSave, WEIGHTS } from "../../../../transfer/save-names.ts";
 
 const GIB_MAX = 1;
 export const BYTES_MAX = GIB_MAX * 1024 ** 3;
@@ -16,6 +19,8 @@ const LARGEST_NAMED = 5;
 export interface CodeRequest {
   /** The directory of an automatic checkpoint. */
   readonly checkpoint: string | undefined;
+  /** As in a job file. */
+  readonly resumeFrom?: unknown;
   readonly followLinks: boolean;
   /** The prefix of an environment that is uploaded by itself. */
   readonly environment?: string | undefined;
@@ -32,7 +37,7 @@ export async function prepareCode(
   cli: Cli,
   mesh: Mesh,
   folder: string,
-  { checkpoint, followLinks, named, environment, without, data }: CodeRequest,
+  { checkpoint, resumeFrom, followLinks, named, environment, without, data }: CodeRequest,
 ): Promise<PendingUpload> {
   requireOwnProcess(cli);
   const { storeFolder } = await import("./legacy/store-tar.ts");
@@ -47,6 +52,9 @@ export async function prepareCode(
   });
   const { files, bytes } = listing;
   if (bytes > BYTES_MAX) throw tooLarge(folder, files);
+  const savesInCopy = checkpoint !== undefined && locatePath(checkpoint) === "workingDirectory";
+  if (savesInCopy && resumeFrom !== undefined && !(await needsRestore(mesh, resumeFrom)))
+    requireUploadedSave(folder, checkpoint, files);
   return new PendingUpload(() => async () => {
     const { content, amount, sent } = (await mesh.takesCodeTrees())
       ? await storeTree(cli, mesh, folder, listing, { isCode: true })
@@ -65,6 +73,23 @@ export async function prepareCode(
       );
     return content;
   });
+}
+
+/** Nothing restores a checkpoint from shared storage, so a job on a copy has only that of its upload. */
+function requireUploadedSave(folder: string, checkpoint: string, files: readonly FolderFile[]): void {
+  const uploaded = new Set(files.filter(({ type }) => type !== "directory").map(({ path }) => path));
+  const saves = globSync("**", { cwd: join(folder, checkpoint), withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
+    .filter(mayBeSave);
+  const omitted = saves.find((path) => WEIGHTS.test(path) && !uploaded.has(path));
+  if (omitted === undefined && saves.some((path) => uploaded.has(path))) return;
+  const lines = [
+    `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${omitted ?? `a save in ${checkpoint}`}.`,
+    "To continue on shared storage, give that directory's absolute path both to --checkpoint and to your program.",
+    `Or put the checkpoint into ${checkpoint}, and remove it from .gitignore and .gpumeshignore.`,
+  ];
+  throw new CliError(lines.join("\n"), EXIT.failed);
 }
 
 function tooLarge(folder: string, files: readonly FolderFile[]): CliError {

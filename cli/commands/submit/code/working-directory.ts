@@ -27,8 +27,6 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   /** Undefined if the user left it to the mesh. */
   readonly upload: boolean | undefined;
   readonly inputsFrom: readonly string[];
-  /** As in a job file. */
-  readonly resumeFrom?: unknown;
   readonly inContainer: boolean;
   /** All nodes must work in one folder. Undefined for a gang that leaves this to its pool. */
   readonly shared: boolean | undefined;

@@ -1,0 +1,28 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import type { Cli } from "../../../cli.ts";
+import type { Mesh } from "../../../client/client.ts";
+import { prepareCode } from "./send-code.ts";
+
+it.each([
+  [true, "out", ["out/state", "out/train.log"], "accepted"],
+  [true, "/nfs/out", [], "accepted"],
+  [true, "out", [], "lacks a save in out"],
+  [true, "out", ["out/log.txt"], "lacks a save in out"],
+  [true, "./out/", ["out/config.json", "out/7/model.pt"], "lacks out/7/model.pt"],
+  [false, "out", [], "accepted"],
+])("a resume (from shared storage: %s) into %s, with %j: %s", async (shared, checkpoint, paths, outcome) => {
+  const folder = mkdtempSync(join(tmpdir(), "gpumesh-resume-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.log\n");
+  for (const path of paths) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), "1");
+  }
+  const cli = { cwd: folder, environment: {}, stderr: { write() {} } } as unknown as Cli;
+  const mesh = { job: async () => ({ checkpoint: { shared } }) } as unknown as Mesh;
+  const request = { checkpoint, resumeFrom: 1, followLinks: false, data: [], named: [] };
+  expect(await prepareCode(cli, mesh, folder, request).then(() => "accepted", String)).toContain(outcome);
+});

@@ -1,0 +1,25 @@
+// Tells the saves in a checkpoint directory from its logs, by their names.
+import { basename } from "node:path";
+
+/**
+ * Files that never delay a snapshot, however they are written: those of TensorBoard, Weights & Biases, MLflow and Hydra,
+ * of Lightning's loggers (lightning/fabric/loggers/csv_logs.py rewrites metrics.csv), and Python's bytecode.
+ */
+const KNOWN_LOG =
+  /(?:^|\/)(?:(?:__pycache__|wandb|mlruns|\.hydra)(?:\/|$)|(?:events\.out\.tfevents[^/]*|[^/]*\.log|hparams\.yaml|metrics\.csv)$)/;
+/** Programs may save below the folders of those tools too. */
+export const WEIGHTS = /\.(?:ckpt|pth?|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
+
+export function isKnownLog(path: string): boolean {
+  return KNOWN_LOG.test(path) && !WEIGHTS.test(path);
+}
+
+/** Also such as `log.txt`, `trainer_log.jsonl`, `logs/0` and `slurm-7.out`. */
+export function isNamedAsLog(path: string): boolean {
+  return isKnownLog(path) || /(?<![a-z])log(?:s|ging)?(?![a-z])|\.(?:out|err)$/i.test(path);
+}
+
+/** False for a log. Only the file's own name counts, because programs save below folders such as `lightning_logs`. */
+export function mayBeSave(path: string): boolean {
+  return WEIGHTS.test(path) || !(isKnownLog(path) || isNamedAsLog(basename(path)));
+}
