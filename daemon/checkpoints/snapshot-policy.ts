@@ -168,7 +168,7 @@ export function usesLauncher({ toolkit }: JobSpec): boolean {
 }
 
 /**
- * Whether a node's ranks have finished any save that they began. After SIGTERM the exit code says little: a shell gives 143,
+ * Whether a node's ranks have finished any save that they began. After SIGTERM the exit code may say little: a shell script gives 143,
  * and torchrun 1 (SignalException in torch/distributed/elastic/multiprocessing/api.py), also if each rank has saved and left.
  * But if no save was in progress at the signal, a later one is that of a handler, which only SIGKILL cuts off.
  */

@@ -95,6 +95,21 @@ it("keeps a save on SIGTERM, and deletes the checkpoints that newer ones replace
 });
 
 it.each([
+  [0, "last\n"],
+  [3, "marked\n"],
+])("after a save on SIGTERM and an exit with %i, a job resumes from %j", async (code, found) => {
+  const program = `trap "echo last >out/model; exit ${code}" TERM
+    echo marked >out/model; touch "$GPUMESH_CHECKPOINT_MARK"; sleep 600 & wait`;
+  const id = await submit(`if [ -e out/model ]; then cat out/model; else sh -c '${program}'; fi`, {
+    savesOnNotice: true,
+  });
+  await untilBytes(id, 7);
+  await mesh.client.requeueJob(id);
+  await mesh.succeeded(id);
+  expect(await mesh.log(id)).toBe(found);
+});
+
+it.each([
   ["one holder", 300_001, "300001\n"],
   ["all holders", 300_002, "4\n"],
 ])("restores no block that is damaged on %s", async (where, bytes, found) => {

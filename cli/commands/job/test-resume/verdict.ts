@@ -82,7 +82,7 @@ function explainMissedSave({ stop, graceMs, directory }: Evidence): Verdict {
     result: "failed",
     cause: "exitWithoutSave",
     finding: `${promise} it exited after SIGTERM without a save in ${directory}`,
-    advice: `${cure} If it has saved in another folder, name that one with --checkpoint.`,
+    advice: `${cure} If it has saved in another folder, name that one with --checkpoint. If it exits with an error after its save, make it exit with 0.`,
   };
 }
 
