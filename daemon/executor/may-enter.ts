@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process";
+import { placeholderTest } from "../../scheduler/launch/placeholder.ts";
 import { asUser, runAs } from "./run-as.ts";
 import { files } from "../guarded-fs/files.ts";
 
 const ENTER_MS_MAX = 2_000;
-/** processes/graft.sh gives this date to the folders that it creates only to mount on. They count as missing. */
-const ENTER = 'cd -- "$1" && [ "$(stat -c %Y .)" != 2 ]';
+const ENTER = `cd -- "$1" && ! ${placeholderTest(".")}`;
 
 /** Whether a job of this user could start in the folder; undefined for the daemon's own user. */
 export async function mayEnter(path: string, user: string | undefined): Promise<boolean> {

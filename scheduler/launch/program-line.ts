@@ -3,6 +3,7 @@ import type { Expander } from "../model/text/expand.ts";
 import { horovodCheck } from "./horovod.ts";
 import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { launcherLine } from "./node-launchers.ts";
+import { placeholderGuard } from "./placeholder.ts";
 import { rayLine } from "./ray.ts";
 import { quoteWord, userLine, withArguments } from "./shell.ts";
 import { mapLine } from "./map.ts";
@@ -27,11 +28,12 @@ export function programLine(input: LaunchInput, expander: Expander): ProgramLine
     case "customToolkit":
     case "customMpi":
     case "everyNode": {
+      const text = userLine(placeholderGuard(toolkit.commandLine) + toolkit.commandLine);
       if (usesFramework(toolkit, "ray")) {
-        const driver = `/bin/sh -c ${quoteWord(userLine(toolkit.commandLine))}`;
+        const driver = `/bin/sh -c ${quoteWord(text)}`;
         return { kind: "line", text: rayLine(input, "python3", driver), programs: ["python3", "ray"] };
       }
-      if (items === undefined) return { kind: "line", text: userLine(toolkit.commandLine), programs: [] };
+      if (items === undefined) return { kind: "line", text, programs: [] };
       const prefix = expander.path(items.prefix, "the folder of the items");
       if (prefix.kind === "refused") return prefix;
       return {

@@ -51,7 +51,7 @@ approach() {
 must_stay_writable() { [ "$PWD" = "$home" ] || [ -k . ]; }
 
 # The job's user creates $rest. The folders stay, because rmdir would detach other jobs' mounts (mount_namespaces(7)).
-# Their date tells may-enter.ts that they are placeholders, until somebody adds an entry.
+# Their date marks them as placeholders (scheduler/launch/placeholder.ts), until somebody adds an entry.
 make_mount_point() {
   made=./${rest%/}
   as_user mkdir -p "$made" || return

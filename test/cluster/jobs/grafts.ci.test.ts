@@ -18,6 +18,7 @@ import { beforeEach, expect, it } from "vitest";
 import { mayEnter } from "../../../daemon/executor/may-enter.ts";
 import { withGrafts } from "../../../daemon/executor/processes/own-mounts.ts";
 import { asUser } from "../../../daemon/executor/run-as.ts";
+import { placeholderGuard } from "../../../scheduler/launch/placeholder.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { whyNot } from "../../machine.ts";
 
@@ -74,9 +75,14 @@ it.each(["home", "sticky"])(
 );
 
 it("does not take the way to a mount point for the user's project, until it has files", async () => {
+  const line = `cd '${dir}/home/project' 2>/dev/null; pwd`;
+  const findStart = (): string =>
+    spawnSync("sh", ["-c", placeholderGuard(line) + line], { cwd: "/", encoding: "utf8" }).stdout;
   run(["home/project/env"], "true");
+  expect(findStart()).toBe("/\n");
   expect(await mayEnter(join(dir, "home/project"), undefined)).toBe(false);
   writeFileSync(join(dir, "home/project/train.py"), "");
+  expect(findStart()).toBe(`${dir}/home/project\n`);
   expect(await mayEnter(join(dir, "home/project"), undefined)).toBe(true);
 });
 
