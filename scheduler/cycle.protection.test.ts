@@ -108,7 +108,8 @@ describe("a job is not preempted", () => {
   it.each([
     [0, /no work was lost, if the program loads its save$/, false],
     [143, /it declared no save in its last 2m\w*$/, true],
-  ])("again, if it has no directory and the signal killed it: %i", (code, loss, isSpared) => {
+    [1, /it declared no save in its last 2m\w*$/, true],
+  ])("again, if it has no directory and did not exit with 0: %i", (code, loss, isSpared) => {
     const { pool, victim } = contest({ checkpoint: undefined });
     pool.after(2, "stay");
     pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(code, "stopped")] }));

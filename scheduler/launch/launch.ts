@@ -48,7 +48,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];
   const omission = input.attempt.omitsDirectory && 'rmdir "$GPUMESH_CHECKPOINT_DIR" 2>/dev/null || :';
   const checks = [omission, environmentCheck(input.spec), line.check, check].flatMap((text) => text ?? []);
-  const command = exitCodeTrap(input, line.text) + prelude + line.text;
+  const command = exitCodeTrap(input) + prelude + line.text;
   return {
     kind: "launch",
     tasks: tasksOfPart(input.spec, input.partIndex).length > 0 ? tasksOf(input, node, command) : [],

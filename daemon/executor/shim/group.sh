@@ -96,9 +96,20 @@ ask_group() {
     rank_launchers=
     [ -n "$asked" ] || find_rank_launchers
     sort_group
+    ask_reporting_shells
     ask "$savers $shells"
     [ -n "$savers" ] || ask "$spared"
   fi
+}
+
+# Asks shells with the trap of scheduler/launch/exit-code.ts to exit with their program's code. That code tells of the
+# save only if all children of the shell are savers: a pipe or a launcher has a code of its own.
+ask_reporting_shells() {
+  for shell in $shells; do
+    case $parents_of_others in *" $shell "*) continue ;; esac
+    read_status "$shell"
+    if [ -n "$reports" ] && [ -z "$catches" ]; then ask "$shell" 30; fi
+  done
 }
 
 # Whether one of these processes is among the members.
@@ -109,13 +120,13 @@ are_left() {
   return 1
 }
 
-# Sends TERM to those of these processes that are members, and to each only once.
+# Sends signal $2, or TERM, to those of the processes $1 that are members, and to each only once.
 ask() {
   for pid in $1; do
     case $asked in *" $pid "*) continue ;; esac
     are_left "$pid" || continue
     asked="$asked $pid "
-    kill -s TERM "$pid"
+    kill "-${2:-TERM}" "$pid"
     # A suspended process acts on TERM only after CONT.
     kill -s CONT "$pid"
   done
@@ -141,8 +152,10 @@ sort_group() {
   savers=
   shells=
   spared=
+  parents_of_others=
   for pid in $members; do
     read_status "$pid"
+    [ "$kind$catches" = program1 ] || parents_of_others="$parents_of_others $parent "
     case $kind$catches in
       launcher*) ;;
       # A shell runs its trap when the program that it waits for has ended.
@@ -171,10 +184,12 @@ add_waiting_shells() {
 }
 
 # Reads process $1 into parent, kind (launcher, shell or program) and catches: 1 if it catches or blocks TERM.
+# reports is 1 if it catches signal 30.
 read_status() {
   parent=
   kind=program
   catches=
+  reports=
   {
     while read -r key value; do
       case $key in
@@ -183,6 +198,7 @@ read_status() {
         # Signal 15 has this bit.
         SigBlk: | SigCgt:) case $value in *[4-7c-f]???) catches=1 ;; esac ;;
       esac
+      case $key$value in SigCgt:*[2367abef]???????) reports=1 ;; esac
     done <"/proc/$1/status"
   } 2>/dev/null
   case $rank_launchers in *" $1 "*) kind=launcher ;; esac

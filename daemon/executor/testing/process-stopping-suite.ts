@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { EXIT_CODE_TRAP } from "../../../scheduler/launch/exit-code.ts";
 import { bootClockMs } from "../boot-clock.ts";
 import type { CommandSpec, PartHandle } from "../executor.ts";
 import { until, type ProcessHarness } from "./process-executor-harness.ts";
@@ -78,6 +79,10 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "printing to another program", line: "SAVE | cat", code: 143 },
       { how: "in the background", line: "SAVE & wait", code: 143 },
       { how: "in a session of its own", line: "setsid --wait SAVE", code: 143 },
+      { how: "under a shell that reports its code", line: `${EXIT_CODE_TRAP}SAVE; echo went on`, code: 0 },
+      { how: "in a pipe of such a shell", line: `${EXIT_CODE_TRAP}SAVE | cat`, code: 143 },
+      { how: "in the background of such a shell", line: `${EXIT_CODE_TRAP}SAVE & wait`, code: 143 },
+      { how: "under such a shell with a trap", line: `${EXIT_CODE_TRAP}trap 'exit 7' TERM; SAVE`, code: 7 },
       { how: "under a shell that has a trap", line: "trap 'echo cleaned; exit 7' TERM; SAVE", code: 7 },
     ])("gets a grace period $how, and ends with it", async ({ line, code }) => {
       const command = await start(line.replace("SAVE", save));
@@ -89,13 +94,16 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code, endedBy: "stopped" });
     });
 
-    it("gets one TERM under a launcher that would pass on its own, and the launcher ends after it", async () => {
+    it.each([
+      { before: "exec ", code: 1 },
+      { before: EXIT_CODE_TRAP, code: 143 },
+    ])("gets one TERM under a launcher, which ends after it: $code", async ({ before, code }) => {
       writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
-      const command = await start(`exec python3 launch.py ${save}`);
+      const command = await start(`${before}python3 launch.py ${save}`);
       await harness.executor.endPart(part, 20_000);
       expect(saves(command)).toBe(1);
       expect(harness.output(command)).not.toContain("passed on");
-      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 1 });
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code });
     });
 
     it("ends at once if no process has work to save, whichever waits for another", async () => {

@@ -98,9 +98,13 @@ it.each([
   [0, "last\n"],
   [3, "marked\n"],
 ])("after a save on SIGTERM and an exit with %i, a job resumes from %j", async (code, found) => {
-  const program = `trap "echo last >out/model; exit ${code}" TERM
-    echo marked >out/model; touch "$GPUMESH_CHECKPOINT_MARK"; sleep 600 & wait`;
-  const id = await submit(`if [ -e out/model ]; then cat out/model; else sh -c '${program}'; fi`, {
+  const program = `import os, pathlib, signal, sys, time
+model = pathlib.Path("out/model")
+signal.signal(signal.SIGTERM, lambda *_: (model.write_text("last\\n"), sys.exit(${code})))
+model.write_text("marked\\n")
+pathlib.Path(os.environ["GPUMESH_CHECKPOINT_MARK"]).touch()
+time.sleep(600)`;
+  const id = await submit(`if [ -e out/model ]; then cat out/model; else python3 -c '${program}'; fi`, {
     savesOnNotice: true,
   });
   await untilBytes(id, 7);
