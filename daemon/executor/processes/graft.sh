@@ -46,9 +46,11 @@ approach() {
   fi
 }
 
-# Programs must be able to write in the home and in folders such as /tmp, so no stand-in should cover these.
 # shellcheck disable=SC3065 # dash, bash and busybox all have -k.
-must_stay_writable() { [ "$PWD" = "$home" ] || [ -k . ]; }
+is_sticky() { [ -k . ]; }
+
+# In a folder such as /tmp, another user or a cleaner could remove a real mount point under the running job.
+is_own_home() { [ "$PWD" = "$home" ] && ! is_sticky; }
 
 # The job's user creates $rest. The folders stay, because rmdir would detach other jobs' mounts (mount_namespaces(7)).
 # Their date marks them as placeholders (scheduler/launch/placeholder.ts), until somebody adds an entry.
@@ -92,8 +94,12 @@ cover() {
   mount --bind "$stand_in" "$stand_in"
   mount --move "$1" "$stand_in/$rest"
   if user_may_enter; then mirror "$stand_in"; fi
-  # New entries would be lost.
-  make_read_only "$stand_in"
+  # New entries would be lost, so only folders for temporary files take any.
+  if ! is_sticky; then
+    make_read_only "$stand_in"
+  elif [ "${PWD##*/}" != tmp ]; then
+    echo "gpumesh: warning: new files and folders directly in $PWD are temporary, because an uploaded environment or data set is mounted there" >&2
+  fi
   if [ "$PWD" = / ]; then pivot_root "$stand_in" "$stand_in/$original"; else mount --move "$stand_in" .; fi
 }
 
@@ -110,7 +116,7 @@ stage() {
 stage "$@"
 while [ "$1" != -- ]; do
   approach "$2"
-  if [ -n "$rest" ] && must_stay_writable && make_mount_point; then approach "$2"; fi
+  if [ -n "$rest" ] && is_own_home && make_mount_point; then approach "$2"; fi
   if [ -z "$rest" ]; then mount --move "$scratch/$#" .; else cover "$scratch/$#"; fi
   shift 2
 done

@@ -62,17 +62,21 @@ it("leads through a folder that is closed to the user, and shows nothing else of
   expect(run(["closed/env"], "cat closed/env/file; ls -A closed").stdout).toBe("source\nenv\n");
 });
 
-it.each(["home", "sticky"])(
-  "keeps new entries of the %s folder, where the user makes the mount point",
-  (name) => {
-    const line = `cd ${name} && mkdir -p out && cat project/env/file >>out/model`;
-    expect(run([`${name}/project/env`], line).stderr).toBe("");
-    expect(run([`${name}/project/env`], line).stderr).toBe("");
-    expect(readFileSync(join(dir, name, "out/model"), "utf8")).toBe("source\nsource\n");
-    expect(readdirSync(join(dir, name, "project/env"))).toEqual([]);
-    expect(statSync(join(dir, name, "project")).uid).toBe(65_534);
-  },
-);
+it("keeps new entries of the home, where the user makes the mount point", () => {
+  const line = "cd home && mkdir -p out && cat project/env/file >>out/model";
+  expect(run(["home/project/env"], line).stderr).toBe("");
+  expect(run(["home/project/env"], line).stderr).toBe("");
+  expect(readFileSync(join(dir, "home/out/model"), "utf8")).toBe("source\nsource\n");
+  expect(readdirSync(join(dir, "home/project/env"))).toEqual([]);
+  expect(statSync(join(dir, "home/project")).uid).toBe(65_534);
+});
+
+it("leaves no mount point in a folder for all users' temporary files", () => {
+  const { stdout, stderr } = run(["sticky/env"], "mkdir sticky/cache && cat sticky/env/file");
+  expect(stdout).toBe("source\n");
+  expect(stderr).toContain("are temporary");
+  expect(readdirSync(join(dir, "sticky"))).toEqual(["file"]);
+});
 
 it("does not take the way to a mount point for the user's project, until it has files", async () => {
   const line = `cd '${dir}/home/project' 2>/dev/null; pwd`;
