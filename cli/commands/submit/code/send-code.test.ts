@@ -12,14 +12,16 @@ it.each([
   [true, "out", [], "lacks a save in out"],
   [true, "out", ["out/log.txt"], "lacks a save in out"],
   [true, "./out/", ["out/config.json", "out/7/model.pt"], "lacks out/7/model.pt"],
+  [true, "out", ["out/args.json", "out/last.pth.tar"], "lacks out/last.pth.tar"],
+  [true, "out", ["out/epoch1.pt", "out/last.ckpt"], "accepted"],
   [false, "out", [], "accepted"],
 ])("a resume (from shared storage: %s) into %s, with %j: %s", async (shared, checkpoint, paths, outcome) => {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-resume-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.log\n");
+  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\n");
   for (const path of paths) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), "1");
+    writeFileSync(join(folder, path), path.endsWith(".json") ? "{}" : "weights");
   }
   const cli = { cwd: folder, environment: {}, stderr: { write() {} } } as unknown as Cli;
   const mesh = { job: async () => ({ checkpoint: { shared } }) } as unknown as Mesh;

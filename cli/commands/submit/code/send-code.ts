@@ -1,4 +1,4 @@
-import { globSync, realpathSync } from "node:fs";
+import { globSync, realpathSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Mesh } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
@@ -10,7 +10,7 @@ import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
 import { needsRestore } from "../resume-from.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
-import { mayBeSave, WEIGHTS } from "../../../../transfer/save-names.ts";
+import { mayBeSave } from "../../../../transfer/save-names.ts";
 
 const GIB_MAX = 1;
 export const BYTES_MAX = GIB_MAX * 1024 ** 3;
@@ -81,11 +81,14 @@ function requireUploadedSave(folder: string, checkpoint: string, files: readonly
   const saves = globSync("**", { cwd: join(folder, checkpoint), withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
-    .filter(mayBeSave);
-  const omitted = saves.find((path) => WEIGHTS.test(path) && !uploaded.has(path));
-  if (omitted === undefined && saves.some((path) => uploaded.has(path))) return;
+    .filter(mayBeSave)
+    .map((path) => ({ path, size: statSync(join(folder, path)).size }));
+  const [largest] = saves.toSorted((one, other) => other.size - one.size);
+  // Settings are much smaller than weights, and the weights of other steps are about as large.
+  const weightsBytesMin = (largest?.size ?? 0) / 2;
+  if (saves.some(({ path, size }) => uploaded.has(path) && size >= weightsBytesMin)) return;
   const lines = [
-    `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${omitted ?? `a save in ${checkpoint}`}.`,
+    `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${largest?.path ?? `a save in ${checkpoint}`}.`,
     "To continue on shared storage, give that directory's absolute path both to --checkpoint and to your program.",
     `Or put the checkpoint into ${checkpoint}, and remove it from .gitignore and .gpumeshignore.`,
   ];
