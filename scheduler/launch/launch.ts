@@ -2,7 +2,7 @@ import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job
 import { usesFramework } from "../model/job/toolkit.ts";
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
-import { exitCodeTrap } from "./exit-code.ts";
+import { exitCodeTrap } from "../model/command-line/exit-code.ts";
 import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
@@ -48,7 +48,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];
   const omission = input.attempt.omitsDirectory && 'rmdir "$GPUMESH_CHECKPOINT_DIR" 2>/dev/null || :';
   const checks = [omission, environmentCheck(input.spec), line.check, check].flatMap((text) => text ?? []);
-  const command = exitCodeTrap(input) + prelude + line.text;
+  const command = exitCodeTrap(input.spec, input.attempt) + prelude + line.text;
   return {
     kind: "launch",
     tasks: tasksOfPart(input.spec, input.partIndex).length > 0 ? tasksOf(input, node, command) : [],

@@ -53,7 +53,7 @@ is_sticky() { [ -k . ]; }
 is_own_home() { [ "$PWD" = "$home" ] && ! is_sticky; }
 
 # The job's user creates $rest. The folders stay, because rmdir would detach other jobs' mounts (mount_namespaces(7)).
-# Their date marks them as placeholders (scheduler/launch/placeholder.ts), until somebody adds an entry.
+# Their date marks them as placeholders (scheduler/model/command-line/placeholder.ts), until somebody adds an entry.
 make_mount_point() {
   made=./${rest%/}
   as_user mkdir -p "$made" || return

@@ -102,7 +102,7 @@ ask_group() {
   fi
 }
 
-# Asks shells with the trap of scheduler/launch/exit-code.ts to exit with their program's code. That code tells of the
+# Asks shells with the trap of scheduler/model/command-line/exit-code.ts to exit with their program's code. That code tells of the
 # save only if all children of the shell are savers: a pipe or a launcher has a code of its own.
 ask_reporting_shells() {
   for shell in $shells; do

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { EXIT_CODE_TRAP } from "../../../scheduler/launch/exit-code.ts";
+import { EXIT_CODE_TRAP } from "../../../scheduler/model/command-line/exit-code.ts";
 import { bootClockMs } from "../boot-clock.ts";
 import type { CommandSpec, PartHandle } from "../executor.ts";
 import { until, type ProcessHarness } from "./process-executor-harness.ts";

@@ -18,7 +18,7 @@ import { beforeEach, expect, it } from "vitest";
 import { mayEnter } from "../../../daemon/executor/may-enter.ts";
 import { withGrafts } from "../../../daemon/executor/processes/own-mounts.ts";
 import { asUser } from "../../../daemon/executor/run-as.ts";
-import { placeholderGuard } from "../../../scheduler/launch/placeholder.ts";
+import { placeholderGuard } from "../../../scheduler/model/command-line/placeholder.ts";
 import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { whyNot } from "../../machine.ts";
 

@@ -1,4 +1,4 @@
-import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import { OPTIONAL_DIRECTORY } from "../job/describe-command.ts";
 
 /**
  * A shell condition. graft.sh gives this date to the folders that it creates only to mount on, and they count as missing.
