@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { BUNDLE_VARIABLE } from "../../../package/programs.fixture.ts";
 import { MUTANTS } from "./mutants.ts";
 import { plant, type Mutant } from "./mutant.ts";
 
@@ -110,6 +111,8 @@ function pass(copy: string, unitTests: string): Promise<boolean> {
   const vitest = join(copy, "node_modules/vitest/vitest.mjs");
   const child = spawn(process.execPath, [vitest, "run", "--bail", "1", unitTests], {
     cwd: copy,
+    // The bundle of the long stage lacks the bug.
+    env: { ...process.env, [BUNDLE_VARIABLE]: undefined },
     stdio: "ignore",
   });
   return new Promise((resolve, reject) => {
