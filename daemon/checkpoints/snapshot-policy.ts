@@ -1,3 +1,4 @@
+import { RANK_MARK_NAME } from "../../scheduler/launch/layout.ts";
 import type { JobSpec, ReportedExit } from "../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
 import type { Capture } from "./directory-snapshot.ts";
@@ -176,9 +177,10 @@ export function haveRanksExited(
   exits: readonly ReportedExit[],
   { wasQuietAtStop, hasLauncher }: { readonly wasQuietAtStop: boolean; readonly hasLauncher: boolean },
 ): boolean {
-  return exits.every(({ code, endedBy }) => {
+  return exits.every(({ command, code, endedBy }) => {
     if (endedBy !== "stopped") return code === 0 && endedBy === "itself";
-    return code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (hasLauncher && code === 1)));
+    const isOfLauncher = hasLauncher && command !== RANK_MARK_NAME;
+    return code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (isOfLauncher && code === 1)));
   });
 }
 

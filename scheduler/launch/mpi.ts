@@ -298,7 +298,7 @@ trap : TERM
 code=$?
 mark="$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"
 if grep -qx told "$mark"; then
-  echo ended >>"$mark"
+  printf 'exit %s\\nended\\n' "$code" >>"$mark"
   until grep -qsx over "$mark"; do sleep 1; done
   exit 0
 fi

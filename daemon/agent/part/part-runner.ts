@@ -34,7 +34,7 @@ import { LimitWatch } from "./limit-watch.ts";
 import { mayReport } from "./may-report.ts";
 import { stoppedReport } from "./part-status.ts";
 import { Preparation } from "./preparation.ts";
-import { hasNoRankBegun } from "./rank-mark.ts";
+import { hasNoRankBegun, listFailedRanks } from "./rank-mark.ts";
 import { writeNoticeFile } from "./notice-file.ts";
 import { checkpointLocation } from "./hooks/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
@@ -469,7 +469,8 @@ export class PartRunner implements GpuHolder {
     }
     this.#commands.leave();
     await this.#commands.collectExits();
-    return this.exits.reportable(true);
+    const failedRanks = await listFailedRanks(this.#entry, this.#handle.dir, this.owner);
+    return [...this.exits.reportable(true), ...failedRanks];
   }
 
   async #finishMetric(exits: readonly ReportedExit[]): Promise<MetricWatch["reading"] | undefined> {

@@ -1,18 +1,21 @@
 import { constants } from "node:fs";
 import { join } from "node:path";
 import { RANK_MARK_NAME } from "../../../scheduler/launch/layout.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { reportsExitCode } from "../../../scheduler/model/command-line/exit-code.ts";
+import type { JobSpec, ReportedExit } from "../../../scheduler/model/job/job.ts";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { OpenFile } from "../../guarded-fs/files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
+import type { AssignedEntry } from "../ledger.ts";
 
 /** How much of a mark is read: enough for a few thousand ranks. */
 const BYTES_MAX = 65_536;
+const EXIT_CODE_MAX = 255;
 
 /**
  * A file in which a node and the ranks that mpirun has started there tell each other, line by line, how far they are
  * (launch/mpi.ts, `RANK_SCRIPT`). Each rank writes `begun`. When the job must stop, the node writes `told`. From then on
- * each rank that ends writes `ended`, and waits until the node writes `over`. A file that cannot be read proves
+ * each rank that ends writes `exit CODE` and `ended`, and waits until the node writes `over`. A file that cannot be read proves
  * nothing: the job may have put anything there.
  */
 export class RankMark {
@@ -48,7 +51,17 @@ export class RankMark {
     });
   }
 
-  async #use(access: number, ask: (mark: OpenFile) => Promise<boolean>): Promise<boolean> {
+  /** The exit codes of the ranks that have ended after `told`; false if the file cannot be read. */
+  async readExitCodes(): Promise<readonly number[] | false> {
+    return this.#use(constants.O_RDONLY, async (mark) => {
+      const text = (await mark.read(0, BYTES_MAX)).toString("latin1");
+      return Array.from(text.matchAll(/^exit (\d{1,3})$/gm), ([, code]) =>
+        Math.min(Number(code), EXIT_CODE_MAX),
+      );
+    });
+  }
+
+  async #use<Answer>(access: number, ask: (mark: OpenFile) => Promise<Answer>): Promise<Answer | false> {
     const mark = await openOutput(this.#path, this.#owner, access).catch(() => null);
     if (mark === null) return false;
     try {
@@ -68,4 +81,21 @@ export async function hasNoRankBegun(
   owner: number | null,
 ): Promise<boolean> {
   return isUnderMpirun(spec) && new RankMark(attemptDir, owner).hasNoneBegun();
+}
+
+/**
+ * Stopped ranks give mpirun 0, but their own codes say whether a promised save is complete. Returns an exit for each code
+ * other than 0. Ask only when no process of the part is left.
+ */
+export async function listFailedRanks(
+  { spec, attempt }: AssignedEntry,
+  attemptDir: string,
+  owner: number | null,
+): Promise<readonly ReportedExit[]> {
+  if (!isUnderMpirun(spec) || !reportsExitCode(spec, attempt)) return [];
+  const codes = await new RankMark(attemptDir, owner).readExitCodes();
+  // Without the file, ranks do not hear of the stop, and give mpirun their own codes.
+  if (codes === false) return [];
+  const failures = new Set(codes.filter((code) => code !== 0));
+  return [...failures].map((code) => ({ command: RANK_MARK_NAME, code, endedBy: "stopped", reason: null }));
 }

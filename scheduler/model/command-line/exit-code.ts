@@ -8,7 +8,12 @@ import type { Attempt, JobSpec } from "../job/job.ts";
  */
 export const EXIT_CODE_TRAP = "trap 'exit $(($? == 158 ? 143 : $?))' 30; ";
 
-/** Shell text in front of the program's line. The exit code says whether a promised save on SIGTERM is complete. */
+/** Whether the program's own exit code is needed after SIGTERM. It says whether a promised save is complete. */
+export function reportsExitCode(spec: JobSpec, attempt: Attempt): boolean {
+  return declaresSaveOnNotice(spec) && supports(attempt, "declaredSaves");
+}
+
+/** Shell text in front of the program's line. */
 export function exitCodeTrap(spec: JobSpec, attempt: Attempt): string {
-  return declaresSaveOnNotice(spec) && supports(attempt, "declaredSaves") ? EXIT_CODE_TRAP : "";
+  return reportsExitCode(spec, attempt) ? EXIT_CODE_TRAP : "";
 }

@@ -34,6 +34,23 @@ print("ready", flush=True)
 while True: time.sleep(0.1)
 `;
 
+/** Each of two ranks marks one save, and saves again on SIGTERM. Then the rank on the second node exits with argv[1]. */
+const MARKING_SAVER = `
+import os, pathlib, signal, sys, time
+node = os.environ["GPUMESH_NODE_INDEX"]
+shard = pathlib.Path("out/shard" + node)
+if shard.exists():
+    print(shard.read_text())
+    sys.exit(0)
+def save(*_):
+    shard.write_text("last")
+    sys.exit(int(sys.argv[1]) if node == "1" else 0)
+signal.signal(signal.SIGTERM, save)
+shard.write_text("marked")
+pathlib.Path(os.environ["GPUMESH_CHECKPOINT_MARK"]).touch()
+while True: time.sleep(0.1)
+`;
+
 interface Saver {
   readonly id: number;
   readonly name: string;
@@ -50,6 +67,7 @@ describe("a job that is told to stop", () => {
     mesh = await TestMesh.start({ daemons: 2, slots: 16 });
     writeFileSync(join(mesh.dir, "save.py"), SAVER);
     writeFileSync(join(mesh.dir, "uneven.py"), UNEVEN_SAVER);
+    writeFileSync(join(mesh.dir, "marking.py"), MARKING_SAVER);
     writeFileSync(join(mesh.dir, "mpirun"), '#!/bin/sh\nexec mpirun.mpich "$@"\n', { mode: 0o755 });
     makes = [
       ["open-mpi", {}],
@@ -89,6 +107,35 @@ describe("a job that is told to stop", () => {
       }
     expect(await cancelled(jobs)).toEqual(jobs.map(({ name, savers }) => [name, savers]));
   });
+
+  it.each([
+    [0, "last"],
+    [1, "marked"],
+  ])(
+    "if a rank of mpirun exits with %i from a promised save, resumes from the %s save",
+    async (code, found) => {
+      const commandLine = `python3 ${join(mesh.dir, "marking.py")} ${code}`;
+      const logs = makes.map(async ([, environmentVariables]) => {
+        const id = await mesh.submit({
+          nodeCount: 2,
+          slotsPerNode: 1,
+          checkpoint: "out",
+          savesOnNotice: true,
+          environmentVariables,
+          customMpiSettings: { commandLine, processCount: 2 },
+        });
+        const bothShards = 2 * "marked".length;
+        await mesh.until(
+          async () => (await mesh.client.job(id)).checkpoint?.bytes === bothShards,
+          "the marks",
+        );
+        await mesh.client.requeueJob(id);
+        await mesh.succeeded(id);
+        return (await mesh.log(id)).match(/last|marked/g);
+      });
+      expect(await Promise.all(logs)).toEqual(makes.map(() => [found, found]));
+    },
+  );
 
   async function submit(
     form: Readonly<Record<string, unknown>> & { readonly name: string },
