@@ -74,6 +74,7 @@ const doubleUse = inserted(11, "130 wait 3 1 2 0 2 a 7001 GPU-a 1");
 
 it.each<[string, Partial<History>]>([
   ["a gang that resumes after the death of a node", {}],
+  ["memory that rises once", memoryBy((minute) => (minute < 13 ? 120 : 145))],
   [
     "a death before a paused node is back",
     {
@@ -161,6 +162,7 @@ it.each<[string, Rule, Partial<History>]>([
   ["a user with two accounts", "accounts", changed(({ node }) => node === "c", { uid: 7_003 })],
   ["a contributor as root", "accounts", changed(({ job }) => job === 2, { uid: 0 })],
   ["a leak of 3 MiB a minute", "memory", memoryBy((minute) => 60 + 3 * minute)],
+  ["a leak in steps", "memory", memoryBy((minute) => 60 + 30 * Math.floor(minute / 3))],
   ["a long run without a long-lived daemon", "memory", { memory: sound.memory.slice(0, 5) }],
   ["a crashed daemon", "errors", { errors: ["the daemon of a exited 1"] }],
   ["a forgotten process", "leftovers", { leftovers: ["a: process orted"] }],
@@ -190,7 +192,7 @@ function followed(...texts: readonly (string | null)[]): Pick<History, "logs"> {
 }
 
 function memoryBy(mebibytes: (minute: number) => number): Pick<History, "memory"> {
-  const minutes = Array.from({ length: 20 }, (_, minute) => minute);
+  const minutes = Array.from({ length: 80 }, (_, quarter) => quarter / 4);
   return {
     memory: minutes.map((minute) => ({ at: 60 * minute, node: "a", pid: 9, mebibytes: mebibytes(minute) })),
   };

@@ -49,6 +49,8 @@ const RETURN_SECONDS = 5;
 /** A shorter life of a daemon is mostly warm-up. */
 const MEMORY_LIFE_SECONDS_MIN = 600;
 const MEMORY_GROWTH_MAX = 1.15;
+/** A daemon's first large transfer, such as the archive for a new machine, takes buffers that later ones use again. */
+const MEMORY_STEP = { seconds: 30, growthMin: 1.1 };
 
 export function check(history: History): readonly Violation[] {
   return (Object.keys(RULES) as Rule[]).flatMap((rule) =>
@@ -270,8 +272,17 @@ function* memory({ memory: samples, minutes }: History): Iterable<string> {
   for (const [name, life] of lives) {
     const third = Math.floor(life.length / 3);
     const [before, after] = [medianMebibytes(life.slice(third, -third)), medianMebibytes(life.slice(-third))];
-    if (after > before * MEMORY_GROWTH_MAX) yield `${name} grew from ${before} MiB to ${after} MiB`;
+    const step = largestStepMebibytes(life.slice(third));
+    if (after - step > before * MEMORY_GROWTH_MAX) yield `${name} grew from ${before} MiB to ${after} MiB`;
   }
+}
+
+function largestStepMebibytes(samples: readonly MemorySample[]): number {
+  const steps = samples.map((from) => {
+    const to = samples.findLast(({ at }) => at <= from.at + MEMORY_STEP.seconds) ?? from;
+    return to.mebibytes > from.mebibytes * MEMORY_STEP.growthMin ? to.mebibytes - from.mebibytes : 0;
+  });
+  return Math.max(...steps);
 }
 
 /** "After a whole machine stood still, ranks may run until their shims have looked": docs/internals/fencing.md. */
