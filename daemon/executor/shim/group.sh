@@ -105,10 +105,10 @@ ask_group() {
 # Asks shells with the trap of scheduler/model/command-line/exit-code.ts to exit with their program's code. That code tells of the
 # save only if all children of the shell are savers: a pipe or a launcher has a code of its own.
 ask_reporting_shells() {
-  for shell in $shells; do
+  for shell in $parents_of_savers; do
     case $parents_of_others in *" $shell "*) continue ;; esac
     read_status "$shell"
-    if [ -n "$reports" ] && [ -z "$catches" ]; then ask "$shell" 30; fi
+    if [ -n "$reports" ] && [ "$kind$catches" = shell ]; then ask "$shell" 30; fi
   done
 }
 
@@ -152,10 +152,10 @@ sort_group() {
   savers=
   shells=
   spared=
+  parents_of_savers=
   parents_of_others=
   for pid in $members; do
     read_status "$pid"
-    [ "$kind$catches" = program1 ] || parents_of_others="$parents_of_others $parent "
     case $kind$catches in
       launcher*) ;;
       # A shell runs its trap when the program that it waits for has ended.
@@ -163,8 +163,24 @@ sort_group() {
       program1) savers="$savers $pid" ;;
       *) spared="$spared $pid" ;;
     esac
+    [ "$kind" = wrapper ] || add_parent "$kind$catches"
   done
   for pid in $savers; do add_waiting_shells "$pid"; done
+}
+
+# Adds parent to parents_of_savers or parents_of_others, by the kind $1 of its child. Wrappers between them are skipped,
+# because they exit with their command's code.
+add_parent() {
+  process=$parent
+  read_status "$process"
+  while [ "$kind" = wrapper ]; do
+    process=$parent
+    read_status "$process"
+  done
+  case $1 in
+    program1) parents_of_savers="$parents_of_savers $process " ;;
+    *) parents_of_others="$parents_of_others $process " ;;
+  esac
 }
 
 # Adds the shells that wait for process $1 to shells, because they would go on with their next command. Shells under a
@@ -183,7 +199,7 @@ add_waiting_shells() {
   shells="$shells $waiting"
 }
 
-# Reads process $1 into parent, kind (launcher, shell or program) and catches: 1 if it catches or blocks TERM.
+# Reads process $1 into parent, kind (launcher, shell, helper, wrapper or program) and catches: 1 if it catches or blocks TERM.
 # reports is 1 if it catches signal 30.
 read_status() {
   parent=
@@ -202,7 +218,7 @@ read_status() {
     done <"/proc/$1/status"
   } 2>/dev/null
   case $rank_launchers in *" $1 "*) kind=launcher ;; esac
-  [ "$kind" != helper ] || catches=
+  case $kind in helper | wrapper) catches= ;; esac
 }
 
 read_kind() {
@@ -215,7 +231,7 @@ read_kind() {
     # Weights & Biases makes the program fail at its next log if this has ended (wandb/wandb#9963).
     wandb-*) kind=helper ;;
     # These catch TERM only to pass it on to their command (uv, crates/uv/src/child.rs; timeout(1); sudo(8)).
-    uv | timeout | sudo | micromamba | mamba) kind=helper ;;
+    uv | timeout | sudo | micromamba | mamba) kind=wrapper ;;
   esac
 }
 

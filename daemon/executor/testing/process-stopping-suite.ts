@@ -80,6 +80,11 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "in the background", line: "SAVE & wait", code: 143 },
       { how: "in a session of its own", line: "setsid --wait SAVE", code: 143 },
       { how: "under a shell that reports its code", line: `${EXIT_CODE_TRAP}SAVE; echo went on`, code: 0 },
+      {
+        how: "under timeout in such a shell",
+        line: `${EXIT_CODE_TRAP}timeout 900 SAVE; echo went on`,
+        code: 0,
+      },
       { how: "in a pipe of such a shell", line: `${EXIT_CODE_TRAP}SAVE | cat`, code: 143 },
       { how: "in the background of such a shell", line: `${EXIT_CODE_TRAP}SAVE & wait`, code: 143 },
       { how: "under such a shell with a trap", line: `${EXIT_CODE_TRAP}trap 'exit 7' TERM; SAVE`, code: 7 },

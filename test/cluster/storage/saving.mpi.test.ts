@@ -34,7 +34,7 @@ print("ready", flush=True)
 while True: time.sleep(0.1)
 `;
 
-/** Each of two ranks marks one save, and saves again on SIGTERM. Then the rank on the second node exits with argv[1]. */
+/** Two ranks make one marked save, and save again on SIGTERM. Then the rank on the second node exits with argv[1]. */
 const MARKING_SAVER = `
 import os, pathlib, signal, sys, time
 node = os.environ["GPUMESH_NODE_INDEX"]
@@ -47,7 +47,10 @@ def save(*_):
     sys.exit(int(sys.argv[1]) if node == "1" else 0)
 signal.signal(signal.SIGTERM, save)
 shard.write_text("marked")
-pathlib.Path(os.environ["GPUMESH_CHECKPOINT_MARK"]).touch()
+barrier = pathlib.Path(__file__ + os.environ["GPUMESH_JOB_ID"])
+if node == "1": barrier.touch()
+while not barrier.exists(): time.sleep(0.1)
+if node == "0": pathlib.Path(os.environ["GPUMESH_CHECKPOINT_MARK"]).touch()
 while True: time.sleep(0.1)
 `;
 
@@ -114,7 +117,7 @@ describe("a job that is told to stop", () => {
   ])(
     "if a rank of mpirun exits with %i from a promised save, resumes from the %s save",
     async (code, found) => {
-      const commandLine = `python3 ${join(mesh.dir, "marking.py")} ${code}`;
+      const commandLine = `python3 ${join(mesh.dir, "marking.py")} ${code}; true`;
       const logs = makes.map(async ([, environmentVariables]) => {
         const id = await mesh.submit({
           nodeCount: 2,
