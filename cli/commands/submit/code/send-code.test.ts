@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -13,15 +13,18 @@ it.each([
   [true, "out", ["out/log.txt"], "lacks a save in out"],
   [true, "./out/", ["out/config.json", "out/7/model.pt"], "lacks out/7/model.pt"],
   [true, "out", ["out/args.json", "out/last.pth.tar"], "lacks out/last.pth.tar"],
-  [true, "out", ["out/epoch1.pt", "out/last.ckpt"], "accepted"],
+  [true, "out", ["out/ignored.ckpt", "out/last.ckpt"], "accepted"],
+  [true, "out", ["out/first.ckpt", "out/ignored.ckpt"], "lacks out/ignored.ckpt"],
+  [true, "out", ["out/last.pt", "out/best.onnx"], "lacks out/last.pt"],
   [false, "out", [], "accepted"],
 ])("a resume (from shared storage: %s) into %s, with %j: %s", async (shared, checkpoint, paths, outcome) => {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-resume-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\n");
-  for (const path of paths) {
+  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\nignored.*\n");
+  for (const [second, path] of paths.entries()) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), path.endsWith(".json") ? "{}" : "weights");
+    utimesSync(join(folder, path), second, second);
   }
   const cli = { cwd: folder, environment: {}, stderr: { write() {} } } as unknown as Cli;
   const mesh = { job: async () => ({ checkpoint: { shared } }) } as unknown as Mesh;

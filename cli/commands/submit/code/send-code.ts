@@ -1,5 +1,5 @@
 import { globSync, realpathSync, statSync } from "node:fs";
-import { join, relative } from "node:path";
+import { extname, join, relative } from "node:path";
 import type { Mesh } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -10,7 +10,7 @@ import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
 import { needsRestore } from "../resume-from.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
-import { mayBeSave } from "../../../../transfer/save-names.ts";
+import { mayBeSave, WEIGHTS } from "../../../../transfer/save-names.ts";
 
 const GIB_MAX = 1;
 export const BYTES_MAX = GIB_MAX * 1024 ** 3;
@@ -82,13 +82,16 @@ function requireUploadedSave(folder: string, checkpoint: string, files: readonly
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
     .filter(mayBeSave)
-    .map((path) => ({ path, size: statSync(join(folder, path)).size }));
-  const [largest] = saves.toSorted((one, other) => other.size - one.size);
-  // Settings are much smaller than weights, and the weights of other steps are about as large.
-  const weightsBytesMin = (largest?.size ?? 0) / 2;
-  if (saves.some(({ path, size }) => uploaded.has(path) && size >= weightsBytesMin)) return;
+    .map((path) => ({ path, stats: statSync(join(folder, path)) }));
+  const largestBytes = saves.reduce((most, { stats }) => Math.max(most, stats.size), 0);
+  // Some frameworks' weights have no known ending, but settings are much smaller.
+  const weights = saves.filter(({ path, stats }) => WEIGHTS.test(path) || stats.size >= largestBytes / 2);
+  const oldestFirst = weights.toSorted((one, other) => one.stats.mtimeMs - other.stats.mtimeMs);
+  const newestByEnding = new Map(oldestFirst.map(({ path }) => [extname(path), path]));
+  const missing = [...newestByEnding.values()].find((path) => !uploaded.has(path));
+  if (weights.length > 0 && missing === undefined) return;
   const lines = [
-    `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${largest?.path ?? `a save in ${checkpoint}`}.`,
+    `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${missing ?? `a save in ${checkpoint}`}.`,
     "To continue on shared storage, give that directory's absolute path both to --checkpoint and to your program.",
     `Or put the checkpoint into ${checkpoint}, and remove it from .gitignore and .gpumeshignore.`,
   ];
