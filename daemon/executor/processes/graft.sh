@@ -50,7 +50,8 @@ approach() {
 is_sticky() { [ -k . ]; }
 
 # In a folder such as /tmp, another user or a cleaner could remove a real mount point under the running job.
-is_own_home() { [ "$PWD" = "$home" ] && ! is_sticky; }
+# shellcheck disable=SC3013 # They also have -ef.
+is_own_home() { [ . -ef "$home" ] && ! is_sticky; }
 
 # The job's user creates $rest. The folders stay, because rmdir would detach other jobs' mounts (mount_namespaces(7)).
 # Their date marks them as placeholders (scheduler/model/command-line/placeholder.ts), until somebody adds an entry.
@@ -95,11 +96,7 @@ cover() {
   mount --move "$1" "$stand_in/$rest"
   if user_may_enter; then mirror "$stand_in"; fi
   # New entries would be lost, so only folders for temporary files take any.
-  if ! is_sticky; then
-    make_read_only "$stand_in"
-  elif [ "${PWD##*/}" != tmp ]; then
-    echo "gpumesh: warning: new files and folders directly in $PWD are temporary, because an uploaded environment or data set is mounted there" >&2
-  fi
+  [ "$PWD" = /tmp ] || [ "$PWD" = /var/tmp ] || make_read_only "$stand_in"
   if [ "$PWD" = / ]; then pivot_root "$stand_in" "$stand_in/$original"; else mount --move "$stand_in" .; fi
 }
 

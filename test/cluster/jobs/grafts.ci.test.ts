@@ -71,10 +71,15 @@ it("keeps new entries of the home, where the user makes the mount point", () => 
   expect(statSync(join(dir, "home/project")).uid).toBe(65_534);
 });
 
-it("leaves no mount point in a folder for all users' temporary files", () => {
-  const { stdout, stderr } = run(["sticky/env"], "mkdir sticky/cache && cat sticky/env/file");
+it("leaves /tmp writable", () => {
+  const target = `/tmp/${basename(dir)}-env`;
+  expect(run([target], `mkdir ${target}-cache && cat ${target}/file`).stdout).toBe("source\n");
+});
+
+it("leaves no mount point in another folder for all users, and refuses new entries instead of losing them", () => {
+  const { stdout, stderr } = run(["sticky/env"], "cat sticky/env/file && mkdir sticky/results");
   expect(stdout).toBe("source\n");
-  expect(stderr).toContain("are temporary");
+  expect(stderr).toContain("Read-only file system");
   expect(readdirSync(join(dir, "sticky"))).toEqual(["file"]);
 });
 
