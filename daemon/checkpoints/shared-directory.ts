@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { usesLauncher } from "../../scheduler/model/command-line/exit-code.ts";
 import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
 import { isKnownLog, mayBeSave } from "../../transfer/save-names.ts";
 import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
@@ -10,7 +11,7 @@ import { SHORT_QUIET_MS } from "./quiet-times.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { isAfterNotice, showsSave } from "./save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
-import { haveRanksExited, usesLauncher } from "./snapshot-policy.ts";
+import { haveRanksExited } from "./snapshot-policy.ts";
 import { findOpenForWriting } from "./writers.ts";
 
 const LOOK_EVERY_MS = 30_000;

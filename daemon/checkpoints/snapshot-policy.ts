@@ -1,5 +1,5 @@
-import { RANK_MARK_NAME } from "../../scheduler/launch/layout.ts";
-import type { JobSpec, ReportedExit } from "../../scheduler/model/job/job.ts";
+import { MPI_RANKS } from "../../scheduler/model/command-line/exit-code.ts";
+import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
@@ -164,10 +164,6 @@ function quietMsNeeded({ nodes, taken, pendingMs }: PolicyInput): number {
 
 const EXIT_TERMINATED = 143;
 
-export function usesLauncher({ toolkit }: JobSpec): boolean {
-  return toolkit.kind !== "customToolkit" && toolkit.kind !== "everyNode";
-}
-
 /**
  * Whether a node's ranks have finished any save that they began. After SIGTERM the exit code may say little: a shell script gives 143,
  * and torchrun 1 (SignalException in torch/distributed/elastic/multiprocessing/api.py), also if each rank has saved and left.
@@ -179,7 +175,7 @@ export function haveRanksExited(
 ): boolean {
   return exits.every(({ command, code, endedBy }) => {
     if (endedBy !== "stopped") return code === 0 && endedBy === "itself";
-    const isOfLauncher = hasLauncher && command !== RANK_MARK_NAME;
+    const isOfLauncher = hasLauncher && command !== MPI_RANKS;
     return code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (isOfLauncher && code === 1)));
   });
 }

@@ -73,3 +73,19 @@ it.each([
     expect(decision).toMatchObject({ at: [at] });
   },
 );
+
+it.each([
+  ["torchrun", "task-0", "exited"],
+  ["jax", "task-0", "killed"],
+  ["customMpi", "task-0", "exited"],
+  ["customMpi", "ranks", "killed"],
+])(
+  "in a stopped job of %s, code 1 from %s means that the ranks count as %s",
+  async (kind, command, ranks) => {
+    const entry = await assignedEntry({ wasQuietAtStop: true });
+    const toolkit = { ...entry.spec.toolkit, kind } as typeof entry.spec.toolkit;
+    const { directory } = await watchDirectory({ ...entry, spec: { ...entry.spec, toolkit } });
+    await directory.ended([{ command, code: 1, endedBy: "stopped", reason: null }]);
+    expect(await directory.observe()).toMatchObject({ ranks });
+  },
+);

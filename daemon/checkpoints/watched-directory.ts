@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TMP_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
+import { usesLauncher } from "../../scheduler/model/command-line/exit-code.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../scheduler/model/job/checkpoint.ts";
 import type { ReportedExit } from "../../scheduler/model/job/job.ts";
@@ -25,7 +26,7 @@ import { FREEZE_MS_MAX } from "./pin-gang.ts";
 import { SHORT_QUIET_MS } from "./quiet-times.ts";
 import type { Restore } from "./restore-directory.ts";
 import { isAfterNotice } from "./save-on-notice.ts";
-import { usesLauncher, haveRanksExited, type NodeObservation } from "./snapshot-policy.ts";
+import { haveRanksExited, type NodeObservation } from "./snapshot-policy.ts";
 import { findOpenForWriting } from "./writers.ts";
 import { listExclusions } from "./exclusions.ts";
 

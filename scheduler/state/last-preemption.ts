@@ -2,10 +2,16 @@ import { supports } from "../model/format.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import { isDeclared, lastDeclaredAt, saysItResumes, takesSnapshots } from "../model/job/declared-saves.ts";
 import type { ReturnReservation } from "../model/job/job-reservation.ts";
-import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
+import {
+  activeAttempt,
+  type JobRecord,
+  type Outcome,
+  type ReportedExit,
+  type ReservedPart,
+} from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
-import { FRAMEWORK_LAUNCHERS } from "../model/job/toolkit.ts";
-import { SIGKILL_EXIT_CODE, hasHandledSignal } from "./preemption.ts";
+import { MPI_RANKS, usesLauncher } from "../model/command-line/exit-code.ts";
+import { SIGTERM_EXIT_CODE } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
 import type { ResumeTest } from "../model/job/resume-test.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
@@ -52,19 +58,19 @@ export function hasSavedOnNotice(job: JobRecord): boolean {
   const { state, spec, steps = [] } = job;
   if (!declaresSaveOnNotice(spec) || state.kind !== "terminating" || state.startedAt === null) return false;
   // Nobody sees a save outside a checkpoint directory.
-  if (spec.checkpoint === undefined) return hasExitedAsSaved(job);
+  if (spec.checkpoint === undefined) return haveRanksExitedWith(job, [0]);
   const isSeen = steps.some(({ attempt, onNotice }) => attempt === job.attempts && onNotice === true);
   // On shared storage, the first node does not see how the others end.
-  return isSeen && (takesSnapshots(spec) || hasHandledSignal(job, [SIGKILL_EXIT_CODE]));
+  return isSeen && (takesSnapshots(spec) || haveRanksExitedWith(job, [0, SIGTERM_EXIT_CODE]));
 }
 
-/** A launcher may give 1 although all its ranks have saved and exited with 0. */
-function hasExitedAsSaved(job: JobRecord): boolean {
-  if (FRAMEWORK_LAUNCHERS.some((kind) => kind === job.spec.toolkit.kind)) return hasHandledSignal(job);
+function haveRanksExitedWith(job: JobRecord, codes: readonly number[]): boolean {
+  const isExpected = ({ command, code }: ReportedExit): boolean => {
+    const isOfLauncher = usesLauncher(job.spec) && command !== MPI_RANKS;
+    return codes.includes(code) || (isOfLauncher && code === 1);
+  };
   const parts = activeAttempt(job)?.parts ?? [];
-  return parts.every(
-    ({ progress }) => progress.kind === "stopped" && progress.exits.every(({ code }) => code === 0),
-  );
+  return parts.every(({ progress }) => progress.kind === "stopped" && progress.exits.every(isExpected));
 }
 
 function resumesFromMark(job: JobRecord, stop: Stop): boolean {

@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { join } from "node:path";
 import { RANK_MARK_NAME } from "../../../scheduler/launch/layout.ts";
-import { reportsExitCode } from "../../../scheduler/model/command-line/exit-code.ts";
+import { MPI_RANKS, reportsExitCode } from "../../../scheduler/model/command-line/exit-code.ts";
 import type { JobSpec, ReportedExit } from "../../../scheduler/model/job/job.ts";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { OpenFile } from "../../guarded-fs/files.ts";
@@ -97,5 +97,5 @@ export async function listFailedRanks(
   // Without the file, ranks do not hear of the stop, and give mpirun their own codes.
   if (codes === false) return [];
   const failures = new Set(codes.filter((code) => code !== 0));
-  return [...failures].map((code) => ({ command: RANK_MARK_NAME, code, endedBy: "stopped", reason: null }));
+  return [...failures].map((code) => ({ command: MPI_RANKS, code, endedBy: "stopped", reason: null }));
 }

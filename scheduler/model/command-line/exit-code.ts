@@ -1,4 +1,5 @@
 import { supports } from "../format.ts";
+import { isUnderMpirun } from "../job/ranks.ts";
 import { declaresSaveOnNotice } from "../job/saves-on-notice.ts";
 import type { Attempt, JobSpec } from "../job/job.ts";
 
@@ -16,4 +17,12 @@ export function reportsExitCode(spec: JobSpec, attempt: Attempt): boolean {
 /** Shell text in front of the program's line. */
 export function exitCodeTrap(spec: JobSpec, attempt: Attempt): string {
   return reportsExitCode(spec, attempt) ? EXIT_CODE_TRAP : "";
+}
+
+/** The command in the reported exits of mpirun's ranks. */
+export const MPI_RANKS = "ranks";
+
+/** Whether a launcher starts the ranks. After SIGTERM it may give 1, although each rank has saved and exited with 0. */
+export function usesLauncher(spec: JobSpec): boolean {
+  return ["torchrun", "accelerate", "deepspeed", "ray"].includes(spec.toolkit.kind) || isUnderMpirun(spec);
 }
