@@ -1,10 +1,11 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { FairPool, MINUTE_MS, ON_TIMER } from "../../scheduler/cycle.fair-pool.fixture.ts";
 import type { JobId } from "../../scheduler/model/ids.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { activeAttempt } from "../../scheduler/model/job/job.ts";
 import type { Command } from "../../scheduler/model/command.ts";
 import type { PartReport } from "../../scheduler/model/job/part-report.ts";
-import type { MemoryStore } from "../state-store/testing/memory-store.ts";
+import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { StoreError } from "../state-store/store.ts";
 import { NOW, propose, register, storeOfMesh, submit, until } from "./leader.fixture.ts";
 import { startScheduling } from "./scheduling.ts";
@@ -84,6 +85,31 @@ describe("scheduling", () => {
     await propose(store, { kind: "cancelJob", at: NOW, requestId: "cancel-1", job: first, by: "alice" });
     await report(store, first, "stopped");
     await until(() => stateOf(store, second) === "starting");
+  });
+
+  it("preempts no other victim for a job while a stop at a mark is under way for it", async () => {
+    const pool = new FairPool(1, 0);
+    const marking = pool.runOn("dev1", "ada", 4);
+    const snapshotted = pool.runOn("dev1", "ada", 4, ON_TIMER);
+    pool.ask("bob", 4);
+    pool.skip(60 * MINUTE_MS);
+    pool.must(pool.report(marking, "dev1", { kind: "saved", at: pool.now }));
+    const store = new MemoryStore();
+    vi.spyOn(store, "view").mockReturnValue(pool.state);
+    vi.spyOn(store, "propose").mockImplementation(async (command) => pool.apply(command));
+    const watch = vi.spyOn(store, "watch");
+    const check = Promise.withResolvers<void>();
+    const markStops = { propose: vi.fn(() => check.promise) };
+    stop = startScheduling({ store, markStops, now: () => pool.now, token: () => "", log: () => {} });
+    await until(() => markStops.propose.mock.calls.length > 0);
+
+    pool.skip(MINUTE_MS);
+    pool.save(snapshotted);
+    for (const [wake] of watch.mock.calls) wake();
+    await turns(20);
+    expect(stateOf(store, snapshotted)).toBe("running");
+    check.resolve();
+    await until(() => stateOf(store, snapshotted) === "terminating");
   });
 
   it("proposes nothing when there is nothing to do", async () => {

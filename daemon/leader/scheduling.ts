@@ -1,10 +1,10 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { scalingPlanOf } from "../../scheduler/autoscale/scaling-plan.ts";
-import type { Command } from "../../scheduler/model/command.ts";
+import type { Command, Preempt } from "../../scheduler/model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { Store } from "../state-store/store.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
+import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
 import { stopsOnlyAtMark } from "../../scheduler/model/job/declared-saves.ts";
 import { activeAttempt, type JobRecord } from "../../scheduler/model/job/job.ts";
 import { ruleOf } from "../../scheduler/model/job/preemption.ts";
@@ -46,7 +46,8 @@ export function startScheduling(options: SchedulingOptions): () => void {
   const { store, log, markStops } = options;
   let stopped = false;
   let running = false;
-  let isStoppingAtMark = false;
+  /** The queued job for which a stop at a mark is under way. */
+  let stoppingAtMarkFor: JobId | null = null;
   let plannedVersion = -1;
   let plannedAt = 0;
   let timer: NodeJS.Timeout | undefined;
@@ -67,22 +68,26 @@ export function startScheduling(options: SchedulingOptions): () => void {
   };
 
   /** Runs beside the cycles, one at a time, because it waits for nodes and their storage. */
-  const stopAtMark = async (command: Command): Promise<void> => {
-    isStoppingAtMark = true;
+  const stopAtMark = async (command: Preempt): Promise<void> => {
+    stoppingAtMarkFor = command.job;
     await markStops?.propose(command, victimsAtMark(store.view(), command)).catch((error: unknown) => {
       if (!stopped) log(`scheduling: a stop at a mark failed: ${String(error)}`, "warn");
       return new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
     });
-    isStoppingAtMark = false;
+    stoppingAtMarkFor = null;
     plannedVersion = -1;
     wake();
   };
 
+  /** A newer plan may choose other victims for the same job. If it went ahead, both sets of victims would be stopped. */
+  const waitsForMark = (command: Preempt): boolean =>
+    command.job === stoppingAtMarkFor || victimsAtMark(store.view(), command).length > 0;
+
   /** Begins the plan's first stop at a mark, and returns the commands that need not wait for it. */
   const divertStopAtMark = (commands: readonly Command[]): readonly Command[] => {
-    const stop = markStops && commands.find((command) => victimsAtMark(store.view(), command).length > 0);
+    const stop = markStops && commands.filter((command) => command.kind === "makeRoom").find(waitsForMark);
     if (stop === undefined) return commands;
-    if (!isStoppingAtMark) void stopAtMark(stop);
+    if (stoppingAtMarkFor === null) void stopAtMark(stop);
     const stopIndex = commands.indexOf(stop);
     return commands.filter((command, index) => index < stopIndex || takesOnlyFreeCapacity(command));
   };
@@ -151,8 +156,7 @@ export function startScheduling(options: SchedulingOptions): () => void {
 }
 
 /** The jobs that this command may stop only at a mark. */
-function victimsAtMark(view: StateView, command: Command): readonly JobRecord[] {
-  if (command.kind !== "makeRoom") return [];
+function victimsAtMark(view: StateView, command: Preempt): readonly JobRecord[] {
   const job = view.liveJob(command.job);
   return command.victims.flatMap((asked) => {
     const victim = view.liveJob(asked.job);
