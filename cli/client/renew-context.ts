@@ -2,8 +2,9 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { nextTrust, type Certified } from "../../runtime/certificate-chain.ts";
+import { certificatesIn, nextTrust, type Certified } from "../../runtime/certificate-chain.ts";
 import type { RenewCertificateReply__Output } from "../../proto/gen/gpumesh/v1/RenewCertificateReply.ts";
+import type { RenewCertificateRequest } from "../../proto/gen/gpumesh/v1/RenewCertificateRequest.ts";
 import { loadMesh } from "../../proto/load.ts";
 import { lifeOf } from "../../proto/renewal-due.ts";
 import { readContext, replaceFile, type ClientContext } from "./context.ts";
@@ -35,7 +36,8 @@ export async function renewNow(folder: string, context: ClientContext, timeoutMs
     const deadline = Date.now() + timeoutMs;
     for (const address of context.addresses) {
       if (Date.now() >= deadline) return;
-      const renewed = await ask(address, context, deadline).catch(() => null);
+      const request = { certificate: context.certificate, willConfirm: true };
+      const renewed = await ask(address, context, request, deadline).catch(() => null);
       if (renewed === null) continue;
       // A long-running program may have read the folder before somebody else logged in there.
       const present = await readContext(folder);
@@ -46,6 +48,10 @@ export async function renewNow(folder: string, context: ClientContext, timeoutMs
       )
         return;
       await replaceFile(path, renewed.certificate);
+      // The confirmation comes before `ca.pem`. If it fails, the old `ca.pem` makes the next command renew again.
+      const isRotating = certificatesIn(ca).length > 1;
+      if (isRotating)
+        await ask(address, context, { certificate: renewed.certificate }, Date.now() + timeoutMs);
       if (ca !== present.ca) await replaceFile(join(folder, "ca.pem"), ca);
       return;
     }
@@ -54,15 +60,17 @@ export async function renewNow(folder: string, context: ClientContext, timeoutMs
   }
 }
 
-function ask(address: string, context: ClientContext, deadline: number): Promise<Certified | null> {
+function ask(
+  address: string,
+  context: ClientContext,
+  request: RenewCertificateRequest,
+  deadline: number,
+): Promise<Certified | null> {
   const line = openDaemonChannel(address, context);
   const certificates = line.of(loadMesh().Certificates);
   return new Promise<Certified | null>((resolve, reject) => {
-    certificates.renew(
-      { certificate: context.certificate },
-      { deadline },
-      (error, reply?: RenewCertificateReply__Output) =>
-        error === null ? resolve(reply ?? null) : reject(error),
+    certificates.renew(request, { deadline }, (error, reply?: RenewCertificateReply__Output) =>
+      error === null ? resolve(reply ?? null) : reject(error),
     );
   }).finally(() => line.close());
 }

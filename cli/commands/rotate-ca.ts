@@ -65,7 +65,7 @@ async function rotate(cli: Cli, mesh: Mesh, force: boolean, waitMs: number): Pro
   const rotation = await afterNodes();
   const { number, stage, pending } = rotation;
   if (stage !== "rotating" || (pending.length > 0 && !force)) return rotation;
-  if (!rotation.certifiedUsers.includes(mesh.user))
+  if (pending.some(({ kind, name }) => kind === "user" && name === mesh.user))
     throw new CliError(
       "finishing the rotation would lock you out: your own certificate was not renewed. Run the command again with a context folder that you own and can write to",
       EXIT.failed,

@@ -107,6 +107,7 @@ const FEATURES = {
   idleTimes: 7,
   localImages: 7,
   missingTools: 7,
+  confirmedRenewals: 8,
   declaredSaves: 8,
   jobWarnings: 8,
   namedMarks: 8,

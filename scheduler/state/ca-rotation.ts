@@ -46,11 +46,13 @@ export function pendingInRotation(view: StateView, caller: string, now: number):
     .flatMap((id) => view.tokens.get(id)?.node ?? [])
     .filter((name) => view.cloud.machines.has(name) && !view.nodes.has(name))
     .filter((name) => view.cloud.machines.get(name)?.state.kind !== "unwanted");
-  const certified = new Set(certifiedUsers(view));
+  const confirmed = new Set(
+    rotation.certified.flatMap((holder) => ("user" in holder && !holder.unconfirmed ? holder.user : [])),
+  );
   const users = [
     caller,
     ...records.flatMap(({ name, removed }) => (removed === undefined ? name : [])),
-  ].filter((name) => !certified.has(name));
+  ].filter((name) => !confirmed.has(name));
   const tokens = apiTokens.flatMap(({ id, name, expiresAt }) =>
     now < expiresAt && oldTokens.includes(id) ? name : [],
   );

@@ -54,7 +54,7 @@ async function renew(
     const store = await freshStore(context);
     const { mesh } = issuedCertificate(store.view(), request.certificate);
     const certificate = await renewFrom(store.view(), request.certificate, Date.now());
-    await noteCertified(context, mesh, certificate);
+    await noteCertified(context, mesh, certificate, request.willConfirm);
     return { certificate, authorities: trustedAuthorities(mesh) };
   }
   return askLeader(context, leaderName, "certificates.renew", request);

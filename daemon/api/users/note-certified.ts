@@ -1,23 +1,30 @@
 import { X509Certificate } from "node:crypto";
+import { supports } from "../../../scheduler/model/format.ts";
 import type { MeshKeys } from "../../../scheduler/model/secrets/ca-rotation.ts";
 import { holderDigest, identityOf } from "../../security/identity.ts";
 import { resultOf, storeOf, type ApiContext } from "../api-context.ts";
 
 /**
- * During a rotation, records that a user gets this certificate. Each key adds one entry to the log, however often it asks.
+ * During a rotation, records that a user gets this certificate. Each key adds at most two entries to the log, however often it asks.
  *
  * @param keys those that have signed the certificate
+ * @param willConfirm see `RenewCertificateRequest`
  */
 export async function noteCertified(
   context: ApiContext,
   { rotation }: MeshKeys,
   certificatePem: string,
+  willConfirm = false,
 ): Promise<void> {
   if (rotation?.stage.kind !== "rotating") return;
   const certificate = new X509Certificate(certificatePem);
   const [identity, digest] = [identityOf(certificate), holderDigest(certificate)];
-  if (identity?.role !== "client" || rotation.certified.some((holder) => holder.digest === digest)) return;
-  const holders = [{ digest, user: identity.name }];
+  if (identity?.role !== "client") return;
+  const unconfirmed = willConfirm && supports(storeOf(context).view(), "confirmedRenewals");
+  const known = rotation.certified.find((holder) => holder.digest === digest);
+  const isNews = known === undefined || ("unconfirmed" in known && !unconfirmed);
+  if (!isNews) return;
+  const holders = [{ digest, user: identity.name, ...(unconfirmed && { unconfirmed }) }];
   const { number } = rotation;
   await resultOf(
     storeOf(context).propose({

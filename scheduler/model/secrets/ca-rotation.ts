@@ -23,7 +23,13 @@ export interface CaRotation {
 }
 
 /** A node, by number, or a user whose key has a certificate of the new authority. `digest` covers key and identity. */
-export type KeyHolder = { readonly digest: string } & ({ readonly node: number } | { readonly user: string });
+export type KeyHolder = { readonly digest: string } & ({ readonly node: number } | UserHolder);
+
+interface UserHolder {
+  readonly user: string;
+  /** The reply with the certificate may have been lost. Only from format 8 on. */
+  readonly unconfirmed?: true;
+}
 
 /** The fields of the mesh's record that hold keys. */
 export interface MeshKeys {

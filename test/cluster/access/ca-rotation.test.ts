@@ -1,7 +1,11 @@
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { readContext } from "../../../cli/client/context.ts";
+import { openDaemonChannel } from "../../../cli/client/daemon-channel.ts";
+import { loadMesh } from "../../../proto/load.ts";
 import { certificatesIn } from "../../../runtime/certificate-chain.ts";
 import { makeInstalledLike } from "../../harness/installed-like.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";
@@ -40,6 +44,15 @@ function type(user: string, ...words: readonly string[]): Promise<string> {
 async function logIn(user: string): Promise<void> {
   const [token = ""] = /gpumesh1\/\S+/.exec(await type(OWNER, "user", "create", user)) ?? [];
   expect(await type(user, "login", token)).toContain(`Logged in as ${user}`);
+}
+
+/** Asks for a new certificate as the client does, and drops the reply. */
+async function loseRenewal(user: string): Promise<void> {
+  const context = await readContext(join(mesh.dir, user));
+  const channel = openDaemonChannel(mesh.daemon("n4").address, context);
+  const certificates = channel.of(loadMesh().Certificates);
+  const renew = promisify(certificates.renew.bind(certificates));
+  await renew({ certificate: context.certificate, willConfirm: true }).finally(() => channel.close());
 }
 
 const addressOf = (number: number): string => mesh.daemon("n1").address.replace(".1:", `.${number}:`);
@@ -93,7 +106,10 @@ it(
       async () => (await mesh.client.caRotation()).pending.every(({ name }) => name !== leader.name),
       "the old leader to get its certificate",
     );
-    expect(await type(OWNER, "mesh", "rotate-ca")).toMatch(/node +n5 .*user +ada .*user +bob .*exit 1/s);
+    await loseRenewal("ada");
+    expect(await type(OWNER, "mesh", "rotate-ca")).toMatch(
+      /new certificate: ada, .*node +n5 .*user +ada .*user +bob .*exit 1/s,
+    );
     expect(await joinAs(6, mesh.token)).toContain("exit 0");
     await type("ada", "status");
     expect([trustedIn("ada"), trustedIn("n6", "identity")]).toEqual([2, 2]);

@@ -6,6 +6,11 @@ export interface RenewCertificateRequest {
    * The present certificate in PEM.
    */
   'certificate'?: (string);
+  /**
+   * During a rotation, the client asks again without this field once it has stored the new certificate. Until then, the
+   * rotation waits for its user.
+   */
+  'willConfirm'?: (boolean);
 }
 
 export interface RenewCertificateRequest__Output {
@@ -13,4 +18,9 @@ export interface RenewCertificateRequest__Output {
    * The present certificate in PEM.
    */
   'certificate': (string);
+  /**
+   * During a rotation, the client asks again without this field once it has stored the new certificate. Until then, the
+   * rotation waits for its user.
+   */
+  'willConfirm': (boolean);
 }
