@@ -11,6 +11,13 @@ import type { AssignedEntry } from "../ledger.ts";
 /** How much of a mark is read: enough for a few thousand ranks. */
 const BYTES_MAX = 65_536;
 const EXIT_CODE_MAX = 255;
+/** Counts as a failure, so the job resumes from its previous checkpoint. */
+const UNKNOWN_EXIT: ReportedExit = {
+  command: MPI_RANKS,
+  code: EXIT_CODE_MAX,
+  endedBy: "stopped",
+  reason: "the ranks' exit codes cannot be read",
+};
 
 /**
  * A file in which a node and the ranks that mpirun has started there tell each other, line by line, how far they are
@@ -88,14 +95,13 @@ export async function hasNoRankBegun(
  * other than 0. Ask only when no process of the part is left.
  */
 export async function listFailedRanks(
-  { spec, attempt }: AssignedEntry,
+  { kind, spec, attempt }: AssignedEntry,
   attemptDir: string,
   owner: number | null,
 ): Promise<readonly ReportedExit[]> {
-  if (!isUnderMpirun(spec) || !reportsExitCode(spec, attempt)) return [];
+  if (kind !== "started" || !isUnderMpirun(spec) || !reportsExitCode(spec, attempt)) return [];
   const codes = await new RankMark(attemptDir, owner).readExitCodes();
-  // Without the file, ranks do not hear of the stop, and give mpirun their own codes.
-  if (codes === false) return [];
+  if (codes === false) return [UNKNOWN_EXIT];
   const failures = new Set(codes.filter((code) => code !== 0));
   return [...failures].map((code) => ({ command: MPI_RANKS, code, endedBy: "stopped", reason: null }));
 }
