@@ -1,4 +1,4 @@
-import { MPI_RANKS } from "../../scheduler/model/command-line/exit-code.ts";
+import { isLauncherStop } from "../../scheduler/model/command-line/exit-code.ts";
 import type { ReportedExit } from "../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
 import type { Capture } from "./directory-snapshot.ts";
@@ -173,10 +173,12 @@ export function haveRanksExited(
   exits: readonly ReportedExit[],
   { wasQuietAtStop, hasLauncher }: { readonly wasQuietAtStop: boolean; readonly hasLauncher: boolean },
 ): boolean {
-  return exits.every(({ command, code, endedBy }) => {
+  return exits.every((exit) => {
+    const { code, endedBy } = exit;
     if (endedBy !== "stopped") return code === 0 && endedBy === "itself";
-    const isOfLauncher = hasLauncher && command !== MPI_RANKS;
-    return code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (isOfLauncher && code === 1)));
+    return (
+      code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (hasLauncher && isLauncherStop(exit))))
+    );
   });
 }
 

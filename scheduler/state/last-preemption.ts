@@ -10,7 +10,7 @@ import {
   type ReservedPart,
 } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
-import { MPI_RANKS, usesLauncher } from "../model/command-line/exit-code.ts";
+import { isLauncherStop, usesLauncher } from "../model/command-line/exit-code.ts";
 import { SIGTERM_EXIT_CODE } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
 import type { ResumeTest } from "../model/job/resume-test.ts";
@@ -65,10 +65,8 @@ export function hasSavedOnNotice(job: JobRecord): boolean {
 }
 
 function haveRanksExitedWith(job: JobRecord, codes: readonly number[]): boolean {
-  const isExpected = ({ command, code }: ReportedExit): boolean => {
-    const isOfLauncher = usesLauncher(job.spec) && command !== MPI_RANKS;
-    return codes.includes(code) || (isOfLauncher && code === 1);
-  };
+  const isExpected = (exit: ReportedExit): boolean =>
+    codes.includes(exit.code) || (usesLauncher(job.spec) && isLauncherStop(exit));
   const parts = activeAttempt(job)?.parts ?? [];
   return parts.every(({ progress }) => progress.kind === "stopped" && progress.exits.every(isExpected));
 }

@@ -1,7 +1,7 @@
 import { supports } from "../format.ts";
 import { isUnderMpirun } from "../job/ranks.ts";
 import { declaresSaveOnNotice } from "../job/saves-on-notice.ts";
-import type { Attempt, JobSpec } from "../job/job.ts";
+import type { Attempt, JobSpec, ReportedExit } from "../job/job.ts";
 
 /**
  * A shell dies of SIGTERM and gives 143, whatever its program exits with. A shell with this trap gets signal 30 instead,
@@ -25,4 +25,9 @@ export const MPI_RANKS = "ranks";
 /** Whether a launcher starts the ranks. After SIGTERM it may give 1, although each rank has saved and exited with 0. */
 export function usesLauncher(spec: JobSpec): boolean {
   return ["torchrun", "accelerate", "deepspeed", "ray"].includes(spec.toolkit.kind) || isUnderMpirun(spec);
+}
+
+/** For a job that `usesLauncher`: whether this exit may be the launcher's answer to SIGTERM. */
+export function isLauncherStop({ command, code }: ReportedExit): boolean {
+  return command !== MPI_RANKS && code === 1;
 }
