@@ -127,11 +127,7 @@ describe("a job that is told to stop", () => {
           environmentVariables,
           customMpiSettings: { commandLine, processCount: 2 },
         });
-        const bothShards = 2 * "marked".length;
-        await mesh.until(
-          async () => (await mesh.client.job(id)).checkpoint?.bytes === bothShards,
-          "the marks",
-        );
+        await mesh.until(async () => (await mesh.client.job(id)).checkpoint?.declared === true, "the mark");
         await mesh.client.requeueJob(id);
         await mesh.succeeded(id);
         return (await mesh.log(id)).match(/last|marked/g);
