@@ -162,6 +162,7 @@ it.each<[string, Rule, Partial<History>]>([
   ["a user with two accounts", "accounts", changed(({ node }) => node === "c", { uid: 7_003 })],
   ["a contributor as root", "accounts", changed(({ job }) => job === 2, { uid: 0 })],
   ["a leak of 3 MiB a minute", "memory", memoryBy((minute) => 60 + 3 * minute)],
+  ["a leak after an early step", "memory", memoryBy((minute) => (minute < 8 ? 60 : 90) + 3 * minute)],
   ["a leak in steps", "memory", memoryBy((minute) => 60 + 30 * Math.floor(minute / 3))],
   ["a long run without a long-lived daemon", "memory", { memory: sound.memory.slice(0, 5) }],
   ["a crashed daemon", "errors", { errors: ["the daemon of a exited 1"] }],

@@ -272,7 +272,11 @@ function* memory({ memory: samples, minutes }: History): Iterable<string> {
   for (const [name, life] of lives) {
     const third = Math.floor(life.length / 3);
     const [before, after] = [medianMebibytes(life.slice(third, -third)), medianMebibytes(life.slice(-third))];
-    const step = largestStepMebibytes(life.slice(third));
+    const betweenMedians = life.slice(
+      Math.floor(life.length / 2) - 1,
+      life.length - Math.floor(third / 2) + 1,
+    );
+    const step = largestStepMebibytes(betweenMedians);
     if (after - step > before * MEMORY_GROWTH_MAX) yield `${name} grew from ${before} MiB to ${after} MiB`;
   }
 }
