@@ -12,6 +12,8 @@ interface Written {
   /** The raft log's batch that these operations store. */
   readonly meaning: LogBatch | null;
   file: number;
+  /** The process that wrote it. */
+  readonly writer: Process;
   readonly begunAt: number;
   /** Infinity until it is synced. */
   syncedAt: number;
@@ -234,15 +236,18 @@ export class Disk {
 
   /**
    * Loses the newest batches although they were synced, and so many that the file `last-synced` must know one of them.
-   * The file is written together with the next batch if no write of it is in progress; a start in between costs one
-   * more batch. The meaning of the lost batches stays known, because other replicas may rely on them.
+   * The file is written together with each batch but the first of a process, if no write of it is in progress.
+   * The meaning of the lost batches stays known, because other replicas may rely on them.
    */
   #loseTail(): void {
     const longestMs = this.#rates.slowFsync > 0 ? Infinity : SYNC_MEANS_MAX * this.#rates.fsyncMs + 1;
     const batches = this.#written.filter(({ meaning }) => meaning !== null);
     const before = (time: number): Written | undefined =>
       batches.findLast(({ syncedAt }) => syncedAt + longestMs <= time);
-    const marking = batches.findLast(({ begunAt }) => begunAt + longestMs <= this.#now());
+    const marking = batches.findLast(
+      ({ begunAt, writer }, index) =>
+        writer === batches[index - 1]?.writer && begunAt + longestMs <= this.#now(),
+    );
     const marked = before(before(marking?.begunAt ?? 0)?.begunAt ?? 0);
     if (marked === undefined || marked.syncedAt < this.#steadySince) return;
     this.#damaged = true;
@@ -339,6 +344,7 @@ export class Disk {
           operations,
           meaning: this.#putBack ? null : this.#nextMeaning,
           file: 0,
+          writer: process,
           begunAt: this.#now(),
           syncedAt: Infinity,
           state: "in-flight",
