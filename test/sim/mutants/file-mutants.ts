@@ -124,6 +124,6 @@ export const FILE_MUTANTS: readonly Mutant[] = [
         put: "",
       },
     ],
-    unitTests: "scheduler/state/apply.test.ts",
+    unitTests: "daemon/api/secrets/reseal.test.ts",
   },
 ];
