@@ -13,14 +13,16 @@ it.each([
   [true, "out", ["out/log.txt"], "lacks a save in out"],
   [true, "./out/", ["out/config.json", "out/7/model.pt"], "lacks out/7/model.pt"],
   [true, "out", ["out/args.json", "out/last.pth.tar"], "lacks out/last.pth.tar"],
-  [true, "out", ["out/ignored.ckpt", "out/last.ckpt"], "accepted"],
+  [true, "out", ["out/9/model.ckpt", "out/10/model.ckpt"], "accepted"],
+  [true, "out", ["out/8/model.ckpt", "out/9/model.ckpt"], "lacks out/9/model.ckpt"],
+  [true, "out", ["out/ignored.ckpt", "out/rng.ckpt"], "lacks out/ignored.ckpt"],
   [true, "out", ["out/first.ckpt", "out/ignored.ckpt"], "lacks out/ignored.ckpt"],
   [true, "out", ["out/last.pt", "out/best.onnx"], "lacks out/last.pt"],
   [false, "out", [], "accepted"],
 ])("a resume (from shared storage: %s) into %s, with %j: %s", async (shared, checkpoint, paths, outcome) => {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-resume-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\nignored.*\n");
+  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\nignored.*\n9\n");
   for (const [second, path] of paths.entries()) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), path.endsWith(".json") ? "{}" : "weights");

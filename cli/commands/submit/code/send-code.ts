@@ -1,5 +1,5 @@
 import { globSync, realpathSync, statSync } from "node:fs";
-import { extname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import type { Mesh } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -87,8 +87,9 @@ function requireUploadedSave(folder: string, checkpoint: string, files: readonly
   // Some frameworks' weights have no known ending, but settings are much smaller.
   const weights = saves.filter(({ path, stats }) => WEIGHTS.test(path) || stats.size >= largestBytes / 2);
   const oldestFirst = weights.toSorted((one, other) => one.stats.mtimeMs - other.stats.mtimeMs);
-  const newestByEnding = new Map(oldestFirst.map(({ path }) => [extname(path), path]));
-  const missing = [...newestByEnding.values()].find((path) => !uploaded.has(path));
+  // Paths that differ only in their numbers are steps of one series.
+  const newestBySeries = new Map(oldestFirst.map(({ path }) => [path.replaceAll(/\d+/g, "0"), path]));
+  const missing = [...newestBySeries.values()].find((path) => !uploaded.has(path));
   if (weights.length > 0 && missing === undefined) return;
   const lines = [
     `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${missing ?? `a save in ${checkpoint}`}.`,
