@@ -97,6 +97,7 @@ ask_group() {
     [ -n "$asked" ] || find_rank_launchers
     sort_group
     ask_reporting_shells
+    for saver in $savers; do suspend_rank_shells "$saver"; done
     ask "$savers $shells"
     [ -n "$savers" ] || ask "$spared"
   fi
@@ -197,6 +198,27 @@ add_waiting_shells() {
     esac
   done
   shells="$shells $waiting"
+}
+
+# Suspends the shells between saver $1 and RANK_SCRIPT (scheduler/launch/mpi.ts), so that they neither go on with their
+# next command nor end the rank early. They are spared ones, and get TERM when the savers have ended.
+suspend_rank_shells() {
+  waiting=
+  read_status "$1"
+  while are_left "$parent"; do
+    process=$parent
+    read_status "$process"
+    case $kind$catches in
+      shell) case $asked in *" $process "*) ;; *) waiting="$waiting $process" ;; esac ;;
+      shell1)
+        grep -qszx rank "/proc/$process/cmdline" || continue
+        for shell in $waiting; do kill -s STOP "$shell"; done
+        return
+        ;;
+      # These may wait for the shells.
+      program1 | launcher*) return ;;
+    esac
+  done
 }
 
 # Reads process $1 into parent, kind (launcher, shell, helper, wrapper or program) and catches: 1 if it catches or blocks TERM.

@@ -111,6 +111,19 @@ describe("a job that is told to stop", () => {
     expect(await cancelled(jobs)).toEqual(jobs.map(({ name, savers }) => [name, savers]));
   });
 
+  it("does not go on with the next command of a rank's script", async () => {
+    const script = join(mesh.dir, "train.sh");
+    writeFileSync(script, `python3 ${join(mesh.dir, "save.py")}\necho went on\n`);
+    const customMpiSettings = { commandLine: `bash ${script}; echo went on`, processCount: 4 };
+    // The test would time out if the script ended only by SIGKILL.
+    const form = { customMpiSettings, stopGrace: "10m" };
+    const jobs: Saver[] = [];
+    for (const [name, environmentVariables] of makes)
+      jobs.push(await submit({ name, environmentVariables, ...form }, { ranks: 4, savers: 4 }));
+    expect(await cancelled(jobs)).toEqual(jobs.map(({ name, savers }) => [name, savers]));
+    for (const { id } of jobs) expect(await mesh.log(id)).not.toContain("went on");
+  });
+
   it.each([
     [0, "last"],
     [1, "marked"],
