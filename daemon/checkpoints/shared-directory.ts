@@ -97,7 +97,7 @@ export class SharedDirectories {
     const wasQuietAtStop = entry.wasQuietAtStop ?? (await watch?.wasQuietAtStop) === true;
     const haveExited = haveRanksExited(entry.exits, {
       wasQuietAtStop,
-      hasLauncher: usesLauncher(entry.spec),
+      hasLauncher: usesLauncher(entry.spec, entry.partIndex),
     });
     const notice = haveExited ? (entry.notice ?? watch?.notice) : undefined;
     await this.#report(place, 0, notice?.at, notice?.open);

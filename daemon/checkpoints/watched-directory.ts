@@ -251,7 +251,7 @@ export class WatchedDirectory {
     const stop = await this.#stop;
     const haveExited = haveRanksExited(exits, {
       wasQuietAtStop: await this.wasQuietAtStop(),
-      hasLauncher: usesLauncher(spec),
+      hasLauncher: usesLauncher(spec, this.entry.partIndex),
     });
     const now = performance.now();
     this.#hasEndedByItself = exits.some(({ endedBy }) => endedBy === "itself");

@@ -1,3 +1,4 @@
+import { EXIT_CODE_TRAP, reportsExitCode } from "../model/command-line/exit-code.ts";
 import { supports } from "../model/format.ts";
 import type { Attempt, JobSpec, Part } from "../model/job/job.ts";
 import { PAUSE_MS_MAX } from "../model/job/pause.ts";
@@ -27,6 +28,12 @@ export function rayLine(input: LaunchInput, python: string, driver: string): str
     return `until ${turn}${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
   const ports = first === null ? "" : ` --dashboard-port ${first} --ray-client-server-port ${first + 1}`;
   return `${start} --head --port ${port}${ports} >&2 && ${waitFor} nodes ${attempt.parts.length} && ${driver} && ${waitFor} jobs`;
+}
+
+/** A user's line as the driver, in a shell of its own. Both shells pass on the exit code of a promised save. */
+export function rayDriver({ spec, attempt }: LaunchInput, line: string): string {
+  if (!reportsExitCode(spec, attempt)) return `/bin/sh -c ${quoteWord(line)}`;
+  return `trap 'exit $?' TERM && /bin/sh -c ${quoteWord(EXIT_CODE_TRAP + line)}`;
 }
 
 function headAddress(attempt: Attempt): string {

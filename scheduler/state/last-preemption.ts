@@ -65,10 +65,13 @@ export function hasSavedOnNotice(job: JobRecord): boolean {
 }
 
 function haveRanksExitedWith(job: JobRecord, codes: readonly number[]): boolean {
-  const isExpected = (exit: ReportedExit): boolean =>
-    codes.includes(exit.code) || (usesLauncher(job.spec) && isLauncherStop(exit));
+  const isExpected = (exit: ReportedExit, partIndex: number): boolean =>
+    codes.includes(exit.code) || (usesLauncher(job.spec, partIndex) && isLauncherStop(exit));
   const parts = activeAttempt(job)?.parts ?? [];
-  return parts.every(({ progress }) => progress.kind === "stopped" && progress.exits.every(isExpected));
+  return parts.every(
+    ({ progress }, partIndex) =>
+      progress.kind === "stopped" && progress.exits.every((exit) => isExpected(exit, partIndex)),
+  );
 }
 
 function resumesFromMark(job: JobRecord, stop: Stop): boolean {

@@ -12,6 +12,21 @@ const shell = (line: string) => openShell(mesh.machine, "ray")(line);
 const RUN = `timeout 200 gpumesh run --launcher ray ${OFFLINE}`;
 const COUNT = `python3 -c 'import ray; ray.init(); print("GPUs:", ray.cluster_resources()["GPU"])'`;
 
+/** It marks one save. At SIGTERM it saves again, and exits with argv[1]. */
+const SAVER = `import os, pathlib, ray, signal, sys, time
+model = pathlib.Path("out/model")
+if model.exists():
+    print("resumed from", model.read_text())
+    sys.exit(0)
+def save(*_):
+    model.write_text("last")
+    os._exit(int(sys.argv[1]))
+ray.init()
+signal.signal(signal.SIGTERM, save)
+model.write_text("marked")
+pathlib.Path(os.environ["GPUMESH_CHECKPOINT_MARK"]).touch()
+while True: time.sleep(0.1)`;
+
 it("the driver's first call counts a worker that is 20 s late", async () => {
   const late = '[ "$GPUMESH_NODE_INDEX" = 0 ] || sleep 20; exec "$CONDA_PREFIX/bin/ray" "$@"';
   await shell(`mkdir ~/late && echo '${late}' >~/late/ray && chmod +x ~/late/ray`);
@@ -40,6 +55,21 @@ it("a caller without the job's token is refused, and a failed Ray job fails the 
   await expect(shell(`${RUN} -- '${stranger}; ray job submit --no-wait -- false'`)).rejects.toThrow(
     /^(?=.*[Aa]uthenticat)(?=.*^refused$).*Ray job \w+ failed: false/ms,
   );
+});
+
+it.each([
+  [0, "last"],
+  [1, "marked"],
+])("a driver that exits with %i from a promised save resumes from the %s save", async (code, found) => {
+  const name = `saver-${code}`;
+  await shell(`cat >~/saver.py <<'END'\n${SAVER}\nEND`);
+  const options = `--name ${name} --nodes 2 --upload --checkpoint out --saves-on-notice`;
+  const output = shell(`cp ~/saver.py . && ${RUN} ${options} -- python3 saver.py ${code}`);
+  await expect
+    .poll(() => shell(`gpumesh job show ${name} --output json`), { interval: 3_000, timeout: 200_000 })
+    .toMatch(/"declared": ?true/);
+  await shell(`gpumesh job requeue ${name}`);
+  expect(await output).toContain(`resumed from ${found}`);
 });
 
 it.each([

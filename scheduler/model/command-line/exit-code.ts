@@ -1,6 +1,7 @@
 import { supports } from "../format.ts";
 import { isUnderMpirun } from "../job/ranks.ts";
 import { declaresSaveOnNotice } from "../job/saves-on-notice.ts";
+import { usesFramework } from "../job/toolkit.ts";
 import type { Attempt, JobSpec, ReportedExit } from "../job/job.ts";
 
 /**
@@ -22,12 +23,14 @@ export function exitCodeTrap(spec: JobSpec, attempt: Attempt): string {
 /** The command in the reported exits of mpirun's ranks. */
 export const MPI_RANKS = "ranks";
 
-/** Whether a launcher starts the ranks. After SIGTERM it may give 1, although each rank has saved and exited with 0. */
-export function usesLauncher(spec: JobSpec): boolean {
-  return ["torchrun", "accelerate", "deepspeed", "ray"].includes(spec.toolkit.kind) || isUnderMpirun(spec);
+/** Whether a launcher starts the part's ranks. After SIGTERM it may give 1, although each rank has saved and exited with 0. */
+export function usesLauncher(spec: JobSpec, partIndex: number): boolean {
+  // The head has the driver's own code. A worker gives 1 (`sigterm_handler` in ray/_private/node.py).
+  if (usesFramework(spec.toolkit, "ray")) return partIndex > 0;
+  return ["torchrun", "accelerate", "deepspeed"].includes(spec.toolkit.kind) || isUnderMpirun(spec);
 }
 
-/** For a job that `usesLauncher`: whether this exit may be the launcher's answer to SIGTERM. */
+/** For a part that `usesLauncher`: whether this exit may be the launcher's answer to SIGTERM. */
 export function isLauncherStop({ command, code }: ReportedExit): boolean {
   return command !== MPI_RANKS && code === 1;
 }
