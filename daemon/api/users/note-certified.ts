@@ -22,8 +22,8 @@ export async function noteCertified(
   if (identity?.role !== "client") return;
   const unconfirmed = willConfirm && supports(storeOf(context).view(), "confirmedRenewals");
   const known = rotation.certified.find((holder) => holder.digest === digest);
-  const isNews = known === undefined || ("unconfirmed" in known && !unconfirmed);
-  if (!isNews) return;
+  const isUnrecorded = known === undefined || ("unconfirmed" in known && !unconfirmed);
+  if (!isUnrecorded) return;
   const holders = [{ digest, user: identity.name, ...(unconfirmed && { unconfirmed }) }];
   const { number } = rotation;
   await resultOf(
