@@ -88,6 +88,7 @@ ask_group() {
   members=" $(echo $(group_pids)) "
   if are_left "$savers"; then return; fi
   savers=
+  resume_ranks
   if [ -n "$spared" ]; then
     ask "$spared"
     spared=
@@ -96,9 +97,10 @@ ask_group() {
     rank_launchers=
     [ -n "$asked" ] || find_rank_launchers
     sort_group
+    for saver in $savers; do suspend_rank "$saver"; done
     ask_reporting_shells
-    for saver in $savers; do suspend_rank_shells "$saver"; done
     ask "$savers $shells"
+    savers="$savers$rank_programs"
     [ -n "$savers" ] || ask "$spared"
   fi
 }
@@ -200,25 +202,57 @@ add_waiting_shells() {
   shells="$shells $waiting"
 }
 
-# Suspends the shells between saver $1 and RANK_SCRIPT (scheduler/launch/mpi.ts), so that they neither go on with their
-# next command nor end the rank early. They are spared ones, and get TERM when the savers have ended.
-suspend_rank_shells() {
+# Suspends RANK_SCRIPT (scheduler/launch/mpi.ts) above saver $1, so that the rank does not end during the save. Also suspends
+# the shells between the two, so that they do not go on with their next command. Those are spared ones.
+suspend_rank() {
   waiting=
+  # The saver, or the outermost wrapper that exits with its code.
+  program=$1
+  process=$1
   read_status "$1"
   while are_left "$parent"; do
+    child=$process
     process=$parent
     read_status "$process"
     case $kind$catches in
-      shell) case $asked in *" $process "*) ;; *) waiting="$waiting $process" ;; esac ;;
+      wrapper) [ "$child" != "$program" ] || program=$process ;;
+      shell) waiting="$waiting $process" ;;
       shell1)
         grep -qszx rank "/proc/$process/cmdline" || continue
-        for shell in $waiting; do kill -s STOP "$shell"; done
+        for shell in $process $waiting; do kill -s STOP "$shell"; done
+        asked="$asked $process "
+        rank_scripts="$rank_scripts $process"
+        rank_shells="$rank_shells $waiting"
+        rank_programs="$rank_programs $program"
         return
         ;;
       # These may wait for the shells.
       program1 | launcher*) return ;;
     esac
   done
+}
+
+# Lets the suspended ranks end. TERM makes their shells give 143, which passes for a complete save. So if a save has
+# failed, they are killed instead.
+resume_ranks() {
+  for program in $rank_programs; do
+    if has_failed "$program"; then ask "$rank_shells" KILL; fi
+  done
+  for pid in $rank_scripts; do
+    if are_left "$pid"; then kill -s CONT "$pid"; fi
+  done
+  rank_scripts=
+  rank_shells=
+  rank_programs=
+}
+
+# Whether process $1 is a zombie that has ended otherwise than with 0, 143 or TERM. It stays one while its parent is suspended.
+has_failed() {
+  read_stat "$1"
+  [ $? = 1 ] || return 1
+  # shellcheck disable=SC2086 # The 50th of these fields is exit_code, as waitpid gives it (proc_pid_stat(5)).
+  set -- ${stat_text##*) }
+  case ${50} in 0 | $((143 * 256)) | 15) return 1 ;; esac
 }
 
 # Reads process $1 into parent, kind (launcher, shell, helper, wrapper or program) and catches: 1 if it catches or blocks TERM.

@@ -210,6 +210,9 @@ guard() {
   asked=
   savers=
   spared=
+  rank_scripts=
+  rank_shells=
+  rank_programs=
   while is_alive "$$" "$shim_start" && ! [ -e "$dir/returned" ]; do
     woken=
     keep_deadline

@@ -34,7 +34,7 @@ print("ready", flush=True)
 while True: time.sleep(0.1)
 `;
 
-/** Two ranks make one marked save, and save again on SIGTERM. Then the rank on the second node exits with argv[1]. */
+/** Two ranks make one marked save, and save again for 3 s on SIGTERM. Then the rank on the second node exits with argv[1]. */
 const MARKING_SAVER = `
 import os, pathlib, signal, sys, time
 node = os.environ["GPUMESH_NODE_INDEX"]
@@ -43,6 +43,8 @@ if shard.exists():
     print(shard.read_text())
     sys.exit(0)
 def save(*_):
+    shard.write_text("half")
+    time.sleep(3)
     shard.write_text("last")
     sys.exit(int(sys.argv[1]) if node == "1" else 0)
 signal.signal(signal.SIGTERM, save)
@@ -71,6 +73,7 @@ describe("a job that is told to stop", () => {
     writeFileSync(join(mesh.dir, "save.py"), SAVER);
     writeFileSync(join(mesh.dir, "uneven.py"), UNEVEN_SAVER);
     writeFileSync(join(mesh.dir, "marking.py"), MARKING_SAVER);
+    writeFileSync(join(mesh.dir, "marking.sh"), `timeout 900 python3 ${join(mesh.dir, "marking.py")} "$1"\n`);
     writeFileSync(join(mesh.dir, "mpirun"), '#!/bin/sh\nexec mpirun.mpich "$@"\n', { mode: 0o755 });
     makes = [
       ["open-mpi", {}],
@@ -125,12 +128,15 @@ describe("a job that is told to stop", () => {
   });
 
   it.each([
-    [0, "last"],
-    [1, "marked"],
+    ["python3 DIR/marking.py 0; true", "last"],
+    ["python3 DIR/marking.py 1; true", "marked"],
+    ["python3 DIR/marking.py 0 & wait", "last"],
+    ["bash DIR/marking.sh 0", "last"],
+    ["bash DIR/marking.sh 1", "marked"],
   ])(
-    "if a rank of mpirun exits with %i from a promised save, resumes from the %s save",
-    async (code, found) => {
-      const commandLine = `python3 ${join(mesh.dir, "marking.py")} ${code}; true`;
+    "after a promised save in mpirun's ranks with the line %s, resumes from the %s save",
+    async (line, found) => {
+      const commandLine = line.replace("DIR", mesh.dir);
       const logs = makes.map(async ([, environmentVariables]) => {
         const id = await mesh.submit({
           nodeCount: 2,
@@ -143,7 +149,7 @@ describe("a job that is told to stop", () => {
         await mesh.until(async () => (await mesh.client.job(id)).checkpoint?.declared === true, "the mark");
         await mesh.client.requeueJob(id);
         await mesh.succeeded(id);
-        return (await mesh.log(id)).match(/last|marked/g);
+        return (await mesh.log(id)).match(/last|half|marked/g);
       });
       expect(await Promise.all(logs)).toEqual(makes.map(() => [found, found]));
     },
