@@ -96,7 +96,7 @@ cover() {
   mount --move "$1" "$stand_in/$rest"
   if user_may_enter; then mirror "$stand_in"; fi
   # New entries would be lost, so only folders for temporary files take any.
-  [ . -ef /tmp ] || [ . -ef /var/tmp ] || make_read_only "$stand_in"
+  [ "$PWD" = "$(readlink -f /tmp)" ] || [ "$PWD" = "$(readlink -f /var/tmp)" ] || make_read_only "$stand_in"
   if [ "$PWD" = / ]; then pivot_root "$stand_in" "$stand_in/$original"; else mount --move "$stand_in" .; fi
 }
 

@@ -43,12 +43,18 @@ beforeEach((context) => {
   return () => rmSync(dir, { recursive: true });
 });
 
-function run(targets: readonly string[], line: string): { readonly stdout: string; readonly stderr: string } {
+/** `layout` changes the node's mounts, for this run only. */
+function run(
+  targets: readonly string[],
+  line: string,
+  layout = ":",
+): { readonly stdout: string; readonly stderr: string } {
   const user = { name: "nobody", uid: 65_534, gid: 65_534, home: join(dir, "home") };
   const mounts = targets.map((target) => ({ source: join(dir, "source"), target: resolve(dir, target) }));
   const words = withGrafts({ mounts, scratch: join(dir, "scratch") }, dir, user);
   const command = asUser(user, ["sh", "-c", line]).map(quote);
-  return spawnSync("sh", ["-c", [...words, ...command].join(" ")], { encoding: "utf8" });
+  const script = `${layout} && ${[...words, ...command].join(" ")}`;
+  return spawnSync("unshare", ["--mount", "sh", "-c", script], { encoding: "utf8" });
 }
 
 it("mounts at the root, inside another graft and over an existing folder, and creates no path on the node", () => {
@@ -81,6 +87,11 @@ it("leaves no mount point in another folder for all users, and refuses new entri
   expect(stdout).toBe("source\n");
   expect(stderr).toContain("Read-only file system");
   expect(readdirSync(join(dir, "sticky"))).toEqual(["file"]);
+});
+
+it("refuses new entries in a folder that is also mounted at /var/tmp", () => {
+  const { stderr } = run(["sticky/env"], "mkdir sticky/results", `mount --bind ${dir}/sticky /var/tmp`);
+  expect(stderr).toContain("Read-only file system");
 });
 
 it("does not take the way to a mount point for the user's project, until it has files", async () => {
