@@ -8,7 +8,7 @@ import { basename } from "node:path";
 const KNOWN_LOG =
   /(?:^|\/)(?:(?:__pycache__|wandb|mlruns|\.hydra)(?:\/|$)|(?:events\.out\.tfevents[^/]*|[^/]*\.log|hparams\.yaml|metrics\.csv)$)/;
 /** Programs may save below the folders of those tools too. */
-export const WEIGHTS = /\.(?:ckpt|pth?|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
+export const WEIGHTS = /\.(?:ckpt|pth?|pth\.tar|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
 
 export function isKnownLog(path: string): boolean {
   return KNOWN_LOG.test(path) && !WEIGHTS.test(path);

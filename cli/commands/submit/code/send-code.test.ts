@@ -18,14 +18,18 @@ it.each([
   [true, "out", ["out/ignored.ckpt", "out/rng.ckpt"], "lacks out/ignored.ckpt"],
   [true, "out", ["out/first.ckpt", "out/ignored.ckpt"], "lacks out/ignored.ckpt"],
   [true, "out", ["out/last.pt", "out/best.onnx"], "lacks out/last.pt"],
+  [true, "out", ["out/9/model.ckpt", "out/8/model.ckpt"], "lacks out/9/model.ckpt"],
+  [true, "out", ["out/rank0.ckpt", "out/rank1.ckpt"], "lacks out/rank0.ckpt"],
+  [true, "out", ["out/last.pth.tar", "out/replay.jsonl"], "lacks out/last.pth.tar"],
   [false, "out", [], "accepted"],
 ])("a resume (from shared storage: %s) into %s, with %j: %s", async (shared, checkpoint, paths, outcome) => {
   const folder = mkdtempSync(join(tmpdir(), "gpumesh-resume-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\nignored.*\n9\n");
+  writeFileSync(join(folder, ".gpumeshignore"), "*.pt\n*.tar\n*.log\nignored.*\n9\nrank0.*\n");
   for (const [second, path] of paths.entries()) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), path.endsWith(".json") ? "{}" : "weights");
+    const weights = "weights".repeat(path.endsWith(".jsonl") ? 3 : 1);
+    writeFileSync(join(folder, path), path.endsWith(".json") ? "{}" : weights);
     utimesSync(join(folder, path), second, second);
   }
   const cli = { cwd: folder, environment: {}, stderr: { write() {} } } as unknown as Cli;

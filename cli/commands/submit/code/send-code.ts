@@ -15,6 +15,8 @@ import { mayBeSave, WEIGHTS } from "../../../../transfer/save-names.ts";
 const GIB_MAX = 1;
 export const BYTES_MAX = GIB_MAX * 1024 ** 3;
 const LARGEST_NAMED = 5;
+/** Shards have names such as `rank1.pt`, `pp_rank_1`, `__1_0.distcp` and `model-00001-of-00002.safetensors`. */
+const SHARD_OR_STEP = /((?:rank|shard|__)[_-]?\d+|\d+-of-\d+)|\d+/g;
 
 export interface CodeRequest {
   /** The directory of an automatic checkpoint. */
@@ -87,9 +89,11 @@ function requireUploadedSave(folder: string, checkpoint: string, files: readonly
   // Some frameworks' weights have no known ending, but settings are much smaller.
   const weights = saves.filter(({ path, stats }) => WEIGHTS.test(path) || stats.size >= largestBytes / 2);
   const oldestFirst = weights.toSorted((one, other) => one.stats.mtimeMs - other.stats.mtimeMs);
-  // Paths that differ only in their numbers are steps of one series.
-  const newestBySeries = new Map(oldestFirst.map(({ path }) => [path.replaceAll(/\d+/g, "0"), path]));
-  const missing = [...newestBySeries.values()].find((path) => !uploaded.has(path));
+  const byTime = oldestFirst.map(({ path }) => path);
+  // A copy may have lost the files' times.
+  const byStep = byTime.toSorted(new Intl.Collator("en", { numeric: true }).compare);
+  const needed = [byTime, byStep].flatMap(lastOfEachSeries);
+  const missing = needed.find((path) => !uploaded.has(path));
   if (weights.length > 0 && missing === undefined) return;
   const lines = [
     `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${missing ?? `a save in ${checkpoint}`}.`,
@@ -97,6 +101,13 @@ function requireUploadedSave(folder: string, checkpoint: string, files: readonly
     `Or put the checkpoint into ${checkpoint}, and remove it from .gitignore and .gpumeshignore.`,
   ];
   throw new CliError(lines.join("\n"), EXIT.failed);
+}
+
+/** Paths that differ only in their numbers are steps of one series, unless the number is that of a shard. */
+function lastOfEachSeries(paths: readonly string[]): readonly string[] {
+  const seriesOf = (path: string): string =>
+    path.replaceAll(SHARD_OR_STEP, (_, shard: string | undefined) => shard ?? "0");
+  return [...new Map(paths.map((path) => [seriesOf(path), path])).values()];
 }
 
 function tooLarge(folder: string, files: readonly FolderFile[]): CliError {
