@@ -314,8 +314,8 @@ export function testProcessExecutor(open: () => ProcessHarness): void {
       daemon.kill("SIGKILL");
       sendSignal(folder.started()?.guard.pid ?? 0, "SIGKILL");
       if (shimToo) sendSignal(folder.shim()?.pid ?? 0, "SIGKILL");
-      await until(() => liveProcess(harness.printed(command, "child")) === undefined, 3_000);
-      await until(() => folder.exit() !== undefined, 3_000);
+      await until(() => liveProcess(harness.printed(command, "child")) === undefined);
+      await until(() => folder.exit() !== undefined);
       expect(folder.exit()).toMatchObject({ code: 137, endedBy: "shim-lost" });
     });
 
