@@ -81,12 +81,14 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     what: "a setup runs on top of an environment that a job uses",
     edits: [{ file: "daemon/agent/part/code-setup/setup.sh", find: "if is_in_use;", put: "if false;" }],
     unitTests: "test/caches/used-node.test.ts",
+    testNamePattern: "each sees its own build",
   },
   {
     bug: "shared-environment",
     what: "jobs write to the cached environment of their setup",
     edits: [{ file: "daemon/agent/part/preparation.ts", find: "protectSetupCache(context, plan),", put: "" }],
     unitTests: "test/caches/used-node.test.ts",
+    testNamePattern: "each sees only its own writes",
   },
   {
     bug: "environments-pile-up",
@@ -95,6 +97,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
       { file: "daemon/agent/part/code-setup/clean-setups.ts", find: "is_used || is_current", put: "true" },
     ],
     unitTests: "test/caches/used-node.test.ts",
+    testNamePattern: "one environment stays",
   },
   {
     bug: "unreserved-copies",
@@ -107,6 +110,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
       },
     ],
     unitTests: "test/caches/used-node.test.ts",
+    testNamePattern: "copies of a data set leave space",
   },
   {
     bug: "trusted-tmpfs",

@@ -15,6 +15,8 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The unit tests that must find it, where simulated runs show it rarely or never. */
   readonly unitTests?: string;
+  /** If that file is slow, a pattern for the titles of those tests. */
+  readonly testNamePattern?: string;
 }
 
 /** Makes the edits in a copy of the project. */

@@ -48,7 +48,7 @@ interface Result {
 }
 
 /** The tests that have passed without a bug. */
-const sound = new Set<string | undefined>();
+const sound = new Set<string>();
 const mutants: Result[] = [];
 for (const { simulator, mutant } of chosen) {
   const result = await hunt(simulator, mutant);
@@ -64,7 +64,8 @@ console.log(JSON.stringify({ mutants, caught: mutants.length - survived, survive
 process.exitCode = survived === 0 ? 0 : 1;
 
 /** Plants the mutant in a copy, and lets the simulator loose on it from each first seed. */
-async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant): Promise<Result> {
+async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
+  const { bug, what, edits, unitTests, testNamePattern = "" } = mutant;
   const copy = mkdtempSync(join(tmpdir(), "gpumesh-mutant-"));
   try {
     for (const part of [
@@ -85,13 +86,14 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
       cpSync(join(root, part), join(copy, part), { recursive: true });
     }
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
+    const selection = `${unitTests} ${testNamePattern}`;
     // Else they would fail with any bug, and without one.
-    if (unitTests !== undefined && !sound.has(unitTests) && !(await pass(copy, unitTests)))
+    if (unitTests !== undefined && !sound.has(selection) && !(await pass(copy, unitTests, testNamePattern)))
       throw new Error(`${unitTests} fails without the bug ${bug}`);
-    sound.add(unitTests);
+    sound.add(selection);
     plant(copy, edits);
     if (unitTests !== undefined) {
-      const median = (await pass(copy, unitTests)) ? null : 0;
+      const median = (await pass(copy, unitTests, testNamePattern)) ? null : 0;
       return { bug, what, seeds: [], median, invariants: [unitTests] };
     }
     const hunts = await Promise.all(STARTS.map((from) => huntFrom(copy, simulator, from)));
@@ -107,9 +109,10 @@ async function hunt(simulator: string, { bug, what, edits, unitTests }: Mutant):
   }
 }
 
-function pass(copy: string, unitTests: string): Promise<boolean> {
+function pass(copy: string, unitTests: string, testNamePattern: string): Promise<boolean> {
   const vitest = join(copy, "node_modules/vitest/vitest.mjs");
-  const child = spawn(process.execPath, [vitest, "run", "--bail", "1", unitTests], {
+  const args = [vitest, "run", "--bail", "1", "--testNamePattern", testNamePattern, unitTests];
+  const child = spawn(process.execPath, args, {
     cwd: copy,
     // The bundle of the long stage lacks the bug.
     env: { ...process.env, [BUNDLE_VARIABLE]: undefined },
