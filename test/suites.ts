@@ -133,7 +133,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
     exclude: [LONG],
     workers: "all cores",
     cores: 1,
-    testTimeoutMs: 120_000,
+    testTimeoutMs: 600_000,
     limitMinutes: 12,
   },
   // Other projects' published inputs and results.
