@@ -88,12 +88,15 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
     const selection = `${unitTests} ${testNamePattern}`;
     // Else they would fail with any bug, and without one.
-    if (unitTests !== undefined && !sound.has(selection) && !(await pass(copy, unitTests, testNamePattern)))
-      throw new Error(`${unitTests} fails without the bug ${bug}`);
-    sound.add(selection);
+    if (unitTests !== undefined && !sound.has(selection)) {
+      const { hasPassed, output } = await runTests(copy, unitTests, testNamePattern);
+      if (!hasPassed) throw new Error(`${unitTests} fails without the bug ${bug}:\n${output}`);
+      sound.add(selection);
+    }
     plant(copy, edits);
     if (unitTests !== undefined) {
-      const median = (await pass(copy, unitTests, testNamePattern)) ? null : 0;
+      const { hasPassed } = await runTests(copy, unitTests, testNamePattern);
+      const median = hasPassed ? null : 0;
       return { bug, what, seeds: [], median, invariants: [unitTests] };
     }
     const hunts = await Promise.all(STARTS.map((from) => huntFrom(copy, simulator, from)));
@@ -109,18 +112,25 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
   }
 }
 
-function pass(copy: string, unitTests: string, testNamePattern: string): Promise<boolean> {
+function runTests(
+  copy: string,
+  unitTests: string,
+  testNamePattern: string,
+): Promise<{ hasPassed: boolean; output: string }> {
   const vitest = join(copy, "node_modules/vitest/vitest.mjs");
   const args = [vitest, "run", "--bail", "1", "--testNamePattern", testNamePattern, unitTests];
   const child = spawn(process.execPath, args, {
     cwd: copy,
     // The bundle of the long stage lacks the bug.
     env: { ...process.env, [BUNDLE_VARIABLE]: undefined },
-    stdio: "ignore",
+    stdio: ["ignore", "pipe", "pipe"],
   });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (text: string) => (output += text));
   return new Promise((resolve, reject) => {
     child.once("error", reject);
-    child.once("close", (code) => resolve(code === 0));
+    child.once("close", (code) => resolve({ hasPassed: code === 0, output }));
   });
 }
 
