@@ -1,4 +1,5 @@
 import { Server } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
@@ -42,6 +43,17 @@ describe("a job whose nodes have no network in common", () => {
     const environment = [{ name: "NCCL_SOCKET_IFNAME", value: "ib0" }];
     expect(await find("n2", { environment })).toEqual({ kind: "prepared" });
   });
+});
+
+it("a plain command on each node waits for the test of the network while a daemon is busy", async () => {
+  const notBusy = sleep(4_000);
+  await servers.start("busy", { Probe: (call) => void notBusy.then(() => serveProbe(servers.peers, call)) });
+  const toolkit = { kind: "everyNode", commandLine: "hostname", processesPerNode: null } as const;
+
+  const withBusyNode = await find("busy", { toolkit });
+
+  const withIdleNode = await find("n2", { toolkit });
+  expect(JSON.stringify(withBusyNode).replaceAll("busy", "n2")).toBe(JSON.stringify(withIdleNode));
 });
 
 it("a gang starts without a search if a node is too old for it", async () => {

@@ -20,12 +20,10 @@ import { reachNodes } from "./reach-nodes.ts";
 import { surveyNetworks, surveyRdma, type Surveyed, type SurveyedNode } from "./survey.ts";
 
 /**
- * Rounds for a job that needs a network; they take 12 s. By then the mesh has noticed if a node is dead, and places no
+ * Rounds of asking the other daemons; they take 12 s. By then the mesh has noticed if a node is dead, and places no
  * next attempt there. So a node that does not answer counts as no failure of the job.
  */
 export const ROUNDS_MAX = 5;
-/** Rounds for commands that can do without a network. These take 3 s, then the commands start. */
-const ROUNDS_WITHOUT_NEED = 3;
 /** After this time the gang starts without a result: its ranks use the addresses of the mesh. */
 export const SEARCH_MS_MAX = 15_000;
 
@@ -50,8 +48,7 @@ export async function findNetwork(
   const signal = AbortSignal.any([stopped, over.signal, AbortSignal.timeout(SEARCH_MS_MAX)]);
   try {
     const isRequired = need === "all" && mustTalk(spec);
-    const rounds = isRequired ? ROUNDS_MAX : ROUNDS_WITHOUT_NEED;
-    const { survey, interfaces } = await surveyGang(peers, attempt, { need, rounds }, signal);
+    const { survey, interfaces } = await surveyGang(peers, attempt, need, signal);
     if (need === "rdma" && interfaces === null) return READY;
     const crossesNat = chosenNetwork(survey)?.name === NAT_ADDRESSES;
     const reason = crossesNat && isUnderMpirun(spec) ? NAT_WARNING : whyNoNetwork(survey);
@@ -72,7 +69,7 @@ export async function findNetwork(
 async function surveyGang(
   peers: Peers,
   attempt: Attempt,
-  { need, rounds }: { readonly need: "all" | "rdma"; readonly rounds: number },
+  need: "all" | "rdma",
   signal: AbortSignal,
 ): Promise<Surveyed> {
   const { parts } = attempt;
@@ -80,7 +77,7 @@ async function surveyGang(
   const helpers = peers.relays().filter((name) => !gang.includes(name));
   const own = await Prober.open();
   try {
-    const reached = await reachNodes({ peers, helpers, rounds }, gang, signal);
+    const reached = await reachNodes({ peers, helpers, rounds: ROUNDS_MAX }, gang, signal);
     const nodes = parts.map(({ node, network, address }) => {
       const host = parseAddress(address)?.host;
       return { name: node, own: network, advertised: host === network?.address ? undefined : host };
