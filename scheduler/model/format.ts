@@ -3,7 +3,7 @@
  * has a change that older daemons would miss or apply differently. Until `supports` says yes, everything
  * works as before the change.
  */
-export const FORMAT = 8;
+export const FORMAT = 9;
 
 /** The format that each feature came with. Old log entries are applied by these numbers, so they never change. */
 const FEATURES = {
@@ -120,6 +120,7 @@ const FEATURES = {
   shortJobs: 8,
   tmpResults: 8,
   unreadableResults: 8,
+  resumeChoice: 9,
 } as const;
 
 export type Feature = keyof typeof FEATURES;
