@@ -29,10 +29,10 @@ import { CaptureLanes } from "./capture-lanes.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
 import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./merge.ts";
-import { NamedMarks, type NamedObservation } from "./named-marks.ts";
+import { NamedMarks, type NamedObservation } from "./watching/named-marks.ts";
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
-import { ReadWatch, type RestoredUse } from "./read-watch.ts";
-import { RenameWatch } from "./rename-watch.ts";
+import { ReadWatch, type RestoredUse } from "./watching/read-watch.ts";
+import { RenameWatch } from "./watching/rename-watch.ts";
 import {
   DirectoryRestore,
   openStored,
@@ -40,10 +40,10 @@ import {
   type Restore,
   type RestoreSource,
 } from "./restore-directory.ts";
-import { SaveDetector, type Sampler } from "./save-detector.ts";
-import { showsSave } from "./save-on-notice.ts";
+import { SaveDetector, type Sampler } from "./watching/save-detector.ts";
+import { showsSave } from "./watching/save-on-notice.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";
-import { findMapped, findOpenForWriting } from "./writers.ts";
+import { findMapped, findOpenForWriting } from "./watching/writers.ts";
 
 import ignore from "ignore";
 import { isOnTmpfs } from "../../runtime/tmpfs.ts";

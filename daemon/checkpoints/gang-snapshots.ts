@@ -24,7 +24,7 @@ import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { isLeaderless, reportCheckpoint } from "./report-checkpoint.ts";
 import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
 import { hasChanged, classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
-import { findStraySave } from "./stray-saves.ts";
+import { findStraySave } from "./watching/stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
 
 const OLD_SAVES_FACTOR = 2.5;

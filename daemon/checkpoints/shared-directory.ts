@@ -7,12 +7,12 @@ import { findFiles } from "../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
 import { files } from "../guarded-fs/files.ts";
 import type { MeshAccess } from "../mesh/leader-client.ts";
-import { SHORT_QUIET_MS } from "./quiet-times.ts";
+import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
-import { isAfterNotice, showsSave } from "./save-on-notice.ts";
+import { isAfterNotice, showsSave } from "./watching/save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
 import { haveRanksExited } from "./snapshot-policy.ts";
-import { findOpenForWriting } from "./writers.ts";
+import { findOpenForWriting } from "./watching/writers.ts";
 
 const LOOK_EVERY_MS = 30_000;
 /** Listing a remote directory is slow, and may cost money. It takes at most this share of the time. */

@@ -7,9 +7,9 @@ import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../scheduler/model/job/declared-s
 import { shownPath } from "../../transfer/manifest.ts";
 import type { NamedMark } from "../agent/part/checkpoint-watch.ts";
 import type { CheckpointLocation } from "../agent/part/job-storage.ts";
-import { isByproduct, NamedMarks, staysOpen, type Listed } from "./named-marks.ts";
+import { isByproduct, NamedMarks, staysOpen, type Listed } from "./watching/named-marks.ts";
 import { listChangingDirectory } from "./shared-changes.ts";
-import { findOpenForWriting } from "./writers.ts";
+import { findOpenForWriting } from "./watching/writers.ts";
 
 export const LOOK_EVERY_MS = 1_000;
 /** Listings take at most this share of the time. */

@@ -23,11 +23,11 @@ import type { Observation, PinOutcome, PinRequest, StoreRequest } from "./checkp
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "./pin-gang.ts";
-import { SHORT_QUIET_MS } from "./quiet-times.ts";
+import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
 import type { Restore } from "./restore-directory.ts";
-import { isAfterNotice } from "./save-on-notice.ts";
+import { isAfterNotice } from "./watching/save-on-notice.ts";
 import { haveRanksExited, type NodeObservation } from "./snapshot-policy.ts";
-import { findOpenForWriting } from "./writers.ts";
+import { findOpenForWriting } from "./watching/writers.ts";
 import { listExclusions } from "./exclusions.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */

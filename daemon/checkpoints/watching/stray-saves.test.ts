@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import { cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
+import { cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { findStraySave } from "./stray-saves.ts";
 
 afterEach(cleanUp);

@@ -1,5 +1,5 @@
 import { constants, readFileSync } from "node:fs";
-import { askProc, listWritable } from "../agent/part/writable-files.ts";
+import { askProc, listWritable } from "../../agent/part/writable-files.ts";
 
 /*
  * The files that a job's processes can write without opening them again. They are known by their last name, because the job has

@@ -1,9 +1,9 @@
 import { join, relative } from "node:path";
-import { CODE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
-import { WEIGHTS } from "../../transfer/save-names.ts";
-import type { CheckpointLocation } from "../agent/part/job-storage.ts";
-import { findFiles } from "../artifacts/results/find-files.ts";
+import { CODE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { WEIGHTS } from "../../../transfer/save-names.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
+import { findFiles } from "../../artifacts/results/find-files.ts";
 
 /** A warning if the job has saved weights beside its checkpoint directory since this time (Unix ms), and none in it; else empty. */
 export async function findStraySave(

@@ -1,9 +1,9 @@
 import { basename, dirname, matchesGlob, normalize } from "node:path";
-import { NO_SAVE_BYTES_MAX } from "../../scheduler/model/job/checkpoint.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
-import { shownPath } from "../../transfer/manifest.ts";
-import { mayBeSave, WEIGHTS } from "../../transfer/save-names.ts";
-import type { Scanned } from "../artifacts/trees/scan-folder.ts";
+import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
+import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shownPath } from "../../../transfer/manifest.ts";
+import { mayBeSave, WEIGHTS } from "../../../transfer/save-names.ts";
+import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
 import { SaveOrder, toSeries } from "./save-order.ts";
 import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";

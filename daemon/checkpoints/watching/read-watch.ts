@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { Listing, Scanned } from "../artifacts/trees/scan-folder.ts";
-import { openScanned } from "./pinned-files.ts";
+import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
+import { openScanned } from "../pinned-files.ts";
 import * as fs from "node:fs";
-import { writeDisposable } from "../../runtime/node-files.ts";
+import { writeDisposable } from "../../../runtime/node-files.ts";
 
 /** So many stay open, so that a read is seen also if the program replaces the file at once. */
 const HELD_MAX = 256;

@@ -1,5 +1,5 @@
-import { isKnownLog } from "../../transfer/save-names.ts";
-import { signature, type Listing, type Scanned } from "../artifacts/trees/scan-folder.ts";
+import { isKnownLog } from "../../../transfer/save-names.ts";
+import { signature, type Listing, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 
 /** A file that grows by more within this time is being saved. */
 const LOG_GROWTH = { bytes: 1e6, ms: 3_000 };

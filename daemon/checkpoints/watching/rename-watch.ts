@@ -1,7 +1,7 @@
 import { watch, type FSWatcher } from "node:fs";
-import { hasErrorCode } from "../../runtime/errors.ts";
-import { parentPath, pathOnDisk } from "../../transfer/manifest.ts";
-import type { Listing } from "../artifacts/trees/scan-folder.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
+import { parentPath, pathOnDisk } from "../../../transfer/manifest.ts";
+import type { Listing } from "../../artifacts/trees/scan-folder.ts";
 
 const FOLDERS_MAX = 64;
 const NAMES_MAX = 256;
