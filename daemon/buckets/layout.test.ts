@@ -9,7 +9,7 @@ import { findCheckpoint, pruneCheckpoints } from "./layout.ts";
 
 const name = (nth: number) => `checkpoint-0000${nth}-20260101T000000Z`;
 
-/** A bucket in memory. daemon/checkpoints/bucket-import.volumes.test.ts has the real rclone. */
+/** A bucket in memory. daemon/checkpoints/restoring/bucket-import.volumes.test.ts has the real rclone. */
 function makeBucket() {
   const objects = new Map<string, string>();
   let isBroken = false;

@@ -39,7 +39,7 @@ import {
   withoutBlocks,
   type Restore,
   type RestoreSource,
-} from "./restore-directory.ts";
+} from "./restoring/restore-directory.ts";
 import { SaveDetector, type Sampler } from "./watching/save-detector.ts";
 import { showsSave } from "./watching/save-on-notice.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";

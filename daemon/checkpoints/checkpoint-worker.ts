@@ -3,7 +3,7 @@ import type { User } from "../executor/run-as.ts";
 import { StoredTree } from "../artifacts/trees/block-store.ts";
 import { actAs } from "../artifacts/trees/rights.ts";
 import type { CallContext } from "../workers/worker-calls.ts";
-import { DownloadedCheckpoint, type Download } from "./bucket-import.ts";
+import { DownloadedCheckpoint, type Download } from "./restoring/bucket-import.ts";
 import {
   CheckpointDirectory,
   type DirectoryOptions,
@@ -14,7 +14,7 @@ import {
 import { compareNodes, type Comparison } from "./compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
 import { RESTORED, type NodeEntry } from "./merge.ts";
-import type { Restore } from "./restore-directory.ts";
+import type { Restore } from "./restoring/restore-directory.ts";
 import { splitIntoParts, type Split } from "./split-parts.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */

@@ -32,8 +32,8 @@ import { isDamage, isDiskFull, type Transfers } from "../artifacts/streams/trans
 import { GangSilence } from "./gang-silence.ts";
 import { GangSnapshots, lookEveryMs } from "./gang-snapshots.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
-import { REUSED_BYTES_MIN } from "./restore-directory.ts";
-import { SharedDirectories, whyNothingToResume } from "./shared-directory.ts";
+import { REUSED_BYTES_MIN } from "./restoring/restore-directory.ts";
+import { SharedDirectories, whyNothingToResume } from "./shared-storage/shared-directory.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 /** Each has two holders, and 32 MiB on their way. */

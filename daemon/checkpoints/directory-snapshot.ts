@@ -6,7 +6,7 @@ import { signature, type Scanned } from "../artifacts/trees/scan-folder.ts";
 import type { CaptureLanes } from "./capture-lanes.ts";
 import { COMMON, type LiveEntry, type NodeEntry } from "./merge.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
-import { withoutBlocks } from "./restore-directory.ts";
+import { withoutBlocks } from "./restoring/restore-directory.ts";
 
 /** One node's snapshot. */
 export interface Capture {

@@ -8,7 +8,7 @@ import type { Capture } from "./directory-snapshot.ts";
 import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
 import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
-import type { RestoreSource } from "./restore-directory.ts";
+import type { RestoreSource } from "./restoring/restore-directory.ts";
 import { decideSnapshot, hasChanged, type NodeObservation } from "./snapshot-policy.ts";
 
 const ignore = (): void => undefined;

@@ -9,8 +9,8 @@ import {
   findOpenSave,
   listDirectory,
   readStorageClock,
-} from "../checkpoints/shared-changes.ts";
-import { checkNamedMark } from "../checkpoints/shared-marks.ts";
+} from "../checkpoints/shared-storage/shared-changes.ts";
+import { checkNamedMark } from "../checkpoints/shared-storage/shared-marks.ts";
 import { unary } from "../mesh/peer-handlers.ts";
 
 /** Long enough for the leader's check, and for a new leader to send the order to stop. */

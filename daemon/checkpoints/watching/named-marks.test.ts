@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { NamedMarks, type Listed } from "./named-marks.ts";
-import { checkNamedMark } from "../shared-marks.ts";
+import { checkNamedMark } from "../shared-storage/shared-marks.ts";
 
 const LOOK_MS = 250;
 

@@ -1,7 +1,7 @@
 import { AFTER_SIGTERM_MS } from "../../../daemon/agent/part/on-preempt.ts";
 import { GROUPS_MAX } from "../../../daemon/api/pools/busy-gpus.ts";
-import { NEARBY_DEPTH } from "../../../daemon/checkpoints/shared-changes.ts";
-import { LOOK_EVERY_MS, LOOK_SHARE } from "../../../daemon/checkpoints/shared-marks.ts";
+import { NEARBY_DEPTH } from "../../../daemon/checkpoints/shared-storage/shared-changes.ts";
+import { LOOK_EVERY_MS, LOOK_SHARE } from "../../../daemon/checkpoints/shared-storage/shared-marks.ts";
 import { STOP_GRACE_MS } from "../../../daemon/leader/timing.ts";
 import { FROZEN_MS_MAX } from "../../../daemon/node/mark-calls.ts";
 import { TURNS_MAX } from "../../../scheduler/explain/coming-preemptions.ts";

@@ -1,12 +1,12 @@
 /** The last change of a checkpoint directory on shared storage, and the clock that has stamped it. */
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
-import { shownPath } from "../../transfer/manifest.ts";
-import { isKnownLog, WEIGHTS } from "../../transfer/save-names.ts";
-import type { CheckpointLocation } from "../agent/part/job-storage.ts";
-import { asUser, findUser } from "../executor/run-as.ts";
-import type { Listed } from "./watching/named-marks.ts";
-import { findMapped, findOpenForWriting } from "./watching/writers.ts";
+import { shownPath } from "../../../transfer/manifest.ts";
+import { isKnownLog, WEIGHTS } from "../../../transfer/save-names.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
+import { asUser, findUser } from "../../executor/run-as.ts";
+import type { Listed } from "../watching/named-marks.ts";
+import { findMapped, findOpenForWriting } from "../watching/writers.ts";
 
 const LISTING_BYTES_MAX = 32 * 2 ** 20;
 /** Linux stamps files by a clock that ticks at least every 10 ms (time(7)), here and on the server. */

@@ -1,15 +1,15 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { hasErrorCode } from "../../runtime/errors.ts";
-import { SHARED_BYTES_MAX } from "../../transfer/block-cutter.ts";
-import { parentPath, pathOnDisk, type FileEntry } from "../../transfer/manifest.ts";
-import type { Entry } from "../../transfer/manifest.ts";
-import type { Coverage } from "../artifacts/results/coverage.ts";
-import type { StoredTree } from "../artifacts/trees/block-store.ts";
-import type { PlannedFolder, PlannedFile } from "../artifacts/trees/placed-blocks.ts";
-import { scanFolder, unlessGone, type Exclusion, type Scanned } from "../artifacts/trees/scan-folder.ts";
-import { layOutTree, writeFiles, type Layout } from "../artifacts/trees/write-tree.ts";
-import { entriesForNode, withParents, type MergedEntry } from "./merge.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
+import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
+import { parentPath, pathOnDisk, type FileEntry } from "../../../transfer/manifest.ts";
+import type { Entry } from "../../../transfer/manifest.ts";
+import type { Coverage } from "../../artifacts/results/coverage.ts";
+import type { StoredTree } from "../../artifacts/trees/block-store.ts";
+import type { PlannedFolder, PlannedFile } from "../../artifacts/trees/placed-blocks.ts";
+import { scanFolder, unlessGone, type Exclusion, type Scanned } from "../../artifacts/trees/scan-folder.ts";
+import { layOutTree, writeFiles, type Layout } from "../../artifacts/trees/write-tree.ts";
+import { entriesForNode, withParents, type MergedEntry } from "../merge.ts";
 
 /** The checkpoint with which an attempt begins. */
 export interface Restore {

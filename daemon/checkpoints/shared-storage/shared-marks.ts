@@ -1,15 +1,15 @@
 /** Named marks on shared storage. The gang's first node finds them, and all nodes check them before a stop. */
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { NamedMarkCheck__Output } from "../../proto/gen/gpumesh/v1/NamedMarkCheck.ts";
-import { errorMessage } from "../../runtime/errors.ts";
-import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../scheduler/model/job/declared-saves.ts";
-import { shownPath } from "../../transfer/manifest.ts";
-import type { NamedMark } from "../agent/part/checkpoint-watch.ts";
-import type { CheckpointLocation } from "../agent/part/job-storage.ts";
-import { isByproduct, NamedMarks, staysOpen, type Listed } from "./watching/named-marks.ts";
+import type { NamedMarkCheck__Output } from "../../../proto/gen/gpumesh/v1/NamedMarkCheck.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
+import { shownPath } from "../../../transfer/manifest.ts";
+import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
+import { isByproduct, NamedMarks, staysOpen, type Listed } from "../watching/named-marks.ts";
 import { listChangingDirectory } from "./shared-changes.ts";
-import { findOpenForWriting } from "./watching/writers.ts";
+import { findOpenForWriting } from "../watching/writers.ts";
 
 export const LOOK_EVERY_MS = 1_000;
 /** Listings take at most this share of the time. */

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { usesLauncher } from "../../scheduler/model/command-line/exit-code.ts";
-import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
-import { isKnownLog, mayBeSave } from "../../transfer/save-names.ts";
-import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
-import { findFiles } from "../artifacts/results/find-files.ts";
-import type { CheckpointLocation } from "../agent/part/job-storage.ts";
-import { files } from "../guarded-fs/files.ts";
-import type { MeshAccess } from "../mesh/leader-client.ts";
-import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
-import { reportCheckpoint } from "./report-checkpoint.ts";
-import { isAfterNotice, showsSave } from "./watching/save-on-notice.ts";
+import { usesLauncher } from "../../../scheduler/model/command-line/exit-code.ts";
+import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
+import { isKnownLog, mayBeSave } from "../../../transfer/save-names.ts";
+import { entryKey, type AssignedEntry, type StopNotice } from "../../agent/ledger.ts";
+import { findFiles } from "../../artifacts/results/find-files.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
+import { files } from "../../guarded-fs/files.ts";
+import type { MeshAccess } from "../../mesh/leader-client.ts";
+import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import { reportCheckpoint } from "../report-checkpoint.ts";
+import { isAfterNotice, showsSave } from "../watching/save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
-import { haveRanksExited } from "./snapshot-policy.ts";
-import { findOpenForWriting } from "./watching/writers.ts";
+import { haveRanksExited } from "../snapshot-policy.ts";
+import { findOpenForWriting } from "../watching/writers.ts";
 
 const LOOK_EVERY_MS = 30_000;
 /** Listing a remote directory is slow, and may cost money. It takes at most this share of the time. */

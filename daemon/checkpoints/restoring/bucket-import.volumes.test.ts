@@ -5,16 +5,16 @@ import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import fc from "fast-check";
 import { beforeAll, expect, it } from "vitest";
-import { digestBlock, loadBlake3 } from "../../transfer/digest.ts";
-import { BLOCK_BYTES, byPath, pathOnDisk, storedPath } from "../../transfer/manifest.ts";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { scanFolder } from "../artifacts/trees/scan-folder.ts";
-import { BucketClient } from "../buckets/bucket-client.ts";
-import { formatMarker } from "../buckets/bucket-manifest.ts";
-import { openCheckpoint } from "../buckets/checkpoint-source.ts";
-import { exportCopy } from "../buckets/export-copy.ts";
+import { digestBlock, loadBlake3 } from "../../../transfer/digest.ts";
+import { BLOCK_BYTES, byPath, pathOnDisk, storedPath } from "../../../transfer/manifest.ts";
+import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { scanFolder } from "../../artifacts/trees/scan-folder.ts";
+import { BucketClient } from "../../buckets/bucket-client.ts";
+import { formatMarker } from "../../buckets/bucket-manifest.ts";
+import { openCheckpoint } from "../../buckets/checkpoint-source.ts";
+import { exportCopy } from "../../buckets/export-copy.ts";
 import { downloadCheckpoint, DownloadedCheckpoint } from "./bucket-import.ts";
-import { TestGang } from "./gang.fixture.ts";
+import { TestGang } from "../gang.fixture.ts";
 
 beforeAll(loadBlake3);
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import type { CheckpointLocation } from "../agent/part/job-storage.ts";
-import { cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
+import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
+import { cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { whyNothingToResume } from "./shared-directory.ts";
 
 afterEach(cleanUp);

@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { writeDisposable } from "../../runtime/node-files.ts";
-import { releaseBuffer, takeBuffer } from "../../transfer/buffers.ts";
-import { digestBlock, hasDigest } from "../../transfer/digest.ts";
-import { writeAll } from "../../transfer/direct-io.ts";
+import { writeDisposable } from "../../../runtime/node-files.ts";
+import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
+import { digestBlock, hasDigest } from "../../../transfer/digest.ts";
+import { writeAll } from "../../../transfer/direct-io.ts";
 import {
   BLOCK_BYTES,
   parentPath,
@@ -11,13 +11,13 @@ import {
   shownPath,
   storedPath,
   type FileEntry,
-} from "../../transfer/manifest.ts";
-import { scanFolder } from "../artifacts/trees/scan-folder.ts";
-import type { BucketClient } from "../buckets/bucket-client.ts";
-import { MANIFEST_BYTES_MAX, parseManifest, parseMarker } from "../buckets/bucket-manifest.ts";
-import { assertComplete, readMarker } from "../buckets/layout.ts";
-import { toRcloneName } from "../buckets/object-names.ts";
-import { entriesForNode, type MergedEntry } from "./merge.ts";
+} from "../../../transfer/manifest.ts";
+import { scanFolder } from "../../artifacts/trees/scan-folder.ts";
+import type { BucketClient } from "../../buckets/bucket-client.ts";
+import { MANIFEST_BYTES_MAX, parseManifest, parseMarker } from "../../buckets/bucket-manifest.ts";
+import { assertComplete, readMarker } from "../../buckets/layout.ts";
+import { toRcloneName } from "../../buckets/object-names.ts";
+import { entriesForNode, type MergedEntry } from "../merge.ts";
 import { withoutBlocks, type RestoreSource } from "./restore-directory.ts";
 
 const OBJECTS = "objects";
