@@ -28,7 +28,7 @@ import {
 import { CaptureLanes } from "./capture-lanes.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
-import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./merge.ts";
+import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./gang/merge.ts";
 import { NamedMarks, type NamedObservation } from "./watching/named-marks.ts";
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
 import { ReadWatch, type RestoredUse } from "./watching/read-watch.ts";

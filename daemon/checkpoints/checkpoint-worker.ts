@@ -11,11 +11,11 @@ import {
   type Ranks,
   type StoreRequest,
 } from "./checkpoint-directory.ts";
-import { compareNodes, type Comparison } from "./compare-nodes.ts";
+import { compareNodes, type Comparison } from "./gang/compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
-import { RESTORED, type NodeEntry } from "./merge.ts";
+import { RESTORED, type NodeEntry } from "./gang/merge.ts";
 import type { Restore } from "./restoring/restore-directory.ts";
-import { splitIntoParts, type Split } from "./split-parts.ts";
+import { splitIntoParts, type Split } from "./gang/split-parts.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
 export interface WorkerDirectory extends DirectoryOptions {

@@ -4,7 +4,7 @@ import { isKnownLog } from "../../transfer/save-names.ts";
 import type { StoredTree } from "../artifacts/trees/block-store.ts";
 import { signature, type Scanned } from "../artifacts/trees/scan-folder.ts";
 import type { CaptureLanes } from "./capture-lanes.ts";
-import { COMMON, type LiveEntry, type NodeEntry } from "./merge.ts";
+import { COMMON, type LiveEntry, type NodeEntry } from "./gang/merge.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
 import { withoutBlocks } from "./restoring/restore-directory.ts";
 

@@ -7,9 +7,9 @@ import { scanFolder } from "../artifacts/trees/scan-folder.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
-import { mergeNodes, RESTORED, type NodeEntry } from "./merge.ts";
+import { mergeNodes, RESTORED, type NodeEntry } from "./gang/merge.ts";
 import type { RestoreSource } from "./restoring/restore-directory.ts";
-import { decideSnapshot, hasChanged, type NodeObservation } from "./snapshot-policy.ts";
+import { decideSnapshot, hasChanged, type NodeObservation } from "./gang/snapshot-policy.ts";
 
 const ignore = (): void => undefined;
 

@@ -5,7 +5,7 @@ import { FORMAT } from "../../scheduler/model/format.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
 import { assignedEntry, cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
 import { Lanes } from "../artifacts/streams/lanes.ts";
-import { decideSnapshot } from "./snapshot-policy.ts";
+import { decideSnapshot } from "./gang/snapshot-policy.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 afterEach(cleanUp);

@@ -22,11 +22,11 @@ import { downloadCheckpoint } from "./restoring/bucket-import.ts";
 import type { Observation, PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
 import type { calls, WorkerDirectory } from "./checkpoint-worker.ts";
 import type { Capture } from "./directory-snapshot.ts";
-import { FREEZE_MS_MAX } from "./pin-gang.ts";
+import { FREEZE_MS_MAX } from "./gang/pin-gang.ts";
 import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
 import type { Restore } from "./restoring/restore-directory.ts";
 import { isAfterNotice } from "./watching/save-on-notice.ts";
-import { haveRanksExited, type NodeObservation } from "./snapshot-policy.ts";
+import { haveRanksExited, type NodeObservation } from "./gang/snapshot-policy.ts";
 import { findOpenForWriting } from "./watching/writers.ts";
 import { listExclusions } from "./exclusions.ts";
 

@@ -17,7 +17,7 @@ import type { BucketClient } from "../../buckets/bucket-client.ts";
 import { MANIFEST_BYTES_MAX, parseManifest, parseMarker } from "../../buckets/bucket-manifest.ts";
 import { assertComplete, readMarker } from "../../buckets/layout.ts";
 import { toRcloneName } from "../../buckets/object-names.ts";
-import { entriesForNode, type MergedEntry } from "../merge.ts";
+import { entriesForNode, type MergedEntry } from "../gang/merge.ts";
 import { withoutBlocks, type RestoreSource } from "./restore-directory.ts";
 
 const OBJECTS = "objects";

@@ -9,7 +9,7 @@ import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import type { PlannedFolder, PlannedFile } from "../../artifacts/trees/placed-blocks.ts";
 import { scanFolder, unlessGone, type Exclusion, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { layOutTree, writeFiles, type Layout } from "../../artifacts/trees/write-tree.ts";
-import { entriesForNode, withParents, type MergedEntry } from "../merge.ts";
+import { entriesForNode, withParents, type MergedEntry } from "../gang/merge.ts";
 
 /** The checkpoint with which an attempt begins. */
 export interface Restore {

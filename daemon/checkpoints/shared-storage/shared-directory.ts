@@ -11,7 +11,7 @@ import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { isAfterNotice, showsSave } from "../watching/save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
-import { haveRanksExited } from "../snapshot-policy.ts";
+import { haveRanksExited } from "../gang/snapshot-policy.ts";
 import { findOpenForWriting } from "../watching/writers.ts";
 
 const LOOK_EVERY_MS = 30_000;

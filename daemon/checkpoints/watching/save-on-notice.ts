@@ -1,6 +1,10 @@
 import { basename } from "node:path";
 import { mayBeSave } from "../../../transfer/save-names.ts";
-import { hasUnmarkedSaveOnNotice, haveMarkedOnNotice, type NodeObservation } from "../snapshot-policy.ts";
+import {
+  hasUnmarkedSaveOnNotice,
+  haveMarkedOnNotice,
+  type NodeObservation,
+} from "../gang/snapshot-policy.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
 const TICK_MS = 10;

@@ -3,11 +3,11 @@ import { LOAD_MS, REPORT_MS } from "../../../cli/commands/job/test-resume/verdic
 import { FREE_SHARE_MIN, PREFETCHED_MS } from "../../../daemon/artifacts/cache.ts";
 import { FREE_BYTES_MIN, SMALL_DISK_PARTS } from "../../../daemon/artifacts/trees/block-store.ts";
 import { DELAY_FACTOR } from "../../../daemon/checkpoints/watching/named-marks.ts";
-import { FREEZE_MS_MAX } from "../../../daemon/checkpoints/pin-gang.ts";
+import { FREEZE_MS_MAX } from "../../../daemon/checkpoints/gang/pin-gang.ts";
 import { COPIED_BYTES_MAX } from "../../../daemon/checkpoints/pinned-files.ts";
 import { QUIET_MS, QUIET_MS_MAX, QUIET_MS_PER_GB } from "../../../daemon/checkpoints/watching/quiet-times.ts";
 import { STATUS_REWRITES } from "../../../daemon/checkpoints/watching/save-detector.ts";
-import { STALE_MS_MAX } from "../../../daemon/checkpoints/snapshot-policy.ts";
+import { STALE_MS_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";
 import { PASS_EVERY_MS } from "../../../daemon/disk-space/collector.ts";
 import { PREFETCHED_IMAGE_MS } from "../../../daemon/executor/containers/pulled-images.ts";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";

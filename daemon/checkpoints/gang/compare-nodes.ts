@@ -1,6 +1,6 @@
-import type { GangWrites } from "../../scheduler/model/job/checkpoint.ts";
-import { shownPath } from "../../transfer/manifest.ts";
-import { isKnownLog } from "../../transfer/save-names.ts";
+import type { GangWrites } from "../../../scheduler/model/job/checkpoint.ts";
+import { shownPath } from "../../../transfer/manifest.ts";
+import { isKnownLog } from "../../../transfer/save-names.ts";
 import { RESTORED, withParents, type NodeEntry } from "./merge.ts";
 
 /** Where the separate directories of a gang differ from what its program would have on one disk. */

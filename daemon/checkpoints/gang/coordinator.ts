@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { backoffMs } from "../../runtime/backoff.ts";
-import { errorMessage } from "../../runtime/errors.ts";
+import { backoffMs } from "../../../runtime/backoff.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
 import type { GangSilence } from "./gang-silence.ts";
-import { holdsSaveOnNotice } from "./watching/save-on-notice.ts";
+import { holdsSaveOnNotice } from "../watching/save-on-notice.ts";
 import { decideSnapshot, hasChanged, type Decision, type NodeObservation } from "./snapshot-policy.ts";
 
 const RETRY_MS_MAX = 30_000;

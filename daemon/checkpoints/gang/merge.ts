@@ -1,4 +1,4 @@
-import { byPath, parentPath, type Entry } from "../../transfer/manifest.ts";
+import { byPath, parentPath, type Entry } from "../../../transfer/manifest.ts";
 
 /*
  * Each node of a gang has its own copy of the checkpoint directory. A checkpoint is their merge: what one shared disk would

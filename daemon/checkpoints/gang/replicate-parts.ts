@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { setMaxListeners } from "node:events";
-import type { TreeRequest } from "../../proto/gen/gpumesh/v1/TreeRequest.ts";
-import { errorMessage } from "../../runtime/errors.ts";
-import { LARGE_SAVE_BYTES } from "../../scheduler/model/job/checkpoint.ts";
-import type { Code } from "../../scheduler/model/job/job.ts";
-import { callPeer } from "../mesh/call-peer.ts";
-import type { MeshAccess } from "../mesh/leader-client.ts";
+import type { TreeRequest } from "../../../proto/gen/gpumesh/v1/TreeRequest.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import { LARGE_SAVE_BYTES } from "../../../scheduler/model/job/checkpoint.ts";
+import type { Code } from "../../../scheduler/model/job/job.ts";
+import { callPeer } from "../../mesh/call-peer.ts";
+import type { MeshAccess } from "../../mesh/leader-client.ts";
 import type { CheckpointPart } from "./split-parts.ts";
 
 /** A tree on a node. */

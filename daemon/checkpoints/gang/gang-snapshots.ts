@@ -1,31 +1,31 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { backoffMs } from "../../runtime/backoff.ts";
-import { errorMessage } from "../../runtime/errors.ts";
-import type { Logger } from "../../runtime/logger.ts";
+import { backoffMs } from "../../../runtime/backoff.ts";
+import { errorMessage } from "../../../runtime/errors.ts";
+import type { Logger } from "../../../runtime/logger.ts";
 import {
   NO_SAVE_BYTES_MAX,
   LARGE_SAVE_BYTES,
   savingNodes,
   type CheckpointRecord,
-} from "../../scheduler/model/job/checkpoint.ts";
-import { entryKey } from "../agent/ledger.ts";
-import { callPeer } from "../mesh/call-peer.ts";
-import type { Transfers } from "../artifacts/streams/transfers.ts";
-import type { MeshAccess } from "../mesh/leader-client.ts";
-import { warnJob } from "../mesh/warn-job.ts";
-import type { PinOutcome, PinRequest, StoreRequest } from "./checkpoint-directory.ts";
-import type { MergedTree } from "./checkpoint-worker.ts";
+} from "../../../scheduler/model/job/checkpoint.ts";
+import { entryKey } from "../../agent/ledger.ts";
+import { callPeer } from "../../mesh/call-peer.ts";
+import type { Transfers } from "../../artifacts/streams/transfers.ts";
+import type { MeshAccess } from "../../mesh/leader-client.ts";
+import { warnJob } from "../../mesh/warn-job.ts";
+import type { PinOutcome, PinRequest, StoreRequest } from "../checkpoint-directory.ts";
+import type { MergedTree } from "../checkpoint-worker.ts";
 import { coordinateSnapshots, NodeSilent } from "./coordinator.ts";
-import type { Capture } from "./directory-snapshot.ts";
+import type { Capture } from "../directory-snapshot.ts";
 import { GangSilence } from "./gang-silence.ts";
 import { RESTORED } from "./merge.ts";
 import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
-import { isLeaderless, reportCheckpoint } from "./report-checkpoint.ts";
+import { isLeaderless, reportCheckpoint } from "../report-checkpoint.ts";
 import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
 import { hasChanged, classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
-import { findStraySave } from "./watching/stray-saves.ts";
-import type { PinAction, WatchedDirectory } from "./watched-directory.ts";
+import { findStraySave } from "../watching/stray-saves.ts";
+import type { PinAction, WatchedDirectory } from "../watched-directory.ts";
 
 const OLD_SAVES_FACTOR = 2.5;
 const RELEASE_MS_MAX = 60_000;

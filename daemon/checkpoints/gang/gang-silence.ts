@@ -1,8 +1,8 @@
-import type { Logger } from "../../runtime/logger.ts";
-import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
-import type { MeshAccess } from "../mesh/leader-client.ts";
-import { warnJob } from "../mesh/warn-job.ts";
-import { isLeaderless, reportCheckpoint } from "./report-checkpoint.ts";
+import type { Logger } from "../../../runtime/logger.ts";
+import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
+import type { MeshAccess } from "../../mesh/leader-client.ts";
+import { warnJob } from "../../mesh/warn-job.ts";
+import { isLeaderless, reportCheckpoint } from "../report-checkpoint.ts";
 
 /** Longer than the leader takes to lose a node. It ends the wait if only the link between two nodes is broken. */
 const SILENT_MS_MAX = 15_000;

@@ -1,8 +1,8 @@
-import { isLauncherStop } from "../../scheduler/model/command-line/exit-code.ts";
-import type { ReportedExit } from "../../scheduler/model/job/job.ts";
-import type { CaptureRequest, Observation } from "./checkpoint-directory.ts";
-import type { Capture } from "./directory-snapshot.ts";
-import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "./watching/quiet-times.ts";
+import { isLauncherStop } from "../../../scheduler/model/command-line/exit-code.ts";
+import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { CaptureRequest, Observation } from "../checkpoint-directory.ts";
+import type { Capture } from "../directory-snapshot.ts";
+import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 
 const NEVER_QUIET_MS = 60_000;
 /** Any change is in a snapshot after `between`, if no save is in progress then, and else after `forced`. */

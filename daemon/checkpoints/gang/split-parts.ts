@@ -1,6 +1,6 @@
-import { ManifestWriter, type FileEntry } from "../../transfer/manifest.ts";
-import { isKnownLog } from "../../transfer/save-names.ts";
-import type { StoredTree } from "../artifacts/trees/block-store.ts";
+import { ManifestWriter, type FileEntry } from "../../../transfer/manifest.ts";
+import { isKnownLog } from "../../../transfer/save-names.ts";
+import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { mergeNodes, RESTORED, type MergedEntry, type NodeEntry } from "./merge.ts";
 
 /** The files of a checkpoint that one node holds. */
