@@ -9,7 +9,7 @@ const root = join(import.meta.dirname, "..");
 const ENTRIES = {
   "cli/client/main": "cli/client/client.ts",
   "daemon/main": "daemon/main.js",
-  "daemon/checkpoints/lane-main": "daemon/checkpoints/lane-main.js",
+  "daemon/checkpoints/snapshots/lane-main": "daemon/checkpoints/snapshots/lane-main.js",
   "daemon/guarded-fs/main": "daemon/guarded-fs/main.js",
   "daemon/workers/worker-main": "daemon/workers/worker-main.js",
 };

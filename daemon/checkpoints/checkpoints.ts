@@ -34,7 +34,7 @@ import { GangSnapshots, lookEveryMs } from "./gang/gang-snapshots.ts";
 import { reportCheckpoint } from "./report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restoring/restore-directory.ts";
 import { SharedDirectories, whyNothingToResume } from "./shared-storage/shared-directory.ts";
-import { WatchedDirectory } from "./watched-directory.ts";
+import { WatchedDirectory } from "./snapshots/watched-directory.ts";
 
 /** Each has two holders, and 32 MiB on their way. */
 const PARTS_AT_ONCE = 4;

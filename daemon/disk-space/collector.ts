@@ -10,7 +10,7 @@ import { every } from "../../runtime/periodic.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import { FREE_SHARE_MIN, type Cache } from "../artifacts/cache.ts";
 import type { Coverage } from "../artifacts/results/coverage.ts";
-import type { calls } from "../checkpoints/checkpoint-worker.ts";
+import type { calls } from "../checkpoints/snapshots/checkpoint-worker.ts";
 import { runAs } from "../executor/run-as.ts";
 import { NoLeader } from "../mesh/leader-client.ts";
 import { WorkerProcess } from "../workers/worker-process.ts";

@@ -5,7 +5,7 @@ import "../../package/strip-types.js";
 const { serveCalls } = await import("./worker-calls.ts");
 const kind = process.argv[2];
 const { calls } = await (kind === "checkpoint"
-  ? import("../checkpoints/checkpoint-worker.ts")
+  ? import("../checkpoints/snapshots/checkpoint-worker.ts")
   : kind === "sftp"
     ? import("../volumes/sftp/sftp-worker.ts")
     : kind === "export"

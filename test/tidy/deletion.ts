@@ -26,13 +26,13 @@ const EXEMPT = new Set(
     "artifacts/trees/unpack-tree",
     "artifacts/trees/verify-unpacked",
     "artifacts/trees/write-tree",
-    "checkpoints/bucket-import",
+    "checkpoints/restoring/bucket-import",
     "checkpoints/checkpoints",
-    "checkpoints/pinned-files",
-    "checkpoints/read-watch",
-    "checkpoints/restore-directory",
+    "checkpoints/snapshots/pinned-files",
+    "checkpoints/watching/read-watch",
+    "checkpoints/restoring/restore-directory",
     // It repeats a running program's own deletions on the other nodes of its gang.
-    "checkpoints/checkpoint-directory",
+    "checkpoints/snapshots/checkpoint-directory",
     // Attempts from before format 3 replace their checkpoints themselves.
     "artifacts/legacy/blob-store",
   ].map((name) => `daemon/${name}.ts`),

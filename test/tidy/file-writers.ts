@@ -21,7 +21,7 @@ const EXCEPTIONS = {
     "artifacts/trees/earlier-version",
     "artifacts/trees/read-only-file",
     "artifacts/trees/write-tree",
-    "checkpoints/pinned-files",
+    "checkpoints/snapshots/pinned-files",
   ],
   "files for a job, in its own folder or container": [
     "agent/metrics/watch-trial",

@@ -44,7 +44,7 @@ const FILE_LAYERS = new Set([
   "scheduler/cycle",
   "daemon/main",
   "daemon/workers/worker-main",
-  "daemon/checkpoints/lane-main",
+  "daemon/checkpoints/snapshots/lane-main",
   ...PURE_RUNTIME,
   "oxlint.config",
   "vitest.config",

@@ -144,7 +144,7 @@ const daemonLayers: readonly Layer[] = [
     "scheduler/launch",
     ...BELOW_ARTIFACTS,
   ]),
-  layer("daemon/checkpoints/lane-main", ["daemon/checkpoints", "package"]),
+  layer("daemon/checkpoints/snapshots/lane-main", ["daemon/checkpoints", "package"]),
   layer("daemon/volumes", ["daemon/buckets", "daemon/agent", "scheduler/launch", ...BELOW_ARTIFACTS]),
   layer("daemon/buckets", ["daemon/artifacts", ...BELOW_ARTIFACTS]),
   layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "scheduler/model", "scheduler/state"]),

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { coordinateSnapshots } from "./coordinator.ts";
 import type { GangSilence } from "./gang-silence.ts";
-import { FileChanged } from "../pinned-files.ts";
+import { FileChanged } from "../snapshots/pinned-files.ts";
 import type { NodeObservation } from "./snapshot-policy.ts";
 
 const saved = { ranks: "exited", markedAt: 1, onNotice: "written" } as NodeObservation;

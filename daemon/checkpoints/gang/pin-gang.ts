@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { PinOutcome, PinRequest } from "../checkpoint-directory.ts";
+import type { PinOutcome, PinRequest } from "../snapshots/checkpoint-directory.ts";
 
 /** A small file is half written for a moment each time that it is rewritten. */
 const FREEZES_MAX = 4;

@@ -1,7 +1,7 @@
 import { isLauncherStop } from "../../../scheduler/model/command-line/exit-code.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import type { CaptureRequest, Observation } from "../checkpoint-directory.ts";
-import type { Capture } from "../directory-snapshot.ts";
+import type { CaptureRequest, Observation } from "../snapshots/checkpoint-directory.ts";
+import type { Capture } from "../snapshots/directory-snapshot.ts";
 import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 
 const NEVER_QUIET_MS = 60_000;

@@ -14,7 +14,7 @@ import { formatMarker } from "../../buckets/bucket-manifest.ts";
 import { openCheckpoint } from "../../buckets/checkpoint-source.ts";
 import { exportCopy } from "../../buckets/export-copy.ts";
 import { downloadCheckpoint, DownloadedCheckpoint } from "./bucket-import.ts";
-import { TestGang } from "../gang.fixture.ts";
+import { TestGang } from "../snapshots/gang.fixture.ts";
 
 beforeAll(loadBlake3);
 

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
-import { openScanned } from "../pinned-files.ts";
+import { openScanned } from "../snapshots/pinned-files.ts";
 import * as fs from "node:fs";
 import { writeDisposable } from "../../../runtime/node-files.ts";
 

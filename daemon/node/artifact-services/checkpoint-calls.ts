@@ -2,11 +2,11 @@ import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { takeCheckpointReport } from "../../api/jobs/checkpoint-report.ts";
-import type { PinAction } from "../../checkpoints/watched-directory.ts";
+import type { PinAction } from "../../checkpoints/snapshots/watched-directory.ts";
 import { peerKey, peerIdentity } from "../../mesh/tls/channels.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
-import type { CaptureRequest } from "../../checkpoints/checkpoint-directory.ts";
+import type { CaptureRequest } from "../../checkpoints/snapshots/checkpoint-directory.ts";
 import type { Checkpoints } from "../../checkpoints/checkpoints.ts";
 
 /** The calls between daemons about checkpoints and the trees that hold them. */

@@ -4,7 +4,7 @@ import { FREE_SHARE_MIN, PREFETCHED_MS } from "../../../daemon/artifacts/cache.t
 import { FREE_BYTES_MIN, SMALL_DISK_PARTS } from "../../../daemon/artifacts/trees/block-store.ts";
 import { DELAY_FACTOR } from "../../../daemon/checkpoints/watching/named-marks.ts";
 import { FREEZE_MS_MAX } from "../../../daemon/checkpoints/gang/pin-gang.ts";
-import { COPIED_BYTES_MAX } from "../../../daemon/checkpoints/pinned-files.ts";
+import { COPIED_BYTES_MAX } from "../../../daemon/checkpoints/snapshots/pinned-files.ts";
 import { QUIET_MS, QUIET_MS_MAX, QUIET_MS_PER_GB } from "../../../daemon/checkpoints/watching/quiet-times.ts";
 import { STATUS_REWRITES } from "../../../daemon/checkpoints/watching/save-detector.ts";
 import { STALE_MS_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";

@@ -8,7 +8,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     edits: [
       { file: "daemon/artifacts/trees/scan-folder.ts", find: " ${size} ${ctimeMs}`", put: " ${size}`" },
     ],
-    unitTests: "daemon/checkpoints/checkpoint-directory.ci.test.ts",
+    unitTests: "daemon/checkpoints/snapshots/checkpoint-directory.ci.test.ts",
   },
   {
     bug: "succeeds-before-sync",

@@ -11,43 +11,43 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { HashName } from "../../transfer/digest.ts";
-import { isKnownLog, isNamedAsLog } from "../../transfer/save-names.ts";
-import type { CoveredFile } from "../artifacts/results/coverage.ts";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
-import { PLACED, PlannedFolder } from "../artifacts/trees/placed-blocks.ts";
-import { withDaemonRights } from "../artifacts/trees/rights.ts";
+import type { HashName } from "../../../transfer/digest.ts";
+import { isKnownLog, isNamedAsLog } from "../../../transfer/save-names.ts";
+import type { CoveredFile } from "../../artifacts/results/coverage.ts";
+import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
+import { PLACED, PlannedFolder } from "../../artifacts/trees/placed-blocks.ts";
+import { withDaemonRights } from "../../artifacts/trees/rights.ts";
 import {
   scanFolder,
   signature,
   type Exclusion,
   type Listing,
   type Scanned,
-} from "../artifacts/trees/scan-folder.ts";
+} from "../../artifacts/trees/scan-folder.ts";
 import { CaptureLanes } from "./capture-lanes.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
-import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "./gang/merge.ts";
-import { NamedMarks, type NamedObservation } from "./watching/named-marks.ts";
+import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "../gang/merge.ts";
+import { NamedMarks, type NamedObservation } from "../watching/named-marks.ts";
 import { FileChanged, openScanned, PinnedFiles, type Prefix } from "./pinned-files.ts";
-import { ReadWatch, type RestoredUse } from "./watching/read-watch.ts";
-import { RenameWatch } from "./watching/rename-watch.ts";
+import { ReadWatch, type RestoredUse } from "../watching/read-watch.ts";
+import { RenameWatch } from "../watching/rename-watch.ts";
 import {
   DirectoryRestore,
   openStored,
   withoutBlocks,
   type Restore,
   type RestoreSource,
-} from "./restoring/restore-directory.ts";
-import { SaveDetector, type Sampler } from "./watching/save-detector.ts";
-import { showsSave } from "./watching/save-on-notice.ts";
+} from "../restoring/restore-directory.ts";
+import { SaveDetector, type Sampler } from "../watching/save-detector.ts";
+import { showsSave } from "../watching/save-on-notice.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";
-import { findMapped, findOpenForWriting } from "./watching/writers.ts";
+import { findMapped, findOpenForWriting } from "../watching/writers.ts";
 
 import ignore from "ignore";
-import { isOnTmpfs } from "../../runtime/tmpfs.ts";
-import { SHARED_BYTES_MAX } from "../../transfer/block-cutter.ts";
+import { isOnTmpfs } from "../../../runtime/tmpfs.ts";
+import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
 
 const SAMPLE_BYTES = 4_096;
 /** A larger file is set aside only if nothing cheaper will do. */

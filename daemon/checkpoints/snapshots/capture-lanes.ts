@@ -1,12 +1,12 @@
 import { readSync } from "node:fs";
 import { parentPort, Worker } from "node:worker_threads";
-import { toBlock, type Block } from "../../transfer/block-cutter.ts";
-import { releaseBuffer, takeBuffer } from "../../transfer/buffers.ts";
-import { loadBlake3, type HashName } from "../../transfer/digest.ts";
-import { BLOCK_BYTES } from "../../transfer/manifest.ts";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { Journal, JOURNAL_END } from "../artifacts/trees/journal.ts";
-import { withDaemonRights } from "../artifacts/trees/rights.ts";
+import { toBlock, type Block } from "../../../transfer/block-cutter.ts";
+import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
+import { loadBlake3, type HashName } from "../../../transfer/digest.ts";
+import { BLOCK_BYTES } from "../../../transfer/manifest.ts";
+import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { Journal, JOURNAL_END } from "../../artifacts/trees/journal.ts";
+import { withDaemonRights } from "../../artifacts/trees/rights.ts";
 
 /** Threads pay for their start with a file of this size. */
 const THREADED_BYTES_MIN = 64e6;

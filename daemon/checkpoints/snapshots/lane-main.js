@@ -1,4 +1,4 @@
-import "../../package/strip-types.js";
+import "../../../package/strip-types.js";
 
 /** The program of a thread of `CaptureLanes`. */
 const { serveLane } = await import("./capture-lanes.ts");

@@ -1,5 +1,5 @@
-import type { Listing, Scanned } from "../artifacts/trees/scan-folder.ts";
-import { RESTORED, withParents, type LiveEntry, type NodeEntry } from "./gang/merge.ts";
+import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
+import { RESTORED, withParents, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
 import { FileChanged } from "./pinned-files.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { shownPath } from "../../transfer/manifest.ts";
-import { WEIGHTS } from "../../transfer/save-names.ts";
+import { shownPath } from "../../../transfer/manifest.ts";
+import { WEIGHTS } from "../../../transfer/save-names.ts";
 
 /**
  * A snapshot leaves out the entries that the job's user cannot read. Without a part of the save it would replace a whole one.

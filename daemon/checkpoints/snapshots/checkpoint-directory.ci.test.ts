@@ -4,8 +4,8 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { BLOCK_BYTES, pathOnDisk } from "../../transfer/manifest.ts";
+import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { BLOCK_BYTES, pathOnDisk } from "../../../transfer/manifest.ts";
 import { TestGang } from "./gang.fixture.ts";
 
 describe("between saves", () => {

@@ -1,11 +1,16 @@
 import { join } from "node:path";
-import { hasErrorCode } from "../../runtime/errors.ts";
-import { BlockCutter, SHARED_BYTES_MAX, type Block, type FileContent } from "../../transfer/block-cutter.ts";
-import { releaseBuffer } from "../../transfer/buffers.ts";
-import { byPath, pathOnDisk, shownPath } from "../../transfer/manifest.ts";
-import { hasSpace } from "../artifacts/trees/block-store.ts";
-import { withDaemonRights } from "../artifacts/trees/rights.ts";
-import { unlessGone, type Scanned } from "../artifacts/trees/scan-folder.ts";
+import { hasErrorCode } from "../../../runtime/errors.ts";
+import {
+  BlockCutter,
+  SHARED_BYTES_MAX,
+  type Block,
+  type FileContent,
+} from "../../../transfer/block-cutter.ts";
+import { releaseBuffer } from "../../../transfer/buffers.ts";
+import { byPath, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
+import { hasSpace } from "../../artifacts/trees/block-store.ts";
+import { withDaemonRights } from "../../artifacts/trees/rights.ts";
+import { unlessGone, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 import * as fs from "node:fs";
 import type { CaptureLanes } from "./capture-lanes.ts";
 

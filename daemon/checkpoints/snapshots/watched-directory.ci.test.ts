@@ -1,11 +1,11 @@
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished } from "vitest";
-import { FORMAT } from "../../scheduler/model/format.ts";
-import type { AssignedEntry } from "../agent/ledger.ts";
-import { assignedEntry, cleanUp, temporaryFolder } from "../agent/testing/agent.fixture.ts";
-import { Lanes } from "../artifacts/streams/lanes.ts";
-import { decideSnapshot } from "./gang/snapshot-policy.ts";
+import { FORMAT } from "../../../scheduler/model/format.ts";
+import type { AssignedEntry } from "../../agent/ledger.ts";
+import { assignedEntry, cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
+import { Lanes } from "../../artifacts/streams/lanes.ts";
+import { decideSnapshot } from "../gang/snapshot-policy.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 afterEach(cleanUp);

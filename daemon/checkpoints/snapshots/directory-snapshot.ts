@@ -1,12 +1,12 @@
-import { SHARED_BYTES_MAX, type FileContent } from "../../transfer/block-cutter.ts";
-import { byPath, type FileEntry } from "../../transfer/manifest.ts";
-import { isKnownLog } from "../../transfer/save-names.ts";
-import type { StoredTree } from "../artifacts/trees/block-store.ts";
-import { signature, type Scanned } from "../artifacts/trees/scan-folder.ts";
+import { SHARED_BYTES_MAX, type FileContent } from "../../../transfer/block-cutter.ts";
+import { byPath, type FileEntry } from "../../../transfer/manifest.ts";
+import { isKnownLog } from "../../../transfer/save-names.ts";
+import type { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { signature, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 import type { CaptureLanes } from "./capture-lanes.ts";
-import { COMMON, type LiveEntry, type NodeEntry } from "./gang/merge.ts";
+import { COMMON, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
-import { withoutBlocks } from "./restoring/restore-directory.ts";
+import { withoutBlocks } from "../restoring/restore-directory.ts";
 
 /** One node's snapshot. */
 export interface Capture {

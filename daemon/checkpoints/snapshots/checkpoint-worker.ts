@@ -1,9 +1,9 @@
-import { deleteCovered, type Coverage } from "../artifacts/results/coverage.ts";
-import type { User } from "../executor/run-as.ts";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { actAs } from "../artifacts/trees/rights.ts";
-import type { CallContext } from "../workers/worker-calls.ts";
-import { DownloadedCheckpoint, type Download } from "./restoring/bucket-import.ts";
+import { deleteCovered, type Coverage } from "../../artifacts/results/coverage.ts";
+import type { User } from "../../executor/run-as.ts";
+import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { actAs } from "../../artifacts/trees/rights.ts";
+import type { CallContext } from "../../workers/worker-calls.ts";
+import { DownloadedCheckpoint, type Download } from "../restoring/bucket-import.ts";
 import {
   CheckpointDirectory,
   type DirectoryOptions,
@@ -11,11 +11,11 @@ import {
   type Ranks,
   type StoreRequest,
 } from "./checkpoint-directory.ts";
-import { compareNodes, type Comparison } from "./gang/compare-nodes.ts";
+import { compareNodes, type Comparison } from "../gang/compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
-import { RESTORED, type NodeEntry } from "./gang/merge.ts";
-import type { Restore } from "./restoring/restore-directory.ts";
-import { splitIntoParts, type Split } from "./gang/split-parts.ts";
+import { RESTORED, type NodeEntry } from "../gang/merge.ts";
+import type { Restore } from "../restoring/restore-directory.ts";
+import { splitIntoParts, type Split } from "../gang/split-parts.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
 export interface WorkerDirectory extends DirectoryOptions {

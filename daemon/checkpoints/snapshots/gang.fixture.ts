@@ -1,15 +1,15 @@
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { StoredTree } from "../artifacts/trees/block-store.ts";
-import { pathOnDisk } from "../../transfer/manifest.ts";
-import { scanFolder } from "../artifacts/trees/scan-folder.ts";
+import { StoredTree } from "../../artifacts/trees/block-store.ts";
+import { pathOnDisk } from "../../../transfer/manifest.ts";
+import { scanFolder } from "../../artifacts/trees/scan-folder.ts";
 import type { Capture } from "./directory-snapshot.ts";
 import { CheckpointDirectory, type Observation } from "./checkpoint-directory.ts";
 import { levelNodes } from "./marks.ts";
-import { mergeNodes, RESTORED, type NodeEntry } from "./gang/merge.ts";
-import type { RestoreSource } from "./restoring/restore-directory.ts";
-import { decideSnapshot, hasChanged, type NodeObservation } from "./gang/snapshot-policy.ts";
+import { mergeNodes, RESTORED, type NodeEntry } from "../gang/merge.ts";
+import type { RestoreSource } from "../restoring/restore-directory.ts";
+import { decideSnapshot, hasChanged, type NodeObservation } from "../gang/snapshot-policy.ts";
 
 const ignore = (): void => undefined;
 
