@@ -6,19 +6,30 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { cleanUp, temporaryFolder } from "../daemon/agent/testing/agent.fixture.ts";
 import { repositoryRoot } from "./machine.ts";
 
-/** Counts to 200, and saves every 60 steps. $AT_STEP and $IN_SAVE are statements that disturb it. */
+/**
+ * Counts to 200, and saves every 60 steps. $AT_STEP and $IN_SAVE are statements that disturb it.
+ * $SAVE is the expression that its `save` returns.
+ */
 const PROGRAM = `
-import os, signal, sys
+import os, signal, sys, time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 import gpumesh
 
 def stop():
     Path(os.environ["GPUMESH_STOP_FILE"]).write_text("4000000000")
     signal.raise_signal(signal.SIGTERM)
 
-def save(folder):
+def write(folder, step):
     Path(folder, "step").write_text(str(step))
     exec(os.environ.get("IN_SAVE", ""))
+
+def later(work, *arguments):
+    return ThreadPoolExecutor().submit(lambda: (time.sleep(0.1), work(*arguments)))
+
+def save(folder):
+    return eval(os.environ.get("SAVE", "write(folder, step)"), {**globals(), "folder": folder})
 
 folder = gpumesh.last_checkpoint(sys.argv[1])
 step = int(Path(folder, "step").read_text()) if folder else 0
@@ -89,6 +100,55 @@ it("SIGTERM kills without an order to stop, outside a job, and after the loop", 
 it("a periodic save is marked, and a resume skips one that was cut off", () => {
   expect(attempt({ IN_SAVE: "if step == 180: os._exit(1)" }).hasMarked).toBe(true);
   expect(attempt(RESUMED).stdout).toContain("from 120\n");
+});
+
+it.each([
+  { what: "a future", save: "later(write, folder, step)" },
+  {
+    what: "an AsyncSaveResponse",
+    save: "SimpleNamespace(staging_completion=later(int), upload_completion=later(write, folder, step))",
+  },
+  { what: "several futures", save: "[None, later(int), later(lambda: later(write, folder, step).result())]" },
+])("a stop waits for $what that `save` returns", ({ save }) => {
+  const stopped = attempt({ SAVE: save, AT_STEP: "stop()" });
+  expect(stopped).toMatchObject({ status: 0, stderr: "", hasMarked: true });
+  expect(attempt(RESUMED).stdout).toBe("from 1\nended\n");
+});
+
+it("a future that fails ends the training, and the older checkpoints stay", () => {
+  const failed = attempt({ SAVE: "later(write, folder, step)", IN_SAVE: "if step == 180: 1 / 0" });
+  expect(failed.status).toBe(1);
+  expect(failed.stderr).toContain("ZeroDivisionError");
+  expect(readdirSync(join(cwd, "out"))).toContain("checkpoint-60");
+  expect(attempt(RESUMED).stdout).toContain("from 120\n");
+});
+
+it.each([
+  { what: "nothing", save: "None" },
+  { what: "only a folder", save: "os.mkdir(f'{folder}/shards')" },
+])("a save that writes $what gets a warning, and replaces no checkpoint", ({ save }) => {
+  const { status, stderr } = attempt({ SAVE: `write(folder, step) if step <= 120 else ${save}` });
+  expect(status).toBe(0);
+  expect(stderr).toContain("no file in out/checkpoint-180");
+  expect(readdirSync(join(cwd, "out"))).toContain("checkpoint-60");
+  expect(attempt(RESUMED).stdout).toContain("from 120\n");
+});
+
+it("an empty save at a stop is not marked, and ends with code 143", () => {
+  expect(attempt({ SAVE: "None", AT_STEP: "stop()" })).toMatchObject({
+    status: 143,
+    stdout: "from 0\n",
+    hasMarked: false,
+  });
+});
+
+it("a save may write only into a subfolder, and return any other value", () => {
+  const save = "os.mkdir(f'{folder}/0'), write(f'{folder}/0', step), folder, SimpleNamespace(result=1)";
+  expect(attempt({ SAVE: save, AT_STEP: "stop()" })).toMatchObject({
+    status: 0,
+    stderr: "",
+    hasMarked: true,
+  });
 });
 
 it("the newest two checkpoints stay, also outside a job", () => {
@@ -168,6 +228,7 @@ print(gpumesh.last_checkpoint("out"))
 trainer = SimpleNamespace(
     callbacks=[], global_step=0, num_training_batches=math.inf, is_global_zero=True, is_last_batch=False,
     enable_validation=False, should_stop=False, save_checkpoint=lambda path, **_: Path(path).touch(),
+    strategy=SimpleNamespace(checkpoint_io=None),
 )
 gpumesh.lightning_callback("out").setup(trainer, None, "fit")
 [hooks] = trainer.callbacks
@@ -187,7 +248,42 @@ it("Lightning with a stream gets a warning, and resumes at the step of its own l
   expect(attempt(RESUMED).stdout).toBe("out/checkpoint-20/lightning.ckpt\n");
 });
 
-/** Calls the Trainer's first hook, after the statement $SETTING. */
+/** Gives that trainer a stand-in for AsyncCheckpointIO inside another plugin. Its thread ends with the statement $IN_SAVE. */
+const LIGHTNING_ASYNC = LIGHTNING_STREAM.replace(
+  "gpumesh.lightning_callback",
+  `
+import os, time
+from concurrent.futures import ThreadPoolExecutor
+
+class AsyncCheckpointIO:
+    _executor, _error, checkpoint_io = ThreadPoolExecutor(max_workers=1), None, None
+
+    def write(self, path):
+        time.sleep(0.1)
+        Path(path).touch()
+        try:
+            exec(os.environ.get("IN_SAVE", ""))
+        except Exception as error:
+            self._error = error
+
+plugin = AsyncCheckpointIO()
+trainer.strategy.checkpoint_io = SimpleNamespace(checkpoint_io=plugin)
+trainer.save_checkpoint = lambda path, **_: plugin._executor.submit(plugin.write, path) and None
+$&`,
+);
+
+it.each([
+  { end: "ends well", inSave: "pass", status: 0, step: 20 },
+  { end: "fails", inSave: "if '-20' in path: 1 / 0", status: 1, step: 10 },
+])("Lightning resumes at step $step if its asynchronous save at step 20 $end", ({ inSave, status, step }) => {
+  writeFileSync(join(cwd, "train.py"), `${LIGHTNING_ASYNC}os._exit(0)`);
+  expect(attempt({ IN_SAVE: inSave }).status).toBe(status);
+  expect(attempt({ ...RESUMED, PYTHONUNBUFFERED: "1" }).stdout).toBe(
+    `out/checkpoint-${step}/lightning.ckpt\n`,
+  );
+});
+
+/** Calls the Trainer's first hook, and then the statement $AFTER. The statement $SETTING precedes both. */
 const TRAINER_START = `
 import os, sys
 from types import SimpleNamespace
@@ -202,7 +298,9 @@ state = SimpleNamespace(
 )
 loader = []
 exec(os.environ["SETTING"])
-gpumesh.trainer_callback().on_train_begin(args, state, None, model=None, optimizer=None, train_dataloader=loader)
+callback = gpumesh.trainer_callback()
+callback.on_train_begin(args, state, None, model=None, optimizer=None, train_dataloader=loader)
+exec(os.environ.get("AFTER", ""))
 `;
 
 it.each([
@@ -215,4 +313,16 @@ it.each([
   const started = attempt({ SETTING: setting });
   expect(started.stderr).toMatch(message);
   expect(started.status).toBe(status);
+});
+
+it("the Trainer's callback marks a save only if its folder has a file", () => {
+  writeFileSync(join(cwd, "train.py"), TRAINER_START);
+  const saves = {
+    SETTING: "pass",
+    AFTER: "callback.on_save(args, state, SimpleNamespace(should_training_stop=True))",
+  };
+  run({}, "mkdir -p out/checkpoint-0 && touch out/checkpoint-0/.complete-mesh-0 out/checkpoint-0/.ended-1");
+  expect(attempt(saves)).toMatchObject({ status: 0, hasMarked: false });
+  run({}, "touch out/checkpoint-0/trainer_state.json");
+  expect(attempt(saves)).toMatchObject({ status: 0, hasMarked: true });
 });

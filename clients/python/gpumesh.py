@@ -74,6 +74,7 @@ _VOTE_SECONDS = 1
 _VOTE_STEPS_MAX = 50
 _EXIT_TERMINATED = 143
 _COMPLETE = ".complete-"
+_ENDED_FILE = ".ended-"
 _LOCAL_RUN = "local"
 _LINEAGE_FILE = ".lineage"
 _LIGHTNING_FILE = "lightning.ckpt"
@@ -194,6 +195,9 @@ def checkpointing(
 
     All ranks call `save` with a new folder: each `every` steps, after the last step, and when the job must stop. In
     that case the process then exits. The newest two checkpoints stay. Outside a job, SIGTERM keeps its meaning.
+
+    A `save` that writes in the background must return its future, or a list of them. The loop waits for these.
+    A folder that then has no file is no checkpoint.
     """
     if every < 1:
         raise ValueError(f"every is {every}; it must be at least 1")
@@ -851,25 +855,35 @@ class _Training:
     def save(self, step, write, is_last=False):
         self.begin_save()
         self._path(step).mkdir(parents=True, exist_ok=True)
-        write(str(self._path(step)))
-        self.confirm(step, is_last)
-        if self._is_first:
+        _await_futures(write(str(self._path(step))))
+        is_confirmed = self.confirm(step, is_last)
+        if is_confirmed and self._is_first:
             complete = _list_checkpoints(self.folder, _complete_name())
             older = [path for path in complete if _read_step(path) < step]
             for path in older[:-1]:
                 (path / _complete_name()).unlink()
                 shutil.rmtree(path)
-        self.mark()
+        self.mark(is_confirmed)
 
     def begin_save(self):
         if self._in_job:
             _touch_mark(".begin")
 
     def confirm(self, step, is_last):
-        """Waits until all ranks have saved, and records that in the checkpoint."""
-        self._vote()
-        if not self._is_first:
-            return
+        """Waits until all ranks have saved, and records that in the checkpoint. Returns False if the folder has no file."""
+        # Each rank looks for itself, because shared storage may show the files of another node late.
+        is_saved = bool(self._vote(float(_has_saved_file(self._path(step)))))
+        if self._is_first and is_saved:
+            self._record(step, is_last)
+        elif self._is_first:
+            warnings.warn(
+                f"the save has left no file in {self._path(step)}, so no resume will load it: "
+                "write into that folder, and return the future of an asynchronous save",
+                stacklevel=1,
+            )
+        return is_saved
+
+    def _record(self, step, is_last):
         if self._in_job:
             _write_lineage()
         for stale in self._path(step).glob(_COMPLETE + "*"):
@@ -879,15 +893,18 @@ class _Training:
             self._end_file(step).write_text("\n")
         (self._path(step) / _complete_name()).write_text("\n")
 
-    def mark(self):
-        """Reports a confirmed save to the mesh, and exits if the job must stop."""
+    def mark(self, is_confirmed):
+        """Reports a save to the mesh if it is confirmed, and exits if the job must stop."""
         if not self._in_job:
             return
         self._vote()
         _claim_file(self.folder).touch()
         if not self.is_stopping:
-            checkpointed()
+            if is_confirmed:
+                checkpointed()
             return
+        if not is_confirmed:
+            self.abandon()
         self._await_sigterm()
         checkpointed()
         self._vote()
@@ -931,23 +948,23 @@ class _Training:
         while self._kill_at is None:
             time.sleep(0.05)
 
-    def _vote(self, step_seconds=0.0):
-        """Waits for all ranks, and learns whether any of them must stop. Returns their longest `step_seconds`."""
+    def _vote(self, value=0.0):
+        """Waits for all ranks, and learns whether any of them must stop. Returns their largest `value`."""
         overdue_seconds = -math.inf if self._kill_at is None else time.time() - self._kill_at
         if self._group is not None:
             torch = sys.modules["torch"]
-            votes = torch.tensor([overdue_seconds, step_seconds], dtype=torch.float64, device="cpu")
+            votes = torch.tensor([overdue_seconds, value], dtype=torch.float64, device="cpu")
             torch.distributed.all_reduce(votes, torch.distributed.ReduceOp.MAX, self._group)
-            overdue_seconds, step_seconds = votes.tolist()
+            overdue_seconds, value = votes.tolist()
         self.is_stopping = math.isfinite(overdue_seconds)
         self.grace_seconds = -overdue_seconds
-        return step_seconds
+        return value
 
     def _path(self, step):
         return self.folder / f"checkpoint-{step}"
 
     def _end_file(self, step):
-        return self._path(step) / (".ended-" + os.environ.get("GPUMESH_JOB_ID", ""))
+        return self._path(step) / (_ENDED_FILE + os.environ.get("GPUMESH_JOB_ID", ""))
 
 
 class _TrainerHooks:
@@ -991,8 +1008,8 @@ class _TrainerHooks:
 
     def on_save(self, args, state, control, **_):
         self._checkpoint_step = state.global_step
-        self._training.confirm(state.global_step, is_last=control.should_training_stop)
-        self._training.mark()
+        is_confirmed = self._training.confirm(state.global_step, is_last=control.should_training_stop)
+        self._training.mark(is_confirmed)
 
     def on_train_end(self, args, state, control, **_):
         self._training.finish()
@@ -1116,6 +1133,7 @@ class _LightningHooks:
     def _save(self, trainer):
         def write(path):
             trainer.save_checkpoint(os.path.join(path, _LIGHTNING_FILE), weights_only=False)
+            _drain_lightning_plugin(trainer.strategy.checkpoint_io)
 
         self._training.save(trainer.global_step, write, is_last=trainer.should_stop)
         self._checkpoint_step = trainer.global_step
@@ -1127,6 +1145,20 @@ class _LightningHooks:
         samplers = (getattr(loader, "sampler", None), getattr(batch_sampler, "sampler", None))
         needs_epoch = any(hasattr(one, "set_epoch") and getattr(one, "shuffle", True) for one in samplers)
         return hasattr(loader, "load_state_dict") and (self._sets_epoch or not needs_epoch)
+
+
+def _drain_lightning_plugin(plugin):
+    """AsyncCheckpointIO queues saves for one thread, and keeps their error (plugins/io/async_plugin.py in Lightning 2.6).
+
+    Its teardown() would wait too, but is meant for the end of the training.
+    """
+    while plugin is not None:
+        is_async = any(base.__name__ == "AsyncCheckpointIO" for base in type(plugin).__mro__)
+        if is_async and plugin._executor is not None:
+            plugin._executor.submit(lambda: None).result()
+            if plugin._error is not None:
+                raise plugin._error
+        plugin = getattr(plugin, "checkpoint_io", None)
 
 
 def _warn_of_lightning_loader():
@@ -1207,6 +1239,23 @@ def _write_lineage():
     draft = Path(os.environ["GPUMESH_CHECKPOINT_DIR"], f"{_LINEAGE_FILE}-{uuid.uuid4()}.tmp")
     draft.write_text("\n".join(_read_lineage()))
     draft.replace(draft.with_name(_LINEAGE_FILE))
+
+
+def _await_futures(returned):
+    """Waits for the futures that a save has returned, and raises their errors. Ignores all other values.
+
+    torch's async_save returns a Future, or an AsyncSaveResponse with the future upload_completion
+    (distributed/checkpoint/state_dict_saver.py in torch 2.10).
+    """
+    for one in returned if isinstance(returned, (list, tuple)) else [returned]:
+        future = getattr(one, "upload_completion", one)
+        if callable(getattr(future, "result", None)):
+            future.result()
+
+
+def _has_saved_file(checkpoint):
+    names = (name for _, _, files in os.walk(checkpoint, followlinks=True) for name in files)
+    return any(not name.startswith((_COMPLETE, _ENDED_FILE)) for name in names)
 
 
 def _list_checkpoints(folder, pattern):
