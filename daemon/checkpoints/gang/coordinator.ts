@@ -2,8 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs } from "../../../runtime/backoff.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { GangSilence } from "./gang-silence.ts";
-import { holdsSaveOnNotice } from "../watching/save-on-notice.ts";
-import { decideSnapshot, hasChanged, type Decision, type NodeObservation } from "./snapshot-policy.ts";
+import {
+  decideSnapshot,
+  hasChanged,
+  holdsSaveOnNotice,
+  type Decision,
+  type NodeObservation,
+} from "./snapshot-policy.ts";
 
 const RETRY_MS_MAX = 30_000;
 /** One failure may be bad luck, such as a save that began during the copy. */

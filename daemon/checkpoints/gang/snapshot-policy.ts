@@ -131,6 +131,21 @@ export function haveMarkedOnNotice(nodes: readonly NodeObservation[]): boolean {
   return acts.length > 0 && acts.every((act) => act === "marked" || act === "written after mark");
 }
 
+/**
+ * Whether the last snapshot holds a whole save that the gang made after the order to stop.
+ *
+ * @param nodes as they are at the attempt's end
+ * @param taken as they were at that snapshot
+ */
+export function holdsSaveOnNotice(
+  nodes: readonly NodeObservation[],
+  taken: readonly NodeObservation[],
+): boolean {
+  if (hasUnmarkedSaveOnNotice(taken)) return true;
+  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
+  return hasLastMarks && haveMarkedOnNotice(nodes);
+}
+
 function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {
   const isMarkNew = nodes.map(({ markedAt }, node) => markedAt !== (taken[node]?.markedAt ?? 0));
   if (!isMarkNew.includes(true)) return { kind: "idle" };

@@ -6,13 +6,14 @@ import { entryKey, type AssignedEntry, type StopNotice } from "../../agent/ledge
 import { findFiles } from "../../artifacts/results/find-files.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { files } from "../../guarded-fs/files.ts";
-import type { MeshAccess } from "../../mesh/leader-client.ts";
 import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { isAfterNotice, showsSave } from "../watching/save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
 import { haveRanksExited } from "../gang/snapshot-policy.ts";
 import { findOpenForWriting } from "../watching/writers.ts";
+import { warnJob } from "../../mesh/warn-job.ts";
+import type { CheckpointsOptions } from "../checkpoints-options.ts";
 
 const LOOK_EVERY_MS = 30_000;
 /** Listing a remote directory is slow, and may cost money. It takes at most this share of the time. */
@@ -32,21 +33,19 @@ interface Watch {
  * has last written there, so its first node tells the leader.
  */
 export class SharedDirectories {
-  readonly #mesh: MeshAccess;
-  readonly #ending: AbortSignal;
+  readonly #mesh: CheckpointsOptions;
   readonly #watches = new Map<string, Watch>();
 
-  constructor(mesh: MeshAccess, ending: AbortSignal) {
+  constructor(mesh: CheckpointsOptions) {
     this.#mesh = mesh;
-    this.#ending = ending;
   }
 
-  watch(place: CheckpointLocation, listener: MarkListener): void {
+  watch(place: CheckpointLocation, onMark: MarkListener["onMark"]): void {
     if (place.entry.partIndex > 0 || this.#watches.has(entryKey(place.entry))) return;
     const over = new AbortController();
     const stopped = new AbortController();
     this.#watches.set(entryKey(place.entry), { place, over, stopped });
-    const signal = AbortSignal.any([over.signal, this.#ending]);
+    const signal = AbortSignal.any([over.signal, this.#mesh.ending]);
     const repeat = async (): Promise<never> => {
       for (let [known, tookMs] = [0, 0]; ;) {
         await sleep(Math.max(LOOK_EVERY_MS, tookMs / LOOK_SHARE), undefined, { signal });
@@ -58,8 +57,9 @@ export class SharedDirectories {
     repeat().catch(() => undefined);
     const pattern = place.entry.spec.checkpointMark;
     if (pattern === undefined) return;
+    const warn = (text: string): Promise<void> => warnJob(this.#mesh, place.entry, "namedMark", text);
     // After SIGTERM, a file may be closed and the directory quiet because the save was cut off.
-    followNamedMarks(place, pattern, listener, AbortSignal.any([signal, stopped.signal])).catch(
+    followNamedMarks(place, pattern, { onMark, warn }, AbortSignal.any([signal, stopped.signal])).catch(
       () => undefined,
     );
   }

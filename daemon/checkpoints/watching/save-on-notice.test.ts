@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { holdsSaveOnNotice, isAfterNotice, showsSave } from "./save-on-notice.ts";
-import type { NodeObservation } from "../gang/snapshot-policy.ts";
+import { isAfterNotice, showsSave } from "./save-on-notice.ts";
+import { holdsSaveOnNotice, type NodeObservation } from "../gang/snapshot-policy.ts";
 
 const idle = { ranks: "exited", markedAt: 0, onNotice: "" } as NodeObservation;
 const saved = { ...idle, onNotice: "written" } as const;

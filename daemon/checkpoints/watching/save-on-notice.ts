@@ -1,10 +1,5 @@
 import { basename } from "node:path";
 import { mayBeSave } from "../../../transfer/save-names.ts";
-import {
-  hasUnmarkedSaveOnNotice,
-  haveMarkedOnNotice,
-  type NodeObservation,
-} from "../gang/snapshot-policy.ts";
 
 /** Files are stamped by a clock that ticks at least every 10 ms (time(7)). */
 const TICK_MS = 10;
@@ -22,19 +17,4 @@ export function isAfterNotice(stampedAt: number, noticeAt: number): boolean {
  */
 export function showsSave(path: string, openAtNotice: readonly string[]): boolean {
   return mayBeSave(path) && !openAtNotice.includes(basename(path));
-}
-
-/**
- * Whether the last snapshot holds a whole save that the gang made after the order to stop.
- *
- * @param nodes as they are at the attempt's end
- * @param taken as they were at that snapshot
- */
-export function holdsSaveOnNotice(
-  nodes: readonly NodeObservation[],
-  taken: readonly NodeObservation[],
-): boolean {
-  if (hasUnmarkedSaveOnNotice(taken)) return true;
-  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
-  return hasLastMarks && haveMarkedOnNotice(nodes);
 }

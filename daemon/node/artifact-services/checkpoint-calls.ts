@@ -34,7 +34,7 @@ export function checkpointPeerCalls({
 > {
   return {
     GrantTransfer: unary((call) => {
-      const onBytes = (bytes: number): void => checkpoints.noteSent(call.request.tree, bytes);
+      const onBytes = (bytes: number): void => checkpoints.replicated.noteSent(call.request.tree, bytes);
       return transfers.grantBlocks(call.request, peerKey(call), onBytes);
     }),
     KeepTree: unary(
@@ -66,27 +66,27 @@ export function checkpointPeerCalls({
     ),
     ReleaseTree: unary(({ request }) => collector.release(request.id).then(() => ({}))),
     ObserveDirectory: unary(({ request }) =>
-      checkpoints
+      checkpoints.replicated
         .directory(request.attempt)
         .observe()
         .catch((error: unknown) => ({ fault: errorMessage(error) })),
     ),
     PinDirectory: unary(async ({ request: { attempt, action, generation, at, version, revision } }) => ({
-      outcome: await checkpoints
+      outcome: await checkpoints.replicated
         .directory(attempt)
         .pin(action as PinAction, { generation, version, revision, at: at as CaptureRequest["at"] }),
     })),
     CaptureDirectory: unary(
       async ({ request: { attempt, generation, at, version, isPinned, journal, bytes } }, signal) => {
         const request = { generation, isPinned, journal, bytes, version, at: at as CaptureRequest["at"] };
-        return (await checkpoints.directory(attempt).capture(request, { signal })) ?? {};
+        return (await checkpoints.replicated.directory(attempt).capture(request, { signal })) ?? {};
       },
     ),
     PruneDirectory: unary(async ({ request: { attempt, generation, folders } }) => {
-      await checkpoints.directory(attempt).prune(generation, folders);
+      await checkpoints.replicated.directory(attempt).prune(generation, folders);
       return {};
     }),
-    GetSnapshotStatus: unary(async ({ request }) => checkpoints.status(request.attempt)),
+    GetSnapshotStatus: unary(async ({ request }) => checkpoints.replicated.status(request.attempt)),
     ReportCheckpoint: unary((call) =>
       takeCheckpointReport(context, call.request, peerIdentity(call)?.name ?? ""),
     ),

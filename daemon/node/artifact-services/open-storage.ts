@@ -90,7 +90,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     coverage,
     isUnpacked,
     transfers,
-    steps,
+    legacy: steps,
     withSpace,
     ending,
   });
