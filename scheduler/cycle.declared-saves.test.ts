@@ -5,7 +5,7 @@ import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
 import { FORMAT } from "./model/format.ts";
 import { SBATCH_SIGNAL_START } from "./model/job/saves-on-notice.ts";
-import { nextCheckpoint } from "./state/checkpoints.ts";
+import { chooseCheckpoint } from "./state/resume-choice.ts";
 import { backfillsFor, mayBackfill, whyNeverPreempted } from "./state/protection.ts";
 import { testExit } from "./state/testing/cluster.fixture.ts";
 
@@ -183,11 +183,11 @@ describe("a reservation", () => {
     pool.must(pool.report(job, "dev1", { kind: "stopped", exits: [] }));
     pool.after(1);
     expect(backfillsFor(pool.job(job), pool.job(wide))).toBe(true);
-    for (let saves = 0; saves < 5; saves++) pool.save(job, GUESS);
+    for (let saves = 0; saves < 5; saves++) pool.save(job, { ...GUESS, marking: "active" });
     pool.finish(blocker);
     pool.after(0);
     expect(pool.stops).toEqual([`${job} for ${wide} by backfill`]);
-    expect(nextCheckpoint(pool.state, pool.job(job))?.name).toBe("marked");
+    expect(chooseCheckpoint(pool.state, pool.job(job))?.name).toBe("marked");
   });
 
   it("spares an undeclared job that an older leader has started on it", () => {

@@ -9,6 +9,7 @@ import { formatInstant } from "../model/text/instant.ts";
 import { retainedUntil } from "../state/artifacts/retention.ts";
 import type { StateView } from "../state/state-view.ts";
 import { located } from "../state/artifacts/holders.ts";
+import { listCandidates } from "../state/resume-choice.ts";
 
 /** As `jobs.proto` describes it. Either `whyNone` is set, or `savedAtMs` and the fields after it. */
 export interface CheckpointStatus {
@@ -41,7 +42,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     resumesJobId: spec.resumes?.job ?? 0,
     ...(spec.resumeBucket && { resumesUrl: bucketUrl(spec.resumeBucket) }),
   };
-  const newest = job.steps?.at(-1);
+  const newest = listCandidates(job).at(-1);
   const savedAt = job.state.kind === "running" ? job.state.savedAt : undefined;
   const reported =
     savedAt === undefined ? "" : `; it reported a save of its own at ${formatInstant(savedAt)}`;

@@ -1,11 +1,12 @@
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isDeclared } from "../model/job/declared-saves.ts";
+import { findMarking, isDeclared } from "../model/job/declared-saves.ts";
 import { activeAttempt, isTerminal, type JobRecord } from "../model/job/job.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { LAST_WORD_MS, STOP_GRACE_SECONDS_MAX, stopGraceMs } from "../model/job/time-limits.ts";
 import { span } from "../model/text/span.ts";
 import { isSave } from "./checkpoints.ts";
 import type { StateView } from "./state-view.ts";
+import { shellWord } from "../model/text/shell-word.ts";
 
 /** The warnings about the job's checkpoints and its shared folder, each one line. */
 export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobRecord): readonly string[] {
@@ -16,9 +17,24 @@ export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobR
 
 /** Why a restart of the job would lose work, or has lost some; empty if nothing is known. */
 export function describeProblem(job: JobRecord): string {
-  return [...separateDirectoryWarnings(job), describeUnread(job), describeGrown(job), job.checkpointProblem]
+  return [
+    ...separateDirectoryWarnings(job),
+    describeUnread(job),
+    describeGrown(job),
+    describeLapse(job),
+    job.checkpointProblem,
+  ]
     .filter(Boolean)
     .join("\n");
+}
+
+function describeLapse({ spec: { checkpointMark }, steps }: JobRecord): string {
+  if (findMarking(steps) !== "lapsed") return "";
+  const cure =
+    checkpointMark === undefined
+      ? "touch $GPUMESH_CHECKPOINT_MARK after each save"
+      : `--checkpoint-mark ${shellWord(checkpointMark)} must match the last file of each save`;
+  return `the job's marks have lapsed, because two saves in a row had none. Until its next mark, it resumes from its newest snapshot of a quiet directory, which may hold half a save: ${cure}`;
 }
 
 /** A job that saves at SIGTERM leaves no such lines when it is preempted. */

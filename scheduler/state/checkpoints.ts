@@ -1,25 +1,17 @@
 import { supports } from "../model/format.ts";
-import { nodeId } from "../model/ids.ts";
 import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import {
-  isMarked,
-  NO_SAVE_BYTES_MAX,
-  type CheckpointChange,
-  type CheckpointRecord,
-} from "../model/job/checkpoint.ts";
-import { isDeclared } from "../model/job/declared-saves.ts";
+import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
+import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
 import { classifySave, NEWEST_KEPT, pickSaves } from "../model/job/saves.ts";
-import { formatInstant } from "../model/text/instant.ts";
-import type { StateView } from "./state-view.ts";
-import { locatedCheckpoint } from "./artifacts/holders.ts";
 
 const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */
 export const LOAD_MS_MAX = 5 * 60_000;
 
 /**
- * The checkpoints that are kept once this one is replicated, the newest last: the newest two saves, the last declared and the last finished one, the last one that was not
- * forced, the last one from which the job has resumed well, the last one that it has passed over, that of its resume test, and some that it has not used.
+ * The checkpoints that are kept once this one is replicated, in the order of `JobRecord.steps`: the newest two saves, the last declared
+ * and the last finished one, the last one that was not forced, the last one from which the job has resumed well, the last one on which
+ * it has failed, that of its resume test, some that it has not used, and the newest weights that were passed over.
  */
 export function withCheckpoint(
   job: Pick<JobRecord, "state" | "steps" | "resumeTest">,
@@ -47,8 +39,25 @@ export function withCheckpoint(
     ...pickSaves(saves, classifySave, place).kept,
     all.findLast(({ verdict }) => verdict === "resumed"),
     all.findLast(({ verdict }) => verdict === "skipped"),
+    // The choice may be a minor snapshot.
+    all.findLast((one) => !isPassedOver(one)),
+    findNewerWeights(all),
+    // A warning has offered it to the user.
+    all.findLast((one) => holdsPassedWeights(one) && one.attempt < step.attempt),
   ];
-  return all.filter((one) => kept.includes(one));
+  const left = all.filter((one) => kept.includes(one));
+  return [...left.filter(isPassedOver), ...left.filter((one) => !isPassedOver(one))];
+}
+
+/** The newest snapshot that is passed over, although it has newer weights than all that are not. */
+export function findNewerWeights(steps: readonly CheckpointRecord[]): CheckpointRecord | undefined {
+  const newest = steps.findLast(holdsPassedWeights);
+  const isNewer = newest && steps.every((one) => isPassedOver(one) || compareAges(one, newest) < 0);
+  return isNewer ? newest : undefined;
+}
+
+export function holdsPassedWeights(step: CheckpointRecord): boolean {
+  return step.hasNewWeights === true && isPassedOver(step);
 }
 
 /** The job's new checkpoint with its `forcedSince`. */
@@ -57,30 +66,13 @@ export function withForcedSince(job: Pick<JobRecord, "steps">, step: CheckpointR
   return { ...step, forcedSince: job.steps?.findLast(isProgress)?.forcedSince ?? step.at };
 }
 
-/**
- * The checkpoint with which the next attempt begins; undefined for none. If each has lost all holders of a part, the attempt
- * waits for those of the newest.
- */
-export function nextCheckpoint(
-  view: Pick<StateView, "nodes" | "files" | "mesh">,
-  job: Pick<JobRecord, "steps">,
-): CheckpointRecord | undefined {
-  const { nodes } = view;
-  const steps = (job.steps ?? []).map((step) => locatedCheckpoint(view, step));
-  const isThere = (name: string): boolean => nodes.get(nodeId(name))?.state.kind === "ready";
-  const isReachable = ({ parts }: CheckpointRecord): boolean =>
-    parts.every((part) => part.nodes.some(isThere));
-  const usable = steps.filter((step) => step.verdict !== "skipped" && isReachable(step));
-  return pickSaves(usable, classifySave, "nodes").resume ?? steps.at(-1);
-}
-
 /** Whether the running attempt has brought the job forward. */
 export function hasAdvanced({ state, steps = [] }: Pick<JobRecord, "state" | "steps">): boolean {
   return "attempt" in state && steps.findLast(isProgress)?.attempt === state.attempt.number;
 }
 
-export function isProgress({ snapshot }: CheckpointRecord): boolean {
-  return snapshot?.kind !== "minor";
+export function isProgress(step: CheckpointRecord): boolean {
+  return step.snapshot?.kind !== "minor" && !isPassedOver(step);
 }
 
 export function isWhole(step: CheckpointRecord): boolean {
@@ -90,62 +82,6 @@ export function isWhole(step: CheckpointRecord): boolean {
 /** Whether it holds a finished save, as far as the mesh can tell. */
 export function isSave(step: CheckpointRecord): boolean {
   return isWhole(step) && step.savedBytes !== 0;
-}
-
-interface Fallback {
-  readonly steps: readonly CheckpointRecord[];
-  readonly outcome: Outcome;
-}
-
-/**
- * A snapshot without a mark may hold half a save, or none. So a job that fails soon after it has resumed from one is tried once
- * from the checkpoint before, or without its resume arguments if none can hold a save. If that fails too, the cause is in the program,
- * and the newer checkpoint counts again. Null if the failure changes nothing.
- *
- * @param outcome of an attempt in which a command has failed by itself
- */
-export function afterFailedResume(
-  job: JobRecord,
-  attempt: Attempt,
-  ranMs: number,
-  outcome: Outcome,
-): Fallback | null {
-  const { from, parts } = attempt;
-  if (from === undefined || !("reason" in outcome) || parts.some(({ progress }) => progress.kind === "lost"))
-    return null;
-  const retry = (why: string): Outcome => ({
-    kind: "retry",
-    cause: { kind: "move" },
-    reason: `${outcome.reason}; ${why}`,
-  });
-  const earlier = (job.steps ?? []).filter((step) => step.attempt !== attempt.number);
-  if (ranMs <= LOAD_MS_MAX && mayHoldNoSave(job, attempt, earlier))
-    return {
-      steps: withUnused(withVerdict(earlier, from, "noSave"), attempt),
-      outcome: retry(
-        `the checkpoint may hold no save yet, so the job is tried once without its resume arguments; the checkpoint is kept as ${job.id}@${attempt.number}`,
-      ),
-    };
-  if (hasAdvanced(job)) return null;
-  if (from.verdict === "noSave") return { steps: withVerdict(earlier, from, "cleared"), outcome };
-  const all = (job.steps ?? []).filter(isProgress);
-  // Two forced snapshots may hold the same half of a save, so the job goes on back to the last whole one.
-  const goesFurther =
-    from.snapshot?.kind === "forced" && all.some((step) => isWhole(step) && step.at < from.at);
-  const saves = goesFurther ? all.filter(({ at }) => at <= from.at) : all;
-  const newest = saves.at(-1);
-  if (newest?.verdict === "skipped") return { steps: withVerdict(all, newest, "cleared"), outcome };
-  const older = saves.at(-2);
-  const isUnmarked = newest?.snapshot?.kind === "quiet" || newest?.snapshot?.kind === "forced";
-  const isSuspect = isUnmarked && newest.verdict === undefined && from.at >= newest.at;
-  if (!isSuspect || older === undefined || older.verdict === "skipped" || ranMs > LOAD_MS_MAX) return null;
-  return {
-    steps: withVerdict(all, newest, "skipped"),
-    outcome: retry(
-      `the checkpoint of ${formatInstant(newest.at)} may hold half a save, so the job is tried ` +
-        `once from that of ${formatInstant(older.at)}; the newer one is kept`,
-    ),
-  };
 }
 
 /**
@@ -171,39 +107,7 @@ export function afterRefusedDirectory(
   };
 }
 
-/** @param earlier the checkpoints from before the attempt */
-function mayHoldNoSave(
-  job: JobRecord,
-  { from, format = 0, number }: Attempt,
-  earlier: readonly CheckpointRecord[],
-): boolean {
-  const { resumeArgs, toolkit } = job.spec;
-  const wasTold = resumeArgs !== undefined || JSON.stringify(toolkit).includes("GPUMESH_RESUMED");
-  // A user who has asked for another job's checkpoint does not want a start from scratch.
-  if (
-    !supports({ format }, "snapshots") ||
-    !wasTold ||
-    from === undefined ||
-    from.verdict !== undefined ||
-    from.attempt === 0
-  )
-    return false;
-  const isUnread = earlier.some(({ unusedBy }) => unusedBy?.includes(number));
-  if (supports({ format }, "savedBytes")) return earlier.every((step) => cannotHoldSave(step, isUnread));
-  const isSmall = earlier.every(({ parts }) => (parts[0]?.bytes ?? 0) < NO_SAVE_BYTES_MAX);
-  return (isUnread && isSmall) || (earlier.filter(isProgress).length < 2 && (isUnread || !hasAdvanced(job)));
-}
-
-/** It has only logs and uploaded files, or besides those a few small files that the program has not looked at. */
-function cannotHoldSave(step: CheckpointRecord, isUnread: boolean): boolean {
-  const { verdict, unusedBy, parts, savedBytes } = step;
-  if (isMarked(step) || (verdict === "resumed" && unusedBy === undefined)) return false;
-  // The size of a directory on shared storage is unknown.
-  const bytes = savedBytes ?? parts[0]?.bytes ?? Infinity;
-  return bytes === 0 || (isUnread && bytes < NO_SAVE_BYTES_MAX);
-}
-
-function withUnused(
+export function withUnused(
   steps: readonly CheckpointRecord[],
   { from, number }: Attempt,
 ): readonly CheckpointRecord[] {
@@ -241,15 +145,16 @@ export function withChange(job: JobRecord, change: CheckpointChange): JobRecord 
   return { ...job, checkpointProblem: change.problem, ...(isDropped && { steps: intact }) };
 }
 
-/** Whether it was taken after all checkpoints of the job. The times of one attempt are by one clock. */
-export function isNewest(
-  { steps = [] }: Pick<JobRecord, "steps">,
-  { attempt, at }: CheckpointRecord,
-): boolean {
-  return steps.every((known) => (attempt - known.attempt || at - known.at) > 0);
+/** Whether it is new, and was taken after all checkpoints that the job may resume from. The times of one attempt are by one clock. */
+export function isNewest({ steps = [] }: Pick<JobRecord, "steps">, step: CheckpointRecord): boolean {
+  return steps.every((known) =>
+    isPassedOver(known) && !isPassedOver(step)
+      ? known.name !== step.name || isDeclared(step)
+      : (step.attempt - known.attempt || step.at - known.at) > 0,
+  );
 }
 
-function withVerdict(
+export function withVerdict(
   steps: readonly CheckpointRecord[],
   { name }: CheckpointRecord,
   verdict: NonNullable<CheckpointRecord["verdict"]>,

@@ -26,7 +26,9 @@ import { charge, spentInAttempt } from "./fair-share.ts";
 import { goodputUntil } from "./goodput.ts";
 import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
-import { afterFailedResume, afterRefusedDirectory, isProgress } from "./checkpoints.ts";
+import { afterRefusedDirectory, isProgress } from "./checkpoints.ts";
+import { afterFailedResume, concludeChoice } from "./resume-choice.ts";
+import { isPassedOver } from "../model/job/declared-saves.ts";
 import type { State } from "./state.ts";
 import { learnFrom, noteFailure } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
@@ -78,7 +80,8 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 
   charge(state, job, at);
-  const ended = withStopEvidence(concludePreemption(state, { ...job, state: next }), at);
+  const stopped = withStopEvidence(concludePreemption(state, { ...job, state: next }), at);
+  const ended = concludeChoice(stopped, next.attempt, next.outcome);
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;
@@ -145,7 +148,8 @@ function describeFiles(
 ): Pick<PastAttempt, "onlyLogs" | "generation"> {
   return defined({
     onlyLogs: parts.every(({ progress }) => "noResults" in progress) || undefined,
-    generation: steps?.findLast(({ attempt }) => attempt === number)?.snapshot?.generation,
+    generation: steps?.findLast((step) => step.attempt === number && !isPassedOver(step))?.snapshot
+      ?.generation,
   });
 }
 

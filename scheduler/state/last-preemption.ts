@@ -1,6 +1,5 @@
 import { supports } from "../model/format.ts";
-import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isDeclared, lastDeclaredAt, saysItResumes, takesSnapshots } from "../model/job/declared-saves.ts";
+import { findMarking, isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
 import type { ReturnReservation } from "../model/job/job-reservation.ts";
 import {
   activeAttempt,
@@ -11,7 +10,7 @@ import {
 } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
 import { isLauncherStop, usesLauncher } from "../model/command-line/exit-code.ts";
-import { SIGTERM_EXIT_CODE } from "./preemption.ts";
+import { isStopAtMark, SIGTERM_EXIT_CODE } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
 import type { ResumeTest } from "../model/job/resume-test.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
@@ -21,6 +20,7 @@ import { memoryRequestedBy } from "./capacity.ts";
 import { isProgress } from "./checkpoints.ts";
 import { concludeBefore8, describeLossBefore8 } from "./legacy/preemption-loss.ts";
 import type { StateView } from "./state-view.ts";
+import { chooseBefore9 } from "./legacy/stops.ts";
 
 type View = Pick<StateView, "mesh">;
 
@@ -47,7 +47,7 @@ export function concludePreemption(view: View, job: JobRecord): JobRecord {
   if ("rule" in preempted && !supports(view, "declaredSaves")) return concludeBefore8(job, preempted);
   const savedAt = hasSavedOnNotice(job) ? preempted.at : lastDeclaredAt(job);
   const lostMs = Math.max(0, preempted.at - (savedAt ?? state.startedAt ?? preempted.at));
-  const resuming = resumesFromMark(job, preempted) ? withoutLaterGuesses(job) : job;
+  const resuming = supports(state.attempt, "resumeChoice") ? job : chooseBefore9(job, preempted);
   if (!("rule" in preempted)) return { ...resuming, resumeTest: { ...preempted, lostMs } };
   const unsavedInARow = savedAt === undefined ? preempted.unsavedInARow : 0;
   return { ...resuming, preempted: { ...preempted, lostMs, unsavedInARow } };
@@ -74,22 +74,6 @@ function haveRanksExitedWith(job: JobRecord, codes: readonly number[]): boolean 
   );
 }
 
-function resumesFromMark(job: JobRecord, stop: Stop): boolean {
-  const isFair = "rule" in stop ? stop.rule !== "priority" : saysItResumes(job);
-  return isFair && !declaresSaveOnNotice(job.spec);
-}
-
-/** An attempt on a reservation may be stopped before its first mark, and its snapshots may then hold half a save. */
-function withoutLaterGuesses(job: JobRecord): JobRecord {
-  const { steps = [] } = job;
-  const lastDeclared = steps.findLastIndex(isDeclared);
-  // A job that was preempted just before the upgrade to format 8 may have only guesses.
-  if (lastDeclared < 0) return job;
-  const isLaterGuess = (step: CheckpointRecord, index: number): boolean =>
-    index > lastDeclared && step.attempt === job.attempts && step.snapshot !== undefined;
-  return { ...job, steps: steps.filter((step, index) => !isLaterGuess(step, index)) };
-}
-
 /** Adds to the reason of a preemption how much work it has cost. */
 export function withLoss(view: View, job: JobRecord, outcome: Outcome): Outcome {
   const preempted = findOngoing(job);
@@ -106,7 +90,11 @@ function describeLoss(job: JobRecord, preempted: Stop): string {
   const condition = takesSnapshots(spec) ? "" : ", if the program loads its save";
   if (lostMs === 0) return `no work was lost${condition}`;
   const unsaved = `${span(lostMs)} of work was not saved${condition}`;
-  if (resumesFromMark(job, preempted)) return unsaved;
+  const isFromMark =
+    takesSnapshots(spec) && supports(activeAttempt(job) ?? {}, "resumeChoice")
+      ? findMarking(steps) === "active"
+      : isStopAtMark(job, preempted);
+  if (isFromMark) return unsaved;
   const declaredAt = lastDeclaredAt(job);
   const undeclared = `it declared no save in its last ${span(lostMs)}`;
   const newest = steps?.findLast((step) => step.attempt === attempts && isProgress(step));

@@ -1,11 +1,12 @@
 // A new job may start from the files of earlier ones. An ended job may be in memory only in short (see `inShort`), so
 // these checks read none of its details.
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isLive, isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../model/job/job.ts";
+import { isLive, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { awaitsReports, listUnreported } from "./artifacts/awaited-reports.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";
+import { listCandidates } from "./resume-choice.ts";
 
 /** Why a job that is submitted at `at` (Unix ms) cannot have its inputs or its checkpoint; null if it can. */
 export function missingSource(view: StateView, spec: JobSpec, at: number): string | null {
@@ -18,22 +19,12 @@ export function missingSource(view: StateView, spec: JobSpec, at: number): strin
 export function inheritedCheckpoints(view: StateView, { resumes }: JobSpec): Pick<JobRecord, "steps"> {
   const job = resumes && view.job(resumes.job);
   if (job?.steps === undefined) return {};
-  const chosen = job.steps.filter((step) => isChosen(job, step, resumes?.attempt));
-  return { steps: chosen.map(inherit) };
+  return { steps: listCandidates(job, resumes?.attempt).map(inherit) };
 }
 
 function inherit(checkpoint: CheckpointRecord): CheckpointRecord {
-  const { unusedBy: _, verdict, ...step } = checkpoint;
+  const { unusedBy: _, marking: _marking, verdict, ...step } = checkpoint;
   return { ...step, attempt: 0, ...(verdict && verdict !== "noSave" && { verdict }) };
-}
-
-function isChosen(
-  { resumeTest }: JobSummary,
-  { name, unusedBy = [] }: CheckpointRecord,
-  attempt: number | undefined,
-): boolean {
-  const isTested = name === resumeTest?.kept && attempt === resumeTest.attempt + 1;
-  return attempt === undefined || isTested || unusedBy.includes(attempt);
 }
 
 function whyNotResumable(
@@ -52,8 +43,10 @@ function whyNotResumable(
   }
   const fromScratch = `to start from scratch: gpumesh job rerun ${id}`;
   if (job.steps === undefined) return `job ${id} ended with no checkpoint; ${fromScratch}`;
-  if (!job.steps.some((step) => isChosen(job, step, attempt)))
-    return `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
+  if (listCandidates(job, attempt).length === 0)
+    return attempt === undefined
+      ? `job ${id} ended with no marked checkpoint (gpumesh job show ${id}); ${fromScratch}`
+      : `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
   if (at >= retainedUntil(view, job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(view, job))}; ${fromScratch}`;
   return whyRunIsTaken(view, first);

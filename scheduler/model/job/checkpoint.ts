@@ -19,6 +19,13 @@ export interface Checkpoint {
  */
 export const SNAPSHOT_KINDS = ["quiet", "marked", "minor", "forced"] as const;
 
+/** `mark`: by either kind of mark. `exit`: by the savers' exit, or a quiet directory, after a promised save. `success`: by that of the job. */
+const DECLARATIONS = ["mark", "exit", "success"] as const;
+
+/** `active`: the job has itself marked a save, or its job file says that it will. `lapsed`: it has since saved twice without a mark. */
+const MARKINGS = ["active", "lapsed"] as const;
+export type Marking = (typeof MARKINGS)[number];
+
 /** A program's settings and logs alone are smaller. */
 export const NO_SAVE_BYTES_MAX = 1e6;
 
@@ -51,6 +58,14 @@ export interface CheckpointRecord {
   readonly declaredAt?: number;
   /** Format 8. The job saved it after the order to stop. The clocks of node and leader may differ, so no time can say that. */
   readonly onNotice?: true;
+  /** Format 9, as the next three. Comes with `declaredAt`. */
+  readonly declaredBy?: (typeof DECLARATIONS)[number];
+  /** The file of its named mark, relative to the directory. */
+  readonly markPath?: string;
+  /** The state of the job's marks when it was taken; absent for a job that has never marked. */
+  readonly marking?: Marking;
+  /** It has weights that the attempt has written since its last declared save. */
+  readonly hasNewWeights?: true;
   /** Format 8. A file in it, not named as a log, to which the job has appended after the mark. */
   readonly grown?: string;
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
@@ -107,6 +122,10 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   snapshot: z.object({ generation: count, kind: z.enum(SNAPSHOT_KINDS) }).exactOptional(),
   declaredAt: time.exactOptional(),
   onNotice: z.literal(true).exactOptional(),
+  declaredBy: z.enum(DECLARATIONS).exactOptional(),
+  markPath: text.exactOptional(),
+  marking: z.enum(MARKINGS).exactOptional(),
+  hasNewWeights: z.literal(true).exactOptional(),
   grown: text.exactOptional(),
   savedBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),
@@ -119,7 +138,8 @@ export const checkpointLabel = z.object({ job: z.int().min(1), step: checkpointR
 export type CheckpointLabel = z.infer<typeof checkpointLabel>;
 
 /** A named mark gives a `quiet` snapshot with `declaredAt`, so that a failed start still falls back to an older one. */
-export function isMarked({ snapshot, declaredAt, onNotice }: CheckpointRecord): boolean {
+export function isMarked({ snapshot, declaredAt, declaredBy, onNotice }: CheckpointRecord): boolean {
+  if (declaredBy !== undefined) return declaredBy === "mark";
   return snapshot?.kind === "marked" || (declaredAt !== undefined && onNotice !== true);
 }
 

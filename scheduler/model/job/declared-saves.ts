@@ -1,8 +1,9 @@
 /**
- * A save is declared or guessed. Declared is a mark, or what a job with `savesOnNotice` wrote between SIGTERM and its own exit.
+ * A save is declared or guessed. Declared is a mark, what a job with `savesOnNotice` wrote between SIGTERM and its own exit, and
+ * the last snapshot of a job that has succeeded.
  * A guess may choose the moment of a snapshot, and rank the victims of priority. It never stops a job, nor counts as saved work.
  */
-import type { CheckpointRecord } from "./checkpoint.ts";
+import { isMarked, type CheckpointRecord, type Marking } from "./checkpoint.ts";
 import type { JobRecord, JobSpec } from "./job.ts";
 import { locatePath } from "./locate-path.ts";
 import { declaresSaveOnNotice } from "./saves-on-notice.ts";
@@ -21,6 +22,26 @@ export function isDeclared(step: CheckpointRecord): boolean {
   return declaredTime(step) !== undefined;
 }
 
+/** Whether the job resumes from an older checkpoint than this one, because it marks its saves and this is only a guess. */
+export function isPassedOver(step: CheckpointRecord): boolean {
+  const { marking, snapshot } = step;
+  if (marking === undefined || snapshot === undefined || isDeclared(step)) return false;
+  return marking === "active" || snapshot.kind !== "quiet";
+}
+
+/** The state of the job's own marks; undefined if it has never marked. */
+export function findMarking(steps: readonly CheckpointRecord[] = []): Marking | undefined {
+  const telling = steps.filter((step) => step.attempt > 0 && (isMarked(step) || step.marking !== undefined));
+  const newest = telling.toSorted(compareAges).at(-1);
+  return newest && (isMarked(newest) ? "active" : newest.marking);
+}
+
+/** Negative if the first was taken before the second. */
+export function compareAges(one: CheckpointRecord, other: CheckpointRecord): number {
+  const generations = (one.snapshot?.generation ?? 0) - (other.snapshot?.generation ?? 0);
+  return one.attempt - other.attempt || generations || one.at - other.at;
+}
+
 /** When (Unix ms) the job's newest attempt last made a declared save; undefined if it has made none. */
 export function lastDeclaredAt({ attempts, steps, mark }: JobRecord): number | undefined {
   const step = steps?.findLast((one) => one.attempt === attempts && isDeclared(one));
@@ -32,7 +53,9 @@ export function lastDeclaredAt({ attempts, steps, mark }: JobRecord): number | u
 export function saysItResumes({ spec, steps, mark }: JobRecord): boolean {
   if (promisesSaves(spec) || mark !== undefined) return true;
   // Attempt 0 stands for another job, which may have run another program.
-  return steps?.some((step) => step.attempt > 0 && isDeclared(step)) === true;
+  const isOwnWord = (step: CheckpointRecord): boolean =>
+    step.attempt > 0 && isDeclared(step) && step.declaredBy !== "success";
+  return steps?.some(isOwnWord) === true || findMarking(steps) !== undefined;
 }
 
 /** Whether the job file promises a save at SIGTERM, or the mark file. */

@@ -2,6 +2,7 @@ export const JOB_WARNING_KINDS = [
   "emptyVolume",
   "limitReached",
   "droppedSave",
+  "newerSnapshot",
   "namedMark",
   "unreadableResults",
   "partialMetric",

@@ -11,6 +11,7 @@ import type { StateView } from "../state-view.ts";
 import { COPIES, holdersOf, type Artifact } from "./catalogue.ts";
 import type { CatalogueLookup } from "./lookup.ts";
 import { canHold, stays } from "./placement.ts";
+import { listCandidates } from "../resume-choice.ts";
 
 /** A whole node goes: its pool deletes the machine, an operator removes it, or its cloud has taken it away. */
 export interface WholeNode {
@@ -140,7 +141,7 @@ function forJobFiles(lookup: CatalogueLookup, { kind, id }: StoredFiles): Verdic
       ? { kind: "retention", ageMs: Math.max(0, now - instantAfter(view, job.state.endedAt, 0)) }
       : keep("a job that has not ended needs them");
 
-  const [ended, newest] = [endedAttempts(job), job.steps?.at(-1)];
+  const [ended, newest] = [endedAttempts(job), listCandidates(job).at(-1)];
   const past = ended.find((one) => one.number === attempt);
   // An ended job keeps the results of its last known attempt, although it has adopted a later checkpoint.
   const isFinal = "endedAt" in job.state && attempt === job.attempts;

@@ -5,7 +5,7 @@ import type { JobSummary } from "../../model/job/job.ts";
 import { resultsKey } from "../../model/job/results.ts";
 import { RETENTION_MS, storedContents } from "../../model/job/retention.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { isWhole } from "../checkpoints.ts";
+import { holdsPassedWeights, isWhole } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";
 import { canHold, isPermanent } from "./placement.ts";
 import { withoutNamedData } from "../../model/data/project-data.ts";
@@ -35,7 +35,7 @@ export function lastCheckpoints({
   resumeTest,
 }: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
   const usable = steps.filter(({ verdict }) => verdict !== "skipped");
-  const unused = steps.filter(({ unusedBy }) => unusedBy !== undefined);
+  const unused = steps.filter((step) => step.unusedBy !== undefined || holdsPassedWeights(step));
   const tested = steps.filter(({ name }) => name === resumeTest?.kept);
   return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused, ...tested]);
 }

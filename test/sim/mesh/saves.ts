@@ -8,6 +8,7 @@ import { saveEveryMs, writesInPlace } from "./programs.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
 import type { Run, Work } from "./work.ts";
+import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
 
 /** As in daemon/node/mark-calls.ts. */
 const FROZEN_MS_MAX = 60_000;
@@ -91,12 +92,13 @@ export class Saves {
 
   #reportStep(run: Run, kind: "quiet" | "marked", more: Partial<CheckpointRecord>, done?: () => void): void {
     const generation = this.#work.snapshot(run);
+    const marking = findMarking(this.#world.consensus.view.job(run.job)?.steps);
     const step = {
       name: String(generation),
       at: this.#wallMs(run.node),
       attempt: run.attempt.number,
       parts: [],
-      ...(!writesInPlace(run.program) && { snapshot: { generation, kind } }),
+      ...(!writesInPlace(run.program) && { snapshot: { generation, kind }, ...(marking && { marking }) }),
       ...more,
     };
     this.#send(run, (at) => ({ kind: "noteCheckpoint", at, job: run.job, step }), done);
