@@ -17,7 +17,7 @@ let turnBegunAt = 0;
 
 /** To be awaited for each file of a long loop, so that the process answers keepalives and other calls on a slow disk too. */
 export async function shareThread(): Promise<void> {
-  if (performance.now() - turnBegunAt < TURN_MS_MAX) return;
+  if (Math.abs(performance.now() - turnBegunAt) < TURN_MS_MAX) return;
   await nextTurn();
   turnBegunAt = performance.now();
 }
