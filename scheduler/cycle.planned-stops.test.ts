@@ -9,6 +9,7 @@ import {
 import { nodeId } from "./model/ids.ts";
 import type { JobSpec } from "./model/job/job.ts";
 import { TestCluster, testFacts } from "./state/testing/cluster.fixture.ts";
+import { FORMAT } from "./model/format.ts";
 
 const HOUR = 3_600_000;
 
@@ -51,7 +52,11 @@ it("a cloud's restart and a drain's deadline are planned stops too", () => {
   const pool = new FairPool(2, null);
   const notice = { id: "event", endsAt: pool.now + 5 * HOUR };
   const faults = [{ kind: "reboot", reason: "restart", since: pool.now, stopsJobs: false, notice }];
-  pool.must({ kind: "registerNode", at: pool.now, facts: { ...testFacts("dev1", { format: 8 }), faults } });
+  pool.must({
+    kind: "registerNode",
+    at: pool.now,
+    facts: { ...testFacts("dev1", { format: FORMAT }), faults },
+  });
   expect(start(pool)).toEqual({ nodes: "dev2" });
   expect(start(pool).warning).toContain("dev1 will be stopped by its cloud");
   pool.drain(["dev2"], { forMs: HOUR, reason: "new fan" });

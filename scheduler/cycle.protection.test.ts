@@ -106,13 +106,14 @@ describe("a job is not preempted", () => {
   );
 
   it.each([
-    [0, /no work was lost, if the program loads its save$/, false],
-    [143, /it declared no save in its last 2m\w*$/, true],
-    [1, /it declared no save in its last 2m\w*$/, true],
-  ])("again, if it has no directory and did not exit with 0: %i", (code, loss, isSpared) => {
+    ["exited", /no work was lost, if the program loads its save$/, false],
+    ["unknown", /it declared no save in its last 2m\w*$/, false],
+    ["terminated", /it declared no save in its last 2m\w*$/, true],
+    ["failed", /it declared no save in its last 2m\w*$/, true],
+  ] as const)("again, if it has no directory and has missed its save: %s", (savers, loss, isSpared) => {
     const { pool, victim } = contest({ checkpoint: undefined });
     pool.after(2, "stay");
-    pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(code, "stopped")] }));
+    pool.must(pool.report(victim, "dev1", { kind: "stopped", exits: [testExit(0, "stopped")], savers }));
     expect(pool.job(victim).state).toMatchObject({ because: expect.stringMatching(loss) });
     expect(mayBackfill(pool.state, pool.job(victim), pool.now)).toBe(!isSpared);
   });

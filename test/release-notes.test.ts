@@ -20,7 +20,7 @@ const changelog = `# Changelog
 
 ## 1.0.0 (2027-01-01)
 
-See [pools](docs/jobs/preemption.md#signals) and [Slurm](https://example.org/slurm).
+See [pools](docs/jobs/preemption.md#grace-period) and [Slurm](https://example.org/slurm).
 `;
 
 it("takes only the section of the version", () => {
@@ -29,7 +29,7 @@ it("takes only the section of the version", () => {
 
 it("links to the manual at the version's tag, and leaves other links alone", () => {
   expect(extractReleaseNotes(changelog, "1.0.0", url)).toBe(
-    `See [pools](${url}/blob/v1.0.0/docs/jobs/preemption.md#signals) and [Slurm](https://example.org/slurm).`,
+    `See [pools](${url}/blob/v1.0.0/docs/jobs/preemption.md#grace-period) and [Slurm](https://example.org/slurm).`,
   );
 });
 

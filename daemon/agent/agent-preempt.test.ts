@@ -73,7 +73,7 @@ it("the command and the ranks pause with the lease", async () => {
     expect(machine.executor.isPaused(handleIn(machine), name)).toBe(true);
 });
 
-it("the next daemon knows when the grace period began, and that no save was in progress", async () => {
+it("the next daemon knows when the grace period began, and when SIGTERM was sent", async () => {
   const { machine, leader, line, agent } = await connected(() => RUNS);
   const attempt = await attemptOf();
   line.prepare(attempt, { ...jobSpec(1), checkpoint: { path: "steps", savedBy: "firstNode" } });
@@ -84,13 +84,12 @@ it("the next daemon knows when the grace period began, and that no save was in p
   vi.setSystemTime(noticeAt);
   afterwards(() => vi.useRealTimers());
   line.send({ stop: { term: 1, jobId: JOB, attempt: 1, fence: attempt.fence, graceMs: GRACE_MS } });
-  await until(() => agent.part(JOB, 1)?.entry.wasQuietAtStop === true);
+  await until(() => agent.part(JOB, 1)?.entry.notice !== undefined);
   agent.stop();
   vi.setSystemTime(noticeAt + 12_000);
   const next = await daemonOn(machine, leader.member(1));
   expect(next.part(JOB, 1)?.entry).toMatchObject({
     kind: "started",
-    notice: { at: noticeAt, open: ["half.pt"] },
-    wasQuietAtStop: true,
+    notice: { at: noticeAt, sigtermAt: noticeAt },
   });
 });

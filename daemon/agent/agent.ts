@@ -248,7 +248,7 @@ export class Agent {
       gpus: this.#gpus,
       poolHooks: this.#poolHooks,
       onReport: () => this.#report(key),
-      onSession: () => this.#link.sendNewSessions(),
+      onActivity: () => this.#link.sendUrgentActivities(),
     };
   }
 
@@ -405,7 +405,7 @@ export class Agent {
       part.mayRelease = order.mayRelease;
       if (part.isEnding) this.#background(part.stop(order.graceMs, order.ranksEnded));
       else if (order.runOnPreempt) this.#background(this.#preempt(part, order.graceMs));
-      else this.#endPart(part, order.graceMs);
+      else this.#endPart(part, order.graceMs, order.ranksEnded);
     } else if (order.fence !== null) {
       await this.#bury(job, order.attempt, order.fence);
     }
@@ -423,8 +423,8 @@ export class Agent {
   }
 
   /** Tries until the part is proven gone, and reports nothing before that. */
-  #endPart(part: PartRunner, graceMs: number): void {
-    part.stop(graceMs).then(
+  #endPart(part: PartRunner, graceMs: number, isOverOnAllNodes = false): void {
+    part.stop(graceMs, isOverOnAllNodes).then(
       () => {
         this.#parts.delete(part.name);
         this.#deadlines.forget(part.name);

@@ -10,6 +10,7 @@ import type { JobId } from "../../scheduler/model/ids.ts";
 import { jobId } from "../../scheduler/model/ids.ts";
 import { parseAttempt, parseJobSpec, parsePartReport } from "../../scheduler/model/schemas.ts";
 import { metricReading, type MetricReading } from "../../scheduler/model/metrics/metric.ts";
+import { SAVERS_ENDS, type SaversEnd } from "../../scheduler/model/job/savers.ts";
 
 /**
  * How many entries the ledger reads when it opens: the node must renew its lease meanwhile. The oldest finished
@@ -41,8 +42,8 @@ export interface AssignedEntry {
   /** The end of a grace period that has begun with `onPreempt` (Unix ms). */
   readonly killAt?: number;
   readonly notice?: StopNotice;
-  /** No save was in progress at SIGTERM. */
-  readonly wasQuietAtStop?: true;
+  /** Set with `exits`, if it had started. */
+  readonly savers?: SaversEnd;
   /** Its GPUs may belong to another attempt by now. */
   readonly isReleased?: true;
   /** As in the report that the attempt has stopped. */
@@ -56,7 +57,9 @@ export interface AssignedEntry {
 export interface StopNotice {
   /** Unix ms. */
   readonly at: number;
-  /** The names of the files that a job with `savesOnNotice` had open for writing. */
+  /** When its savers got SIGTERM; absent while `onPreempt` runs, and in entries before 0.8.0. */
+  readonly sigtermAt?: number;
+  /** The names of the files that a job with `savesOnNotice` had open for writing at either instant. */
   readonly open: readonly string[];
 }
 
@@ -238,8 +241,10 @@ const envelope = z.discriminatedUnion("kind", [
     exits: z.unknown(),
     bootId: z.string().exactOptional(),
     killAt: z.number().exactOptional(),
-    notice: z.object({ at: z.number(), open: z.array(z.string()) }).exactOptional(),
-    wasQuietAtStop: z.literal(true).exactOptional(),
+    notice: z
+      .object({ at: z.number(), sigtermAt: z.number().exactOptional(), open: z.array(z.string()) })
+      .exactOptional(),
+    savers: z.enum(SAVERS_ENDS).exactOptional(),
     isReleased: z.literal(true).exactOptional(),
     noRankBegan: z.literal(true).exactOptional(),
     noResults: z.literal(true).exactOptional(),
@@ -287,7 +292,7 @@ function parseEntry(text: string): LedgerEntry {
     ...(entry.bootId !== undefined && { bootId: entry.bootId }),
     ...(entry.killAt !== undefined && { killAt: entry.killAt }),
     ...(entry.notice && { notice: entry.notice }),
-    ...(entry.wasQuietAtStop && { wasQuietAtStop: true }),
+    ...(entry.savers && { savers: entry.savers }),
     ...(entry.isReleased && { isReleased: true }),
     ...(entry.noRankBegan && { noRankBegan: true }),
     ...(entry.noResults && { noResults: true }),

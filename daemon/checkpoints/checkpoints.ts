@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../runtime/errors.ts";
 import { supports } from "../../scheduler/model/format.ts";
 import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
-import { entryKey, type AssignedEntry, type StopNotice } from "../agent/ledger.ts";
+import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import type { NamedMark } from "../agent/part/checkpoint-watch.ts";
 import type { Readiness } from "../agent/part/hooks/hook.ts";
@@ -63,18 +63,10 @@ export class Checkpoints implements JobCheckpoints {
     return this.replicated.find(attempt)?.activity ?? null;
   }
 
-  beginGracePeriod(entry: AssignedEntry): StopNotice | undefined {
-    return this.replicated.find(entryKey(entry))?.beginGracePeriod() ?? this.#shared.beginGracePeriod(entry);
-  }
-
   async stopping(entry: AssignedEntry): Promise<void> {
-    this.beginGracePeriod(entry);
-    const looked = this.replicated.find(entryKey(entry))?.stopping() ?? this.#shared.stopping(entry);
+    this.#shared.stopping(entry);
+    const looked = this.replicated.find(entryKey(entry))?.stopping();
     if (looked !== undefined) await Promise.race([looked, sleep(STOP_DELAY_MS_MAX)]);
-  }
-
-  wasQuietAtStop(entry: AssignedEntry): Promise<boolean> {
-    return this.replicated.find(entryKey(entry))?.wasQuietAtStop() ?? this.#shared.wasQuietAtStop(entry);
   }
 
   async settle(entry: AssignedEntry): Promise<void> {

@@ -52,7 +52,7 @@ export class BlamingExecutor extends ProcessExecutor {
     this.#reasons.delete(part.id);
   }
 
-  /** Suspends all processes. TERM comes with CONT, so that they can end (shim/group.sh, ask_group). */
+  /** Suspends all processes. TERM comes with CONT, so that they can end (`ask` in shim/stop.sh). */
   async #hold(part: PartHandle): Promise<void> {
     const held = new Set<number>();
     for (let before = -1; before < held.size;) {

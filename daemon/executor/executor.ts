@@ -2,6 +2,7 @@ import type { FolderMount } from "./containers/folder-mount.ts";
 import type { JobView } from "./job-view.ts";
 import type { BindMount } from "../../scheduler/model/pool/job-settings.ts";
 import type { ResolvedImage } from "../../scheduler/model/job/resolved-image.ts";
+import type { SaverExit } from "../../scheduler/model/job/savers.ts";
 
 /**
  * The port behind which a node runs the commands of a job attempt.
@@ -72,7 +73,7 @@ export interface Executor {
    */
   freeze(part: PartHandle, forMs: number, options?: { readonly untilStop?: boolean }): Promise<void>;
 
-  /** Sends TERM to the command's whole group and KILL after `graceMs`. Of several calls the earliest KILL counts. */
+  /** Sends TERM to the command's whole group, its savers first, and KILL after `graceMs`. Of several calls the earliest KILL counts. */
   stop(part: PartHandle, name: string, graceMs: number): Promise<CommandExit>;
 
   /**
@@ -80,6 +81,12 @@ export interface Executor {
    * none that carries its token. Nothing of the part starts afterwards. Safe to repeat, and for a part never opened.
    */
   endPart(part: PartHandle, graceMs: number): Promise<PartEnd>;
+
+  /** While the part is held, a stop leaves its launchers and the processes that wait for savers alone, because other nodes may need them. */
+  holdStop(part: PartHandle, isHeld: boolean): void;
+
+  /** Whether the command has ended, or its stop waits for no saver any more. */
+  haveSaversEnded(part: PartHandle, name: string): boolean;
 
   /**
    * Moves the instant from which the part is **paused**: none of its processes runs. A deadline ahead resumes it within a
@@ -216,7 +223,7 @@ export interface StartedCommand {
 export type EndedBy = "itself" | "stopped" | "deadline" | "shim-lost";
 
 export interface CommandExit {
-  /** As a shell gives it: 126 and 127 for a program that cannot run, 128 + n for signal n. */
+  /** As a shell gives it: 126 and 127 for a program that cannot run, 128 + n for signal n. After a stop, that of its savers if it is known. */
   readonly code: number;
   /** The signal that `code` stands for. A program that exits with such a code by itself looks the same. */
   readonly signal: NodeJS.Signals | null;
@@ -224,6 +231,8 @@ export interface CommandExit {
   readonly startedAtMs: number;
   readonly endedAtMs: number;
   readonly reason: string | null;
+  /** The processes that have caught TERM at a stop; absent if none was sent, and from the shim of an older release. */
+  readonly savers?: readonly SaverExit[];
 }
 
 export type PartEnd =

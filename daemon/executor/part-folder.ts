@@ -4,6 +4,7 @@
  *     <stateDir>/parts/<id>/part.json          the handle and the deadline file's path
  *     <stateDir>/parts/<id>/token              what marks the part's processes: an entry of their environment, and a limit
  *     <stateDir>/parts/<id>/ended              nothing of this part may start any more; when the rest is killed
+ *     <stateDir>/parts/<id>/hold               savers may still run in another command, or on another node
  *     <stateDir>/parts/<id>/abandoned          no daemon will come back for it, so its shims kill it
  *     <stateDir>/parts/<id>/gone               proof that no process of the part is left
  *     <stateDir>/parts/<id>/account/           the user database that commands see under an account of the mesh
@@ -29,6 +30,7 @@ import {
 import { limitMark } from "./processes/tagged-processes.ts";
 import { isAlive, isGone } from "./processes/processes.ts";
 import { setTimeout as sleep } from "node:timers/promises";
+import { SIGKILL_EXIT_CODE, type SaverExit } from "../../scheduler/model/job/savers.ts";
 
 const END_MS_MAX = 10_000;
 
@@ -118,6 +120,11 @@ export class PartFolder {
     return existsSync(join(this.path, "ended"));
   }
 
+  hold(isHeld: boolean): void {
+    if (isHeld) writeMark(join(this.path, "hold"));
+    else rmSync(join(this.path, "hold"), { force: true });
+  }
+
   markGone(): void {
     writeMark(join(this.path, "gone"));
   }
@@ -193,13 +200,20 @@ export class CommandFolder {
     return existsSync(join(this.path, "returned"));
   }
 
+  get haveSaversEnded(): boolean {
+    return existsSync(join(this.path, "saved"));
+  }
+
   exit(): CommandExit | undefined {
     const match = /^(\d+) (\S+) (\d+) (\d+) ?([^]*)$/.exec(this.#line("exit") ?? "");
     if (match === null) return undefined;
-    const [, code, endedBy, startedAt, endedAt, reason] = match;
+    const [, ownCode, endedBy, startedAt, endedAt, reason] = match;
+    const savers = endedBy === "stopped" ? this.#savers(Number(ownCode)) : undefined;
+    const code = findSaversCode(savers ?? []) ?? Number(ownCode);
     return {
-      code: Number(code),
-      signal: signalOf(Number(code)),
+      code,
+      signal: signalOf(code),
+      ...(savers && { savers }),
       endedBy: endedBy as EndedBy,
       startedAtMs: Number(startedAt) * 10,
       endedAtMs: Number(endedAt) * 10,
@@ -244,6 +258,12 @@ export class CommandFolder {
     writeMark(join(this.path, "lost"));
   }
 
+  #savers(ownCode: number): readonly SaverExit[] | undefined {
+    const parse = (word: string): SaverExit =>
+      word === "command" ? ownCode : /^\d+$/.test(word) ? Number(word) : word === "killed" ? word : "unknown";
+    return this.#line("savers")?.split(" ").filter(Boolean).map(parse);
+  }
+
   #line(file: string): string | undefined {
     return readDisposable(join(this.path, file), parseLine);
   }
@@ -258,6 +278,13 @@ export function tokenEntry(part: PartHandle): string {
 export function signalOf(code: number): NodeJS.Signals | null {
   const found = Object.entries(constants.signals).find(([, number]) => number === code - 128);
   return found === undefined ? null : (found[0] as NodeJS.Signals);
+}
+
+/** The first code other than 0, or 0 if all have given that; undefined if there is no saver, or an unknown one may have failed. */
+function findSaversCode(savers: readonly SaverExit[]): number | undefined {
+  const others = savers.filter((exit) => exit !== 0);
+  if (others.length === 0) return savers.length > 0 ? 0 : undefined;
+  return others.includes("killed") ? SIGKILL_EXIT_CODE : others.find((exit) => typeof exit === "number");
 }
 
 /** Writes an instant for shims to read, unless there is an earlier one. Returns the instant that counts. */

@@ -197,14 +197,30 @@ export class ProcessExecutor implements Executor {
     if (this.#folder(part).gone) return;
     const [commands, beganMs] = [this.#running(part), bootClockMs()];
     writeDeadline(`${this.#openRecord(part).deadlineFile}.snapshot`, forMs && beganMs + forMs);
-    for (const guard of commands.flatMap((command) => guardOf(command, this.#bootId) ?? []))
-      sendSignal(guard, "SIGUSR1");
+    this.#wakeGuards(commands);
     if (forMs === 0) return;
     const groups = commands.map((command) => this.#group(part, command));
     const isFrozen = (): boolean => groups.every((group) => group.isFrozen());
     const waitMsMax = untilStop ? STOP_WAIT_MS_MAX : FREEZE_WAIT_MS_MAX;
     while (!isFrozen() && bootClockMs() - beganMs < waitMsMax) await sleep(5);
     if (untilStop && !isFrozen()) throw new Error("the ranks did not freeze in time");
+  }
+
+  holdStop(part: PartHandle, isHeld: boolean): void {
+    const folder = this.#folder(part);
+    if (!existsSync(folder.path)) return;
+    folder.hold(isHeld);
+    if (!isHeld) this.#wakeGuards(this.#running(part));
+  }
+
+  haveSaversEnded(part: PartHandle, name: string): boolean {
+    const command = this.#folder(part).command(name);
+    return command.haveSaversEnded || this.#state(command).kind !== "running";
+  }
+
+  #wakeGuards(commands: readonly CommandFolder[]): void {
+    for (const guard of commands.flatMap((command) => guardOf(command, this.#bootId) ?? []))
+      sendSignal(guard, "SIGUSR1");
   }
 
   #running(part: PartHandle): readonly CommandFolder[] {

@@ -117,11 +117,13 @@ function orderFor(
       });
       const graceMs = graceMsOf(view, job, state, now);
       const left = attempt.parts.filter((other) => !isGone(other));
+      // Before format 9, only the launchers of MPI are left then.
+      const restMs = supports(attempt, "resumeChoice") ? graceMs : Math.min(graceMs, STOP_GRACE_MS);
       if (graceMs > 0 && left.every(({ node }) => haveRanksEnded(node, job.id, attempt.number)))
         return {
           key: `end ${name}`,
           message: () => ({
-            stop: { ...stop(), graceMs: Math.min(graceMs, STOP_GRACE_MS), ranksEnded: true },
+            stop: { ...stop(), graceMs: restMs, ranksEnded: true },
           }),
         };
       if (graceMs > 0 && job.spec.onPreempt !== undefined && isEvicted(state))

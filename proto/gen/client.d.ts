@@ -525,7 +525,7 @@ interface CheckpointStatus__Output {
    */
   'saveBytes'?: (number);
   /**
-   * The job has marked it, or has saved it on SIGTERM with savesOnNotice. Any other may hold half a save, or none.
+   * The job has marked it, has saved it on SIGTERM with savesOnNotice, or has succeeded with it. Any other may hold half a save, or none.
    */
   'declared'?: (boolean);
   '_copyMs'?: "copyMs";
@@ -2504,7 +2504,8 @@ interface KeptUpload__Output {
 }
 interface ResumeTestStop__Output {
   /**
-   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, or `lost` with a node.
+   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, `unknown` if a script or launcher has hidden their
+   * exit code, or `lost` with a node.
    */
   'ending': (string);
   /**

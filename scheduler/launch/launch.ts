@@ -2,7 +2,6 @@ import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job
 import { usesFramework } from "../model/job/toolkit.ts";
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
-import { exitCodeTrap } from "../model/command-line/exit-code.ts";
 import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
@@ -19,6 +18,7 @@ import { setupTask } from "./setup.ts";
 import { quoteWord, userLine } from "./shell.ts";
 import { excessOfWorkers, tensorFlowPorts, tensorFlowTasks } from "./tensorflow.ts";
 import { rankEnvironment } from "./torch.ts";
+import { supports } from "../model/format.ts";
 
 export type { LaunchInput, LaunchRefused, NodePaths, PartLaunch, TaskLaunch } from "./launch-input.ts";
 
@@ -48,7 +48,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];
   const omission = input.attempt.omitsDirectory && 'rmdir "$GPUMESH_CHECKPOINT_DIR" 2>/dev/null || :';
   const checks = [omission, environmentCheck(input.spec), line.check, check].flatMap((text) => text ?? []);
-  const command = exitCodeTrap(input.spec, input.attempt) + prelude + line.text;
+  const command = prelude + line.text;
   return {
     kind: "launch",
     tasks: tasksOfPart(input.spec, input.partIndex).length > 0 ? tasksOf(input, node, command) : [],
@@ -148,11 +148,10 @@ function mpirunTask(input: LaunchInput, node: NodeEnvironment, line: string): Ta
     [poolMountRoot, "GPUMESH_MOUNT_ROOT"] as const,
     [mountRoot, "GPUMESH_JOB_MOUNT_ROOT"] as const,
   ].reduce((text, [folder, variable]) => ofNode(text, folder, variable), line);
-  const argv = mpirunCommand(
-    rankCount(input.spec),
-    everywhere,
-    isOnLoopback(input.attempt) && input.spec.nodeCount > 1,
-  );
+  const argv = mpirunCommand(rankCount(input.spec), everywhere, {
+    isOneMachine: isOnLoopback(input.attempt) && input.spec.nodeCount > 1,
+    shimsHoldRanks: supports(input.attempt, "resumeChoice"),
+  });
   return soleTask("mpirun", argv, node.environment);
 }
 

@@ -227,10 +227,14 @@ exec "$@"`;
  * its own host file in the environment. mpirun gives its own folder and limits to its ranks. So each rank first sets
  * those of its own node, and then runs the user's line.
  */
-export function mpirunCommand(processCount: number, line: string, isOneMachine = false): readonly string[] {
+export function mpirunCommand(
+  processCount: number,
+  line: string,
+  { isOneMachine = false, shimsHoldRanks = true } = {},
+): readonly string[] {
   // With one dash, Open MPI 5.0.11 takes `none` for the program. Two were run with it, 4.1, MPICH 4.0 and Intel MPI 2021.17.
   const options = ["-np", String(processCount), "--bind-to", "none", "--map-by", "slot"];
-  const ranks = ["/bin/sh", "-c", RANK_SCRIPT, "rank", line];
+  const ranks = ["/bin/sh", "-c", rankScript(shimsHoldRanks), "rank", line];
   return [
     "/bin/sh",
     "-c",
@@ -276,7 +280,7 @@ exec mpirun "$@"`;
 
 /**
  * mpirun ends all ranks when one has failed or has never called MPI_Finalize, even if others still save their work.
- * So when the job was told to stop, a rank that has ended waits for the others (daemon/agent/part/rank-mark.ts).
+ * So at a stop the shims suspend this shell, which they know by its name, until the savers of all nodes have ended (shim/stop.sh).
  *
  * Hydra continues when a rank ends with a code other than 0, although the others may wait for that rank for ever.
  * Only a rank that dies of a signal ends the job. PMI_RANK is set by Hydra. Hydra also gives the head's HYDRA_IFACE
@@ -285,7 +289,8 @@ exec mpirun "$@"`;
  *
  * On a full disk a rank waits until it can write its mark, so that the job does not fail for a file of the mesh.
  */
-const RANK_SCRIPT = `until echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"; do
+function rankScript(shimsHoldRanks: boolean): string {
+  return `until echo begun >>"$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"; do
   [ -w "$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}" ] && sleep 1 || exit
 done
 [ "$HWLOC_PLUGINS_PATH" != ${NO_PLUGINS} ] || unset HWLOC_PLUGINS_PATH
@@ -293,16 +298,22 @@ done
 cd "$GPUMESH_WORKING_DIRECTORY" || exit
 [ -z "$${OWN_INTERFACE}" ] || export OMPI_MCA_btl_tcp_if_include="$${OWN_INTERFACE}"
 [ -z "$PMI_RANK" ] || [ -z "$HYDRA_IFACE" ] || export MPIR_CVAR_NEMESIS_TCP_NETWORK_IFACE="$HYDRA_IFACE"
-trap : TERM
+printf gpumesh-sh 2>/dev/null >/proc/self/comm
+asked=
+trap asked=1 TERM
 /bin/sh -c "$1"
 code=$?
-mark="$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"
-if grep -qx told "$mark"; then
-  printf 'exit %s\\nended\\n' "$code" >>"$mark"
-  until grep -qsx over "$mark"; do sleep 1; done
-  exit 0
-fi
+${shimsHoldRanks ? '[ -z "$asked" ] || [ ! -s "$GPUMESH_STOP_FILE" ] || exit 0' : WAIT_BEFORE_9}
 [ "$code" != 0 ] || exit 0
 [ -z "$PMI_RANK" ] || kill -KILL $$
 [ "$code" -le 128 ] || kill "-$((code - 128))" $$
 exit "$code"`;
+}
+
+/** Before format 9, a stopped rank waits by itself (daemon/agent/part/rank-mark.ts). */
+const WAIT_BEFORE_9 = `mark="$GPUMESH_ATTEMPT_DIR/${RANK_MARK_NAME}"
+if grep -qx told "$mark"; then
+  printf 'exit %s\\nended\\n' "$code" >>"$mark"
+  until grep -qsx over "$mark"; do sleep 1; done
+  exit 0
+fi`;

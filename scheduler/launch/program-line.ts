@@ -4,7 +4,7 @@ import { horovodCheck } from "./horovod.ts";
 import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { launcherLine } from "./node-launchers.ts";
 import { placeholderGuard } from "../model/command-line/placeholder.ts";
-import { rayDriver, rayLine } from "./ray.ts";
+import { rayLine } from "./ray.ts";
 import { quoteWord, userLine, withArguments } from "./shell.ts";
 import { mapLine } from "./map.ts";
 
@@ -30,7 +30,7 @@ export function programLine(input: LaunchInput, expander: Expander): ProgramLine
     case "everyNode": {
       const text = userLine(placeholderGuard(toolkit.commandLine) + toolkit.commandLine);
       if (usesFramework(toolkit, "ray")) {
-        const driver = rayDriver(input, text);
+        const driver = `/bin/sh -c ${quoteWord(text)}`;
         return { kind: "line", text: rayLine(input, "python3", driver), programs: ["python3", "ray"] };
       }
       if (items === undefined) return { kind: "line", text, programs: [] };

@@ -1,4 +1,3 @@
-import { EXIT_CODE_TRAP, reportsExitCode } from "../model/command-line/exit-code.ts";
 import { supports } from "../model/format.ts";
 import type { Attempt, JobSpec, Part } from "../model/job/job.ts";
 import { PAUSE_MS_MAX } from "../model/job/pause.ts";
@@ -17,7 +16,8 @@ export function rayLine(input: LaunchInput, python: string, driver: string): str
   const port = attempt.launch.rendezvousPort;
   const first = privatePorts(input);
   const start = [
-    `ray start --disable-usage-stats ${rayResources(part, spec)}`,
+    // The driver may need the cluster for its last save, so the shim stops it last (shim/stop.sh).
+    `GPUMESH_SERVICE=1 ray start --disable-usage-stats ${rayResources(part, spec)}`,
     `--node-ip-address ${hostOf(part)} --node-name ${quoteWord(part.node)}`,
     ...(first === null ? [] : ["--min-worker-port 0 --max-worker-port 0 --dashboard-agent-listen-port 0"]),
   ].join(" ");
@@ -28,12 +28,6 @@ export function rayLine(input: LaunchInput, python: string, driver: string): str
     return `until ${turn}${start} --address ${quoteWord(headAddress(attempt))} --block; do sleep 1; done`;
   const ports = first === null ? "" : ` --dashboard-port ${first} --ray-client-server-port ${first + 1}`;
   return `${start} --head --port ${port}${ports} >&2 && ${waitFor} nodes ${attempt.parts.length} && ${driver} && ${waitFor} jobs`;
-}
-
-/** A user's line as the driver, in a shell of its own. Both shells pass on the exit code of a promised save. */
-export function rayDriver({ spec, attempt }: LaunchInput, line: string): string {
-  if (!reportsExitCode(spec, attempt)) return `/bin/sh -c ${quoteWord(line)}`;
-  return `trap 'exit $?' TERM && /bin/sh -c ${quoteWord(EXIT_CODE_TRAP + line)}`;
 }
 
 function headAddress(attempt: Attempt): string {

@@ -15,6 +15,7 @@ import { RDMA_KINDS } from "./node/rdma.ts";
 import { jobSettings, poolCommand } from "./pool/job-settings.ts";
 import { metricReading, type MetricReading } from "./metrics/metric.ts";
 import { resolvedImage } from "./job/resolved-image.ts";
+import { SAVERS_ENDS } from "./job/savers.ts";
 
 /**
  * Schemas of the documents that daemons send each other and keep on disk. A peer's certificate proves who it is, not
@@ -233,6 +234,8 @@ const stopped = z.object({
   noRankBegan: z.literal(true).exactOptional(),
   /** It has written nothing but logs. From format 4 on. */
   noResults: z.literal(true).exactOptional(),
+  /** Format 9. Absent if it had not started. */
+  savers: z.enum(SAVERS_ENDS).exactOptional(),
 });
 
 export const survey = z

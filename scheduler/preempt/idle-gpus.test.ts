@@ -3,6 +3,7 @@ import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import type { JobId } from "../model/ids.ts";
 import { Visibility } from "../state/visibility.ts";
+import { FORMAT } from "../model/format.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";
 const FIVE_MINUTES = { maxRunSeconds: 300 };
@@ -93,7 +94,7 @@ describe("a short job", () => {
     pool.after(31);
     pool.expire("dev4");
     pool.after(1);
-    pool.register("dev4", { format: 8 });
+    pool.register("dev4", { format: FORMAT });
     pool.finish(test);
     pool.after(0);
     expect([pool.where(gang), pool.where(older)]).toEqual([NODES, "queued"]);
@@ -189,7 +190,7 @@ describe("a short job", () => {
 
   it("stops no colleague's gang for a user who holds a node", () => {
     const { pool } = withGang();
-    pool.register("dev5", { format: 8 });
+    pool.register("dev5", { format: FORMAT });
     pool.runOn("dev5", "bob", 8);
     pool.ask("bob", 1, FIVE_MINUTES);
     pool.after(2);

@@ -4,6 +4,7 @@ import {
   destinationOf,
   findReturn,
   hasSavedOnNotice,
+  withdrawUnprovenSave,
   withLoss,
 } from "./last-preemption.ts";
 import { defined } from "../model/defined.ts";
@@ -80,7 +81,8 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   if (next.kind !== "terminating" || !next.attempt.parts.every(isGone)) return;
 
   charge(state, job, at);
-  const stopped = withStopEvidence(concludePreemption(state, { ...job, state: next }), at);
+  const checked = withdrawUnprovenSave({ ...job, state: next });
+  const stopped = withStopEvidence(concludePreemption(state, checked), at);
   const ended = concludeChoice(stopped, next.attempt, next.outcome);
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);

@@ -1,16 +1,9 @@
 import { supports } from "../model/format.ts";
 import { findMarking, isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
 import type { ReturnReservation } from "../model/job/job-reservation.ts";
-import {
-  activeAttempt,
-  type JobRecord,
-  type Outcome,
-  type ReportedExit,
-  type ReservedPart,
-} from "../model/job/job.ts";
+import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
-import { isLauncherStop, usesLauncher } from "../model/command-line/exit-code.ts";
-import { isStopAtMark, SIGTERM_EXIT_CODE } from "./preemption.ts";
+import { isStopAtMark } from "./preemption.ts";
 import type { LastPreemption } from "../model/job/preemption.ts";
 import type { ResumeTest } from "../model/job/resume-test.ts";
 import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
@@ -20,7 +13,8 @@ import { memoryRequestedBy } from "./capacity.ts";
 import { isProgress } from "./checkpoints.ts";
 import { concludeBefore8, describeLossBefore8 } from "./legacy/preemption-loss.ts";
 import type { StateView } from "./state-view.ts";
-import { chooseBefore9 } from "./legacy/stops.ts";
+import { chooseBefore9, hasSavedOnNoticeBefore9 } from "./legacy/stops.ts";
+import { findWorstEnd, mayHaveSaved, type SaversEnd } from "../model/job/savers.ts";
 
 type View = Pick<StateView, "mesh">;
 
@@ -50,28 +44,40 @@ export function concludePreemption(view: View, job: JobRecord): JobRecord {
   const resuming = supports(state.attempt, "resumeChoice") ? job : chooseBefore9(job, preempted);
   if (!("rule" in preempted)) return { ...resuming, resumeTest: { ...preempted, lostMs } };
   const unsavedInARow = savedAt === undefined ? preempted.unsavedInARow : 0;
-  return { ...resuming, preempted: { ...preempted, lostMs, unsavedInARow } };
+  const isUnknown = supports(state.attempt, "resumeChoice") && findSaversEnd(job) === "unknown";
+  return {
+    ...resuming,
+    preempted: { ...preempted, lostMs, unsavedInARow, ...(isUnknown && { hasUnknownExit: true }) },
+  };
 }
 
 /** Whether the attempt that has just ended has kept its promise to save at SIGTERM. */
 export function hasSavedOnNotice(job: JobRecord): boolean {
   const { state, spec, steps = [] } = job;
   if (!declaresSaveOnNotice(spec) || state.kind !== "terminating" || state.startedAt === null) return false;
+  if (!supports(state.attempt, "resumeChoice")) return hasSavedOnNoticeBefore9(job);
   // Nobody sees a save outside a checkpoint directory.
-  if (spec.checkpoint === undefined) return haveRanksExitedWith(job, [0]);
-  const isSeen = steps.some(({ attempt, onNotice }) => attempt === job.attempts && onNotice === true);
-  // On shared storage, the first node does not see how the others end.
-  return isSeen && (takesSnapshots(spec) || haveRanksExitedWith(job, [0, SIGTERM_EXIT_CODE]));
+  if (spec.checkpoint === undefined) return findSaversEnd(job) === "exited";
+  return steps.some(({ attempt, onNotice }) => attempt === job.attempts && onNotice === true);
 }
 
-function haveRanksExitedWith(job: JobRecord, codes: readonly number[]): boolean {
-  const isExpected = (exit: ReportedExit, partIndex: number): boolean =>
-    codes.includes(exit.code) || (usesLauncher(job.spec, partIndex) && isLauncherStop(exit));
+/** How the savers of the attempt that has just ended have ended on all its nodes. */
+export function findSaversEnd(job: JobRecord): SaversEnd {
   const parts = activeAttempt(job)?.parts ?? [];
-  return parts.every(
-    ({ progress }, partIndex) =>
-      progress.kind === "stopped" && progress.exits.every((exit) => isExpected(exit, partIndex)),
+  return findWorstEnd(
+    parts.map(({ progress }) => (progress.kind === "stopped" ? (progress.savers ?? "none") : "killed")),
   );
+}
+
+/** On shared storage, the first node declares the last save without knowing how the other nodes end. */
+export function withdrawUnprovenSave(job: JobRecord): JobRecord {
+  const { steps = [], attempts } = job;
+  const last = steps.at(-1);
+  if (last?.attempt !== attempts || last.snapshot !== undefined || last.declaredBy === undefined) return job;
+  const end = findSaversEnd(job);
+  if (end === "none" || (last.declaredBy === "mark" ? mayHaveSaved(end) : end === "exited")) return job;
+  const { declaredAt: _at, declaredBy: _by, onNotice: _onNotice, ...guess } = last;
+  return { ...job, steps: [...steps.slice(0, -1), guess] };
 }
 
 /** Adds to the reason of a preemption how much work it has cost. */

@@ -206,8 +206,8 @@ function hasWarning(job: JobRecord): boolean {
 function hasMissedItsSave({ spec, preempted, resumeTest }: JobRecord): boolean {
   if (!declaresSaveOnNotice(spec)) return false;
   if (resumeTest?.stop && resumeTest.attempt > (preempted?.attempt ?? 0))
-    return !resumeTest.stop.savedOnNotice;
-  if (preempted === undefined) return false;
+    return !resumeTest.stop.savedOnNotice && resumeTest.stop.ending !== "unknown";
+  if (preempted === undefined || preempted.hasUnknownExit) return false;
   const mayComeEarly = preempted.rule === "backfill" || preempted.rule === "priority";
   return preempted.lostMs > (mayComeEarly ? STARTUP_MS_MAX : 0);
 }

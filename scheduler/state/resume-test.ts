@@ -11,11 +11,14 @@ import {
 import { activeAttempt, type JobRecord } from "../model/job/job.ts";
 import type { ResumeTest, ResumeTestStop } from "../model/job/resume-test.ts";
 import { isProgress } from "./checkpoints.ts";
-import { hasSavedOnNotice } from "./last-preemption.ts";
-import { hasHandledSignal, ranUntil, SIGKILL_EXIT_CODE } from "./preemption.ts";
+import { findSaversEnd, hasSavedOnNotice } from "./last-preemption.ts";
+import { ranUntil } from "./preemption.ts";
 import { whyNotRestarted, whyUnsaved } from "./protection.ts";
 import { reservedForOthers } from "./reservation.ts";
 import type { StateView } from "./state-view.ts";
+import { supports } from "../model/format.ts";
+import type { SaversEnd } from "../model/job/savers.ts";
+import { findEndingBefore9 } from "./legacy/stops.ts";
 
 /** Follows the job's name in a sentence; null if the job may be tested at `now` (Unix ms). */
 export function whyNotTested(
@@ -94,8 +97,17 @@ function toReading(change: CheckpointChange): ResumeTest["reading"] {
   return change.awaitsRead ? "unread" : "unseen";
 }
 
+const ENDINGS = {
+  none: "sigterm",
+  exited: "exit",
+  unknown: "unknown",
+  terminated: "sigterm",
+  failed: "exit",
+  killed: "sigkill",
+} as const satisfies Record<SaversEnd, ResumeTestStop["ending"]>;
+
 function findEnding(job: JobRecord): ResumeTestStop["ending"] {
-  if (activeAttempt(job)?.parts.some(({ progress }) => progress.kind === "lost")) return "lost";
-  if (hasHandledSignal(job)) return "exit";
-  return hasHandledSignal(job, [SIGKILL_EXIT_CODE]) ? "sigterm" : "sigkill";
+  const attempt = activeAttempt(job);
+  if (attempt?.parts.some(({ progress }) => progress.kind === "lost")) return "lost";
+  return supports(attempt ?? {}, "resumeChoice") ? ENDINGS[findSaversEnd(job)] : findEndingBefore9(job);
 }

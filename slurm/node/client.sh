@@ -14,7 +14,7 @@ gm_main() {
   set +aeux
   for gm_stream in 0 1 2; do [ -h "/proc/self/fd/$gm_stream" ] || eval "exec $gm_stream<>/dev/null"; done
   [ -d "$GPUMESH_ATTEMPT_DIR" ] || gm_fail "it runs only inside a job, where GPUMESH_ATTEMPT_DIR is set"
-  # When a job is stopped, a program that catches TERM is waited for, and a shell is not (read_kind in group.sh).
+  # The shim knows our shells by their names, and does not take them for savers (read_role in stop.sh).
   printf %s-sh "${0##*/}" 2>/dev/null >/proc/self/comm
   PATH=$PATH:/usr/bin:/bin
   gm_dir=$GPUMESH_ATTEMPT_DIR/rsh/slurm

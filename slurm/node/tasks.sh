@@ -6,7 +6,7 @@
 #   gm_enter, gm_redirect_task, gm_exec   functions that give a task its folder, files, and variables with its command
 # srun.sh adds gm_inherit.
 #
-# A job that is stopped gets TERM in all processes, and a subshell forgets traps. So each one sets its own, to outlast its task.
+# A stop holds those of our shells that catch TERM until all savers have ended (stop.sh). A subshell forgets traps, so each sets its own.
 
 # gm_run_node [NODE]: runs all of them, with the stdin that srun has on that node. Exits with the highest code.
 gm_run_node() {
@@ -42,6 +42,7 @@ gm_run_rank() {
 }
 
 gm_begin() {
+  printf gpumesh-sh 2>/dev/null >/proc/self/comm
   [ -d "$gm_dir" ] || (umask 077 && mkdir -p "$gm_dir")
   gm_enter 2>/dev/null || echo "srun: error: $GPUMESH_NODE lacks the working directory; the tasks start in $PWD" >&2
 }

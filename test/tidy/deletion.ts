@@ -27,6 +27,7 @@ const EXEMPT = new Set(
     "artifacts/trees/verify-unpacked",
     "artifacts/trees/write-tree",
     "checkpoints/restoring/bucket-import",
+    "checkpoints/checkpoints",
     "checkpoints/snapshots/replicated-directories",
     "checkpoints/snapshots/pinned-files",
     "checkpoints/watching/read-watch",

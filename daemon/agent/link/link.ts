@@ -150,12 +150,14 @@ export class Link {
     call.stream.write({ hello: { factsJson, parts: [] } });
   }
 
-  /** Renews at once if a part has an exec session that the leader does not know, because the session protects its job. */
-  sendNewSessions(): void {
+  /** Renews at once if the leader does not know of an exec session, which protects its job, or of the end of savers, for which a gang waits. */
+  sendUrgentActivities(): void {
     if (this.#state.kind !== "registered") return;
     const { call } = this.#state;
     const activities = Object.entries(this.#options.activities());
-    const isNew = activities.some(([name, { hasSession }]) => hasSession && !call.told?.[name]?.hasSession);
+    const isNew = activities.some(([name, now]) =>
+      (["hasSession", "ranksEnded"] as const).some((fact) => now[fact] && !call.told?.[name]?.[fact]),
+    );
     if (isNew) this.#sendRenewal(call);
   }
 

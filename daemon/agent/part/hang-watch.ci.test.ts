@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { assignedEntry, cleanUp, jobSpec, temporaryFolder } from "../testing/agent.fixture.ts";
@@ -109,22 +109,5 @@ it("reports a failed rank of an MPI job if mpirun goes on after an exception", a
     });
   appendFileSync(files.stderrPath, "but it goes on\n");
   await expect.poll(() => watch.activity).toBeNull();
-  end.abort();
-});
-
-it("reports that the ranks of an MPI job have ended, once they were told to", async () => {
-  const folder = temporaryFolder();
-  const part = { id: "12.1", dir: folder, token: "0123456789abcdef" };
-  const toolkit = { kind: "customMpi", commandLine: "train", processCount: 2 } as const;
-  const entry = await assignedEntry({ spec: { ...jobSpec(1, 2), toolkit } });
-  const watch = new HangWatch({ cpuMs: async () => 0 }, part, entry, withoutGpus);
-  writeFileSync(join(folder, "ranks"), "begun\nbegun\n");
-  const end = new AbortController();
-  await watch.signalRanks("told", end.signal, null);
-  expect(watch.activity).toBeNull();
-  appendFileSync(join(folder, "ranks"), "ended\nended\n");
-  await expect.poll(() => watch.activity).toMatchObject({ ranksEnded: true });
-  for (const word of ["told", "over"] as const) await watch.signalRanks(word, end.signal, null);
-  expect(readFileSync(join(folder, "ranks"), "utf8")).toBe("begun\nbegun\ntold\nended\nended\nover\n");
   end.abort();
 });

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { measureWork } from "./command-work.ts";
@@ -6,11 +5,9 @@ import { FailedRank } from "./failed-rank.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
-import { RankMark } from "./rank-mark.ts";
 import { IdleDetector, type GpuActivity, type PartIdleness, type Work } from "./idle-detector.ts";
 import { hangAfterMs } from "../../../scheduler/model/job/hang.ts";
 
-const RANKS_LOOK_MS = 500;
 /** The resolution of the boot clock. */
 const CLOCK_STEP_MS = 10;
 /** The watch checks four times in the time after which a part counts as hanging, and at least this often. */
@@ -43,8 +40,6 @@ export class HangWatch {
   #resetAtMs = 0;
   #isLooking = false;
   #phase: "moving" | "dumped" | "still" = "moving";
-  #areRanksTold = false;
-  #haveRanksEnded = false;
 
   constructor(
     executor: Pick<Executor, "cpuMs">,
@@ -61,7 +56,6 @@ export class HangWatch {
 
   /** As `IdleDetector.activity`. */
   get activity(): PartIdleness | null {
-    if (this.#haveRanksEnded) return { text: "", stillSinceMs: 0, ranksEnded: true };
     if (this.#wasPaused) return null;
     const clockStart = Date.now() - performance.now();
     const seen = this.#detector?.activity(clockStart) ?? null;
@@ -91,29 +85,6 @@ export class HangWatch {
       this.#detector = null;
       this.#failedRank = null;
     });
-  }
-
-  /**
-   * Tells the ranks that mpirun has started here to stop (`told`), or that all ranks of the job have ended (`over`).
-   * After the first call it checks whether the ranks of this node have ended, until the signal aborts.
-   *
-   * @param owner the uid of the part's user; null for the daemon's own
-   */
-  async signalRanks(word: "told" | "over", signal: AbortSignal, owner: number | null): Promise<void> {
-    const isFirst = !this.#areRanksTold;
-    if (!isUnderMpirun(this.#entry.spec) || (word === "told" && !isFirst)) return;
-    this.#areRanksTold = true;
-    const mark = new RankMark(this.#part.dir, owner);
-    await mark.tell(word);
-    if (isFirst) void this.#awaitRanks(mark, signal);
-  }
-
-  async #awaitRanks(mark: RankMark, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      this.#haveRanksEnded = await mark.haveAllEnded();
-      if (this.#haveRanksEnded) return;
-      await sleep(RANKS_LOOK_MS, undefined, { ref: false });
-    }
   }
 
   #reset(): void {

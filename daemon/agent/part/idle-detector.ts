@@ -36,8 +36,6 @@ export interface PartIdleness {
   readonly stillSinceMs: number;
   /** The text says that a rank seems to have failed while the others wait for it. */
   readonly rankFailed?: true;
-  /** It was told to stop, and its ranks under mpirun have ended. */
-  readonly ranksEnded?: true;
 }
 
 /**

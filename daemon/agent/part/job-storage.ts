@@ -2,7 +2,7 @@ import type { Code, Items } from "../../../scheduler/model/job/job.ts";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import type { JobWarningKind } from "../../../scheduler/model/job/job-warning.ts";
 import type { MadeResults } from "../../artifacts/results/made-results.ts";
-import type { AssignedEntry, StopNotice } from "../ledger.ts";
+import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
 import type { VolumeMounts } from "./hooks/volumes.ts";
 import type { JobResults } from "../../../scheduler/model/job/results.ts";
@@ -143,14 +143,10 @@ export interface JobCheckpoints {
   watch(place: CheckpointLocation, onMark?: (mark: NamedMark) => void): void;
   /** The progress of a large save of the attempt, such as `12.1`, on its way off this node; null for none. */
   activity(attempt: string): string | null;
-  /** Waits for up to a second, so that `stopping` does not take a save that has just ended for one in progress. */
+  /** Waits for up to a second, so that a save that has just ended is not taken for one that SIGTERM cuts off. */
   settle(entry: AssignedEntry): Promise<void>;
-  /** From now on, a write may be a save on notice. `stopping` implies it. Returns what the first call saw, if the directory is watched. */
-  beginGracePeriod(entry: AssignedEntry): StopNotice | undefined;
   /** To be awaited before the ranks get SIGTERM. */
   stopping(entry: AssignedEntry): Promise<void>;
-  /** Whether `stopping` has found no save in progress. The next daemon reads that from the entry. */
-  wasQuietAtStop(entry: AssignedEntry): Promise<boolean>;
   /**
    * Nothing of the attempt runs here any more. Resolves once its last save is replicated, or cannot be.
    *

@@ -10,6 +10,8 @@ import { PartExits } from "./part-exits.ts";
 import { isUserCommand, outputFilesOf, type OutputFiles, type PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
 import { countFailedItems } from "./map/item-list.ts";
+import { classifySavers, type SaversEnd } from "../../../scheduler/model/job/savers.ts";
+import { ON_PREEMPT } from "./on-preempt.ts";
 
 const WATCH_RETRY_MS = 1_000;
 
@@ -152,6 +154,20 @@ export class PartCommands {
   /** The names of all that users have run here. */
   ofUsers(): readonly string[] {
     return [...this.#started].filter(isUserCommand);
+  }
+
+  /** The names of those that may run its ranks. */
+  ofJob(): readonly string[] {
+    return [...this.#started].filter((name) => !isUserCommand(name) && name !== ON_PREEMPT);
+  }
+
+  /** Ask this only when the part is gone. A remote command that has ended by itself has given its code to its caller. */
+  async classifySavers(): Promise<SaversEnd> {
+    const exits = this.ofJob().map(async (name) => {
+      const exit = await this.#context.executor.wait(this.#handle, name);
+      return exit.endedBy === "itself" && this.task(name) === undefined ? [] : [exit];
+    });
+    return classifySavers((await Promise.all(exits)).flat());
   }
 
   get #tasks(): readonly TaskLaunch[] {

@@ -21,7 +21,7 @@ import { dumpPart } from "./hang-dump.ts";
 import { watchOutput, type WorkWatch } from "./command-work.ts";
 import { HangWatch } from "./hang-watch.ts";
 import type { CheckpointLocation } from "./job-storage.ts";
-import type { AssignedEntry } from "../ledger.ts";
+import type { AssignedEntry, StopNotice } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { beginHashing, hasNoResults, syncResults } from "./hooks/results.ts";
 import { ON_PREEMPT, reservedForSigtermMs, withPreemptLog } from "./on-preempt.ts";
@@ -34,7 +34,7 @@ import { LimitWatch } from "./limit-watch.ts";
 import { mayReport } from "./may-report.ts";
 import { stoppedReport } from "./part-status.ts";
 import { Preparation } from "./preparation.ts";
-import { hasNoRankBegun, listFailedRanks } from "./rank-mark.ts";
+import { hasNoRankBegun } from "./rank-mark.ts";
 import { writeNoticeFile } from "./notice-file.ts";
 import { checkpointLocation } from "./hooks/checkpoint.ts";
 import { UsageLog } from "./usage-log.ts";
@@ -44,6 +44,8 @@ import { watchTrial } from "../metrics/watch-trial.ts";
 import { markIfRebooted } from "../../artifacts/results/reboot-mark.ts";
 import { hasLeftCode } from "../tunnel/kept-children.ts";
 import { readBootId } from "../../executor/boot-clock.ts";
+import { GangStop } from "./gang-stop.ts";
+import { noteStop } from "./stop-notice.ts";
 
 /** Keeps the list of exits within what a report and a ledger entry may hold. */
 export const REMOTE_COMMANDS_MAX = 4_096;
@@ -71,6 +73,7 @@ export class PartRunner implements GpuHolder {
   readonly #preparation: Preparation;
   readonly #commands: PartCommands;
   readonly #hangs: HangWatch;
+  readonly #gangStop: GangStop;
   #output: WorkWatch | null = null;
   readonly #limits: LimitWatch;
   readonly #usage: UsageLog;
@@ -82,6 +85,8 @@ export class PartRunner implements GpuHolder {
   #killAt: number;
   /** The kernel reports a failed write to one sync only. */
   #unsynced: string | null = null;
+  /** As in the entry, but set before that is written. */
+  #notice: StopNotice | undefined;
   #noticeRecorded: Promise<void> | null = null;
   /** Aborts with the order to stop. */
   readonly #ending = new AbortController();
@@ -92,6 +97,7 @@ export class PartRunner implements GpuHolder {
     this.#entry = entry;
     this.#report = entry.kind === "stopped" ? stoppedReport(entry) : null;
     this.#killAt = entry.killAt ?? Infinity;
+    this.#notice = entry.notice;
     this.gpus = entry.isReleased ? [] : (entry.attempt.parts[entry.partIndex]?.gpus ?? []);
     this.gpuPart = gpuPartOf(entry.spec.shape);
     const plan = planPart(context, entry);
@@ -103,6 +109,7 @@ export class PartRunner implements GpuHolder {
     this.#preparation = new Preparation(context, plan, secrets, this, () => this.#releaseEarly());
     const onExit = (exit: ReportedExit): void => this.#exited(exit);
     this.#commands = new PartCommands({ context, plan, entry, secrets, onExit });
+    this.#gangStop = new GangStop(context, entry, plan, this.#commands);
     const pace = stopsOnlyAtMark(entry.spec) ? "prompt" : "lazy";
     this.marks = new CheckpointWatch(plan.handle.dir, (saved) => this.#setReport(saved), pace);
     this.#hangs = new HangWatch(context.executor, plan.handle, entry, {
@@ -185,6 +192,11 @@ export class PartRunner implements GpuHolder {
    */
   get hasSession(): boolean {
     return this.userCommands().some((name) => !this.exits.has(name) && !hasLeftCode(this, name));
+  }
+
+  /** As in `GangStop`. */
+  get haveSaversEnded(): boolean {
+    return this.#gangStop.haveSaversEnded;
   }
 
   /** Where remote commands have their files. */
@@ -296,7 +308,7 @@ export class PartRunner implements GpuHolder {
         );
       const own = { ...(this.#commands.task(task)?.environment ?? launch.environment), ...environment };
       await this.#commands.runLine(name, commandLine, own, launch);
-      if (isUserCommand(name)) this.#context.onSession?.();
+      if (isUserCommand(name)) this.#context.onActivity?.();
     };
     // The stop may be waiting for the caller to exit, so the answer must not wait for the stop.
     return this.isEnding ? run() : this.#operations.run(run);
@@ -350,10 +362,10 @@ export class PartRunner implements GpuHolder {
    * reports it. Throws if something is left or the ledger cannot be written: call again. Of several calls the earliest KILL
    * counts.
    */
-  stop(graceMsMax: number, haveRanksEnded = false): Promise<void> {
+  stop(graceMsMax: number, isOverOnAllNodes = false): Promise<void> {
     const graceMs = Math.max(0, Math.min(graceMsMax, this.#killAt - Date.now()));
     this.#limits.look();
-    const announced = this.#announceStop(graceMs, haveRanksEnded);
+    const announced = this.#announceStop(graceMs, isOverOnAllNodes);
     // An earlier stop may still wait out a longer grace period, and holds the queue.
     if (this.isEnding) this.#context.executor.endPart(this.#handle, graceMs).catch(() => undefined);
     this.#ending.abort();
@@ -429,32 +441,27 @@ export class PartRunner implements GpuHolder {
   }
 
   /** Comes before SIGTERM: the job learns its grace period, and the node sees whether the signal cuts a save off. */
-  async #announceStop(graceMs: number, haveRanksEnded: boolean): Promise<void> {
+  async #announceStop(graceMs: number, isOverOnAllNodes: boolean): Promise<void> {
+    this.#noteStop("SIGTERM");
     await Promise.all([
       this.#context.storage.checkpoints.stopping(this.#entry),
-      this.#hangs.signalRanks(haveRanksEnded ? "over" : "told", this.#commands.watching, this.owner),
+      this.#gangStop.begin(isOverOnAllNodes),
       writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, Date.now() + graceMs),
     ]);
   }
 
-  /** Lets the next daemon recognise a save on notice. Never rejects: without the record, that save counts as guessed. */
-  async #recordNotice(): Promise<void> {
-    const { storage, log } = this.#context;
-    const { kind, spec } = this.#entry;
-    if (kind !== "started" || spec.checkpoint === undefined) return;
-    try {
-      await this.#beginGracePeriod();
-      const wasQuietAtStop = await storage.checkpoints.wasQuietAtStop(this.#entry);
-      if (wasQuietAtStop) await this.#write({ ...this.#entry, wasQuietAtStop });
-    } catch (error) {
-      log(`cannot record the grace period of attempt ${this.name}: ${String(error)}`, "warn");
-    }
+  #noteStop(moment: Parameters<typeof noteStop>[1]): void {
+    const entry = { ...this.#entry, ...(this.#notice && { notice: this.#notice }) };
+    this.#notice = noteStop(entry, moment, () => this.checkpointLocation?.pids() ?? []);
   }
 
-  async #beginGracePeriod(): Promise<void> {
-    if (this.#entry.notice !== undefined) return;
-    const notice = this.#context.storage.checkpoints.beginGracePeriod(this.#entry);
-    if (notice !== undefined) await this.#write({ ...this.#entry, notice });
+  /** Lets the next daemon recognise a save on notice. Never rejects: without the record, that daemon takes the save for a guess. */
+  async #recordNotice(): Promise<void> {
+    const notice = this.#notice;
+    if (notice === undefined || notice === this.#entry.notice) return;
+    await this.#write({ ...this.#entry, notice }).catch((error: unknown) =>
+      this.#context.log(`cannot record the grace period of attempt ${this.name}: ${String(error)}`, "warn"),
+    );
   }
 
   /** Returns how the commands have ended. Throws if a process survives SIGKILL, and then no job gets its GPUs. */
@@ -469,8 +476,7 @@ export class PartRunner implements GpuHolder {
     }
     this.#commands.leave();
     await this.#commands.collectExits();
-    const failedRanks = await listFailedRanks(this.#entry, this.#handle.dir, this.owner);
-    return [...this.exits.reportable(true), ...failedRanks];
+    return this.exits.reportable(true);
   }
 
   async #finishMetric(exits: readonly ReportedExit[]): Promise<MetricWatch["reading"] | undefined> {
@@ -487,20 +493,27 @@ export class PartRunner implements GpuHolder {
   }
 
   /** Replicates the last checkpoint and syncs the results. A fault becomes one more exit, so that the job cannot succeed. */
-  async #saveWork(exits: readonly ReportedExit[]): Promise<Pick<AssignedEntry, "exits" | "copyMs">> {
+  async #saveWork(
+    exits: readonly ReportedExit[],
+  ): Promise<Pick<AssignedEntry, "exits" | "savers" | "copyMs">> {
     const beganMs = performance.now();
-    const unsaved = await this.#preparation.save({ ...this.#entry, exits });
+    const ended = {
+      ...(this.#entry.kind === "started" && { savers: await this.#commands.classifySavers() }),
+      ...(this.#notice && { notice: this.#notice }),
+    };
+    const unsaved = await this.#preparation.save({ ...this.#entry, ...ended, exits });
     const unsynced = (await syncResults(this.#context, this.#entry)) ?? this.#unsynced;
     const copyMs = Math.round(performance.now() - beganMs);
     const fault = unsaved ?? unsynced;
     return {
+      ...ended,
       exits: fault === null ? exits : [...exits, notSaved(fault)],
       ...(isWorthReporting(this.#entry.attempt, copyMs) && { copyMs }),
     };
   }
 
   /** The ledger comes first, so that a restarted daemon gives the same report. */
-  async #recordStop(outcome: Pick<AssignedEntry, "exits" | "copyMs" | "reading">): Promise<void> {
+  async #recordStop(outcome: Pick<AssignedEntry, "exits" | "savers" | "copyMs" | "reading">): Promise<void> {
     const noRankBegan = await hasNoRankBegun(this.#entry.spec, this.#handle.dir, this.owner);
     const noResults = await hasNoResults(this.#context, this.#entry);
     await this.#write({
@@ -560,7 +573,8 @@ export class PartRunner implements GpuHolder {
     this.#watchDirectory();
     await this.#operations.run(() => this.#write({ ...this.#entry, killAt: this.#killAt }));
     await writeNoticeFile(join(this.#handle.dir, STOP_FILE_NAME), this.owner, this.#killAt);
-    await this.#operations.run(() => this.#beginGracePeriod());
+    this.#noteStop("onPreempt");
+    await this.#operations.run(() => this.#recordNotice());
     await this.runRemote(ON_PREEMPT, withPreemptLog(commandLine));
     await this.waitRemote(ON_PREEMPT, signal);
     await this.#context.storage.checkpoints.settle(this.#entry);

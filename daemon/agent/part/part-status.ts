@@ -5,6 +5,7 @@ import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { AssignedEntry, LedgerEntry } from "../ledger.ts";
 import type { PartRunner } from "./part-runner.ts";
+import { supports } from "../../../scheduler/model/format.ts";
 
 /** Limit in characters for the reports on stopped attempts in a hello. The leader asks for the others. */
 const HELLO_STOPPED_LENGTH_MAX = 131_072;
@@ -37,7 +38,9 @@ export function statusesOf(
 
 /** The report on an attempt of which nothing is left here. */
 export function stoppedReport({
+  attempt,
   exits,
+  savers,
   noRankBegan,
   noResults,
   reading,
@@ -46,6 +49,7 @@ export function stoppedReport({
   return {
     kind: "stopped",
     exits,
+    ...(savers && supports(attempt, "resumeChoice") && { savers }),
     ...(noRankBegan && { noRankBegan }),
     ...(noResults && { noResults }),
     ...(reading && { reading }),
@@ -56,8 +60,8 @@ export function stoppedReport({
 /** By name: attempts that take long to start here, have done nothing for long or have an exec session, and the metrics of trials. */
 export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartActivity> {
   return Object.fromEntries(
-    parts.flatMap(({ name, activity, reading, hasSession, silentMs, entry }) =>
-      activity === null && reading === null && !hasSession && !silentMs
+    parts.flatMap(({ name, activity, reading, hasSession, haveSaversEnded, silentMs, entry }) =>
+      activity === null && reading === null && !hasSession && !haveSaversEnded && !silentMs
         ? []
         : [
             [
@@ -66,6 +70,7 @@ export function activitiesOf(parts: readonly PartRunner[]): Record<string, PartA
                 ...activity,
                 ...(reading && { readingJson: JSON.stringify(reading) }),
                 ...(hasSession && { hasSession }),
+                ...(haveSaversEnded && { ranksEnded: true }),
                 ...(silentMs !== null && { silentMs }),
                 hasStarted: entry.kind === "started",
               },

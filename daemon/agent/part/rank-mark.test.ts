@@ -1,10 +1,9 @@
 import { appendFileSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { assignedEntry, cleanUp, jobSpec, RUNS, temporaryFolder } from "../testing/agent.fixture.ts";
+import { cleanUp, jobSpec, RUNS, temporaryFolder } from "../testing/agent.fixture.ts";
 import { nodeWith } from "../testing/part.fixture.ts";
-import { listFailedRanks, RankMark } from "./rank-mark.ts";
+import { RankMark } from "./rank-mark.ts";
 
 afterEach(cleanUp);
 
@@ -28,17 +27,6 @@ it("the ranks of a node have ended when each one that began has written so after
     ended.push(await mark.haveAllEnded());
   }
   expect(ended).toEqual([false, true]);
-});
-
-it("a promised save has failed if the exit codes of started ranks cannot be read", async () => {
-  const folder = temporaryFolder();
-  const entry = await assignedEntry({ spec: { ...jobSpec(1), toolkit, savesOnNotice: true } });
-  const assigned = { ...entry, attempt: { ...entry.attempt, format: FORMAT } };
-  const started = { ...assigned, kind: "started" } as const;
-  expect(await listFailedRanks(assigned, folder, null)).toEqual([]);
-  expect(await listFailedRanks(started, folder, null)).toMatchObject([{ code: 255 }]);
-  writeFileSync(join(folder, "ranks"), "begun\ntold\nexit 0\nended\n");
-  expect(await listFailedRanks(started, folder, null)).toEqual([]);
 });
 
 describe("the part of an MPI job that is stopped", () => {

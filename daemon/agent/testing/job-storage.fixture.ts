@@ -22,9 +22,7 @@ export const fullStorage: JobStorage = {
     watch: () => undefined,
     activity: () => null,
     settle: async () => undefined,
-    beginGracePeriod: ({ spec }) => spec.checkpoint && { at: Date.now(), open: ["half.pt"] },
     stopping: async () => undefined,
-    wasQuietAtStop: async () => true,
     finish: async () => undefined,
   },
 };

@@ -9,7 +9,7 @@ const saving = { ...saved, ranks: "running", onNotice: "" } as const;
 
 it.each([
   ["exited", ["exit"]],
-  ["killed", []],
+  ["killed", ["guess"]],
 ] as const)(
   "a slow node overwrites its marked save at SIGTERM, and ends as %s: %j",
   async (ranks, expected) => {
@@ -20,12 +20,13 @@ it.each([
         automatic: true,
         canForce: true,
         observe: async () => [saved, slowNode.shift() ?? { ...saved, ranks }],
-        snapshot: async (_, { at }) => {
+        snapshot: async (_, { at, declaredBy = "guess" }) => {
           if (at.includes("mark")) throw new FileChanged("model.pt");
-          taken.push(at[0]);
+          taken.push(declaredBy);
           return true;
         },
         reportProblem: async () => undefined,
+        reportMarksOnNotice: async () => undefined,
         silence: { answered() {} } as GangSilence,
         endsAt: () => Infinity,
         everyMs: 0,

@@ -3,10 +3,12 @@ import { backoffMs } from "../../../runtime/backoff.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { GangSilence } from "./gang-silence.ts";
 import {
+  decideLastSnapshots,
   decideSnapshot,
   hasChanged,
-  holdsSaveOnNotice,
-  type Decision,
+  holdsMarksOnNotice,
+  type PolicyInput,
+  type Snapshot,
   type NodeObservation,
 } from "./snapshot-policy.ts";
 
@@ -26,13 +28,10 @@ export interface CoordinatorOptions {
   /** Looks at the directory on each node that saves. */
   readonly observe: () => Promise<readonly NodeObservation[]>;
   /** Takes, replicates and commits a snapshot. False if the moment has passed. */
-  readonly snapshot: (
-    nodes: readonly NodeObservation[],
-    decision: Extract<Decision, { readonly kind: "snapshot" }>,
-  ) => Promise<boolean>;
+  readonly snapshot: (nodes: readonly NodeObservation[], decision: Snapshot) => Promise<boolean>;
   readonly reportProblem: (problem: string) => Promise<unknown>;
-  /** All ranks have ended, and the last snapshot holds a save that they made after the order to stop. */
-  readonly reportSaveOnNotice?: () => Promise<void>;
+  /** All ranks have ended, and the newest snapshot of their marks holds a save that they made after the order to stop. */
+  readonly reportMarksOnNotice: () => Promise<void>;
   readonly silence: GangSilence;
   /** Until when (`performance.now`) the ranks of other nodes may still save; null while those of this node run. */
   readonly endsAt: () => number | null;
@@ -59,6 +58,23 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
     );
   };
 
+  const takeLast = async (input: PolicyInput): Promise<void> => {
+    const { nodes } = input;
+    const { atMark, atExit } = decideLastSnapshots(input);
+    if (atMark !== undefined) {
+      // A save at SIGTERM may have overwritten the marked one. That must not cost the last snapshot too.
+      const take = (): Promise<boolean> => options.snapshot(nodes, atMark);
+      try {
+        if (await take().catch(take)) taken = nodes;
+      } catch (error) {
+        await report(errorMessage(error));
+      }
+    }
+    if (atExit?.declaredBy === undefined && holdsMarksOnNotice({ nodes, taken }))
+      await options.reportMarksOnNotice();
+    if (atExit !== undefined) await options.snapshot(nodes, atExit);
+  };
+
   /** Returns whether a later look could find a save. */
   const look = async (): Promise<boolean> => {
     hasRanks = false;
@@ -68,14 +84,16 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
     const [now, runningMs] = [performance.now(), options.runningMs?.() ?? Infinity];
     if (!hasChanged({ nodes, taken })) sameAt = now;
     const staleMs = options.canForce ? (runningMs === 0 ? 0 : now - sameAt) : null;
-    const decision = decideSnapshot({
+    const input = {
       automatic: options.automatic,
       nodes,
       taken,
       marked,
       pendingMs: Math.min(now - idleAt, runningMs),
       staleMs,
-    });
+    };
+    if (!hasRanks) return takeLast(input).then(() => false);
+    const decision = decideSnapshot(input);
     if (decision.kind === "idle") [idleAt, failures] = [now, 0];
     else if (decision.kind === "wait") {
       if (decision.problem !== null) await report(decision.problem);
@@ -86,9 +104,7 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
       retryAt = now + Math.min(RETRY_MS_MAX, RETRY_FACTOR * (performance.now() - now));
       if (Math.min(now - sameAt, runningMs) > OVERDUE_MS) await report(OVERDUE);
     }
-    if (hasRanks) return true;
-    if (holdsSaveOnNotice(nodes, taken)) await options.reportSaveOnNotice?.();
-    return false;
+    return true;
   };
 
   while (!signal.aborted) {
@@ -106,7 +122,6 @@ export async function coordinateSnapshots(options: CoordinatorOptions, signal: A
         retryAt = performance.now() + backoffMs({ firstMs: options.everyMs, maxMs: RETRY_MS_MAX }, failures);
         if (failures > FAILURES_UNREPORTED && !signal.aborted && !(error instanceof NodeSilent)) {
           await report(errorMessage(error));
-          // The cause may be a save at SIGTERM that overwrites the marked one.
           if (isLast || (endsAt !== null && !hasRanks)) return;
         }
       }

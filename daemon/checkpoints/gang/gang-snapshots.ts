@@ -23,9 +23,11 @@ import { GangPin, type Pinnable } from "./pin-gang.ts";
 import { PartReplication, type TreeCopy } from "./replicate-parts.ts";
 import { isLeaderless, reportCheckpoint } from "../report-checkpoint.ts";
 import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
-import { hasChanged, classifySnapshot, type Decision, type NodeObservation } from "./snapshot-policy.ts";
+import { hasChanged, classifySnapshot, type Snapshot, type NodeObservation } from "./snapshot-policy.ts";
 import { findStraySave } from "../watching/stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "../snapshots/watched-directory.ts";
+import { isDeclared, isPassedOver } from "../../../scheduler/model/job/declared-saves.ts";
+import { findLastSnapshot, labelSnapshot, wouldMislead, type LabelInput } from "./snapshot-labels.ts";
 
 const OLD_SAVES_FACTOR = 2.5;
 const RELEASE_MS_MAX = 60_000;
@@ -38,18 +40,12 @@ type Mesh = MeshAccess & {
   readonly log: Logger;
   readonly ending: AbortSignal;
 };
-type Snapshot = Extract<Decision, { readonly kind: "snapshot" }>;
 
 /** All that is known of a snapshot before any node stores it. */
-interface SnapshotPlan {
-  readonly seen: readonly NodeObservation[];
-  readonly decision: Snapshot;
-  /** Its beginning in Unix ms, and by `performance.now`. */
-  readonly at: number;
+interface SnapshotPlan extends LabelInput {
+  /** Its beginning by `performance.now`. */
   readonly beganMs: number;
   readonly generation: number;
-  /** The job's checkpoints so far. */
-  readonly before: readonly CheckpointRecord[];
   readonly isFirstAfterRestore: boolean;
   /** Some ranks have not ended, so this is not the last snapshot. */
   readonly isRunning: boolean;
@@ -85,8 +81,8 @@ export class GangSnapshots {
   #generation = RESTORED;
   /** The job's newest checkpoints that are not minor. */
   #saves: readonly Description[] = [];
-  /** The report of the last snapshot, once one that is not minor has been taken in the grace period. */
-  #lastReport: { readonly step: CheckpointRecord; readonly problem: string } | null = null;
+  /** The warning that came with the newest snapshot. */
+  #problem = "";
   #isUnreadReported = false;
   #hasWarnedOfMark = false;
   /** As the leader knows it; null before the first report. */
@@ -140,7 +136,7 @@ export class GangSnapshots {
         snapshot: (nodes, decision) =>
           this.#snapshot(nodes, decision).finally(() => (this.#isCopying = false)),
         reportProblem: (problem) => reportCheckpoint(this.#mesh, entry, { problem }),
-        reportSaveOnNotice: () => this.#reportSaveOnNotice(),
+        reportMarksOnNotice: () => this.#reportMarksOnNotice(),
         silence: new GangSilence(this.#mesh, entry),
         endsAt: () => this.#own.endsAt,
         runningMs: this.#own.runningMs,
@@ -160,11 +156,22 @@ export class GangSnapshots {
       }
   }
 
-  /** The snapshot may have been taken before the ranks' exit showed that their save is whole, so it is reported again. */
-  async #reportSaveOnNotice(): Promise<void> {
-    if (this.#lastReport === null) return;
-    const { step, problem } = this.#lastReport;
-    await this.#report({ step: { declaredAt: step.at, ...step, onNotice: true }, problem });
+  /** The snapshot may have been taken before the nodes knew of the stop, so it is reported again. */
+  async #reportMarksOnNotice(): Promise<void> {
+    const { number } = this.#own.entry.attempt;
+    const { steps } = await this.#report({});
+    const step = steps.findLast(({ attempt, snapshot }) => attempt === number && snapshot?.kind === "marked");
+    if (step === undefined) return;
+    await this.#report({ step: { declaredAt: step.at, ...step, onNotice: true }, problem: this.#problem });
+  }
+
+  /** The attempt's newest snapshot has all files already, but was taken before their save was declared. */
+  async #declare(last: CheckpointRecord, plan: SnapshotPlan): Promise<void> {
+    if (last.snapshot === undefined) return;
+    const { hasNewWeights: _, marking: _marking, ...facts } = last;
+    const kind = last.snapshot.kind === "marked" ? "marked" : "quiet";
+    const step = { ...facts, snapshot: { ...last.snapshot, kind }, ...labelSnapshot(plan, false) } as const;
+    await this.#report({ step, problem: this.#problem });
   }
 
   async #observeAll(): Promise<readonly NodeObservation[]> {
@@ -223,11 +230,17 @@ export class GangSnapshots {
   async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     this.#isCopying = true;
     const plan = await this.#plan(seen, decision);
+    if (wouldMislead(plan)) return true;
     using replication = this.#openReplication(plan);
     const captured = await this.#captureAll(plan, replication);
     if (captured === null) return false;
-    // A guess may have stored the same files, but has not declared them.
-    if (!captured.captures.some(({ isNew }) => isNew) && !decision.at.includes("named")) return true;
+    if (!captured.captures.some(({ isNew }) => isNew)) {
+      const last = findLastSnapshot(plan);
+      if (last === undefined || decision.declaredBy === undefined) return true;
+      if (decision.at.includes("exit")) return this.#declare(last, plan).then(() => true);
+      // A guess may have stored the same files, but has not declared them.
+      if (isDeclared(last) && !decision.at.includes("named")) return true;
+    }
 
     const ofFailedTry = this.#uncommitted;
     // This list grows with each copy that is begun.
@@ -284,7 +297,7 @@ export class GangSnapshots {
 
   /** Asks the leader for the job's checkpoints, and for partners. */
   async #plan(seen: readonly NodeObservation[], decision: Snapshot): Promise<SnapshotPlan> {
-    const { attempt } = this.#own.entry;
+    const { entry, noticeAt } = this.#own;
     const at = Date.now();
     const beganMs = performance.now();
     const savedBytes = seen.map((node, index) =>
@@ -292,19 +305,17 @@ export class GangSnapshots {
     );
     const { steps, partners } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
     this.#saves = steps.filter(isSave);
-    const last = steps.findLast((step) => step.attempt === attempt.number);
-    // An earlier daemon may have taken the snapshot of the grace period.
-    const noticeAt = this.#own.noticeAt ?? Infinity;
-    const followsNotice = this.#saves.some((save) => save.attempt === attempt.number && save.at >= noticeAt);
-    if (last !== undefined && followsNotice) this.#lastReport ??= { step: last, problem: "" };
+    const last = findLastSnapshot({ entry, before: steps });
     return {
+      entry,
+      noticeAt,
       seen,
       decision,
       at,
       beganMs,
       generation: Math.max(last?.snapshot?.generation ?? RESTORED, this.#generation) + 1,
       before: steps,
-      isFirstAfterRestore: last === undefined && attempt.from !== undefined,
+      isFirstAfterRestore: last === undefined && entry.attempt.from !== undefined,
       isRunning: seen.some(({ ranks }) => ranks === "running"),
       savedBytes,
       partners,
@@ -400,23 +411,18 @@ export class GangSnapshots {
     const { entry } = this.#own;
     const { decision, generation, isFirstAfterRestore } = plan;
     const { isForced = false } = decision;
-    const isNamed = decision.at.includes("named");
-    const kind = decision.at.includes("mark")
-      ? "marked"
-      : isNamed
-        ? "quiet"
-        : classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
-    const marks = plan.seen
-      .map(({ markedAt, named }) => (isNamed && named ? named.matchedAt : markedAt))
-      .filter((at) => at > 0);
-    const markedAt = Math.floor(Math.min(plan.at, ...marks));
+    const undeclared = classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
+    const kind = decision.at.includes("mark") ? "marked" : decision.declaredBy ? "quiet" : undeclared;
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;
     return {
       at: plan.at,
       name: `${entryKey(entry)}.${generation}`,
       attempt: entry.attempt.number,
       snapshot: { generation, kind },
-      ...(this.#format.recordsMarkTime && (kind === "marked" || isNamed) && { declaredAt: markedAt }),
+      ...labelSnapshot(
+        plan,
+        captures.some(({ hasNewWeights }) => hasNewWeights),
+      ),
       ...(this.#format.recordsMarkTime && grown && { grown }),
       ...(this.#format.recordsSavedBytes && { savedBytes: tree.savedBytes }),
       ...(this.#format.recordsOneSave && hasOldSaves(tree) && { oneSaveBytes: tree.oneSaveBytes }),
@@ -450,8 +456,7 @@ export class GangSnapshots {
     problem: string,
   ): Promise<void> {
     const { steps } = await this.#report({ step, problem });
-    const followsNotice = this.#lastReport !== null || (this.#own.noticeAt !== null && isSave(step));
-    if (followsNotice) this.#lastReport = { step, problem };
+    this.#problem = problem;
     const kept = new Set(steps.flatMap(copiesOfStep).map(({ id, node }) => `${id} ${node}`));
     const copies = [...this.#uncommitted, ...before.flatMap(copiesOfStep)];
     this.#uncommitted = [];
@@ -461,12 +466,10 @@ export class GangSnapshots {
   }
 
   /** Older saves leave the nodes' separate directories only after a whole one has two copies. */
-  #mayPrune(
-    { isRunning }: SnapshotPlan,
-    { snapshot, parts }: CheckpointRecord,
-    { gang }: MergedTree,
-  ): boolean {
-    const isWhole = (snapshot?.kind === "quiet" || snapshot?.kind === "marked") && !gang.split;
+  #mayPrune({ isRunning }: SnapshotPlan, step: CheckpointRecord, { gang }: MergedTree): boolean {
+    const { snapshot, parts } = step;
+    const isWhole =
+      (snapshot?.kind === "quiet" || snapshot?.kind === "marked") && !isPassedOver(step) && !gang.split;
     const isReplicated = parts.every(({ nodes }) => nodes.length > 1);
     return this.#own.entry.spec.shared === false && isRunning && isWhole && isReplicated;
   }

@@ -12,6 +12,8 @@ export interface SnapshotFormat {
   readonly recordsOneSave: boolean;
   readonly recordsGangWrites: boolean;
   readonly recordsMarkTime: boolean;
+  /** The leader chooses by the labels. Otherwise it takes the newest snapshot, so a job that marks must not end with a guess. */
+  readonly hasLabels: boolean;
 }
 
 export function snapshotFormat(attempt: { readonly format?: number | undefined }): SnapshotFormat {
@@ -23,5 +25,6 @@ export function snapshotFormat(attempt: { readonly format?: number | undefined }
     recordsOneSave: supports(attempt, "idleTimes"),
     recordsGangWrites: supports(attempt, "sharedFolder"),
     recordsMarkTime: supports(attempt, "declaredSaves"),
+    hasLabels: supports(attempt, "resumeChoice"),
   };
 }

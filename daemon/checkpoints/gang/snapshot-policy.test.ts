@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import {
   decideSnapshot,
-  haveRanksExited,
+  decideLastSnapshots,
   type NodeObservation,
   type PolicyInput,
 } from "./snapshot-policy.ts";
@@ -11,6 +11,7 @@ const quiet = {
   quietMs: 5_000,
   busyPath: "db",
   savedBytes: 1,
+  saveCount: 0,
   markedAt: 0,
   cutOffMs: 0,
   revision: 1,
@@ -20,7 +21,10 @@ const quiet = {
 
 function decide(nodes: Partial<NodeObservation>[], more: Partial<PolicyInput> = {}) {
   const all = nodes.map((node) => ({ ...quiet, ranks: "running" as const, ...node }));
-  return decideSnapshot({ automatic: true, nodes: all, taken: [], pendingMs: 5_000, staleMs: null, ...more });
+  const input = { automatic: true, nodes: all, taken: [], pendingMs: 5_000, staleMs: null, ...more };
+  if (all.some(({ ranks }) => ranks === "running")) return decideSnapshot(input);
+  const { atMark, atExit } = decideLastSnapshots(input);
+  return atMark ?? atExit ?? { kind: "idle" };
 }
 
 it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
@@ -30,8 +34,8 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["a large save pauses", "wait", [{ savedBytes: 9e9 }], { pendingMs: 30_000 }],
   ["all ranks have exited", "snapshot", [{ quietMs: 0, ranks: "exited" }]],
   [
-    "a rank died while another saved",
-    "wait",
+    "before format 4, a rank died while another saved",
+    "idle",
     [{ ranks: "exited" }, { quietMs: 9e9, ranks: "killed", cutOffMs: 4_000 }],
   ],
   ["a rank died between saves", "snapshot", [{ ranks: "killed", cutOffMs: 1_000 }]],
@@ -45,14 +49,14 @@ it.each<[string, string, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
     "a gang has succeeded, and only one node's mark is new",
     "snapshot",
     [
-      { markedAt: 2, ending: "succeeded" },
-      { markedAt: 1, ending: "succeeded" },
+      { markedAt: 2, ranks: "exited", ending: "succeeded" },
+      { markedAt: 1, ranks: "exited", ending: "succeeded" },
     ],
     { taken: [0, 1].map(() => ({ ...quiet, ranks: "running", markedAt: 1 })) },
   ],
   ["only rank 0 marks", "snapshot", [{ markedAt: 1, quietMs: 0 }, {}]],
   ["each node should mark, and one has not", "wait", [{ markedAt: 1 }, {}], { automatic: false }],
-  ["a job that goes by marks exits without one", "idle", [{ ranks: "exited" }], { automatic: false }],
+  ["a job that goes by marks exits without one", "snapshot", [{ ranks: "exited" }], { automatic: false }],
 ])("%s: %s", (_, kind, nodes, more) => expect(decide(nodes, more).kind).toBe(kind));
 
 const taken = [{ ...quiet, ranks: "running" }] as const;
@@ -79,24 +83,10 @@ it("names the file that keeps a directory busy, and the cure", () => {
   });
 });
 
-it.each([
-  [0, "itself", false, false, true],
-  [1, "itself", true, true, false],
-  [143, "stopped", true, false, true],
-  [143, "stopped", false, false, false],
-  [1, "stopped", true, true, true],
-  [1, "stopped", true, false, false],
-  [137, "stopped", true, true, false],
-] as const)(
-  "exit %i, by %s, quiet before: %s, launcher: %s",
-  (code, endedBy, wasQuietAtStop, hasLauncher, has) => {
-    const exits = [{ command: "task-0", code, endedBy, reason: null }];
-    expect(haveRanksExited(exits, { wasQuietAtStop, hasLauncher })).toBe(has);
-  },
-);
-
 const MATCH = {
   matchedAt: 2,
+  path: "state.json",
+  isShort: false,
   followedAt: 0,
   isPassed: false,
   version: 1,
@@ -120,15 +110,45 @@ it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
   ["one without matches may be", { kind: "idle" }, [followed(), named({ matchedAt: 0, version: 2 })]],
   [
     "the job fails right after that file",
-    { at: ["exit"] },
-    [{ ...followed({ quietMs: 0 }), ranks: "killed", ending: "failed" }],
+    { at: ["exit"], declaredBy: "mark" },
+    [{ ...followed({ quietMs: 0 }), ranks: "killed", savers: "failed", ending: "failed" }],
   ],
-  ["the silence follows a failure", { at: ["quiet", "quiet"] }, [named(), { ...named(), ending: "failed" }]],
-  ["the silence follows SIGTERM", { at: ["quiet"] }, [{ ...named(), ending: "stopped" }]],
-  ["a kill has closed the file", { kind: "idle" }, [{ ...named(), ranks: "killed", cutOffMs: 3_000 }]],
-  ["the job was stopped", { kind: "idle" }, [{ ...OLD, ranks: "exited", ending: "stopped" }]],
-  ["the job has succeeded", { at: ["exit"] }, [{ ...OLD, ranks: "exited", ending: "succeeded" }]],
+  [
+    "the silence follows a failure",
+    { kind: "wait" },
+    [named(), { ...named(), ranks: "killed", cutOffMs: 3_000 }],
+  ],
+  ["the silence follows SIGTERM in a save", { kind: "wait" }, [{ ...named(), cutOffMs: 3_000 }]],
+  ["a kill has closed the file", { isLapsed: false }, [{ ...named(), ranks: "killed", cutOffMs: 3_000 }]],
+  [
+    "the job was stopped",
+    { at: ["exit"], isLapsed: false },
+    [{ ...OLD, ranks: "exited", ending: "stopped" }],
+  ],
+  ["two saves had no match", { at: ["quiet"], isLapsed: true }, [{ ...OLD, version: 2, saveCount: 2 }]],
+  ["a node without matches saves too", { kind: "idle" }, [OLD, { ...named({ matchedAt: 0 }), saveCount: 2 }]],
 ])("with a named mark, %s: %j", (_, decision, nodes, more) => {
   const marked = nodes.map(() => ({ ...taken[0], ...OLD }));
   expect(decide(nodes, { marked, staleMs: 0, ...more })).toMatchObject(decision);
+});
+
+it("a mark file lapses only in an attempt that has not touched it", () => {
+  expect(decide([{ saveCount: 2 }])).toMatchObject({ isLapsed: true });
+  expect(
+    decide([{ saveCount: 2, markedAt: 1, ranks: "exited" }], { taken: [{ ...taken[0], markedAt: 1 }] }),
+  ).toMatchObject({ at: ["exit"], isLapsed: false });
+});
+
+it.each([
+  ["unknown", true],
+  ["terminated", true],
+  ["failed", false],
+] as const)("a node whose savers end as %s follows the last mark of another: %s", (savers, follows) => {
+  const nodes = [
+    { markedAt: 1, ranks: "exited" },
+    { ranks: "killed", savers, quietMs: 0 },
+  ] as const;
+  expect(decide([...nodes], { staleMs: 0 })).toMatchObject({
+    at: follows ? ["mark", "quiet"] : ["exit", "exit"],
+  });
 });

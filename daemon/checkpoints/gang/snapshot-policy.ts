@@ -1,30 +1,47 @@
-import { isLauncherStop } from "../../../scheduler/model/command-line/exit-code.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
 import type { CaptureRequest, Observation } from "../snapshots/checkpoint-directory.ts";
 import type { Capture } from "../snapshots/directory-snapshot.ts";
 import { BUSY_MS, QUIET_MS, quietMsAfter, SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import {
+  followsMark,
+  haveMarkedOnNotice,
+  checkLastSave,
+  type LastMatch,
+  type NodeEnd,
+} from "../last-save.ts";
 
 const NEVER_QUIET_MS = 60_000;
 /** Any change is in a snapshot after `between`, if no save is in progress then, and else after `forced`. */
 export const STALE_MS_MAX = { between: 40_000, forced: 55_000 };
+/** So many saves in a row without a mark make the marks lapse. */
+export const UNMARKED_SAVES_MAX = 2;
 
+/** The fields of `NodeEnd` come once its ranks have ended. A daemon before 0.8.0 leaves `savers` empty. */
 export interface NodeObservation extends Observation {
-  /** `exited`: all of its ranks ended by their own will. `killed`: one crashed or was killed. `lost`: the machine may have crashed. */
+  /** `exited`: its ranks have left no half save. `killed`: they may have. `lost`: the machine may have crashed. */
   readonly ranks: "running" | "exited" | "killed" | "lost";
   /** How long ago a save may have been cut off there; 0 if none was. The silence since then proves nothing. */
   readonly cutOffMs: number;
-  /** The way in which the ended ranks of a job with `savesOnNotice` saved after the order to stop. */
-  readonly onNotice?: "marked" | "written" | "written after mark" | "";
-  /** `succeeded`: the ranks have exited with 0 by themselves. `stopped`: they have got SIGTERM. `failed`: one has ended by itself, and not all with 0. */
-  readonly ending?: "succeeded" | "stopped" | "failed" | "";
+  readonly savers?: NodeEnd["savers"] | "";
+  readonly quietBeforeSigtermMs?: number;
+  readonly onNotice?: NodeEnd["onNotice"];
+  readonly ending?: NodeEnd["ending"] | "";
 }
 
 export type Decision =
   /** Nothing has been saved since the last snapshot. */
-  | { readonly kind: "idle" }
-  | { readonly kind: "wait"; readonly problem: string | null }
-  /** `at` is for each node. A forced snapshot may hold half a save. */
-  | { readonly kind: "snapshot"; readonly at: readonly CaptureRequest["at"][]; readonly isForced?: boolean };
+  { readonly kind: "idle" } | { readonly kind: "wait"; readonly problem: string | null } | Snapshot;
+
+export interface Snapshot {
+  readonly kind: "snapshot";
+  /** For each node. */
+  readonly at: readonly CaptureRequest["at"][];
+  /** It may hold half a save. */
+  readonly isForced?: boolean;
+  /** Absent for a guess. */
+  readonly declaredBy?: "mark" | "exit";
+  /** The gang has saved twice since its last mark in this attempt, or since the attempt's start. */
+  readonly isLapsed?: boolean;
+}
 
 export interface PolicyInput {
   /** Quiet points count until the job touches its mark. */
@@ -45,40 +62,87 @@ export function hasChanged({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken"
   return nodes.some(({ revision, hasMaps }, node) => hasMaps || revision !== taken[node]?.revision);
 }
 
-/** Decides when a gang's directories are snapshotted: between two saves if possible, and after any change in any case. */
+/** Decides when the directories of a running gang are snapshotted: between two saves if possible, and after any change in any case. */
 export function decideSnapshot(input: PolicyInput): Decision {
-  const { automatic, nodes } = input;
-  if (hasUnmarkedSaveOnNotice(nodes)) return decideByGuess(input);
-  const goesByMarks = !automatic || nodes.some(({ markedAt }) => markedAt > 0);
-  if (goesByMarks) return decideByMarks(input);
-  return nodes.some(({ named }) => named?.matchedAt) ? decideByNamedMarks(input) : decideByGuess(input);
+  if (goesByMarkFile(input)) return decideByMarks(input);
+  return input.nodes.some(({ named }) => named?.matchedAt) ? decideByNamedMarks(input) : decideByGuess(input);
+}
+
+/**
+ * The snapshots of a gang whose ranks have all ended, in their order: that of a mark file which has none yet, and that of the directories
+ * as they are. After a crash of its machine a directory may have truncated files, so it gets only the first.
+ */
+export function decideLastSnapshots(input: PolicyInput): {
+  readonly atMark?: Snapshot;
+  readonly atExit?: Snapshot;
+} {
+  const { nodes, staleMs } = input;
+  const match = goesByMarkFile(input) ? null : findLastMatch(input);
+  const declaredBy = checkLastSave(nodes.map(toNodeEnd), match);
+  const marks = goesByMarkFile(input) && declaredBy === null ? decideByMarks(input) : null;
+  const atMark = marks?.kind === "snapshot" && { atMark: marks };
+  if (nodes.some(({ ranks }) => ranks === "lost")) return { ...atMark };
+  const at = nodes.map(() => "exit" as const);
+  if (declaredBy !== null) return { atExit: { kind: "snapshot", at, declaredBy } };
+  const isForced =
+    provenQuietMs(nodes) < quietMsNeeded(input) && nodes.some(({ ranks }) => ranks === "killed");
+  if (isForced && staleMs === null) return { ...atMark };
+  return { ...atMark, atExit: { kind: "snapshot", at, isForced, isLapsed: haveMarksLapsed(input) } };
+}
+
+/** Whether the gang's newest snapshot of its mark files holds a save that it made after the order to stop. */
+export function holdsMarksOnNotice({ nodes, taken }: Pick<PolicyInput, "nodes" | "taken">): boolean {
+  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
+  return hasLastMarks && haveMarkedOnNotice(nodes.map(toNodeEnd));
+}
+
+export function goesByMarkFile({ automatic, nodes }: Pick<PolicyInput, "automatic" | "nodes">): boolean {
+  return !automatic || nodes.some(({ markedAt }) => markedAt > 0);
+}
+
+/** An older daemon has classified its ranks itself. */
+function toNodeEnd(node: NodeObservation): NodeEnd {
+  const { savers, ranks, markedAt, onNotice = "", ending, quietBeforeSigtermMs = 0 } = node;
+  const checked = savers || (ranks === "exited" ? "exited" : "killed");
+  return { savers: checked, quietBeforeSigtermMs, onNotice, markedAt, ending: ending || "stopped" };
+}
+
+/** A program may touch its mark file for only some saves on purpose, so that lapses only in an attempt that has not touched it. */
+function haveMarksLapsed(input: PolicyInput): boolean {
+  if (goesByMarkFile(input)) return false;
+  const matching = input.nodes.filter(({ named }) => named?.matchedAt);
+  // The warning of such a node says that its matches never settle.
+  if (matching.some(({ named }) => named?.warning)) return true;
+  return (matching.length > 0 ? matching : input.nodes).some(
+    ({ saveCount }) => saveCount >= UNMARKED_SAVES_MAX,
+  );
 }
 
 /** Guesses go on while matches take no effect, so that a job that never pauses still has checkpoints. */
 function decideByNamedMarks(input: PolicyInput): Decision {
   const { nodes, marked, pendingMs } = input;
+  if (findLastMatch(input)?.isSettled)
+    return { kind: "snapshot", at: nodes.map(() => "named"), declaredBy: "mark" };
+  const isNew = ({ named }: NodeObservation, node: number): boolean =>
+    Boolean(named?.matchedAt) && named?.matchedAt !== marked?.[node]?.named?.matchedAt;
+  if (!isMarkFollowed(input) && !nodes.some(isNew))
+    return haveMarksLapsed(input) ? decideByGuess(input) : { kind: "idle" };
+  return pendingMs < STALE_MS_MAX.between ? { kind: "wait", problem: null } : decideByGuess(input);
+}
+
+/** Null unless the gang has ended a save with its named file since the last mark, and has not begun the next. */
+function findLastMatch(input: PolicyInput): LastMatch | null {
+  const { nodes, marked } = input;
   const matches = nodes.flatMap(({ named }, node) =>
     named?.matchedAt ? { ...named, isNew: named.matchedAt !== marked?.[node]?.named?.matchedAt } : [],
   );
-  const isFollowed = isMarkFollowed(input);
-  const isAtMatch = isFollowed || matches.every(({ isNew, isPassed }) => isNew && !isPassed);
+  if (matches.length === 0) return null;
+  if (!isMarkFollowed(input) && !matches.every(({ isNew, isPassed }) => isNew && !isPassed)) return null;
   const quietMs = provenQuietMs(nodes.map((node) => ({ ...node, quietMs: node.named?.quietMs ?? 0 })));
-  const isQuiet = matches.every(({ quietMsNeeded: neededMs }) => quietMs >= neededMs);
-  const endings = new Set(nodes.map(({ ending }) => ending));
-
-  if (nodes.every(({ ranks }) => ranks !== "running")) {
-    const seemsWhole = isAtMatch && (isQuiet || nodes.every(({ ranks }) => ranks === "exited"));
-    const hasResults = endings.has("succeeded") || (endings.has("failed") && isFollowed);
-    const needsLast = marked === undefined || hasResults || seemsWhole;
-    return needsLast ? decideByGuess(input) : { kind: "idle" };
-  }
-  if (!isFollowed && !matches.some(({ isNew }) => isNew)) return { kind: "idle" };
-  if (isAtMatch && isQuiet)
-    // A signal may be the cause of the silence.
-    return endings.has("stopped") || endings.has("failed")
-      ? decideByGuess(input)
-      : { kind: "snapshot", at: nodes.map(() => "named") };
-  return pendingMs < STALE_MS_MAX.between ? { kind: "wait", problem: null } : decideByGuess(input);
+  return {
+    isSettled: matches.every(({ quietMsNeeded: neededMs }) => quietMs >= neededMs),
+    isShort: matches.some(({ isNew, isShort }) => isNew && isShort),
+  };
 }
 
 /** Whether the marked save has got another file since its snapshot, and no node may have begun the next save. */
@@ -96,15 +160,11 @@ function decideByGuess(input: PolicyInput): Decision {
     kind: "snapshot",
     at: nodes.map(() => at),
     isForced,
+    isLapsed: haveMarksLapsed(input),
   });
   // After a crash of its machine, a directory may have truncated files.
   if (nodes.some(({ ranks }) => ranks === "lost")) return { kind: "idle" };
-  const haveEnded = (some: typeof nodes): boolean =>
-    some.length > 0 &&
-    some.every(({ ranks }) => ranks === "exited" || (ranks === "killed" && staleMs !== null));
   const isQuiet = provenQuietMs(nodes) >= quietMsNeeded(input);
-  if (haveEnded(nodes) && !haveEnded(taken))
-    return snapshot("exit", !isQuiet && nodes.some(({ ranks }) => ranks === "killed"));
   if (nodes.every(({ version }, node) => version === taken[node]?.version))
     return (staleMs ?? 0) >= STALE_MS_MAX.between ? snapshot("quiet", true) : { kind: "idle" };
   if (isQuiet) return snapshot("quiet");
@@ -117,35 +177,6 @@ function decideByGuess(input: PolicyInput): Decision {
   return { kind: "wait", problem: pendingMs > NEVER_QUIET_MS ? problem : null };
 }
 
-/** A handler of SIGTERM need not mark: its exit says that the save is whole. */
-export function hasUnmarkedSaveOnNotice(nodes: readonly NodeObservation[]): boolean {
-  const haveExited = nodes.every(({ ranks }) => ranks === "exited");
-  const acts = new Set(nodes.map(({ onNotice }) => onNotice));
-  if (acts.has("written after mark")) return haveExited && haveMarkedOnNotice(nodes);
-  return haveExited && acts.has("written") && !acts.has("marked");
-}
-
-/** Whether each node that marks has done so after the order to stop. */
-export function haveMarkedOnNotice(nodes: readonly NodeObservation[]): boolean {
-  const acts = nodes.filter(({ markedAt }) => markedAt > 0).map(({ onNotice }) => onNotice);
-  return acts.length > 0 && acts.every((act) => act === "marked" || act === "written after mark");
-}
-
-/**
- * Whether the last snapshot holds a whole save that the gang made after the order to stop.
- *
- * @param nodes as they are at the attempt's end
- * @param taken as they were at that snapshot
- */
-export function holdsSaveOnNotice(
-  nodes: readonly NodeObservation[],
-  taken: readonly NodeObservation[],
-): boolean {
-  if (hasUnmarkedSaveOnNotice(taken)) return true;
-  const hasLastMarks = nodes.every(({ markedAt }, node) => markedAt === taken[node]?.markedAt);
-  return hasLastMarks && haveMarkedOnNotice(nodes);
-}
-
 function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Decision {
   const isMarkNew = nodes.map(({ markedAt }, node) => markedAt !== (taken[node]?.markedAt ?? 0));
   if (!isMarkNew.includes(true)) return { kind: "idle" };
@@ -153,12 +184,17 @@ function decideByMarks({ automatic, nodes, taken, pendingMs }: PolicyInput): Dec
   const isExcused = (node: NodeObservation): boolean =>
     automatic &&
     node.markedAt === 0 &&
-    (node.ranks === "exited" || (pendingMs >= SHORT_QUIET_MS && provenQuietMs([node]) >= SHORT_QUIET_MS));
+    ((node.ranks !== "running" && followsMark(toNodeEnd(node))) ||
+      (pendingMs >= SHORT_QUIET_MS && provenQuietMs([node]) >= SHORT_QUIET_MS));
   const late = nodes.findIndex((node, index) => isMarkNew[index] !== true && !isExcused(node));
   // One node's last mark may have gone into a snapshot with another node's mark before.
   const haveSucceeded = automatic && nodes.every(({ ending }) => ending === "succeeded");
   if (late < 0 || haveSucceeded)
-    return { kind: "snapshot", at: nodes.map(({ markedAt }) => (markedAt > 0 ? "mark" : "quiet")) };
+    return {
+      kind: "snapshot",
+      at: nodes.map(({ markedAt }) => (markedAt > 0 ? "mark" : "quiet")),
+      declaredBy: "mark",
+    };
   const problem =
     `node index ${late} has not touched $GPUMESH_CHECKPOINT_MARK, although another node has: ` +
     "touch it on each node, or set checkpoint.savedBy: firstNode";
@@ -175,26 +211,6 @@ function quietMsNeeded({ nodes, taken, pendingMs }: PolicyInput): number {
   const bytes = Math.max(...nodes.map(({ savedBytes }, node) => savedBytes - (taken[node]?.savedBytes ?? 0)));
   if (bytes < 1e9) return pendingMs > BUSY_MS ? SHORT_QUIET_MS : QUIET_MS;
   return pendingMs > NEVER_QUIET_MS ? QUIET_MS : quietMsAfter(bytes);
-}
-
-const EXIT_TERMINATED = 143;
-
-/**
- * Whether a node's ranks have finished any save that they began. After SIGTERM the exit code may say little: a shell script gives 143,
- * and torchrun 1 (SignalException in torch/distributed/elastic/multiprocessing/api.py), also if each rank has saved and left.
- * But if no save was in progress at the signal, a later one is that of a handler, which only SIGKILL cuts off.
- */
-export function haveRanksExited(
-  exits: readonly ReportedExit[],
-  { wasQuietAtStop, hasLauncher }: { readonly wasQuietAtStop: boolean; readonly hasLauncher: boolean },
-): boolean {
-  return exits.every((exit) => {
-    const { code, endedBy } = exit;
-    if (endedBy !== "stopped") return code === 0 && endedBy === "itself";
-    return (
-      code === 0 || (wasQuietAtStop && (code === EXIT_TERMINATED || (hasLauncher && isLauncherStop(exit))))
-    );
-  });
 }
 
 /** The kind of a snapshot without a mark, which decides how long it is kept, and whether the job has advanced. */

@@ -14,7 +14,7 @@ import { isDamage, isDiskFull } from "../../artifacts/streams/transfers.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
 import { whyNothingToResume } from "../shared-storage/shared-directory.ts";
-import { WatchedDirectory } from "../snapshots/watched-directory.ts";
+import type { WatchedDirectory } from "../snapshots/watched-directory.ts";
 import type { CheckpointsOptions } from "../checkpoints-options.ts";
 
 /** Each has two holders, and 32 MiB on their way. */

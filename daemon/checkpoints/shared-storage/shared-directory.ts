@@ -1,31 +1,30 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { usesLauncher } from "../../../scheduler/model/command-line/exit-code.ts";
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
-import { isKnownLog, mayBeSave } from "../../../transfer/save-names.ts";
-import { entryKey, type AssignedEntry, type StopNotice } from "../../agent/ledger.ts";
-import { findFiles } from "../../artifacts/results/find-files.ts";
+import { mayBeSave } from "../../../transfer/save-names.ts";
+import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { files } from "../../guarded-fs/files.ts";
-import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
-import { isAfterNotice, showsSave } from "../watching/save-on-notice.ts";
 import { followNamedMarks, type MarkListener } from "./shared-marks.ts";
-import { haveRanksExited } from "../gang/snapshot-policy.ts";
-import { findOpenForWriting } from "../watching/writers.ts";
 import { warnJob } from "../../mesh/warn-job.ts";
 import type { CheckpointsOptions } from "../checkpoints-options.ts";
+import { supports } from "../../../scheduler/model/format.ts";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
+import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
+import { listFiles } from "./list-files.ts";
+import { readStorageClock } from "./shared-changes.ts";
+import { checkSharedSave } from "./shared-save.ts";
 
 const LOOK_EVERY_MS = 30_000;
+const CLOCK_MS_MAX = 10_000;
 /** Listing a remote directory is slow, and may cost money. It takes at most this share of the time. */
 const LOOK_SHARE = 0.01;
 
 interface Watch {
-  readonly place: CheckpointLocation;
   readonly over: AbortController;
   readonly stopped: AbortController;
-  /** Only for a job with `savesOnNotice`. */
-  notice?: StopNotice;
-  wasQuietAtStop?: Promise<boolean>;
+  /** The newest mark of `checkpointMark`. */
+  named?: NamedMark;
 }
 
 /**
@@ -44,13 +43,16 @@ export class SharedDirectories {
     if (place.entry.partIndex > 0 || this.#watches.has(entryKey(place.entry))) return;
     const over = new AbortController();
     const stopped = new AbortController();
-    this.#watches.set(entryKey(place.entry), { place, over, stopped });
+    const watch: Watch = { over, stopped };
+    this.#watches.set(entryKey(place.entry), watch);
     const signal = AbortSignal.any([over.signal, this.#mesh.ending]);
     const repeat = async (): Promise<never> => {
       for (let [known, tookMs] = [0, 0]; ;) {
         await sleep(Math.max(LOOK_EVERY_MS, tookMs / LOOK_SHARE), undefined, { signal });
         const begunAt = performance.now();
-        known = await this.#report(place, known).catch(() => known);
+        known = await findLastWrite(place)
+          .then((at) => this.#report(place, known, at))
+          .catch(() => known);
         tookMs = performance.now() - begunAt;
       }
     };
@@ -58,34 +60,15 @@ export class SharedDirectories {
     const pattern = place.entry.spec.checkpointMark;
     if (pattern === undefined) return;
     const warn = (text: string): Promise<void> => warnJob(this.#mesh, place.entry, "namedMark", text);
+    const note = (mark: NamedMark): void => onMark((watch.named = mark));
     // After SIGTERM, a file may be closed and the directory quiet because the save was cut off.
-    followNamedMarks(place, pattern, { onMark, warn }, AbortSignal.any([signal, stopped.signal])).catch(
+    followNamedMarks(place, pattern, { onMark: note, warn }, AbortSignal.any([signal, stopped.signal])).catch(
       () => undefined,
     );
   }
 
-  beginGracePeriod(entry: AssignedEntry): StopNotice | undefined {
-    const watch = this.#watches.get(entryKey(entry));
-    if (watch === undefined || !declaresSaveOnNotice(entry.spec)) return undefined;
-    watch.notice ??= { at: Date.now(), open: [...findOpenForWriting(watch.place.pids()).keys()] };
-    return watch.notice;
-  }
-
-  /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off; undefined if nobody asks. */
-  stopping(entry: AssignedEntry): Promise<unknown> | undefined {
-    const watch = this.#watches.get(entryKey(entry));
-    watch?.stopped.abort();
-    if (watch?.notice === undefined) return undefined;
-    const quietFrom = Date.now() - SHORT_QUIET_MS / 2;
-    watch.wasQuietAtStop ??= findLastWrite(watch.place, mayBeSave).then(
-      (at) => !isAfterNotice(at, quietFrom),
-      () => false,
-    );
-    return watch.wasQuietAtStop;
-  }
-
-  async wasQuietAtStop(entry: AssignedEntry): Promise<boolean> {
-    return (await this.#watches.get(entryKey(entry))?.wasQuietAtStop) === true;
+  stopping(entry: AssignedEntry): void {
+    this.#watches.get(entryKey(entry))?.stopped.abort();
   }
 
   async finish(place: CheckpointLocation): Promise<void> {
@@ -94,35 +77,38 @@ export class SharedDirectories {
     watch?.over.abort();
     this.#watches.delete(entryKey(entry));
     if (entry.partIndex > 0 || entry.kind !== "started") return;
-    const wasQuietAtStop = entry.wasQuietAtStop ?? (await watch?.wasQuietAtStop) === true;
-    const haveExited = haveRanksExited(entry.exits, {
-      wasQuietAtStop,
-      hasLauncher: usesLauncher(entry.spec, entry.partIndex),
-    });
-    const notice = haveExited ? (entry.notice ?? watch?.notice) : undefined;
-    await this.#report(place, 0, notice?.at, notice?.open);
+    const listing = await Array.fromAsync(listFiles(place));
+    const markedAt = await this.#findMarkTime(place);
+    const { declared, unfinished } = checkSharedSave(entry, listing, markedAt, watch?.named);
+    const hasLabels = supports(entry.attempt, "resumeChoice");
+    const { declaredBy: _, ...unlabelled } = declared;
+    const at = listing.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
+    await this.#report(place, 0, at, hasLabels ? declared : unlabelled);
+    if (hasLabels && unfinished !== "") await warnJob(this.#mesh, entry, "unfinishedSave", unfinished);
   }
 
-  /**
-   * Returns the time of the last write, which it reports if that is later than the known one.
-   *
-   * @param noticeAt a later write (Unix ms) is a save on notice
-   */
+  /** Of the mark file, by the storage's clock; 0 for none. */
+  async #findMarkTime(place: CheckpointLocation): Promise<number> {
+    const markedAt = (await files.look(place.mark))?.changedAt ?? 0;
+    if (markedAt === 0) return 0;
+    // The job may have removed the directory, or filled the storage.
+    const clock = await readStorageClock(place, AbortSignal.timeout(CLOCK_MS_MAX)).catch(() => null);
+    return markedAt + Math.ceil(clock?.aheadMsMax ?? 0);
+  }
+
+  /** Reports the time of the last write if that is later than the known one, and returns the later of the two. */
   async #report(
     place: CheckpointLocation,
     known: number,
-    noticeAt = Infinity,
-    openAtNotice: readonly string[] = [],
+    at: number,
+    more: Partial<CheckpointRecord> = {},
   ): Promise<number> {
     const { entry } = place;
     const { number: attempt, placedAt, from } = entry.attempt;
-    const at = await findLastWrite(place, (path) => !isKnownLog(path));
     if (at <= Math.max(known, placedAt, from?.at ?? 0)) return known;
-    const savedAt = isAfterNotice(at, noticeAt)
-      ? await findLastWrite(place, (path) => showsSave(path, openAtNotice))
-      : 0;
-    const declared = isAfterNotice(savedAt, noticeAt) && { declaredAt: savedAt, onNotice: true as const };
-    const step = { name: entryKey(entry), at, attempt, parts: [], ...declared };
+    const hasMarked = findMarking(from && [from]) !== undefined || (await files.look(place.mark)) !== null;
+    const marking = hasMarked && supports(entry.attempt, "resumeChoice") && { marking: "active" as const };
+    const step = { name: entryKey(entry), at, attempt, parts: [], ...marking, ...more };
     await reportCheckpoint(this.#mesh, entry, { step });
     return at;
   }
@@ -133,18 +119,13 @@ export async function whyNothingToResume(place: CheckpointLocation): Promise<str
   const { attempt, spec } = place.entry;
   const isFromSharedStorage = attempt.from?.attempt === 0 && attempt.from.parts.length === 0;
   if (place.kind !== "replicated" || !isFromSharedStorage) return null;
-  if ((await findLastWrite(place, mayBeSave)) > 0) return null;
+  for await (const { path } of listFiles(place)) if (mayBeSave(path)) return null;
   return `the checkpoint to resume is on shared storage, and this job's ${spec.checkpoint?.path} has no save; to continue on shared storage: gpumesh job rerun ${spec.resumes?.job} --resume`;
 }
 
 /** Unix ms; 0 for none. */
-async function findLastWrite(
-  { folder, user }: CheckpointLocation,
-  counts: (path: string) => boolean,
-): Promise<number> {
-  if ((await files.look(folder)) === null) return 0;
+async function findLastWrite(place: CheckpointLocation): Promise<number> {
   let at = 0;
-  for await (const found of findFiles({ path: folder }, user))
-    for (const { path, changedAtMs } of found) if (counts(path)) at = Math.max(at, changedAtMs);
+  for await (const { ctimeMs } of listFiles(place)) at = Math.max(at, ctimeMs);
   return at;
 }

@@ -41,13 +41,15 @@ import {
   type RestoreSource,
 } from "../restoring/restore-directory.ts";
 import { SaveDetector, type Sampler } from "../watching/save-detector.ts";
-import { showsSave } from "../watching/save-on-notice.ts";
+import { findLastWrites, type LastWrites } from "../watching/save-on-notice.ts";
 import { checkUnreadable } from "./unreadable-entries.ts";
 import { findMapped, findOpenForWriting } from "../watching/writers.ts";
 
 import ignore from "ignore";
 import { isOnTmpfs } from "../../../runtime/tmpfs.ts";
 import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
+import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
+import { SaveCount } from "../watching/save-count.ts";
 
 const SAMPLE_BYTES = 4_096;
 /** A larger file is set aside only if nothing cheaper will do. */
@@ -73,6 +75,8 @@ export interface DirectoryOptions {
   readonly mark: string;
   /** The job's `checkpointMark`. */
   readonly namedMark?: string | undefined;
+  /** As for `NamedMarks`. */
+  readonly namedSinceMs?: number | undefined;
   /** Patterns as in .gitignore. */
   readonly exclude?: readonly string[] | undefined;
   /** Other nodes have their own copies of it. */
@@ -96,6 +100,8 @@ export interface Observation {
   /** The entry that a save has changed last. */
   readonly busyPath: string;
   readonly savedBytes: number;
+  /** As in `SaveCount`. */
+  readonly saveCount: number;
   /** The time of the mark, by the node's clock; 0 for none. */
   readonly markedAt: number;
   readonly named?: NamedObservation | null;
@@ -134,6 +140,7 @@ export class CheckpointDirectory {
   readonly #options: DirectoryOptions;
   readonly #now: () => number;
   readonly #detector: SaveDetector;
+  readonly #saves = new SaveCount();
   readonly #named: NamedMarks | null;
   /** The job's processes at the last observation. */
   #pids: readonly number[] = [];
@@ -146,6 +153,7 @@ export class CheckpointDirectory {
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
   #maps = { names: new Set() as ReadonlySet<string>, flushed: new Set<string>() };
   #hasMaps = false;
+  #hasScanned = false;
   #unreadable: string[] = [];
   #listing: Listing = new Map();
   /** These have changed during a copy since the last snapshot. */
@@ -158,7 +166,8 @@ export class CheckpointDirectory {
     const rules =
       options.exclude && ignore({ ignorecase: false, allowRelativePaths: true }).add(options.exclude);
     this.#isExcluded = rules && ((path) => rules.ignores(shownPath(path)));
-    this.#named = options.namedMark === undefined ? null : new NamedMarks(options.namedMark);
+    this.#named =
+      options.namedMark === undefined ? null : new NamedMarks(options.namedMark, options.namedSinceMs);
     this.#detector = new SaveDetector(this.#sample, now());
   }
 
@@ -270,6 +279,7 @@ export class CheckpointDirectory {
       quietMs: at - activity.at,
       busyPath,
       savedBytes: savedBytes - (this.#reads?.savedBytes ?? 0),
+      saveCount: this.#saves.count,
       markedAt,
       named: this.#named?.observe(ranks?.hasSucceeded) ?? null,
       revision,
@@ -279,16 +289,14 @@ export class CheckpointDirectory {
   }
 
   /**
-   * When (Unix ms) a file was last written, by the newest scan; 0 for never.
+   * By the newest scan.
    *
    * @param except `known logs`, or `all logs`: also the files that are only written like one
    */
-  lastWriteAt(except: "known logs" | "all logs", openAtNotice: readonly string[]): number {
+  findLastWrites(except: "known logs" | "all logs", openAtNotice: readonly string[]): LastWrites {
     const isLog = except === "all logs" ? this.#detector.isLog : isKnownLog;
-    const saves = this.#listing
-      .values()
-      .filter(({ kind, path }) => kind === "file" && showsSave(path, openAtNotice) && !isLog(path));
-    return saves.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
+    const files = this.#listing.values().filter(({ kind, path }) => kind === "file" && !isLog(path));
+    return findLastWrites(files, openAtNotice);
   }
 
   /**
@@ -530,8 +538,17 @@ export class CheckpointDirectory {
     });
     const { user, system } = process.cpuUsage(cpu);
     const at = this.#now();
-    this.#detector.take(listing, at, markedAt);
-    this.#named?.take(listing, at, this.#pids);
+    // The files of the first scan are restored or uploaded, or an earlier daemon has seen them.
+    this.#detector.take(
+      listing,
+      at,
+      markedAt,
+      this.#hasScanned ? (entry) => this.#saves.noteWrite(entry) : undefined,
+    );
+    this.#hasScanned = true;
+    if (at - this.#detector.activity.at >= SHORT_QUIET_MS)
+      this.#saves.notePause(listing, () => findOpenForWriting(this.#pids));
+    if (this.#named?.take(listing, at, this.#pids)) this.#saves.noteMatch();
     this.#listing = listing;
     if (this.#options.hasPeers) this.#renames.follow(this.#options.folder, listing);
     this.#reads?.watch.take(listing, this.#detector.savedBytes - this.#reads.savedBytes);

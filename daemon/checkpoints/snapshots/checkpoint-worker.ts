@@ -67,12 +67,12 @@ export const calls = {
   observe: (input: WorkerDirectory & Ranks & { readonly isFresh: boolean }) =>
     open(input).observe(input.isFresh, input),
 
-  lastWriteAt: (
+  findLastWrites: (
     input: WorkerDirectory & {
       readonly except: "known logs" | "all logs";
       readonly openAtNotice: readonly string[];
     },
-  ) => open(input).lastWriteAt(input.except, input.openAtNotice),
+  ) => open(input).findLastWrites(input.except, input.openAtNotice),
 
   pin: (input: WorkerDirectory & PinRequest & Writers) => open(input).pin(input, input.pids),
 

@@ -7,6 +7,7 @@ import type { CaptureLanes } from "./capture-lanes.ts";
 import { COMMON, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
 import { withoutBlocks } from "../restoring/restore-directory.ts";
+import { holdsWeights } from "../watching/save-count.ts";
 
 /** One node's snapshot. */
 export interface Capture {
@@ -15,6 +16,8 @@ export interface Capture {
   readonly isNew: boolean;
   /** The size of the new files, without logs. */
   readonly newBytes: number;
+  /** Some of them are weights. */
+  readonly hasNewWeights: boolean;
   /** Logs of no known tool have changed, and are most of what the job has written. So they are its work. */
   readonly hasOnlyLogs: boolean;
   /** The next save has begun. */
@@ -86,7 +89,7 @@ export class DirectorySnapshot {
     const read = pin.files.store(lanes, (path) => !pin.isExact && isLog(path));
     lanes.end();
     const live = pin.listing.filter((scanned) => !pin.toRead.has(scanned) || read.has(scanned));
-    const sums = { own: 0, saves: 0, logs: 0, isNew: false };
+    const sums = { own: 0, saves: 0, logs: 0, isNew: false, hasNewWeights: false };
     // The entries are made one by one, because a million of them would fill the memory.
     const entries = [...live, ...this.#deleted(live, pin.gone)]
       .toSorted(byPath)
@@ -100,10 +103,12 @@ export class DirectorySnapshot {
         if (entry.kind !== "file" || entry.shipped || isOfTool) return entry;
         sums.own += entry.size;
         if (isFresh) sums[entry.log ? "logs" : "saves"] += entry.size;
+        sums.hasNewWeights ||= isFresh && !entry.log && holdsWeights(entry);
         return entry;
       });
     const id = this.#tree.writeManifest(entries);
-    return { id, isNew: sums.isNew, newBytes: sums.saves, hasOnlyLogs: 2 * sums.logs > sums.own };
+    const { isNew, hasNewWeights } = sums;
+    return { id, isNew, hasNewWeights, newBytes: sums.saves, hasOnlyLogs: 2 * sums.logs > sums.own };
   }
 
   /** @param content if the file was read */

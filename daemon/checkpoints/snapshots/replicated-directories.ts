@@ -107,7 +107,7 @@ export class ReplicatedDirectories {
     const { entry } = place;
     this.watch(place);
     const { directory, gang, over } = this.#watch(place);
-    await directory.ended(entry.exits);
+    await directory.ended(entry);
     if (gang !== null) {
       const isStored = gang.snapshots.lastSaveIsStored.then(() => true);
       if (await Promise.race([gang.done.then(() => false), isStored])) onStored();

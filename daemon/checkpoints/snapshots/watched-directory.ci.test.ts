@@ -5,7 +5,7 @@ import { FORMAT } from "../../../scheduler/model/format.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { assignedEntry, cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { Lanes } from "../../artifacts/streams/lanes.ts";
-import { decideSnapshot } from "../gang/snapshot-policy.ts";
+import { decideLastSnapshots } from "../gang/snapshot-policy.ts";
 import { WatchedDirectory } from "./watched-directory.ts";
 
 afterEach(cleanUp);
@@ -48,44 +48,34 @@ it("a directory whose ranks are frozen is not quiet, because they may be in the 
 
 const PROMISE = { savesOnNotice: true } as const;
 it.each([
-  ["saves again", "exit", PROMISE, "model.pt", 0],
-  ["is killed in a save", "mark", PROMISE, "model.pt", 137],
-  ["writes a log", "mark", PROMISE, "train.log", 0],
-  ["flushes an interrupted save", "mark", PROMISE, "half.pt", 0],
-  ["gets SIGTERM in a save", "mark", { ...PROMISE, onPreempt: "save" }, "model.pt", 0],
-  ["saves without having promised to", "mark", {}, "model.pt", 0],
-])(
+  ["saves again", "exit", PROMISE, "model.pt", "exited"],
+  ["is killed in a save", "mark", PROMISE, "model.pt", "killed"],
+  ["writes a log", "mark", PROMISE, "train.log", "exited"],
+  ["flushes an interrupted save", "mark", PROMISE, "half.pt", "exited"],
+  ["saves without having promised to", "mark", {}, "model.pt", "exited"],
+] as const)(
   "a job that marks in its grace period and then %s resumes from its %s",
-  async (_, at, more, file, code) => {
+  async (_, at, more, file, savers) => {
     const entry = await assignedEntry({ notice: { at: 1, open: ["half.pt"] } });
-    const { directory, folder, mark } = await watchDirectory({
+    const promised = {
       ...entry,
       attempt: { ...entry.attempt, format: FORMAT },
       spec: { ...entry.spec, ...more },
-    });
+    };
+    const { directory, folder, mark } = await watchDirectory(promised);
     writeFileSync(mark, "");
     const path = join(folder, file);
     do writeFileSync(path, "weights");
     while (statSync(path).ctimeMs <= statSync(mark).ctimeMs);
-    await directory.ended([{ command: "task-0", code, endedBy: "stopped", reason: null }]);
+    await directory.ended({ ...promised, savers });
     const nodes = [await directory.observe()];
-    const decision = decideSnapshot({ automatic: true, nodes, taken: [], pendingMs: 0, staleMs: 0 });
-    expect(decision).toMatchObject({ at: [at] });
-  },
-);
-
-it.each([
-  ["torchrun", "task-0", "exited"],
-  ["jax", "task-0", "killed"],
-  ["customMpi", "task-0", "exited"],
-  ["customMpi", "ranks", "killed"],
-])(
-  "in a stopped job of %s, code 1 from %s means that the ranks count as %s",
-  async (kind, command, ranks) => {
-    const entry = await assignedEntry({ wasQuietAtStop: true });
-    const toolkit = { ...entry.spec.toolkit, kind } as typeof entry.spec.toolkit;
-    const { directory } = await watchDirectory({ ...entry, spec: { ...entry.spec, toolkit } });
-    await directory.ended([{ command, code: 1, endedBy: "stopped", reason: null }]);
-    expect(await directory.observe()).toMatchObject({ ranks });
+    const { atMark, atExit } = decideLastSnapshots({
+      automatic: true,
+      nodes,
+      taken: [],
+      pendingMs: 0,
+      staleMs: 0,
+    });
+    expect([atMark, atExit].flatMap((snapshot) => snapshot?.declaredBy ?? [])).toEqual([at]);
   },
 );

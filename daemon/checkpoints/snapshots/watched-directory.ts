@@ -1,14 +1,12 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TMP_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import { usesLauncher } from "../../../scheduler/model/command-line/exit-code.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../../scheduler/model/job/checkpoint.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import type { Volume } from "../../../scheduler/model/job/volume.ts";
-import { entryKey, type AssignedEntry, type StopNotice } from "../../agent/ledger.ts";
+import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { ProgressMeter } from "../../artifacts/progress.ts";
 import type { CoveredFile } from "../../artifacts/results/coverage.ts";
@@ -25,10 +23,10 @@ import type { Capture } from "./directory-snapshot.ts";
 import { FREEZE_MS_MAX } from "../gang/pin-gang.ts";
 import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 import type { Restore } from "../restoring/restore-directory.ts";
-import { isAfterNotice } from "../watching/save-on-notice.ts";
-import { haveRanksExited, type NodeObservation } from "../gang/snapshot-policy.ts";
-import { findOpenForWriting } from "../watching/writers.ts";
+import type { NodeObservation } from "../gang/snapshot-policy.ts";
 import { listExclusions } from "./exclusions.ts";
+import { describeEnd, hasLeftNoHalfSave, QUIET_BEFORE_SIGTERM_MS, type NodeEnd } from "../last-save.ts";
+import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
 const STOP_SPREAD_MS = 5_000;
@@ -42,18 +40,20 @@ export class WatchedDirectory {
   readonly #directory: WorkerDirectory;
   readonly runningMs: () => number;
   readonly #worker = new WorkerProcess<typeof calls>("checkpoint");
-  #stop: Promise<{ readonly at: number; readonly wasQuiet: boolean }> | null = null;
-  #ranks: NodeObservation["ranks"] = "running";
+  /** When (`performance.now`) the ranks got SIGTERM. */
+  #stop: Promise<number> | null = null;
+  /** With the facts of its end, once the ranks have ended. */
+  #ended: AssignedEntry | null = null;
+  #endedAt = 0;
+  /** SIGTERM has found a save in progress then. */
   #cutOffAt: number | null = null;
   #endsAt: number | null = null;
 
   readonly place: CheckpointLocation;
   /** When the present freeze ends by itself; null for none. */
   #thawsAt: number | null = null;
-  #hasEndedByItself = false;
-  #hasExitedWithZero = false;
-  #hasSucceeded = false;
-  #notice: StopNotice | undefined;
+  /** Finding the open files has a cost, and only marks that may be named or lapse need them. */
+  readonly #needsWriters: boolean;
   readonly #lanes: Lanes;
   /** From the order to stop on, nothing yields to the ranks. */
   readonly #hurries = new DisposableStack();
@@ -66,11 +66,12 @@ export class WatchedDirectory {
     const as = runAs(user);
     if (as.kind === "refused") throw new Error(as.reason);
     this.entry = entry;
-    this.#notice = entry.notice;
     this.runningMs = runningMs;
     this.#lanes = lanes;
     this.#worker.nice = NICE;
     const { spec, attempt } = entry;
+    this.#needsWriters =
+      spec.checkpointMark !== undefined || findMarking(attempt.from && [attempt.from]) !== undefined;
     const isSplit = supports(attempt, "checkpointParts") && !spec.shared && !spec.sharedWorkingDirectory;
     const own = {
       savers: isSplit && spec.checkpoint ? savingNodes(spec.checkpoint, attempt.parts.length) : undefined,
@@ -88,6 +89,7 @@ export class WatchedDirectory {
       folder,
       mark,
       namedMark: spec.checkpointMark,
+      namedSinceMs: entry.notice?.at,
       exclude: listExclusions(entry.spec, attemptDir, folder),
       ...own,
     };
@@ -98,9 +100,9 @@ export class WatchedDirectory {
     return this.#endsAt;
   }
 
-  /** When (Unix ms) the grace period began; null before. */
+  /** When (Unix ms) the grace period began; null until the ranks have ended. */
   get noticeAt(): number | null {
-    return this.#notice?.at ?? null;
+    return this.#ended?.notice?.at ?? null;
   }
 
   get isStopping(): boolean {
@@ -146,25 +148,22 @@ export class WatchedDirectory {
   async observe(): Promise<NodeObservation> {
     // The first node looks again only after a snapshot.
     this.#progress = null;
-    const ranks = this.#ranks;
-    const seen = await this.#look(ranks !== "running");
-    const isIgnored = seen.restored === "unread" && ranks !== "running" && this.#hasEndedByItself;
+    const ended = this.#ended;
+    const seen = await this.#look(ended !== null);
+    const end = ended && (await this.#describeEnd(ended, seen));
+    const isIgnored = seen.restored === "unread" && end !== null && end.ending !== "stopped";
     const restored = this.place.kind === "stand-in" ? "none" : isIgnored ? "replaced" : seen.restored;
-    const isStopped = this.isStopping || ranks !== "running";
+    const isLost = ended?.exits.some(isShimLost) === true;
+    const ranks = end === null ? "running" : isLost ? "lost" : hasLeftNoHalfSave(end) ? "exited" : "killed";
+    const cutOffAt = ranks === "exited" ? null : (this.#cutOffAt ?? (end && this.#endedAt));
     return {
       ...seen,
-      ending: this.#hasSucceeded
-        ? "succeeded"
-        : this.#hasEndedByItself
-          ? "failed"
-          : isStopped
-            ? "stopped"
-            : "",
+      ending: this.isStopping ? "stopped" : "",
+      ...end,
       ranks,
       // An older first node takes only the empty text for a read.
       restored: restored === "read" && !supports(this.entry.attempt, "resumeTests") ? "" : restored,
-      onNotice: ranks === "running" ? "" : await this.#findSaveOnNotice(seen),
-      cutOffMs: this.#cutOffAt === null ? 0 : performance.now() - this.#cutOffAt,
+      cutOffMs: cutOffAt === null ? 0 : performance.now() - cutOffAt,
     };
   }
 
@@ -215,14 +214,6 @@ export class WatchedDirectory {
     return this.#worker.call("merge", input);
   }
 
-  beginGracePeriod(): StopNotice {
-    this.#notice ??= {
-      at: Date.now(),
-      open: declaresSaveOnNotice(this.entry.spec) ? [...findOpenForWriting(this.place.pids()).keys()] : [],
-    };
-    return this.#notice;
-  }
-
   /** Resolves once the changes so far are old enough for `stopping` to find the directory quiet. */
   async settle(): Promise<void> {
     const { quietMs } = await this.#look(true);
@@ -231,37 +222,24 @@ export class WatchedDirectory {
 
   /** The ranks are about to get SIGTERM. Resolves once it is known whether that cuts a save off. */
   async stopping(): Promise<void> {
-    const look = async (at: number): Promise<{ readonly at: number; readonly wasQuiet: boolean }> => {
+    const look = async (at: number): Promise<number> => {
       if (!this.#hurries.disposed)
         for (const busy of [this.#worker, this.#lanes]) this.#hurries.use(busy.hurry());
       const seen = await this.#look(true).catch(() => null);
-      const wasQuiet = (seen?.quietMs ?? 0) - (performance.now() - at) >= SHORT_QUIET_MS / 2;
-      if (!wasQuiet) this.#cutOffAt = at;
-      return { at, wasQuiet };
+      if ((seen?.quietMs ?? 0) - (performance.now() - at) < QUIET_BEFORE_SIGTERM_MS) this.#cutOffAt = at;
+      return at;
     };
     await (this.#stop ??= look(performance.now()));
   }
 
-  async wasQuietAtStop(): Promise<boolean> {
-    return this.entry.wasQuietAtStop ?? (await this.#stop)?.wasQuiet === true;
-  }
-
-  async ended(exits: readonly ReportedExit[]): Promise<void> {
-    const { spec } = this.entry;
-    const stop = await this.#stop;
-    const haveExited = haveRanksExited(exits, {
-      wasQuietAtStop: await this.wasQuietAtStop(),
-      hasLauncher: usesLauncher(spec, this.entry.partIndex),
-    });
+  /** @param entry with its exits, its savers and its notice */
+  async ended(entry: AssignedEntry): Promise<void> {
+    const stoppedAt = await this.#stop;
     const now = performance.now();
-    this.#hasEndedByItself = exits.some(({ endedBy }) => endedBy === "itself");
-    this.#hasExitedWithZero = exits.every(({ code }) => code === 0);
-    this.#hasSucceeded = this.#hasEndedByItself && this.#hasExitedWithZero;
-    this.#cutOffAt = haveExited ? null : (this.#cutOffAt ?? now);
+    [this.#ended, this.#endedAt] = [entry, now];
     // Without an order of the leader, the other nodes go on until this one has reported.
-    const isAlone = exits.some(({ endedBy }) => endedBy === "shim-lost");
-    this.#ranks = haveExited ? "exited" : isAlone ? "lost" : "killed";
-    this.#endsAt = isAlone ? now : (stop?.at ?? now) + stopGraceMs(spec) + STOP_SPREAD_MS;
+    const isAlone = entry.exits.some(isShimLost);
+    this.#endsAt = isAlone ? now : (stoppedAt ?? now) + stopGraceMs(entry.spec) + STOP_SPREAD_MS;
   }
 
   close(): void {
@@ -269,35 +247,33 @@ export class WatchedDirectory {
     this.#hurries.dispose();
   }
 
-  async #findSaveOnNotice({ markedAt }: Observation): Promise<NonNullable<NodeObservation["onNotice"]>> {
-    const { noticeAt } = this;
-    if (noticeAt === null || !declaresSaveOnNotice(this.entry.spec)) return "";
-    // A program without a handler writes its status file until the signal kills it.
-    const except = this.#hasExitedWithZero ? "known logs" : "all logs";
-    const writtenAt = await this.#worker.call("lastWriteAt", {
+  async #describeEnd(entry: AssignedEntry, { markedAt }: Observation): Promise<NodeEnd> {
+    const writes = await this.#worker.call("findLastWrites", {
       ...this.#directory,
-      except,
-      openAtNotice: this.#notice?.open ?? [],
+      // A program without a handler writes its status file until the signal kills it.
+      except: entry.savers === "exited" ? "known logs" : "all logs",
+      openAtNotice: entry.notice?.open ?? [],
     });
-    if (!isAfterNotice(markedAt, noticeAt)) return isAfterNotice(writtenAt, noticeAt) ? "written" : "";
-    // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
-    const mayBeCutOff = this.entry.spec.onPreempt !== undefined && !(await this.wasQuietAtStop());
-    const hasSavedAgain = writtenAt > markedAt && this.#hasExitedWithZero && !mayBeCutOff;
-    return hasSavedAgain && supports(this.entry.attempt, "declaredSaves") ? "written after mark" : "marked";
+    return describeEnd(entry, writes, markedAt);
   }
 
   /** Ranks may be frozen in the middle of a save, so a directory is quiet only for as long as they run. */
   async #look(isFresh: boolean): Promise<Observation> {
-    const pids = this.#directory.namedMark === undefined ? [] : this.place.pids();
+    const exits = this.#ended?.exits ?? [];
     const seen = await this.#worker.call("observe", {
       ...this.#directory,
       isFresh,
-      pids,
-      hasSucceeded: this.#hasSucceeded,
+      pids: this.#needsWriters ? this.place.pids() : [],
+      hasSucceeded:
+        exits.some(({ endedBy }) => endedBy === "itself") && exits.every(({ code }) => code === 0),
     });
     const named = seen.named
       ? { ...seen.named, quietMs: Math.min(seen.named.quietMs, this.runningMs()) }
       : null;
     return { ...seen, named, quietMs: Math.min(seen.quietMs, this.runningMs()) };
   }
+}
+
+function isShimLost({ endedBy }: ReportedExit): boolean {
+  return endedBy === "shim-lost";
 }

@@ -2,7 +2,7 @@ import { basename, dirname, matchesGlob, normalize } from "node:path";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
-import { mayBeSave, WEIGHTS } from "../../../transfer/save-names.ts";
+import { mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
 import { SaveOrder, toSeries } from "./save-order.ts";
@@ -14,8 +14,6 @@ const BYPRODUCT =
   /\.(?:png|jpe?g|gif|wav|mp4|lock)$|(?:^|\/)\.?(?:progress|status|heartbeat)(?:\.(?:json|txt|tmp))*$/;
 /** Programs keep such a file open from their start to their end. */
 const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
-/** Weights from which no program resumes. */
-const RESULT = /best|final/i;
 /** Two whole saves differ a little in size. */
 const WHOLE_SHARE_MIN = 0.99;
 /** The validation between a save and its `best.pt` may take so much longer than before. */
@@ -29,6 +27,8 @@ type Listing = ReadonlyMap<string, Listed>;
 /** `NamedMarkObservation` in checkpoints.proto describes the fields. */
 export interface NamedObservation {
   readonly matchedAt: number;
+  readonly path: string;
+  readonly isShort: boolean;
   readonly followedAt: number;
   readonly isPassed: boolean;
   readonly version: number;
@@ -40,10 +40,12 @@ export interface NamedObservation {
 /** Finds the marks of `checkpointMark` in successive listings of a checkpoint directory. Files of the first listing do not mark. */
 export class NamedMarks {
   readonly #pattern: string;
+  readonly #sinceMs: number;
   readonly #order = new SaveOrder();
   #listing: Listing | null = null;
   #listedAt = 0;
   #match: Listed | null = null;
+  #isShort = false;
   #matchSeenAt = 0;
   #matchGapMs = Infinity;
   /** The size of the last named file that was taken as cut off. */
@@ -69,7 +71,9 @@ export class NamedMarks {
   #likely: readonly string[] = [];
   #weightsAt = Infinity;
 
-  constructor(pattern: string) {
+  /** @param sinceMs from this time stamp on, files of the first listing do mark: they were written while no daemon watched */
+  constructor(pattern: string, sinceMs = Infinity) {
+    this.#sinceMs = sinceMs;
     this.#pattern = normalize(pattern);
   }
 
@@ -100,6 +104,8 @@ export class NamedMarks {
     const waitMs = this.#followersDueAt - this.#listedAt;
     return {
       matchedAt: this.#match?.ctimeMs ?? 0,
+      path: shownPath(this.#match?.path ?? ""),
+      isShort: this.#isShort,
       followedAt: this.#followedAt,
       isPassed: this.#isPassed,
       version: this.#activity.at,
@@ -110,11 +116,14 @@ export class NamedMarks {
   }
 
   /**
+   * Returns whether there is a new match.
+   *
    * @param now ms by a monotonic clock
    * @param pids the job's processes on this node
    */
-  take(listing: Listing, now: number, pids: readonly number[]): void {
-    const before = this.#listing ?? listing;
+  take(listing: Listing, now: number, pids: readonly number[]): boolean {
+    const before =
+      this.#listing ?? new Map([...listing].filter(([, { ctimeMs }]) => ctimeMs < this.#sinceMs));
     const wasAway = now - this.#listedAt > QUIET_MS;
     this.#listing = listing;
     this.#listedAt = now;
@@ -134,12 +143,13 @@ export class NamedMarks {
     for (const { path, ctimeMs } of this.#match === null ? later : [])
       if (ctimeMs - markedAt > QUIET_MS) this.#order.noteBeforeMark(path, true);
     if (match?.isCutOff) this.#noteCutOff(match);
-    else if (match !== undefined) this.#noteMatch(match, wasAway);
+    else if (match !== undefined) this.#noteMatch(match, wasAway, before.get(match.path));
     for (const write of later) this.#noteLater(write);
 
     if (this.#match === null) this.#noteLikely(others);
     if (!this.#isPassed && this.#quietMs >= this.#quietMsNeeded) this.#notePause();
     if (this.#quietMs > QUIET_MS_MAX) this.#recent.clear();
+    return match?.isCutOff === false;
   }
 
   get #quietMs(): number {
@@ -244,7 +254,8 @@ export class NamedMarks {
     this.#isPassed = true;
   }
 
-  #noteMatch(match: Listed, wasAway: boolean): void {
+  #noteMatch(match: Listed, wasAway: boolean, old: Listed | undefined): void {
+    this.#isShort = match.size < WHOLE_SHARE_MIN * (this.#match?.size ?? old?.size ?? 1);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;

@@ -1,5 +1,6 @@
 import { isKnownLog } from "../../../transfer/save-names.ts";
 import { signature, type Listing, type Scanned } from "../../artifacts/trees/scan-folder.ts";
+import { holdsWeights } from "./save-count.ts";
 
 /** A file that grows by more within this time is being saved. */
 const LOG_GROWTH = { bytes: 1e6, ms: 3_000 };
@@ -75,8 +76,11 @@ export class SaveDetector {
 
   readonly isLog = (path: string): boolean => isKnownLog(path) || this.#tracked.get(path)?.isLog === true;
 
-  /** @param markedAt the time of the job's mark; 0 for none */
-  take(listing: Listing, now: number, markedAt: number): void {
+  /**
+   * @param markedAt the time of the job's mark; 0 for none
+   * @param onWrite gets each entry of a save that was created or rewritten
+   */
+  take(listing: Listing, now: number, markedAt: number, onWrite?: (entry: Scanned) => void): void {
     for (const path of this.#tracked.keys())
       if (!listing.has(path)) {
         this.#tracked.delete(path);
@@ -105,6 +109,7 @@ export class SaveDetector {
       );
       if (this.isLog(path)) continue;
       this.#activity = { at: now, path };
+      if (!hasGrown || !holdsWeights(before.scanned)) onWrite?.(scanned);
       this.#savedBytes += scanned.size - (hasGrown ? before.scanned.size : 0);
     }
     this.#listing = listing;

@@ -10,11 +10,24 @@ export function isAfterNotice(stampedAt: number, noticeAt: number): boolean {
   return stampedAt + resolutionMs > noticeAt;
 }
 
-/**
- * Whether a write to this file after the order to stop shows a save. A handler that only exits flushes the files of a save in progress.
- *
- * @param openAtNotice the names of the files that were open for writing at that order
- */
-export function showsSave(path: string, openAtNotice: readonly string[]): boolean {
-  return mayBeSave(path) && !openAtNotice.includes(basename(path));
+/** When (Unix ms) a file other than a log was last written; 0 for never. */
+export interface LastWrites {
+  readonly anyAt: number;
+  /** Without the files that were open at the order to stop. A handler that only exits flushes those of a save in progress. */
+  readonly ofSaveAt: number;
+}
+
+/** @param openAtNotice as in `StopNotice` */
+export function findLastWrites(
+  files: Iterable<{ readonly path: string; readonly ctimeMs: number }>,
+  openAtNotice: readonly string[],
+): LastWrites {
+  const open = new Set(openAtNotice);
+  let [anyAt, ofSaveAt] = [0, 0];
+  for (const { path, ctimeMs } of files) {
+    if (!mayBeSave(path)) continue;
+    anyAt = Math.max(anyAt, ctimeMs);
+    if (!open.has(basename(path))) ofSaveAt = Math.max(ofSaveAt, ctimeMs);
+  }
+  return { anyAt, ofSaveAt };
 }

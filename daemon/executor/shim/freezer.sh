@@ -52,8 +52,13 @@ freeze() {
 }
 
 # Children continue before their parents, and were stopped after them. So a shell does not see that its job has stopped.
+# Those that a stop of any command has suspended (stop.sh) stay so.
 thaw() {
   [ "$frozen" != cgroup ] || echo 0 >"$cgroup/cgroup.freeze"
+  for list in "$part"/commands/*/suspended; do
+    # shellcheck disable=SC2086 # One word a process.
+    [ ! -s "$list" ] || ! read -r kept <"$list" || stopped=$(except "$kept" $stopped)
+  done
   # shellcheck disable=SC2046,SC2086 # One word a process.
   [ -z "$stopped" ] || kill -s CONT $(printf '%s\n' $stopped | sort -rn)
   frozen=

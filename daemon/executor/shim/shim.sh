@@ -2,8 +2,8 @@
 # shim.sh COMMAND_FOLDER: runs one command and outlives the daemon that asked for it.
 #
 # There are two processes. The shim has the command as its child, and records how it ended. The guard, a fork of the
-# shim, freezes the group while the deadline has passed (freezer.sh). It ends the group on request or after too long a
-# pause, and at once when the shim is gone. A watcher for the whole node ends the group when the guard is gone. The shim
+# shim, freezes the group while the deadline has passed (freezer.sh). It ends the group on request (stop.sh) or after
+# too long a pause, and at once when the shim is gone. A watcher for the whole node ends the group when the guard is gone. The shim
 # makes sure that the watcher runs before it starts the command, and the guard does so once a second.
 # The command folder holds
 #   launch   where and how to run it, written before the shim starts; sourced
@@ -11,6 +11,9 @@
 #   started  boot id, guard's pid and start time, command's pid and start time, instant: written just before exec
 #   stop     the instant by which the command must be killed on request; may be replaced by an earlier one
 #   ending   why the guard ends the group: stopped, or deadline after too long a pause
+#   suspended the processes that the stop has suspended
+#   savers   how the processes that catch TERM have ended; whole before there is an exit
+#   saved    the stop waits for none of them any more; the rest stays while the part has the file `hold`
 #   killed   the grace period is over, and the guard has killed the group
 #   returned the command has ended, and so has all that had a grace period; the guard is no longer needed
 #   out, err pipes between the command and the copiers of its output
@@ -87,6 +90,7 @@ main() {
   # Not KILL: the guard may have stopped processes of other commands, which it must continue.
   kill -s USR1 "$guard"
   kill -s CONT "$guard"
+  [ ! -e "$dir/savers" ] || while is_alive "$guard" "$guard_start"; do sleep 0.01; done
   ended_by=
   [ -e "$dir/ending" ] && read -r ended_by <"$dir/ending"
   # The file is empty if the disk was full or the guard was killed while it wrote, or missing if the daemon's own KILL was
@@ -207,12 +211,6 @@ guard() {
   trap : TERM HUP
   ending=
   kill_at=
-  asked=
-  savers=
-  spared=
-  rank_scripts=
-  rank_shells=
-  rank_programs=
   while is_alive "$$" "$shim_start" && ! [ -e "$dir/returned" ]; do
     woken=
     keep_deadline
@@ -227,12 +225,15 @@ guard() {
       kill_group
       true >"$dir/killed"
     elif [ -n "$ending" ] && [ -z "$frozen" ] && [ "$deadline" -gt "$now" ]; then
-      ask_group
+      advance_stop
     fi
     rest
     ensure_watcher
   done
   [ -e "$dir/returned" ] || kill_group
+  # From the instant in `stop` on, the daemon kills too.
+  read_clock
+  [ -z "$stop_phase" ] || ! read -r stop_at <"$dir/stop" || [ "$stop_at" -le "$now" ] || record_savers
   [ -z "$frozen" ] || keep_deadline
 }
 
@@ -265,8 +266,10 @@ rest() {
   [ -z "$frozen" ] || next=$((now + 100))
   [ -z "$ending" ] || [ "$next" -lt "$kill_at" ] || next=$kill_at
   left=$((next - now))
-  if [ "$left" -ge 50 ] && [ -n "$ending" ]; then
-    left=0.5
+  if [ "$stop_phase" = suspending ] && [ -z "$frozen" ]; then
+    left=0.02
+  elif [ "$left" -ge 20 ] && [ -n "$ending" ]; then
+    left=0.2
   elif [ "$left" -ge 100 ]; then
     left=1
   elif [ "$left" -ge 10 ]; then
@@ -304,4 +307,5 @@ restore_deadline() {
 
 . "${0%/*}/group.sh"
 . "${0%/*}/freezer.sh"
+. "${0%/*}/stop.sh"
 main "$1"; exit

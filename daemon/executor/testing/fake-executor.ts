@@ -17,6 +17,7 @@ import {
 } from "../executor.ts";
 import { signalOf } from "../part-folder.ts";
 import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
+import type { SaverExit } from "../../../scheduler/model/job/savers.ts";
 
 /** The clock of a simulated machine. */
 export interface FakeClock {
@@ -168,6 +169,13 @@ export class FakeExecutor implements Executor {
   /** Its commands write no files. */
   async freeze(): Promise<void> {}
 
+  /** Each command is one process, so none is held for another. */
+  holdStop(): void {}
+
+  haveSaversEnded(): boolean {
+    return true;
+  }
+
   async cpuMs(part: PartHandle, name: string): Promise<number> {
     const command = this.#command(part, name);
     return command.program.computes === true ? this.#ranMs(command) : 0;
@@ -315,7 +323,18 @@ export class FakeExecutor implements Executor {
     const { startedAtMs } = command;
     const endedAtMs = this.#clock.bootClockMs();
     const reason = endedBy === "itself" ? command.refusal : null;
-    command.exit = { code, signal: signalOf(code), endedBy, startedAtMs, endedAtMs, reason };
+    const saver: SaverExit = command.runsSinceMs !== null && code === command.program.code ? code : "killed";
+    const savers = typeof command.program.onTerm === "string" ? [] : [saver];
+    const wasAsked = endedBy === "stopped" && command.ending?.hasTerm === true;
+    command.exit = {
+      code,
+      signal: signalOf(code),
+      endedBy,
+      startedAtMs,
+      endedAtMs,
+      reason,
+      ...(wasAsked && { savers }),
+    };
     command.ended.resolve(command.exit);
   }
 

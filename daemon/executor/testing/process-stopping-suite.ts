@@ -1,7 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { EXIT_CODE_TRAP } from "../../../scheduler/model/command-line/exit-code.ts";
 import { bootClockMs } from "../boot-clock.ts";
 import type { CommandSpec, PartHandle } from "../executor.ts";
 import { until, type ProcessHarness } from "./process-executor-harness.ts";
@@ -16,13 +15,13 @@ def save(*_):
         print("saving", step, flush=True)
         time.sleep(0.1)
     print("saved", flush=True)
-    sys.exit(0)
+    sys.exit(3 if "badly" in sys.argv else 0)
 signal.signal(signal.SIGTERM, save)
 print("ready", flush=True)
 while True: time.sleep(0.1)
 `;
 
-/** Like torchrun, it passes TERM on to its rank, and then waits for the other nodes. */
+/** Like torchrun, it passes TERM on to its rank. It exits with the rank's code, or with `waits` waits for other nodes. */
 const LAUNCHER = `
 import os, signal, subprocess, sys, time
 rank = subprocess.Popen(sys.argv[1:], env={**os.environ, "TORCHELASTIC_RUN_ID": "none"})
@@ -31,8 +30,23 @@ def stop(*_):
     print("passed on", flush=True)
     rank.terminate()
 signal.signal(signal.SIGTERM, stop)
-rank.wait()
-time.sleep(1000)
+code = rank.wait()
+time.sleep(1000 if "waits" in sys.argv else 1)
+sys.exit(code)
+`;
+
+/** Like a loader of PyTorch, it forks a worker that catches these signals, and fails if that ends first. */
+const LOADER = `
+import os, signal, sys, time
+signal.signal(signal.SIGTERM, lambda *_: os._exit(1))
+ready, tell = os.pipe()
+if os.fork() == 0:
+    for number in (signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV): signal.signal(number, lambda *_: None)
+    os.write(tell, b".")
+    time.sleep(1000)
+os.read(ready, 1)
+signal.signal(signal.SIGCHLD, lambda *_: os._exit(1))
+exec(open("save.py").read())
 `;
 
 /** Registers the tests for commands that have work to save when they are told to stop. */
@@ -46,6 +60,15 @@ export function testStopping(open: () => ProcessHarness): void {
       harness = open();
       part = await harness.openPart();
       writeFileSync(join(harness.root, "save.py"), SAVER);
+      writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
+      writeFileSync(join(harness.root, "load.py"), LOADER);
+      writeFileSync(
+        join(harness.root, "drive.py"),
+        "import subprocess, sys\nsubprocess.run(sys.argv[1:])\nprint('went on')",
+      );
+      writeFileSync(join(harness.root, "finetune_llama_lora"), '#!/bin/sh\n"$@"\necho went on\n', {
+        mode: 0o755,
+      });
       save = "python3 save.py";
     });
 
@@ -74,41 +97,69 @@ export function testStopping(open: () => ProcessHarness): void {
     });
 
     it.each([
-      { how: "under a shell", line: "SAVE; echo went on", code: 143 },
-      { how: "in place of the shell", line: "exec SAVE", code: 0 },
-      { how: "printing to another program", line: "SAVE | cat", code: 143 },
-      { how: "in the background", line: "SAVE & wait", code: 143 },
-      { how: "in a session of its own", line: "setsid --wait SAVE", code: 143 },
-      { how: "under a shell that reports its code", line: `${EXIT_CODE_TRAP}SAVE; echo went on`, code: 0 },
+      { how: "under a shell", line: "SAVE; echo went on", savers: [0] },
+      { how: "that fails under a shell", line: "SAVE badly; echo went on", savers: [3], code: 3 },
+      { how: "in place of the shell", line: "exec SAVE", savers: [0] },
+      { how: "printing to another program", line: "SAVE badly | cat", savers: [3], code: 3 },
+      { how: "in the background", line: "SAVE & wait", savers: [0] },
+      { how: "in a session of its own", line: "setsid --wait SAVE", savers: [0] },
+      { how: "under timeout", line: "timeout 900 SAVE; echo went on", savers: [0] },
+      { how: "under a script of any name", line: "./finetune_llama_lora SAVE", savers: [0] },
+      { how: "under a driver", line: "python3 drive.py SAVE badly", savers: [3], code: 3 },
+      { how: "beside a loader's worker", line: "python3 load.py; echo went on", savers: [0] },
+      { how: "under a launcher", line: "exec python3 launch.py SAVE", savers: [0] },
       {
-        how: "under timeout in such a shell",
-        line: `${EXIT_CODE_TRAP}timeout 900 SAVE; echo went on`,
-        code: 0,
+        how: "under a launcher in a shell",
+        line: "python3 launch.py SAVE badly; echo went on",
+        savers: [3],
+        code: 3,
       },
-      { how: "in a pipe of such a shell", line: `${EXIT_CODE_TRAP}SAVE | cat`, code: 143 },
-      { how: "in the background of such a shell", line: `${EXIT_CODE_TRAP}SAVE & wait`, code: 143 },
-      { how: "under such a shell with a trap", line: `${EXIT_CODE_TRAP}trap 'exit 7' TERM; SAVE`, code: 7 },
-      { how: "under a shell that has a trap", line: "trap 'echo cleaned; exit 7' TERM; SAVE", code: 7 },
-    ])("gets a grace period $how, and ends with it", async ({ line, code }) => {
+      {
+        how: "under a launcher that stays",
+        line: "exec python3 launch.py SAVE waits",
+        savers: ["unknown"],
+        code: 1,
+      },
+      {
+        how: "under a shell that has a trap",
+        line: "trap 'exit 7' TERM; SAVE",
+        savers: ["unknown", 7],
+        code: 7,
+      },
+      { how: "under timeout and a trap", line: "trap 'exit 7' TERM; timeout 900 SAVE & wait", savers: [0] },
+    ])("gets a grace period $how, and ends with it", async ({ line, savers, code = 0 }) => {
       const command = await start(line.replace("SAVE", save));
-      const askedAtMs = bootClockMs();
-      expect(await harness.executor.endPart(part, 20_000)).toEqual({ kind: "gone" });
-      expect(bootClockMs() - askedAtMs).toBeLessThan(15_000);
+      expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
       expect(saves(command)).toBe(1);
-      expect(harness.output(command)).not.toContain("went on");
-      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code, endedBy: "stopped" });
+      expect(harness.output(command)).not.toMatch(/went on|passed on/);
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code, savers, endedBy: "stopped" });
     });
 
-    it.each([
-      { before: "exec ", code: 1 },
-      { before: EXIT_CODE_TRAP, code: 143 },
-    ])("gets one TERM under a launcher, which ends after it: $code", async ({ before, code }) => {
-      writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
-      const command = await start(`${before}python3 launch.py ${save}`);
-      await harness.executor.endPart(part, 20_000);
-      expect(saves(command)).toBe(1);
-      expect(harness.output(command)).not.toContain("passed on");
-      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code });
+    it.each(["SAVE slowly | cat", "exec SAVE slowly", "python3 launch.py SAVE slowly"])(
+      "counts as killed if its save outlasts the grace period: %s",
+      async (line) => {
+        const command = await start(line.replace("SAVE", save));
+        const ending = harness.executor.endPart(part, 600_000);
+        await until(() => harness.output(command).includes("saving 3"));
+        await harness.executor.endPart(part, 200);
+        await ending;
+        expect(await harness.executor.wait(part, "task-0")).toMatchObject({ code: 137, savers: ["killed"] });
+      },
+    );
+
+    it("leaves the processes above its savers suspended while the part is held, also after a freeze", async () => {
+      const command = await start(`echo self=$$; ${save}; echo went on`);
+      const { executor } = harness;
+      executor.holdStop(part, true);
+      const ending = executor.endPart(part, 600_000);
+      await until(() => harness.output(command).includes("saving 3"));
+      await executor.freeze(part, 600_000, { untilStop: true });
+      await executor.freeze(part, 0);
+      await until(() => executor.haveSaversEnded(part, "task-0"));
+      expect(liveProcess(harness.printed(command, "self"))?.state).toBe("T");
+      executor.holdStop(part, false);
+      expect(await ending).toEqual({ kind: "gone" });
+      expect(harness.output(command)).not.toContain("went on");
     });
 
     it("ends at once if no process has work to save, whichever waits for another", async () => {

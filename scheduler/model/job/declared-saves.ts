@@ -31,8 +31,8 @@ export function isPassedOver(step: CheckpointRecord): boolean {
 
 /** The state of the job's own marks; undefined if it has never marked. */
 export function findMarking(steps: readonly CheckpointRecord[] = []): Marking | undefined {
-  const telling = steps.filter((step) => step.attempt > 0 && (isMarked(step) || step.marking !== undefined));
-  const newest = telling.toSorted(compareAges).at(-1);
+  const labelled = steps.filter((step) => step.attempt > 0 && (isMarked(step) || step.marking !== undefined));
+  const newest = labelled.toSorted(compareAges).at(-1);
   return newest && (isMarked(newest) ? "active" : newest.marking);
 }
 

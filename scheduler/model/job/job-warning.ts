@@ -3,6 +3,7 @@ export const JOB_WARNING_KINDS = [
   "limitReached",
   "droppedSave",
   "newerSnapshot",
+  "unfinishedSave",
   "namedMark",
   "unreadableResults",
   "partialMetric",

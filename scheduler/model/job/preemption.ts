@@ -59,6 +59,8 @@ export interface LastPreemption extends Pick<PreemptedAttempt, "attempt" | "dest
   readonly lostMs: number;
   /** A save has arrived since `at`. Only in format 7. */
   readonly hasSaved?: true;
+  /** The exit code of its promised save could not be read, so that is no missed save. Format 9. */
+  readonly hasUnknownExit?: true;
   /** How many attempts in a row were preempted before they had saved. */
   readonly unsavedInARow: number;
   /** How often the job was preempted in such a pool, other than by priority. */

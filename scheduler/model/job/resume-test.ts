@@ -25,7 +25,7 @@ export interface ResumeTest {
 }
 
 export interface ResumeTestStop {
-  readonly ending: "exit" | "sigterm" | "sigkill" | "lost";
+  readonly ending: "exit" | "sigterm" | "sigkill" | "unknown" | "lost";
   readonly savedOnNotice: boolean;
   readonly saveMs: number;
   readonly savedAtMs: number;

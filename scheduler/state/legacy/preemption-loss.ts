@@ -5,7 +5,7 @@ import type { LastPreemption } from "../../model/job/preemption.ts";
 import { classifySave } from "../../model/job/saves.ts";
 import { span } from "../../model/text/span.ts";
 import { isSave } from "../checkpoints.ts";
-import { hasHandledSignal } from "../preemption.ts";
+import { hasHandledSignal } from "./stops.ts";
 
 /** The job after a checkpoint has arrived, which may be the save of its grace period. */
 export function withLastSaveBefore8(job: JobRecord, step: CheckpointRecord): JobRecord {

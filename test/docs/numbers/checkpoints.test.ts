@@ -7,7 +7,7 @@ import { FREEZE_MS_MAX } from "../../../daemon/checkpoints/gang/pin-gang.ts";
 import { COPIED_BYTES_MAX } from "../../../daemon/checkpoints/snapshots/pinned-files.ts";
 import { QUIET_MS, QUIET_MS_MAX, QUIET_MS_PER_GB } from "../../../daemon/checkpoints/watching/quiet-times.ts";
 import { STATUS_REWRITES } from "../../../daemon/checkpoints/watching/save-detector.ts";
-import { STALE_MS_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";
+import { STALE_MS_MAX, UNMARKED_SAVES_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";
 import { PASS_EVERY_MS } from "../../../daemon/disk-space/collector.ts";
 import { PREFETCHED_IMAGE_MS } from "../../../daemon/executor/containers/pulled-images.ts";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
@@ -17,6 +17,7 @@ import { STOP_GRACE_SECONDS_MAX } from "../../../scheduler/model/job/time-limits
 import { LOAD_MS_MAX } from "../../../scheduler/state/checkpoints.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { days, gibibytes, itStates, minutes, percent, seconds } from "./stated.ts";
+import { QUIET_BEFORE_SIGTERM_MS } from "../../../daemon/checkpoints/last-save.ts";
 
 itStates("docs/jobs/checkpoints.md", [
   `kept for ${days(RETENTION_MS)} after the job has succeeded`,
@@ -34,6 +35,11 @@ itStates("docs/jobs/checkpoints.md", [
   `up to ${DELAY_FACTOR} times the longest delay`,
   `over ${COPIED_BYTES_MAX / 1e9} GB of files change`,
   `to at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
+]);
+
+itStates("docs/jobs/stopping.md", [
+  `from ${QUIET_BEFORE_SIGTERM_MS / 1_000} s before SIGTERM`,
+  `After ${UNMARKED_SAVES_MAX} saves in a row`,
 ]);
 
 itStates("docs/jobs/test-resume.md", [

@@ -102,6 +102,8 @@ export class Kernel {
       cpuMs: (part, name) => order(() => executor.cpuMs(part, name)),
       stop: (part, name, graceMs) => order(() => executor.stop(part, name, graceMs)),
       endPart: (part, graceMs) => order(() => executor.endPart(part, graceMs)),
+      holdStop: () => undefined,
+      haveSaversEnded: () => true,
       setDeadline: (part, atMs, options) => order(() => executor.setDeadline(part, atMs, options)),
       list: () => order(() => executor.list()),
       forgetPart: (part) => order(() => executor.forgetPart(part)),

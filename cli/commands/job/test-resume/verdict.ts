@@ -71,6 +71,14 @@ function explainMissedSave({ stop, graceMs, directory }: Evidence): Verdict {
       finding: `${promise} was killed at the end of its grace period (${span(graceMs)})`,
       advice: `${cure} If it was still saving, submit it with a longer stopGrace.`,
     };
+  if (stop.ending === "unknown")
+    return {
+      result: "inconclusive",
+      cause: "unknownExit",
+      finding: `${promise} the exit code of its save is hidden, as by a script with a trap, so that save is only a guess`,
+      advice:
+        "Mark the save at SIGTERM with --checkpoint-mark or $GPUMESH_CHECKPOINT_MARK, or remove the trap.",
+    };
   if (stop.ending === "sigterm")
     return {
       result: "failed",

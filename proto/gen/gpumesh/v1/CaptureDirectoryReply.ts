@@ -28,6 +28,10 @@ export interface CaptureDirectoryReply {
    * An entry that it lacks because the job's user cannot read it; empty for none.
    */
   'unreadablePath'?: (string);
+  /**
+   * Some of the new files are weights.
+   */
+  'hasNewWeights'?: (boolean);
 }
 
 export interface CaptureDirectoryReply__Output {
@@ -56,4 +60,8 @@ export interface CaptureDirectoryReply__Output {
    * An entry that it lacks because the job's user cannot read it; empty for none.
    */
   'unreadablePath': (string);
+  /**
+   * Some of the new files are weights.
+   */
+  'hasNewWeights': (boolean);
 }

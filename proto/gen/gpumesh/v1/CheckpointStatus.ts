@@ -56,7 +56,7 @@ export interface CheckpointStatus {
    */
   'saveBytes'?: (number | string | Long);
   /**
-   * The job has marked it, or has saved it on SIGTERM with savesOnNotice. Any other may hold half a save, or none.
+   * The job has marked it, has saved it on SIGTERM with savesOnNotice, or has succeeded with it. Any other may hold half a save, or none.
    */
   'declared'?: (boolean);
   '_copyMs'?: "copyMs";
@@ -121,7 +121,7 @@ export interface CheckpointStatus__Output {
    */
   'saveBytes'?: (number);
   /**
-   * The job has marked it, or has saved it on SIGTERM with savesOnNotice. Any other may hold half a save, or none.
+   * The job has marked it, has saved it on SIGTERM with savesOnNotice, or has succeeded with it. Any other may hold half a save, or none.
    */
   'declared'?: (boolean);
   '_copyMs'?: "copyMs";

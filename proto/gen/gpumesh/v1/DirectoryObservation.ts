@@ -56,6 +56,18 @@ export interface DirectoryObservation {
    * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM. failed: one has ended by itself, and not all with 0. Else empty.
    */
   'ending'?: (string);
+  /**
+   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty before 0.8.0.
+   */
+  'savers'?: (string);
+  /**
+   * Then also the time from their last write to SIGTERM; negative if they have written since.
+   */
+  'quietBeforeSigtermMs'?: (number | string);
+  /**
+   * How many saves the node has seen since its last match of a named file, or since the start.
+   */
+  'saveCount'?: (number);
 }
 
 /**
@@ -112,4 +124,16 @@ export interface DirectoryObservation__Output {
    * succeeded: the ranks have exited with 0 by themselves. stopped: they have got SIGTERM. failed: one has ended by itself, and not all with 0. Else empty.
    */
   'ending': (string);
+  /**
+   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty before 0.8.0.
+   */
+  'savers': (string);
+  /**
+   * Then also the time from their last write to SIGTERM; negative if they have written since.
+   */
+  'quietBeforeSigtermMs': (number);
+  /**
+   * How many saves the node has seen since its last match of a named file, or since the start.
+   */
+  'saveCount': (number);
 }

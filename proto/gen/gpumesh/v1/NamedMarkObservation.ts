@@ -30,6 +30,14 @@ export interface NamedMarkObservation {
    * The time stamp of the newest file that has followed a match without beginning the next save; 0 for none.
    */
   'followedAt'?: (number | string);
+  /**
+   * The path of the newest match.
+   */
+  'path'?: (string);
+  /**
+   * That file is shorter than the one before it.
+   */
+  'isShort'?: (boolean);
 }
 
 /**
@@ -61,4 +69,12 @@ export interface NamedMarkObservation__Output {
    * The time stamp of the newest file that has followed a match without beginning the next save; 0 for none.
    */
   'followedAt': (number);
+  /**
+   * The path of the newest match.
+   */
+  'path': (string);
+  /**
+   * That file is shorter than the one before it.
+   */
+  'isShort': (boolean);
 }

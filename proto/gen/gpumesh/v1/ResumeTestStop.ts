@@ -4,7 +4,8 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface ResumeTestStop {
   /**
-   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, or `lost` with a node.
+   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, `unknown` if a script or launcher has hidden their
+   * exit code, or `lost` with a node.
    */
   'ending'?: (string);
   /**
@@ -36,7 +37,8 @@ export interface ResumeTestStop {
 
 export interface ResumeTestStop__Output {
   /**
-   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, or `lost` with a node.
+   * How the processes ended: `exit` by themselves, `sigterm`, `sigkill`, `unknown` if a script or launcher has hidden their
+   * exit code, or `lost` with a node.
    */
   'ending': (string);
   /**

@@ -15,7 +15,7 @@ export interface StopOrder {
   'fence'?: (_gpumesh_v1_Fence | null);
   'graceMs'?: (number | string | Long);
   /**
-   * The ranks that mpirun started have ended on all nodes, so they no longer wait for each other.
+   * The savers have ended on all nodes, so the other processes may end too.
    */
   'ranksEnded'?: (boolean);
   /**
@@ -47,7 +47,7 @@ export interface StopOrder__Output {
   'fence': (_gpumesh_v1_Fence__Output | null);
   'graceMs': (number);
   /**
-   * The ranks that mpirun started have ended on all nodes, so they no longer wait for each other.
+   * The savers have ended on all nodes, so the other processes may end too.
    */
   'ranksEnded': (boolean);
   /**

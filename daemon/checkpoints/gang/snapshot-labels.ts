@@ -1,0 +1,85 @@
+import { isMarked, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { compareAges, findMarking, isDeclared } from "../../../scheduler/model/job/declared-saves.ts";
+import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
+import type { AssignedEntry } from "../../agent/ledger.ts";
+import { isAfterNotice } from "../watching/save-on-notice.ts";
+import { snapshotFormat } from "./snapshot-format.ts";
+import { goesByMarkFile, type NodeObservation, type Snapshot } from "./snapshot-policy.ts";
+
+export interface LabelInput {
+  readonly entry: Pick<AssignedEntry, "spec" | "attempt">;
+  readonly seen: readonly NodeObservation[];
+  readonly decision: Snapshot;
+  /** The job's checkpoints so far. */
+  readonly before: readonly CheckpointRecord[];
+  /** The snapshot's beginning, and that of the grace period once the first node's ranks have ended (Unix ms). */
+  readonly at: number;
+  readonly noticeAt: number | null;
+}
+
+type Labels = Pick<
+  CheckpointRecord,
+  "declaredAt" | "declaredBy" | "onNotice" | "markPath" | "marking" | "hasNewWeights"
+>;
+
+/** The facts by which the leader chooses among a job's snapshots. */
+export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels {
+  const { entry, seen, decision, before } = input;
+  const { hasLabels, recordsMarkTime } = snapshotFormat(entry.attempt);
+  const { declaredBy, isLapsed } = decision;
+  const declared = declaredBy && dateDeclaration(input);
+  if (!hasLabels) return recordsMarkTime || declared?.onNotice ? { ...declared } : {};
+
+  const markPath =
+    declaredBy === "mark" &&
+    !decision.at.includes("mark") &&
+    seen.find(({ named }) => named?.path)?.named?.path;
+  const automatic = entry.spec.checkpoint?.automatic === true;
+  const earlier = goesByMarkFile({ automatic, nodes: seen }) ? "active" : findMarking(before);
+  const marking = declaredBy !== "mark" && earlier && (isLapsed ? "lapsed" : earlier);
+  const last = findLastSnapshot(input);
+  const hasWeights = !declaredBy && (hasNewWeights || (last?.hasNewWeights === true && !isDeclared(last)));
+  return {
+    ...declared,
+    ...(declaredBy && { declaredBy }),
+    ...(markPath && { markPath }),
+    ...(marking && { marking }),
+    ...(hasWeights && { hasNewWeights: true }),
+  };
+}
+
+/** Whether the snapshot would be taken for the job's newest save, although the job marks and this is only a guess. */
+export function wouldMislead({ entry, seen, decision, before }: LabelInput): boolean {
+  const isLastGuess = decision.at.includes("exit") && decision.declaredBy === undefined && !decision.isLapsed;
+  if (snapshotFormat(entry.attempt).hasLabels || !isLastGuess) return false;
+  if (goesByMarkFile({ automatic: entry.spec.checkpoint?.automatic === true, nodes: seen })) return true;
+  const hasMarked = before.some((step) => step.attempt === entry.attempt.number && isMarked(step));
+  return hasMarked && !seen.some(({ ending }) => ending === "succeeded");
+}
+
+/** The attempt's newest snapshot. */
+export function findLastSnapshot({
+  entry,
+  before,
+}: Pick<LabelInput, "entry" | "before">): CheckpointRecord | undefined {
+  return before
+    .filter(({ attempt }) => attempt === entry.attempt.number)
+    .toSorted(compareAges)
+    .at(-1);
+}
+
+function dateDeclaration({
+  entry,
+  seen,
+  decision,
+  at,
+  noticeAt,
+}: LabelInput): Pick<Labels, "declaredAt" | "onNotice"> {
+  if (decision.declaredBy === "exit") return { declaredAt: at, onNotice: true };
+  const isNamed = !decision.at.includes("mark");
+  const marks = seen.map(({ markedAt, named }) => (isNamed ? (named?.matchedAt ?? 0) : markedAt));
+  const declaredAt = Math.floor(Math.min(at, ...marks.filter((markedAt) => markedAt > 0)));
+  const isPromised =
+    isNamed && declaresSaveOnNotice(entry.spec) && isAfterNotice(declaredAt, noticeAt ?? Infinity);
+  return { declaredAt, ...(isPromised && { onNotice: true }) };
+}

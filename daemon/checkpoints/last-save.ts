@@ -1,0 +1,92 @@
+/** The verdict on the save with which an attempt ends: after a stop or a crash, and on either kind of storage. */
+import { mayHaveSaved, type SaversEnd } from "../../scheduler/model/job/savers.ts";
+import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
+import type { AssignedEntry } from "../agent/ledger.ts";
+import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
+import { isAfterNotice, type LastWrites } from "./watching/save-on-notice.ts";
+
+/** A directory that has not changed for this long before SIGTERM, nor since, has no save in progress. */
+export const QUIET_BEFORE_SIGTERM_MS = SHORT_QUIET_MS / 2;
+
+/** What one node knows once its ranks have ended. */
+export interface NodeEnd {
+  readonly savers: SaversEnd;
+  /** The time from its last write to SIGTERM; negative if it has written since. */
+  readonly quietBeforeSigtermMs: number;
+  /** What a job with `savesOnNotice` did after the order to stop. */
+  readonly onNotice: "marked" | "written" | "written after mark" | "";
+  /** Of its mark file; 0 for none. */
+  readonly markedAt: number;
+  /** `succeeded`: the ranks have exited with 0 by themselves. `failed`: one has ended by itself, and not all with 0. */
+  readonly ending: "succeeded" | "stopped" | "failed";
+}
+
+/** The named file that is the gang's newest write, apart from those that follow it in a save. */
+export interface LastMatch {
+  /** The directory has stayed quiet after it while the ranks ran. */
+  readonly isSettled: boolean;
+  readonly isShort: boolean;
+}
+
+export function describeEnd(
+  { spec, exits, notice, savers = "killed" }: Pick<AssignedEntry, "spec" | "exits" | "notice" | "savers">,
+  { anyAt, ofSaveAt }: LastWrites,
+  markedAt: number,
+): NodeEnd {
+  const { at = Infinity, sigtermAt = at } = notice ?? {};
+  const quietBeforeSigtermMs = notice === undefined ? -1 : sigtermAt - anyAt;
+  // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
+  const isWhole = isAfterNotice(ofSaveAt, sigtermAt) || quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS;
+  const afterMark = ofSaveAt > markedAt && savers === "exited" && isWhole ? "written after mark" : "marked";
+  const act = isAfterNotice(markedAt, at) ? afterMark : isAfterNotice(ofSaveAt, at) ? "written" : "";
+  const hasSucceeded = exits.every(({ code }) => code === 0);
+  const hasEnded = exits.some(({ endedBy }) => endedBy === "itself");
+  return {
+    savers,
+    quietBeforeSigtermMs,
+    onNotice: declaresSaveOnNotice(spec) ? act : "",
+    markedAt,
+    ending: hasEnded ? (hasSucceeded ? "succeeded" : "failed") : "stopped",
+  };
+}
+
+/**
+ * What declares the directory as the attempt has left it; null if that is only a guess. A mark file declares the directory as it was at
+ * the touch, whatever ends later.
+ */
+export function checkLastSave(nodes: readonly NodeEnd[], match: LastMatch | null): "mark" | "exit" | null {
+  const isMatchWhole = ({ savers, quietBeforeSigtermMs }: NodeEnd): boolean => {
+    if (savers === "exited") return true;
+    // The listing at SIGTERM has seen which files were open.
+    if (savers === "none") return quietBeforeSigtermMs > 0;
+    return savers !== "killed" && match?.isShort === false;
+  };
+  if (match !== null && (match.isSettled || nodes.every(isMatchWhole))) return "mark";
+
+  const acts = new Set(nodes.map(({ onNotice }) => onNotice));
+  const hasSaved = acts.has("written after mark")
+    ? haveMarkedOnNotice(nodes)
+    : acts.has("written") && !acts.has("marked");
+  // Only `onPreempt` leaves the time for a save before SIGTERM.
+  const wasDoneAtSigterm = nodes.every((node) => isQuietSinceSigterm(node) && node.ending !== "failed");
+  return hasSaved && (wasDoneAtSigterm || nodes.every(hasLeftNoHalfSave)) ? "exit" : null;
+}
+
+/** Whether each node that marks has done so after the order to stop. */
+export function haveMarkedOnNotice(nodes: readonly Pick<NodeEnd, "markedAt" | "onNotice">[]): boolean {
+  const acts = nodes.filter(({ markedAt }) => markedAt > 0).map(({ onNotice }) => onNotice);
+  return acts.length > 0 && acts.every((act) => act === "marked" || act === "written after mark");
+}
+
+export function hasLeftNoHalfSave(node: NodeEnd): boolean {
+  return node.savers === "exited" || (node.savers === "none" && isQuietSinceSigterm(node));
+}
+
+/** Whether another node's mark file may speak for this one. */
+export function followsMark(node: NodeEnd): boolean {
+  return hasLeftNoHalfSave(node) || mayHaveSaved(node.savers);
+}
+
+function isQuietSinceSigterm({ quietBeforeSigtermMs }: NodeEnd): boolean {
+  return quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS;
+}

@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import type { SaversEnd } from "../../../scheduler/model/job/savers.ts";
+import { checkSharedSave } from "./shared-save.ts";
+
+/** The attempt began at 1 s, and was stopped at 5 s. Files have their times in seconds. */
+function check(savers: SaversEnd, times: Record<string, number>, spec: object, markedAt = 0) {
+  const entry = {
+    spec: { checkpoint: { path: "out" }, ...spec },
+    attempt: { placedAt: 1_000 },
+    exits: [{ code: 143, endedBy: "stopped" }],
+    notice: { at: 5_000, sigtermAt: 5_000, open: [] },
+    savers,
+  } as unknown as Parameters<typeof checkSharedSave>[0];
+  const listing = Object.entries(times).map(
+    ([path, at]) => ({ kind: "file", path, size: 9, ctimeMs: at * 1_000 + 1 }) as const,
+  );
+  const { declared, unfinished } = checkSharedSave(entry, listing, markedAt * 1_000);
+  return declared.declaredBy ?? /wrote (.*) in out after its last mark/.exec(unfinished)?.[1] ?? "";
+}
+
+const NAMED = { checkpointMark: "state.json" };
+const PROMISE = { ...NAMED, savesOnNotice: true };
+
+it.each<[string, string, SaversEnd, Record<string, number>, object, number?]>([
+  ["between two saves", "", "none", { "model.pt": 2, "state.json": 3, "loss.png": 4 }, NAMED],
+  ["inside a save", "model.pt", "none", { "state.json": 3, "model.pt": 4 }, NAMED],
+  ["inside its first save since a restart", "model.pt", "none", { "state.json": 0, "model.pt": 4 }, NAMED],
+  ["inside a save after a touch", "model.pt", "none", { "old.pt": 2, "model.pt": 4 }, {}, 3],
+  ["inside a save, without any mark", "", "none", { "model.pt": 4 }, {}],
+  ["and saves", "exit", "exited", { "state.json": 3, "model.pt": 6 }, PROMISE],
+  ["and is killed in its save", "model.pt", "killed", { "state.json": 3, "model.pt": 6 }, PROMISE],
+  ["and saves under a trap", "mark", "unknown", { "model.pt": 6, "state.json": 7 }, PROMISE],
+  ["and touches its mark before 143", "mark", "terminated", { "model.pt": 6 }, PROMISE, 7],
+])("a job on shared storage is stopped %s: %j", (_, verdict, savers, times, spec, markedAt) => {
+  expect(check(savers, times, spec, markedAt)).toBe(verdict);
+});

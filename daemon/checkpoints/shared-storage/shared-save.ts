@@ -1,0 +1,68 @@
+import { matchesGlob, normalize } from "node:path";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
+import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import type { AssignedEntry } from "../../agent/ledger.ts";
+import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
+import { describeEnd, checkLastSave } from "../last-save.ts";
+import { isByproduct, staysOpen } from "../watching/named-marks.ts";
+import { holdsWeights } from "../watching/save-count.ts";
+import { findLastWrites, isAfterNotice } from "../watching/save-on-notice.ts";
+import type { ListedFile } from "./list-files.ts";
+
+const FILES_NAMED_MAX = 5;
+
+type Entry = Pick<AssignedEntry, "spec" | "attempt" | "exits" | "notice" | "savers">;
+
+export interface SharedSave {
+  /** Empty unless the job has kept its promise to save at the stop. */
+  readonly declared: Pick<CheckpointRecord, "declaredAt" | "declaredBy" | "onNotice">;
+  /** A warning that names the files of a save that may be cut off; empty for none. */
+  readonly unfinished: string;
+}
+
+/**
+ * The state in which an attempt has left its directory on shared storage, where no earlier save can be restored.
+ *
+ * @param markedAt the time of the mark file by the storage's clock; 0 for none
+ * @param named the last named mark that has settled
+ */
+export function checkSharedSave(
+  entry: Entry,
+  listing: readonly ListedFile[],
+  markedAt: number,
+  named?: Pick<NamedMark, "savedAt" | "statusPaths">,
+): SharedSave {
+  const { spec, attempt, notice } = entry;
+  const pattern = markedAt === 0 ? (spec.checkpointMark ?? "") : "";
+  const matches = listing.filter(({ path }) => pattern !== "" && matchesGlob(path, normalize(pattern)));
+  const matchedAt = matches.reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), 0);
+  const lastMarkAt = markedAt || Math.max(matchedAt, named?.savedAt ?? 0);
+  const later = listing.filter(
+    ({ path, ctimeMs }) =>
+      ctimeMs > Math.max(lastMarkAt, attempt.placedAt) &&
+      !isByproduct(path, pattern) &&
+      !staysOpen(path, pattern) &&
+      !named?.statusPaths.includes(path),
+  );
+
+  const writes = findLastWrites(listing, notice?.open ?? []);
+  const end = describeEnd(entry, writes, markedAt);
+  const isAtMark =
+    end.onNotice !== "" && later.length === 0 && isAfterNotice(lastMarkAt, notice?.at ?? Infinity);
+  // No listing has seen the named file while it was open, so a failure may have closed it early.
+  const match = { isSettled: markedAt > 0, isShort: end.savers === "failed" };
+  const declaredBy = checkLastSave([end], isAtMark ? match : null);
+  if (declaredBy !== null)
+    return { declared: { declaredAt: writes.anyAt, declaredBy, onNotice: true }, unfinished: "" };
+
+  const hasMarked = lastMarkAt > 0 || findMarking(attempt.from && [attempt.from]) !== undefined;
+  if (!hasMarked || end.ending === "succeeded" || !later.some(holdsWeights))
+    return { declared: {}, unfinished: "" };
+  const paths = later.map(({ path }) => shellWord(path)).toSorted();
+  const more = paths.length > FILES_NAMED_MAX ? ` and ${paths.length - FILES_NAMED_MAX} more` : "";
+  return {
+    declared: {},
+    unfinished: `the job wrote ${paths.slice(0, FILES_NAMED_MAX).join(", ")}${more} in ${spec.checkpoint?.path} after its last mark, so that save may be unfinished. On shared storage the next attempt finds these files as they are: move them away unless the save is whole`,
+  };
+}

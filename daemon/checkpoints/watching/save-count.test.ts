@@ -1,0 +1,27 @@
+import { expect, it } from "vitest";
+import { SaveCount } from "./save-count.ts";
+
+/** Each word is a file that is written, and is followed by a pause. */
+function count(writes: string, open: readonly string[] = []): number {
+  const saves = new SaveCount();
+  for (const path of writes.split(" ")) {
+    const entry = { kind: "file", path, size: 1 } as const;
+    if (path === "match") saves.noteMatch();
+    else saves.noteWrite(entry);
+    saves.notePause(new Map([[path, entry]]), () => new Set(open));
+  }
+  return saves.count;
+}
+
+it.each([
+  ["model.pt optimizer.pt", 1],
+  ["rank0.pt rank1.pt part1.pt part2.pt", 1],
+  ["last.pt last.pt", 2],
+  ["step-1/model.pt step-1/optimizer.pt step-2/model.pt", 2],
+  ["model.pt match model.pt", 1],
+  ["best.pt best.pt state.json state.json", 0],
+])("%s are %i saves", (writes, saves) => expect(count(writes)).toBe(saves));
+
+it("a file that is still open is no save", () => {
+  expect(count("model.pt model.pt", ["model.pt"])).toBe(0);
+});

@@ -1,0 +1,49 @@
+import { basename } from "node:path";
+import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
+import { mayBeSave, RESULT, WEIGHTS, withoutStep } from "../../../transfer/save-names.ts";
+import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
+
+type Listed = Pick<Scanned, "kind" | "path" | "size">;
+
+/** Some frameworks' weights have no known ending, but settings are much smaller. */
+export function holdsWeights({ kind, path, size }: Listed): boolean {
+  return kind === "file" && (WEIGHTS.test(path) || (size >= NO_SAVE_BYTES_MAX && mayBeSave(path)));
+}
+
+/** Counts a job's saves since its named file last matched. A pause may lie inside a save, but a save writes each of its weights once. */
+export class SaveCount {
+  #count = 0;
+  /** As from `withoutStep`. */
+  readonly #ofLastSave = new Set<string>();
+  readonly #written = new Set<string>();
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** The entry was created or rewritten. */
+  noteWrite(entry: Listed): void {
+    if (holdsWeights(entry) && !RESULT.test(entry.path)) this.#written.add(entry.path);
+  }
+
+  noteMatch(): void {
+    this.#count = 0;
+    this.#ofLastSave.clear();
+    this.#written.clear();
+  }
+
+  /** To be called while the directory is quiet. A file that is still open counts at a later call. */
+  notePause(listing: ReadonlyMap<string, Listed>, findOpen: () => { has(name: string): boolean }): void {
+    if (this.#written.size === 0) return;
+    const open = findOpen();
+    const closed = [...this.#written].filter((path) => !open.has(basename(path)));
+    for (const path of closed) this.#written.delete(path);
+    const series = closed.filter((path) => listing.has(path)).map(withoutStep);
+    if (series.length === 0) return;
+    if (this.#count === 0 || series.some((one) => this.#ofLastSave.has(one))) {
+      this.#count += 1;
+      this.#ofLastSave.clear();
+    }
+    for (const one of series) this.#ofLastSave.add(one);
+  }
+}

@@ -1,0 +1,280 @@
+# shellcheck shell=sh disable=SC2013,SC2046,SC2086,SC2154 # Lists are words; the other variables are those of shim.sh and group.sh.
+# How a guard stops its command within the grace period. docs/internals/execution.md has the reasons.
+#
+#   1. Whatever waits for a saver is suspended, so that it starts no next command, and leaves the saver's exit code to us.
+#   2. The savers get TERM: the processes that catch it.
+#   3. When they have ended, the other programs get TERM.
+#   4. When they have ended on all nodes, the held processes get TERM: suspended ones, launchers and services.
+#
+# A wrong role may cost a save, but no result: a code that cannot be read is recorded as unknown.
+
+# In hundredths of a second. Before PyTorch 2.4, torchrun looks at its ranks only every 5 s.
+SUSPEND_MAX=100
+LAUNCHER_MAX=1000
+
+stop_phase=
+asked=
+codes=
+running_savers=
+awaited_launchers=
+recorded=-
+
+# Takes the stop as far as it can go without waiting. The guard calls this again and again, but never during a pause.
+advance_stop() {
+  # A process may have started after the others were sorted. One that a trap has started is left to that trap.
+  if [ -z "$stop_phase" ] || { [ "$stop_phase" = over ] && ! is_any_running $asked; }; then
+    sort_group
+    echo $suspended >"$dir/suspended"
+    [ -z "$suspended" ] || kill -s STOP $suspended
+    begin_phase suspending
+  fi
+  if [ "$stop_phase" = suspending ]; then
+    # A parent that has not stopped yet still reaps a child that exits at once.
+    are_all_stopped $suspended || [ "$now" -ge "$((phase_began + SUSPEND_MAX))" ] || return 0
+    running_savers="$running_savers $savers $traps"
+    record_savers
+    ask $savers $traps
+    begin_phase saving
+  fi
+  record_savers
+  if [ "$stop_phase" = saving ]; then
+    ! is_any_running $(except "$blocked" $savers) || return 0
+    # A shell runs its trap only when the program that it waits for has ended.
+    for other in $(except "$(list_helpers_in_use)" $others); do ask_parents_first "$other"; done
+    begin_phase trapping
+  fi
+  if [ "$stop_phase" = trapping ]; then
+    ! is_any_running $(except "$blocked" $traps) || return 0
+    true >"$dir/saved"
+    begin_phase holding
+  fi
+  if [ "$stop_phase" = holding ]; then
+    [ ! -e "$part/hold" ] || return 0
+    begin_phase releasing
+  fi
+  if [ "$stop_phase" = releasing ]; then
+    ! is_launcher_leaving || [ "$now" -ge "$((phase_began + LAUNCHER_MAX))" ] || return 0
+    release
+    begin_phase over
+  fi
+}
+
+begin_phase() {
+  stop_phase=$1
+  phase_began=$now
+}
+
+# Sorts the members that have not been asked:
+#   savers     programs that catch TERM
+#   traps      shells that catch it
+#   suspended  our own shells, and all above a saver, a trap, a launcher or such a shell; parents first
+#   held       services and launchers that need TERM to end
+#   others     the rest, except the launchers of MPI, which end with their ranks
+#   blocked    savers and traps that may wait for a suspended process or a launcher, so the stop cannot wait for them
+sort_group() {
+  members=$(except '' $(group_pids))
+  find_marked_processes
+  for pid in $members; do read_role "$pid"; done
+  suspended=
+  blocked=
+  for pid in $members; do
+    recall "$pid"
+    case $role in saver | trap | launcher | mpi | ours) suspend_waiting "$pid" ;; esac
+  done
+  savers='' traps='' held='' others='' launchers=''
+  for pid in $(except "$suspended $asked" $members); do
+    recall "$pid"
+    case $role in
+      saver) savers="$savers $pid" ;;
+      trap) traps="$traps $pid" ;;
+      launcher | service) held="$held $pid" ;;
+      helper | other) others="$others $pid" ;;
+    esac
+    case $role in launcher | mpi) launchers="$launchers $pid" ;; esac
+  done
+}
+
+# Adds process $1 and its ancestors to suspended and blocked, as far as they belong there.
+suspend_waiting() {
+  process=$1
+  chain=
+  is_blocked=
+  # The process group of the topmost process of the chain.
+  chain_group=
+  while has "$members" "$process"; do
+    recall "$process"
+    # If a trap ends its shell, the kernel sends HUP to a process group below it that has a suspended member (exit(3)).
+    [ "$role" != trap ] || [ "${chain_group:-$group}" = "$group" ] || role=other
+    case $role in
+      saver | trap) [ -z "$is_blocked" ] || blocked="$blocked $process" ;;
+      launcher | mpi) is_blocked=1 ;;
+      service) ;;
+      *) chain="$process $chain" chain_group=$group is_blocked=1 ;;
+    esac
+    process=$parent
+  done
+  suspended="$suspended$(except "$suspended" $chain)"
+}
+
+# Sets rank_launchers and services, which are known by their variables, because their names are Python's.
+#
+# torchrun, also inside accelerate, and DeepSpeed give their ranks a variable that they lack themselves
+# (torch/distributed/elastic/agent/server/local_elastic_agent.py; deepspeed/launcher/launch.py). The services are those of
+# scheduler/launch/ray.ts.
+find_marked_processes() {
+  services=$(find_by_variable GPUMESH_SERVICE)
+  ranks=$(find_by_variable 'TORCHELASTIC_RUN_ID|CROSS_RANK')
+  rank_launchers=
+  for rank in $ranks; do
+    ! read_stat "$rank" || has "$ranks" "$stat_parent" || rank_launchers="$rank_launchers $stat_parent"
+  done
+}
+
+find_by_variable() {
+  environments=
+  for pid in $members; do environments="$environments /proc/$pid/environ"; done
+  for found in $(grep -lszE "^($1)=" /dev/null $environments); do
+    found=${found#/proc/}
+    printf '%s ' "${found%/*}"
+  done
+}
+
+# Notes the role, parent and process group of process $1 for `recall`, and whether its exit code can be read.
+read_role() {
+  role=gone
+  program=
+  if read_process "$1"; then
+    case $name in
+      mpirun* | mpiexec* | orterun | orted | prterun | prted | hydra_*_pr* | gpumesh-rsh) role=mpi ;;
+      # These catch TERM to outlast a rank (scheduler/launch/mpi.ts, slurm/node).
+      gpumesh-sh | srun-sh | batch-sh) [ "$((caught & TERM_BIT))" = 0 ] && role=other || role=ours ;;
+      raylet | gcs_server | ray::*) role=service ;;
+      # PyTorch's DataLoader and Weights & Biases make their program fail if one of these ends
+      # (torch/utils/data/_utils/signal_handling.py; wandb/wandb#9963).
+      pt_data_worker | wandb-*) role=helper ;;
+      # These catch TERM only to pass it on (uv, crates/uv/src/child.rs; timeout(1); sudo(8); make, src/commands.c).
+      uv | timeout | sudo | make | micromamba | mamba) role=other ;;
+      *) [ "$(((caught | masked) & TERM_BIT))" = 0 ] && role=other || role=saver ;;
+    esac
+    [ "$role" != saver ] || ! is_loader_worker || role=helper
+    ! has "$services" "$1" || role=service
+    [ "$role" = mpi ] || ! has "$rank_launchers" "$1" || role=launcher
+    # This link and the exit code need the same access, without which the code reads as 0 (proc_pid_stat(5)).
+    case $role in saver | launcher | mpi) program=$(readlink "/proc/$1/exe") ;; esac
+    # A script's process has the script's name.
+    case $role:$name:$program in saver:*sh:* | saver:*sh | saver:*/busybox) role="trap" ;; esac
+  fi
+  eval "process_$1='role=$role parent=$parent group=$group is_readable=${program:+1}'"
+}
+
+recall() {
+  eval "eval \"\$process_$1\""
+}
+
+TERM_BIT=$((1 << 14))
+
+# Workers have no name before PyTorch 2.5, and in torchdata. But they are forks without exec (PF_FORKNOEXEC), and catch
+# BUS, FPE and SEGV (torch/csrc/DataLoader.cpp).
+is_loader_worker() {
+  [ "$((flags & 0x40))" != 0 ] && [ "$((caught & 0x4c0))" = "$((0x4c0))" ]
+}
+
+# Reads these fields of proc_pid_stat(5). Fails once the process has ended, which takes all of its threads.
+read_process() {
+  run_state='' parent=0 group=0
+  read_stat "$1"
+  [ $? != 2 ] || return 1
+  name=${stat_text#*\(}
+  name=${name%\)*}
+  set -- ${stat_text##*) }
+  run_state=$1 parent=$2 group=$3 flags=$7 masked=${30} caught=${32} wait_status=${50}
+  case $run_state in Z | X) [ "${18}" -gt 1 ] ;; esac
+}
+
+# The helpers of the blocked savers, which may still save.
+list_helpers_in_use() {
+  for pid in $others; do
+    recall "$pid"
+    [ "$role" != helper ] || ! has "$blocked" "$parent" || printf '%s ' "$pid"
+  done
+}
+
+# Whether a launcher whose code is needed has no child left, and so is about to exit with that code.
+is_launcher_leaving() {
+  leaving=$awaited_launchers
+  [ -n "$leaving" ] || return 1
+  for pid in $(group_pids); do
+    ! read_process "$pid" || leaving=$(except "$parent" $leaving)
+  done
+  [ -n "$leaving" ]
+}
+
+# No process continues before all have their TERM.
+release() {
+  record_savers
+  [ -z "$awaited_launchers" ] || codes="$codes unknown"
+  awaited_launchers=
+  [ -z "$suspended" ] || kill -s TERM $suspended
+  ask $held
+  true >"$dir/suspended"
+  [ -z "$suspended" ] || kill -s CONT $suspended
+  asked="$asked $suspended"
+  suspended=
+}
+
+# Sends TERM, to each process only once: many programs end at a second one.
+ask() {
+  for pid; do
+    if has "$asked" "$pid" || ! read_process "$pid"; then continue; fi
+    asked="$asked $pid"
+    kill -s TERM "$pid"
+    [ "$run_state" != T ] || kill -s CONT "$pid"
+  done
+}
+
+# So that none of the others sees its child end, and goes on.
+ask_parents_first() {
+  recall "$1"
+  ! has "$others" "$parent" || has "$asked" "$parent" || ask_parents_first "$parent"
+  ask "$1"
+}
+
+# Keeps the record `savers` as it must be if the group is killed now. Its words are exit codes, `command` for the
+# command's own code, `unknown` and `killed`.
+record_savers() {
+  for pid in $running_savers; do read_process "$pid" || note_exit "$pid"; done
+  # One launcher may have started another.
+  for _ in 1 2; do
+    for pid in $awaited_launchers; do read_process "$pid" || note_exit "$pid"; done
+  done
+  set -- $codes ${awaited_launchers:+unknown}
+  for _ in $running_savers; do set -- "$@" killed; done
+  [ "$*" = "$recorded" ] || { echo "$*" >"$dir/savers" && recorded=$*; }
+}
+
+# Process $1 has just been read, and has ended. It stays a zombie while its parent is suspended.
+note_exit() {
+  running_savers=$(except "$1" $running_savers)
+  awaited_launchers=$(except "$1" $awaited_launchers)
+  recall "$1"
+  read -r _ _ _ command_pid _ <"$dir/started"
+  if [ "$1" = "$command_pid" ]; then
+    codes="$codes command"
+  elif [ "$run_state$is_readable" = Z1 ] && has "$suspended" "$parent"; then
+    codes="$codes $((wait_status & 127 ? 128 + (wait_status & 127) : wait_status >> 8))"
+  elif has "$launchers" "$parent" && [ "$stop_phase" != over ]; then
+    # A launcher exits with 0 only if its ranks have.
+    awaited_launchers="$(except "$parent" $awaited_launchers)$parent"
+  else
+    codes="$codes unknown"
+  fi
+}
+
+is_any_running() {
+  for pid; do ! read_process "$pid" || return 0; done
+  return 1
+}
+
+are_all_stopped() {
+  for pid; do ! read_process "$pid" || [ "$run_state" = T ] || return 1; done
+}
