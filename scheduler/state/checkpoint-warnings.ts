@@ -22,10 +22,17 @@ export function describeProblem(job: JobRecord): string {
     describeUnread(job),
     describeGrown(job),
     describeLapse(job),
+    describeOverlap(job),
     job.checkpointProblem,
   ]
     .filter(Boolean)
     .join("\n");
+}
+
+function describeOverlap(job: JobRecord): string {
+  const other = activeAttempt(job)?.overlapsWith;
+  if (other === undefined) return "";
+  return `the checkpoint directory overlaps with that of job ${other} on shared storage, so a file that matches --checkpoint-mark may be that job's: give each job a directory of its own`;
 }
 
 function describeLapse({ spec: { checkpointMark }, steps }: JobRecord): string {

@@ -75,7 +75,8 @@ export function withdrawUnprovenSave(job: JobRecord): JobRecord {
   const last = steps.at(-1);
   if (last?.attempt !== attempts || last.snapshot !== undefined || last.declaredBy === undefined) return job;
   const end = findSaversEnd(job);
-  if (end === "none" || (last.declaredBy === "mark" ? mayHaveSaved(end) : end === "exited")) return job;
+  const isOwnMark = last.declaredBy === "mark" && activeAttempt(job)?.overlapsWith === undefined;
+  if (end === "none" || (isOwnMark ? mayHaveSaved(end) : end === "exited")) return job;
   const { declaredAt: _at, declaredBy: _by, onNotice: _onNotice, ...guess } = last;
   return { ...job, steps: [...steps.slice(0, -1), guess] };
 }

@@ -34,7 +34,9 @@ export function whyNotTested(
     return "has no checkpoint directory, and has declared no save; submit it with --checkpoint DIR";
   if (job.held !== undefined) return "is held, and would not start again; release it first";
   if (state.hasSession === true) return "has an open ssh or exec session; close that first";
-  const { absences, backfills, parts } = state.attempt;
+  const { absences, backfills, overlapsWith, parts } = state.attempt;
+  if (overlapsWith !== undefined)
+    return `may take a save of job ${overlapsWith} for its mark; give it a checkpoint directory of its own`;
   if (absences?.pausedAt !== undefined) return "is paused; try again once its nodes are back";
   if (backfills !== undefined) return "runs on another job's reservation, and would not get its GPUs back";
   const own = parts.flatMap(({ node }) => nodes.get(node) ?? []);

@@ -1,7 +1,5 @@
-import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { warnOfMissingKey, warnOfVariable } from "../../../scheduler/model/job/bucket-advice.ts";
-import { isOnSharedStorage } from "../../../scheduler/model/job/declared-saves.ts";
 import { bucketUrl } from "../../../scheduler/model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Principal } from "../../../scheduler/model/users/principal.ts";
@@ -11,6 +9,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { freshStore, needSupport, type ApiContext } from "../api-context.ts";
 import { Admitter, type Outcome } from "./admit.ts";
 import { joinWarnings } from "./warnings.ts";
+import { findSharedDirectory } from "../../../scheduler/model/job/shared-directory.ts";
 
 /** Gives a job with `resumeFrom` the paths of the run that it continues. Throws a CallError if it cannot continue that. */
 export async function resolveResumeFrom(
@@ -60,14 +59,6 @@ function whyOutOfReach({ id, spec: source }: JobRecord, spec: JobSpec): string |
   // Only nodes know the values of variables.
   if (/[$~]/.test(from + to)) return null;
   return `the checkpoint of job ${id} is on shared storage, and is not copied to ${to}; use its directory (gpumesh job show ${id}), or copy its files and submit without resumeFrom`;
-}
-
-/** Null unless the job's checkpoint directory is on shared storage. */
-function findSharedDirectory(spec: JobSpec): string | null {
-  if (spec.checkpoint === undefined || !isOnSharedStorage(spec)) return null;
-  const { path } = spec.checkpoint;
-  const base = /^[/$~]/.test(path) ? "" : (spec.workingDirectory ?? "");
-  return posix.join(base, path, ".");
 }
 
 /** Finds the checkpoint to resume at the job's URL now, so that all nodes and attempts start from the same. */
