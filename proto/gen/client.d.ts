@@ -528,12 +528,17 @@ interface CheckpointStatus__Output {
    * The job has marked it, has saved it on SIGTERM with savesOnNotice, or has succeeded with it. Any other may hold half a save, or none.
    */
   'declared'?: (boolean);
+  /**
+   * On shared storage: the job has reported its newest weights, and nodes check the upload of a resume against those.
+   */
+  'hasFileList'?: (boolean);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
   '_saveBytes'?: "saveBytes";
   '_declared'?: "declared";
+  '_hasFileList'?: "hasFileList";
 }
 /**
  * The ranks on a lost node are frozen, and the mesh waits for that node.

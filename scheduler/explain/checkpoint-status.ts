@@ -21,6 +21,7 @@ export interface CheckpointStatus {
   readonly whyNone?: string;
   readonly savedAtMs?: number;
   readonly declared?: boolean;
+  readonly hasFileList?: boolean;
   readonly bytes?: number;
   readonly saveBytes?: number;
   readonly copyMs?: number;
@@ -66,6 +67,7 @@ export function checkpointStatus(view: StateView, job: JobRecord, now: number): 
     ...common,
     savedAtMs: markedAt ?? newest.at,
     declared: markedAt !== undefined || isDeclared(newest),
+    ...(newest.files && { hasFileList: true }),
     bytes: newest.parts.reduce((sum, { bytes }) => sum + bytes, 0),
     ...(newest.oneSaveBytes !== undefined && { saveBytes: newest.oneSaveBytes }),
     ...(newest.copy && { copyMs: newest.copy.ms, copiedBytes: newest.copy.bytes }),

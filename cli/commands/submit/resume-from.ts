@@ -2,7 +2,7 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
 import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
-import type { Mesh } from "../../client/client.ts";
+import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jobNamed } from "../job/choice/job-words.ts";
 import type { ResumeFlags } from "./common-options.ts";
@@ -38,9 +38,17 @@ export async function resolveResumeFlags(
 
 /** Whether a job with this `resumeFrom` gets a checkpoint restored, which never happens in a folder of the nodes. */
 export async function needsRestore(mesh: Mesh, resumeFrom: unknown): Promise<boolean> {
-  if (typeof resumeFrom !== "string" && typeof resumeFrom !== "number") return resumeFrom !== undefined;
+  return resumeFrom !== undefined && (await findSourceCheckpoint(mesh, resumeFrom))?.shared !== true;
+}
+
+/** Whether it names a checkpoint on shared storage whose files the mesh does not know. */
+export async function lacksFileList(mesh: Mesh, resumeFrom: unknown): Promise<boolean> {
+  const checkpoint = await findSourceCheckpoint(mesh, resumeFrom);
+  return checkpoint?.shared === true && checkpoint.hasFileList !== true;
+}
+
+async function findSourceCheckpoint(mesh: Mesh, resumeFrom: unknown): Promise<Job["checkpoint"]> {
+  if (typeof resumeFrom !== "string" && typeof resumeFrom !== "number") return null;
   const [number] = /^\d+(?=@|$)/.exec(String(resumeFrom)) ?? [];
-  if (number === undefined) return true;
-  const { checkpoint } = await mesh.job(Number(number));
-  return checkpoint?.shared !== true;
+  return number === undefined ? null : (await mesh.job(Number(number))).checkpoint;
 }

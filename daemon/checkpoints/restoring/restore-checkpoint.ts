@@ -13,7 +13,7 @@ import { toFailure } from "../../buckets/bucket-client.ts";
 import { isDamage, isDiskFull } from "../../artifacts/streams/transfers.ts";
 import { reportCheckpoint } from "../report-checkpoint.ts";
 import { REUSED_BYTES_MIN } from "./restore-directory.ts";
-import { whyNothingToResume } from "../shared-storage/shared-directory.ts";
+import { whyNothingToResume } from "../shared-storage/uploaded-save.ts";
 import type { WatchedDirectory } from "../snapshots/watched-directory.ts";
 import type { CheckpointsOptions } from "../checkpoints-options.ts";
 

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { mayBeSave } from "../../../transfer/save-names.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { files } from "../../guarded-fs/files.ts";
@@ -14,6 +13,7 @@ import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
 import { listFiles } from "./list-files.ts";
 import { readStorageClock } from "./shared-changes.ts";
 import { checkSharedSave } from "./shared-save.ts";
+import { listNewestWeights } from "./uploaded-save.ts";
 
 const LOOK_EVERY_MS = 30_000;
 const CLOCK_MS_MAX = 10_000;
@@ -83,7 +83,12 @@ export class SharedDirectories {
     const hasLabels = supports(entry.attempt, "resumeChoice");
     const { declaredBy: _, ...unlabelled } = declared;
     const at = listing.reduce((newest, { ctimeMs }) => Math.max(newest, ctimeMs), 0);
-    await this.#report(place, 0, at, hasLabels ? declared : unlabelled);
+    await this.#report(
+      place,
+      0,
+      at,
+      hasLabels ? { ...declared, files: listNewestWeights(listing) } : unlabelled,
+    );
     if (hasLabels && unfinished !== "") await warnJob(this.#mesh, entry, "unfinishedSave", unfinished);
   }
 
@@ -112,15 +117,6 @@ export class SharedDirectories {
     await reportCheckpoint(this.#mesh, entry, { step });
     return at;
   }
-}
-
-/** Why a job on a copy cannot continue another job's checkpoint on shared storage; null if it has brought a save along, or needs none. */
-export async function whyNothingToResume(place: CheckpointLocation): Promise<string | null> {
-  const { attempt, spec } = place.entry;
-  const isFromSharedStorage = attempt.from?.attempt === 0 && attempt.from.parts.length === 0;
-  if (place.kind !== "replicated" || !isFromSharedStorage) return null;
-  for await (const { path } of listFiles(place)) if (mayBeSave(path)) return null;
-  return `the checkpoint to resume is on shared storage, and this job's ${spec.checkpoint?.path} has no save; to continue on shared storage: gpumesh job rerun ${spec.resumes?.job} --resume`;
 }
 
 /** Unix ms; 0 for none. */

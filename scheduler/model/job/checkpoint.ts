@@ -29,6 +29,9 @@ export type Marking = (typeof MARKINGS)[number];
 /** A program's settings and logs alone are smaller. */
 export const NO_SAVE_BYTES_MAX = 1e6;
 
+/** The record of a checkpoint on shared storage names at most so many files. */
+export const LISTED_FILES_MAX = 64;
+
 const gangWrites = z.object({
   /** How many nodes have written files other than logs. */
   writers: count,
@@ -66,6 +69,8 @@ export interface CheckpointRecord {
   readonly marking?: Marking;
   /** It has weights that the attempt has written since its last declared save. */
   readonly hasNewWeights?: true;
+  /** Format 9, on shared storage, once the attempt has ended. The paths and sizes of the newest weights. */
+  readonly files?: readonly (readonly [path: string, bytes: number])[];
   /** Format 8. A file in it, not named as a log, to which the job has appended after the mark. */
   readonly grown?: string;
   /** Format 5. The size of the files that may be a save: without uploaded files and the logs of known tools. */
@@ -126,6 +131,10 @@ export const checkpointRecord: z.ZodType<CheckpointRecord> = z.object({
   markPath: text.exactOptional(),
   marking: z.enum(MARKINGS).exactOptional(),
   hasNewWeights: z.literal(true).exactOptional(),
+  files: z
+    .array(z.tuple([text, count]))
+    .max(LISTED_FILES_MAX)
+    .exactOptional(),
   grown: text.exactOptional(),
   savedBytes: count.exactOptional(),
   oneSaveBytes: count.exactOptional(),

@@ -1,5 +1,5 @@
-import { globSync, realpathSync, statSync } from "node:fs";
-import { join, relative } from "node:path";
+import { realpathSync } from "node:fs";
+import { join } from "node:path";
 import type { Mesh } from "../../../client/client.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -8,15 +8,13 @@ import type { FolderFile } from "./files-of-folder.ts";
 import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
 import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
-import { needsRestore } from "../resume-from.ts";
+import { lacksFileList } from "../resume-from.ts";
 import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
-import { mayBeSave, WEIGHTS } from "../../../../transfer/save-names.ts";
+import { requireUploadedSave } from "./legacy/require-uploaded-save.ts";
 
 const GIB_MAX = 1;
 export const BYTES_MAX = GIB_MAX * 1024 ** 3;
 const LARGEST_NAMED = 5;
-/** Shards have names such as `rank1.pt`, `pp_rank_1`, `__1_0.distcp` and `model-00001-of-00002.safetensors`. */
-const SHARD_OR_STEP = /((?:rank|shard|__)[_-]?\d+|\d+-of-\d+)|\d+/g;
 
 export interface CodeRequest {
   /** The directory of an automatic checkpoint. */
@@ -55,7 +53,7 @@ export async function prepareCode(
   const { files, bytes } = listing;
   if (bytes > BYTES_MAX) throw tooLarge(folder, files);
   const savesInCopy = checkpoint !== undefined && locatePath(checkpoint) === "workingDirectory";
-  if (savesInCopy && resumeFrom !== undefined && !(await needsRestore(mesh, resumeFrom)))
+  if (savesInCopy && resumeFrom !== undefined && (await lacksFileList(mesh, resumeFrom)))
     requireUploadedSave(folder, checkpoint, files);
   return new PendingUpload(() => async () => {
     const { content, amount, sent } = (await mesh.takesCodeTrees())
@@ -75,39 +73,6 @@ export async function prepareCode(
       );
     return content;
   });
-}
-
-/** Nothing restores a checkpoint from shared storage, so a job on a copy has only that of its upload. */
-function requireUploadedSave(folder: string, checkpoint: string, files: readonly FolderFile[]): void {
-  const uploaded = new Set(files.filter(({ type }) => type !== "directory").map(({ path }) => path));
-  const saves = globSync("**", { cwd: join(folder, checkpoint), withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
-    .filter(mayBeSave)
-    .map((path) => ({ path, stats: statSync(join(folder, path)) }));
-  const largestBytes = saves.reduce((most, { stats }) => Math.max(most, stats.size), 0);
-  // Some frameworks' weights have no known ending, but settings are much smaller.
-  const weights = saves.filter(({ path, stats }) => WEIGHTS.test(path) || stats.size >= largestBytes / 2);
-  const oldestFirst = weights.toSorted((one, other) => one.stats.mtimeMs - other.stats.mtimeMs);
-  const byTime = oldestFirst.map(({ path }) => path);
-  // A copy may have lost the files' times.
-  const byStep = byTime.toSorted(new Intl.Collator("en", { numeric: true }).compare);
-  const needed = [byTime, byStep].flatMap(lastOfEachSeries);
-  const missing = needed.find((path) => !uploaded.has(path));
-  if (weights.length > 0 && missing === undefined) return;
-  const lines = [
-    `cannot resume on a copy of ${folder}: the checkpoint is on shared storage, and the upload lacks ${missing ?? `a save in ${checkpoint}`}.`,
-    "To continue on shared storage, give that directory's absolute path both to --checkpoint and to your program.",
-    `Or put the checkpoint into ${checkpoint}, and remove it from .gitignore and .gpumeshignore.`,
-  ];
-  throw new CliError(lines.join("\n"), EXIT.failed);
-}
-
-/** Paths that differ only in their numbers are steps of one series, unless the number is that of a shard. */
-function lastOfEachSeries(paths: readonly string[]): readonly string[] {
-  const seriesOf = (path: string): string =>
-    path.replaceAll(SHARD_OR_STEP, (_, shard: string | undefined) => shard ?? "0");
-  return [...new Map(paths.map((path) => [seriesOf(path), path])).values()];
 }
 
 function tooLarge(folder: string, files: readonly FolderFile[]): CliError {

@@ -59,12 +59,17 @@ export interface CheckpointStatus {
    * The job has marked it, has saved it on SIGTERM with savesOnNotice, or has succeeded with it. Any other may hold half a save, or none.
    */
   'declared'?: (boolean);
+  /**
+   * On shared storage: the job has reported its newest weights, and nodes check the upload of a resume against those.
+   */
+  'hasFileList'?: (boolean);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
   '_saveBytes'?: "saveBytes";
   '_declared'?: "declared";
+  '_hasFileList'?: "hasFileList";
 }
 
 /**
@@ -124,10 +129,15 @@ export interface CheckpointStatus__Output {
    * The job has marked it, has saved it on SIGTERM with savesOnNotice, or has succeeded with it. Any other may hold half a save, or none.
    */
   'declared'?: (boolean);
+  /**
+   * On shared storage: the job has reported its newest weights, and nodes check the upload of a resume against those.
+   */
+  'hasFileList'?: (boolean);
   '_copyMs'?: "copyMs";
   '_copiedBytes'?: "copiedBytes";
   '_copies'?: "copies";
   '_resumesUrl'?: "resumesUrl";
   '_saveBytes'?: "saveBytes";
   '_declared'?: "declared";
+  '_hasFileList'?: "hasFileList";
 }
