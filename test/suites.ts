@@ -15,6 +15,7 @@ const HISTORIES = "scheduler/**/*.{histories,forecast}.test.ts";
 const PROJECT = "test/{tidy,docs}.test.ts";
 const SMOKE = "test/cluster/{jobs/demo,storage/checkpoints}.test.ts";
 const LAUNCHERS = "test/cluster/**/*.{mpi,torch}.test.ts";
+const STOPS_SAMPLE = "test/stops/sample.ci.test.ts";
 /** The files that call `borrowMesh`. */
 const SHARED_MESH = [
   "test/cluster/jobs/bad-commands.test.ts",
@@ -30,7 +31,11 @@ const SHARED_MESH = [
 ];
 
 const CODE_FOLDERS = "{scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
-const UNIT_FOLDERS = [`${CODE_FOLDERS}/**`, "test", "test/{tidy,runner,bench,chaos,docs,pairs,scripts}/**"];
+const UNIT_FOLDERS = [
+  `${CODE_FOLDERS}/**`,
+  "test",
+  "test/{tidy,runner,bench,chaos,docs,pairs,scripts,stops}/**",
+];
 const JOURNEY_FOLDERS =
   "test/{journeys,compatibility,recipes,tools,caches,clocks,packages,monitoring,networks,endurance,retention,vm}/**";
 
@@ -66,7 +71,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
       TIMERS,
       "test/{admission,raft,harness}/**/*.test.ts",
     ],
-    exclude: [LONG],
+    exclude: [LONG, STOPS_SAMPLE],
     workers: 2,
     cores: 1.2,
     testTimeoutMs: 300_000,
@@ -118,7 +123,7 @@ const PROJECTS: readonly Omit<TestSuite, "kind">[] = [
   {
     name: "cluster",
     stage: "ci",
-    include: ["test/{cluster,faults}/**/*.test.ts", VOLUMES],
+    include: ["test/{cluster,faults}/**/*.test.ts", VOLUMES, STOPS_SAMPLE],
     exclude: [LONG, SMOKE, LAUNCHERS, STORAGE, DOCKER, ...SHARED_MESH],
     unitsAtOnce: 4,
     cores: 0.4,
