@@ -12,7 +12,7 @@ export const LIMITS = {
   loadsCutSaveInPlace: ({ storage }) => storage === "shared storage",
 
   /** A suspended parent does not read the pipe, so a save that prints much is killed. The user is told the loss. */
-  blocksSave: ({ start }) => start === "driver that reads",
+  blocksSave: ({ start, onStop }) => start === "driver that reads" && onStop !== "onPreempt",
 
   /** An unmarked save is a guess, although it was promised. If the job resumes from its mark, the user is told. */
   hidesExitCode: ({ start, nodes }) =>

@@ -4,13 +4,15 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
 import { cliProgram, daemonProgram } from "../../package/programs.fixture.ts";
-import { TestMesh } from "../harness/test-mesh.ts";
+import { TestMesh, type TestMeshOptions } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
 import { SYSTEM_PYTHON } from "../machine.ts";
 import { installRelease, type Release } from "../release/release.ts";
 import { IMAGE } from "./starts.ts";
 
 const SLOTS = 64;
+
+export type Addresses = Pick<TestMeshOptions, "host">;
 
 /** A mesh of two nodes with default settings, and its CLI. Both are of this checkout, or of a release. */
 export class Site {
@@ -19,7 +21,11 @@ export class Site {
   readonly #parts: AsyncDisposableStack;
 
   /** Leaves nothing behind if it rejects. */
-  static async start(release: Release | undefined, hasContainers: boolean): Promise<Site> {
+  static async start(
+    release: Release | undefined,
+    hasContainers: boolean,
+    addresses: Addresses,
+  ): Promise<Site> {
     await using parts = new AsyncDisposableStack();
     let [daemon, cli] = [daemonProgram, cliProgram];
     if (release !== undefined) {
@@ -28,7 +34,7 @@ export class Site {
       [daemon, cli] = [join(folder, "daemon/main.js"), join(folder, "cli/main.ts")];
     }
     if (hasContainers) await makeImage(parts.adopt(await PrivateEngine.open(), (engine) => engine.close()));
-    const mesh = await TestMesh.start({ daemons: 2, slots: SLOTS, program: () => daemon });
+    const mesh = await TestMesh.start({ daemons: 2, slots: SLOTS, program: () => daemon, ...addresses });
     parts.defer(() => mesh.stop());
     chmodSync(mesh.dir, 0o755);
     return new Site(mesh, cli, parts.move());

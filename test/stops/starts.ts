@@ -30,6 +30,8 @@ const MPI = {
 } as const;
 const TORCHRUN = { group: "launchers", ranks: { count: 2, variable: "RANK" }, cost: 4 } as const;
 const TORCHRUN_LINE = `${FRAMEWORKS_PREFIX}/bin/torchrun --nproc-per-node $((2 / GPUMESH_NODE_COUNT)) ${PROGRAM}`;
+/** Otherwise all such jobs of one node want the port 29500. */
+const STANDALONE = '[ "$GPUMESH_NODE_COUNT" != 1 ] || export PET_STANDALONE=1';
 const CONTAINER = { group: "containers", options: ["--image", IMAGE], cost: 2 } as const;
 const RAY = {
   group: "ray",
@@ -97,7 +99,7 @@ export const STARTS = {
   mpi: { ...MPI, line: andNext(TRAIN) },
   "mpi with long script name": { ...MPI, ...LONG_NAME },
   torchrun: { ...TORCHRUN, line: TORCHRUN_LINE },
-  "torchrun in a script": { ...TORCHRUN, ...SCRIPT, files: { "run.sh": script(TORCHRUN_LINE) } },
+  "torchrun in a script": { ...TORCHRUN, ...SCRIPT, files: { "run.sh": script(TORCHRUN_LINE, STANDALONE) } },
 
   container: { ...CONTAINER, line: andNext(TRAIN) },
   "container with long script name": { ...CONTAINER, ...LONG_NAME },

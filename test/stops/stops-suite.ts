@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { releases } from "../release/release.ts";
 import { describeBatch, runBatch, splitIntoBatches, type Outcome } from "./batch.ts";
 import { ROWS, type Row } from "./columns.ts";
-import { Site } from "./site.ts";
+import { Site, type Addresses } from "./site.ts";
 import { STARTS } from "./starts.ts";
 import { Training } from "./training.ts";
 
@@ -12,7 +12,7 @@ import { Training } from "./training.ts";
 const { STOPS_RELEASE, STOPS_ROWS = "", STOPS_RESULTS } = process.env;
 
 /** Runs the rows on one mesh, batch after batch. Each row is a test. */
-export function describeStops(all: readonly Row[]): void {
+export function describeStops(all: readonly Row[], addresses: Addresses = {}): void {
   const release = releases.find((version) => version === STOPS_RELEASE);
   if (release !== STOPS_RELEASE) throw new Error(`STOPS_RELEASE must be one of ${releases.join(", ")}`);
   const chosen = all.filter((row) => new RegExp(STOPS_ROWS).test(ROWS.describe(row)));
@@ -24,7 +24,7 @@ export function describeStops(all: readonly Row[]): void {
   let site: Site;
   beforeAll(async () => {
     const hasContainers = rows.some(({ start }) => STARTS[start].group === "containers");
-    site = await Site.start(release, hasContainers);
+    site = await Site.start(release, hasContainers, addresses);
   });
   afterAll(() => site?.remove());
 
