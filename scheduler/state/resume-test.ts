@@ -103,7 +103,7 @@ const ENDINGS = {
   none: "sigterm",
   exited: "exit",
   unknown: "unknown",
-  terminated: "sigterm",
+  terminated: "exit",
   failed: "exit",
   killed: "sigkill",
 } as const satisfies Record<SaversEnd, ResumeTestStop["ending"]>;

@@ -8,7 +8,7 @@ import { TestMesh } from "../../harness/test-mesh.ts";
 
 const LOAD = "step=$(cat out/last.ckpt)";
 const SAVE = "echo $step >out/last.ckpt";
-const HANDLER = `trap '${SAVE}; exit' TERM`;
+const HANDLER = `trap '${SAVE}; exit 0' TERM`;
 const ON_NOTICE = "--upload --saves-on-notice";
 
 let mesh: TestMesh;
