@@ -59,6 +59,8 @@ export interface StopNotice {
   readonly at: number;
   /** When its savers got SIGTERM; absent while `onPreempt` runs, and in entries before 0.8.0. */
   readonly sigtermAt?: number;
+  /** `onPreempt` still ran then. */
+  readonly isEarly?: true;
   /** The names of the files that a job with `savesOnNotice` had open for writing at either instant. */
   readonly open: readonly string[];
 }
@@ -242,7 +244,12 @@ const envelope = z.discriminatedUnion("kind", [
     bootId: z.string().exactOptional(),
     killAt: z.number().exactOptional(),
     notice: z
-      .object({ at: z.number(), sigtermAt: z.number().exactOptional(), open: z.array(z.string()) })
+      .object({
+        at: z.number(),
+        sigtermAt: z.number().exactOptional(),
+        isEarly: z.literal(true).exactOptional(),
+        open: z.array(z.string()),
+      })
       .exactOptional(),
     savers: z.enum(SAVERS_ENDS).exactOptional(),
     isReleased: z.literal(true).exactOptional(),

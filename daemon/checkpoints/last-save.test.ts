@@ -56,3 +56,19 @@ it.each([
   } as unknown as AssignedEntry;
   expect(describeEnd(entry, { anyAt: writtenAt, ofSaveAt: writtenAt }, 6_100).onNotice).toBe(act);
 });
+
+it.each([
+  ["has ended", "touch save-now", {}, "exit"],
+  ["still runs", "touch save-now", { isEarly: true }, null],
+  [
+    "is that of sbatch, and waits for the script",
+    '"$GPUMESH_BIN/slurm/preempt" USR1',
+    { isEarly: true },
+    "exit",
+  ],
+])("a directory that is quiet at SIGTERM, if onPreempt %s: %s", (_, onPreempt, more, verdict) => {
+  const notice = { at: 5_500, sigtermAt: 9_001, open: [], ...more };
+  const entry = { spec: { savesOnNotice: true, onPreempt }, exits: [], savers: "none", notice };
+  const end = describeEnd(entry as unknown as AssignedEntry, { anyAt: 6_100, ofSaveAt: 6_100 }, 0);
+  expect(checkLastSave([end], null)).toBe(verdict);
+});

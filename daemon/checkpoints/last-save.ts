@@ -1,6 +1,6 @@
 /** The verdict on the save with which an attempt ends: after a stop or a crash, and on either kind of storage. */
 import { mayHaveSaved, type SaversEnd } from "../../scheduler/model/job/savers.ts";
-import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
+import { declaresSaveOnNotice, endsOnPreemptWithSave } from "../../scheduler/model/job/saves-on-notice.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
 import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
 import { isAfterNotice, type LastWrites } from "./watching/save-on-notice.ts";
@@ -34,7 +34,10 @@ export function describeEnd(
   markedAt: number,
 ): NodeEnd {
   const { at = Infinity, sigtermAt = at } = notice ?? {};
-  const quietBeforeSigtermMs = notice === undefined ? -1 : sigtermAt - anyAt;
+  // A save for which `onPreempt` still waits may only pause, so the length of that silence proves nothing.
+  const isAwaited = notice?.isEarly === true && (endsOnPreemptWithSave(spec) || savers === "killed");
+  const quietBeforeSigtermMs =
+    notice === undefined ? -1 : Math.min(sigtermAt - anyAt, isAwaited ? 1 : Infinity);
   // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
   const isWhole = isAfterNotice(ofSaveAt, sigtermAt) || quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS;
   const afterMark = ofSaveAt > markedAt && savers === "exited" && isWhole ? "written after mark" : "marked";

@@ -442,7 +442,8 @@ export class PartRunner implements GpuHolder {
 
   /** Comes before SIGTERM: the job learns its grace period, and the node sees whether the signal cuts a save off. */
   async #announceStop(graceMs: number, isOverOnAllNodes: boolean): Promise<void> {
-    this.#noteStop("SIGTERM");
+    const isEarly = this.#commands.started.has(ON_PREEMPT) && !this.exits.has(ON_PREEMPT);
+    this.#noteStop(isEarly ? "SIGTERM during onPreempt" : "SIGTERM");
     await Promise.all([
       this.#context.storage.checkpoints.stopping(this.#entry),
       this.#gangStop.begin(isOverOnAllNodes),
@@ -576,7 +577,7 @@ export class PartRunner implements GpuHolder {
     this.#noteStop("onPreempt");
     await this.#operations.run(() => this.#recordNotice());
     await this.runRemote(ON_PREEMPT, withPreemptLog(commandLine));
-    await this.waitRemote(ON_PREEMPT, signal);
+    this.exits.add(await this.waitRemote(ON_PREEMPT, signal));
     await this.#context.storage.checkpoints.settle(this.#entry);
   }
 

@@ -8,7 +8,7 @@ import { listWritable } from "./writable-files.ts";
  */
 export function noteStop(
   { kind, spec, notice }: Pick<AssignedEntry, "kind" | "spec" | "notice">,
-  moment: "onPreempt" | "SIGTERM",
+  moment: "onPreempt" | "SIGTERM" | "SIGTERM during onPreempt",
   pids: () => readonly number[],
 ): StopNotice | undefined {
   if (kind !== "started" || spec.checkpoint === undefined) return undefined;
@@ -18,7 +18,8 @@ export function noteStop(
   const open = declaresSaveOnNotice(spec) ? pids().flatMap(listWritable) : [];
   return {
     at: notice?.at ?? now,
-    ...(moment === "SIGTERM" && { sigtermAt: now }),
+    ...(moment !== "onPreempt" && { sigtermAt: now }),
+    ...(moment === "SIGTERM during onPreempt" && { isEarly: true }),
     open: [...new Set([...(notice?.open ?? []), ...open.map(({ name }) => name)])],
   };
 }

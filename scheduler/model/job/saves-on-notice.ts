@@ -7,3 +7,8 @@ export const SBATCH_SIGNAL_START = 'exec "$GPUMESH_BIN/slurm/preempt" ';
 export function declaresSaveOnNotice(spec: Pick<JobSpec, "savesOnNotice" | "onPreempt">): boolean {
   return spec.savesOnNotice === true && spec.onPreempt?.startsWith(SBATCH_SIGNAL_START) !== true;
 }
+
+/** The `onPreempt` of `sbatch --signal` waits for the script's end. Any other waits only for its save. */
+export function endsOnPreemptWithSave({ onPreempt = "" }: Pick<JobSpec, "onPreempt">): boolean {
+  return !onPreempt.includes('"$GPUMESH_BIN/slurm/preempt" ');
+}
