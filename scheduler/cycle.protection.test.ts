@@ -105,6 +105,16 @@ describe("a job is not preempted", () => {
     },
   );
 
+  it("on shared storage with less stated loss than the time since its named file", () => {
+    const { pool, victim } = contest({ checkpoint: undefined, savesOnNotice: undefined });
+    pool.skip(120_000);
+    const unsavedFrom = pool.now - 9_000;
+    pool.must(pool.report(victim, "dev1", { kind: "saved", at: pool.now - 2_000, unsavedFrom }));
+    pool.after(0);
+    const { at, lostMs } = pool.job(victim).preempted!;
+    expect(lostMs).toBe(at - unsavedFrom);
+  });
+
   it.each([
     ["exited", /no work was lost, if the program loads its save$/, false],
     ["unknown", /it declared no save in its last 2m\w*$/, false],

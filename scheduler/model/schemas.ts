@@ -278,7 +278,13 @@ export const partReport = z.discriminatedUnion("kind", [
     blame: z.enum(IMAGE_BLAMES).exactOptional(),
   }),
   /** When the job had saved its work (Unix ms, by the node's clock), and how long that took if it has marked the beginning. */
-  z.object({ kind: z.literal("saved"), at: time, tookMs: count.exactOptional() }),
+  z.object({
+    kind: z.literal("saved"),
+    at: time,
+    /** Format 9. A named mark is found late, so its save may lack the work from this time on. */
+    unsavedFrom: time.exactOptional(),
+    tookMs: count.exactOptional(),
+  }),
   /** All tasks of the part ended by themselves; its processes may not all be gone yet. */
   z.object({ kind: z.literal("exited"), exits }),
   /** No process of the part is left, its GPUs were checked, and its files are on the node's disk. Format 7. */

@@ -39,7 +39,9 @@ export function concludePreemption(view: View, job: JobRecord): JobRecord {
   const preempted = findStop(job);
   if (state.kind !== "terminating" || preempted === undefined) return job;
   if ("rule" in preempted && !supports(view, "declaredSaves")) return concludeBefore8(job, preempted);
-  const savedAt = hasSavedOnNotice(job) ? preempted.at : lastDeclaredAt(job);
+  const declaredAt = lastDeclaredAt(job);
+  const markedAt = declaredAt === job.mark?.at ? (job.mark?.unsavedFrom ?? declaredAt) : declaredAt;
+  const savedAt = hasSavedOnNotice(job) ? preempted.at : markedAt;
   const lostMs = Math.max(0, preempted.at - (savedAt ?? state.startedAt ?? preempted.at));
   const resuming = supports(state.attempt, "resumeChoice") ? job : chooseBefore9(job, preempted);
   if (!("rule" in preempted)) return { ...resuming, resumeTest: { ...preempted, lostMs } };

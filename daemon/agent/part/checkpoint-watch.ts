@@ -29,6 +29,8 @@ interface Marks {
 export interface NamedMark {
   /** Unix ms by the node's clock. */
   readonly at: number;
+  /** The last listing without its named file began then, so later work may not be in it. */
+  readonly unsavedFrom: number;
   /** Its last change, by the storage's clock. */
   readonly savedAt: number;
   /** The entries of the directory then, without logs and status files. */
@@ -75,7 +77,8 @@ export class CheckpointWatch {
   noteNamed(mark: NamedMark): void {
     if (this.#watching?.aborted !== false || this.#save.last > 0) return;
     this.#named = mark;
-    if (mark.at >= this.#reported + this.#everyMs) this.#report({ markedAt: mark.at, beganAt: 0 });
+    if (mark.at >= this.#reported + this.#everyMs)
+      this.#report({ markedAt: mark.at, beganAt: 0 }, mark.unsavedFrom);
   }
 
   async read(): Promise<Marks> {
@@ -118,12 +121,17 @@ export class CheckpointWatch {
     );
   }
 
-  #report({ markedAt: at, beganAt }: Pick<Marks, "markedAt" | "beganAt">): void {
+  #report({ markedAt: at, beganAt }: Pick<Marks, "markedAt" | "beganAt">, unsavedFrom?: number): void {
     if (at <= this.#reported) return;
     // Otherwise it is the beginning of an earlier save, or of the next one.
     const isTimed = beganAt > this.#reported && beganAt <= at;
     this.#reported = at;
-    this.#onSaved({ kind: "saved", at, ...(isTimed && { tookMs: Math.max(1, at - beganAt) }) });
+    this.#onSaved({
+      kind: "saved",
+      at,
+      ...(unsavedFrom && { unsavedFrom }),
+      ...(isTimed && { tookMs: Math.max(1, at - beganAt) }),
+    });
   }
 
   /** Unix ms; 0 for never. Most jobs make neither file. */

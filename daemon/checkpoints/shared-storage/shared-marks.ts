@@ -31,18 +31,21 @@ export async function followNamedMarks(
   signal: AbortSignal,
 ): Promise<never> {
   const marks = new NamedMarks(pattern);
-  let match = { stamp: 0, seenAt: 0 };
+  let match = { stamp: 0, seenAt: 0, unseenAt: 0 };
+  let listedAt = Date.now();
   let reportedStamp = 0;
   let failures = 0;
   let warned: Promise<void> | undefined;
 
   /** Returns a warning; empty for none. */
   const look = async (): Promise<string> => {
+    const [unseenAt, begunAt] = [listedAt, Date.now()];
     const listing = await listChangingDirectory(place, signal);
+    listedAt = begunAt;
     failures = 0;
     marks.take(new Map(listing.map((entry) => [entry.path, entry])), performance.now(), place.pids());
     const { matchedAt, followedAt, isPassed, quietMs, quietMsNeeded, warning } = marks.observe();
-    if (matchedAt !== match.stamp) match = { stamp: matchedAt, seenAt: Date.now() };
+    if (matchedAt !== match.stamp) match = { stamp: matchedAt, seenAt: Date.now(), unseenAt };
     const stamp = Math.max(matchedAt, followedAt);
     // A file that follows renews the mark, but does not save the work since the match.
     if (stamp === reportedStamp || Date.now() - match.seenAt > UNSAVED_MS_MAX) return warning;
@@ -52,6 +55,7 @@ export async function followNamedMarks(
     onMark({
       // The leader needs the other half for the stop.
       at: Math.max(match.seenAt, Date.now() - AT_MARK_MS / 2),
+      unsavedFrom: match.unseenAt,
       savedAt: saved.reduce((at, { kind, ctimeMs }) => (kind === "folder" ? at : Math.max(at, ctimeMs)), 0),
       paths: new Set(saved.map(({ path }) => path)),
       statusPaths: marks.statusPaths.slice(0, STATUS_FILES_MAX).map((path) => shownPath(path)),

@@ -170,7 +170,13 @@ it.each([
   ["step-2/", "step-2"],
 ])("before a stop on shared storage, %s gives the changed entry '%s'", (script, changedPath) => {
   const directory = new Directory("last.pt", ["model.pt", "last.pt"]);
-  const mark = { at: 1, savedAt: 1, paths: new Set(directory.entries.keys()), statusPaths: [] };
+  const mark = {
+    at: 1,
+    unsavedFrom: 1,
+    savedAt: 1,
+    paths: new Set(directory.entries.keys()),
+    statusPaths: [],
+  };
   directory.play(script);
   expect(checkNamedMark([...directory.entries.values()], "last.pt", mark, [])).toMatchObject({ changedPath });
 });

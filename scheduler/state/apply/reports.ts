@@ -222,7 +222,7 @@ function saved(view: State, job: JobRecord, running: Running, at: number): JobRe
 
 function takeSaved(
   { state, job, current, at }: Context,
-  { at: savedAt, tookMs }: Report<"saved">,
+  { at: savedAt, tookMs, unsavedFrom }: Report<"saved">,
 ): ApplyResult {
   if (current.kind !== "running") return APPLIED;
   const isNewFormat = supports(state, "partProgress");
@@ -234,15 +234,22 @@ function takeSaved(
   const markedAt = Math.min(savedAt, at);
   const credited = isSafe && isNewer ? saved(state, timed, current, markedAt) : timed;
   const isNewMark = savedAt > (lastDeclaredAt(job) ?? current.startedAt);
-  const next = isNewMark ? withMark(state, credited, markedAt) : credited;
+  const next = isNewMark ? withMark(state, credited, markedAt, unsavedFrom) : credited;
   if (next !== job) moveJob(state, next);
   return APPLIED;
 }
 
 /** Where the mesh takes snapshots, a mark counts only with its snapshot. */
-function withMark(view: State, job: JobRecord, at: number): JobRecord {
+function withMark(view: State, job: JobRecord, at: number, unsavedFrom?: number): JobRecord {
   if (!supports(view, "declaredSaves") || takesSnapshots(job.spec)) return job;
-  return { ...job, mark: { attempt: job.attempts, at } };
+  return {
+    ...job,
+    mark: {
+      attempt: job.attempts,
+      at,
+      ...(unsavedFrom && supports(view, "resumeChoice") && { unsavedFrom }),
+    },
+  };
 }
 
 /** Nothing was started on the node, so its part is gone at once. */
