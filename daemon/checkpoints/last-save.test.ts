@@ -43,15 +43,15 @@ it.each<[string, string | null, Partial<NodeEnd>, Partial<LastMatch>?]>([
 });
 
 it.each([
-  ["saves after SIGTERM", "written after mark", 9_100],
-  ["saves long before SIGTERM", "written after mark", 7_100],
-  ["gets SIGTERM in a save", "marked", 8_900],
-])("a job that marks during onPreempt and then %s has %s", (_, act, writtenAt) => {
+  ["saves after SIGTERM", "written after mark", 9_100, "exited"],
+  ["saves long before SIGTERM", "written after mark", 7_100, "none"],
+  ["gets SIGTERM in a save", "marked", 8_900, "exited"],
+])("a job that marks during onPreempt and then %s has %s", (_, act, writtenAt, savers) => {
   const notice = { at: 5_500, sigtermAt: 9_001, open: [] };
   const entry = {
     spec: { savesOnNotice: true },
     exits: [],
-    savers: "exited",
+    savers,
     notice,
   } as unknown as AssignedEntry;
   expect(describeEnd(entry, { anyAt: writtenAt, ofSaveAt: writtenAt }, 6_100).onNotice).toBe(act);

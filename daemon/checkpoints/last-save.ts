@@ -39,9 +39,16 @@ export function describeEnd(
   const quietBeforeSigtermMs =
     notice === undefined ? -1 : Math.min(sigtermAt - anyAt, isAwaited ? 1 : Infinity);
   // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
-  const isWhole = isAfterNotice(ofSaveAt, sigtermAt) || quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS;
-  const afterMark = ofSaveAt > markedAt && savers === "exited" && isWhole ? "written after mark" : "marked";
-  const act = isAfterNotice(markedAt, at) ? afterMark : isAfterNotice(ofSaveAt, at) ? "written" : "";
+  const isAtSigterm = savers === "exited" && isAfterNotice(ofSaveAt, sigtermAt);
+  const hasSavedAgain =
+    ofSaveAt > markedAt && (isAtSigterm || quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS);
+  const act = isAfterNotice(markedAt, at)
+    ? hasSavedAgain
+      ? "written after mark"
+      : "marked"
+    : isAfterNotice(ofSaveAt, at)
+      ? "written"
+      : "";
   const hasSucceeded = exits.every(({ code }) => code === 0);
   const hasEnded = exits.some(({ endedBy }) => endedBy === "itself");
   return {
