@@ -40,7 +40,11 @@ advance_stop() {
   if [ "$stop_phase" = saving ]; then
     ! is_any_running $(except "$blocked" $savers) || return 0
     # A shell runs its trap only when the program that it waits for has ended.
-    for other in $(except "$(list_helpers_in_use)" $others); do ask_parents_first "$other"; done
+    for other in $(except "$(list_helpers_in_use)" $others); do
+      ! is_hidden_by_trap "$other" || has "$codes" unknown || codes="$codes unknown"
+      ask_parents_first "$other"
+    done
+    record_savers
     begin_phase trapping
   fi
   if [ "$stop_phase" = trapping ]; then
@@ -197,6 +201,17 @@ list_helpers_in_use() {
     recall "$pid"
     [ "$role" != helper ] || ! has "$blocked" "$parent" || printf '%s ' "$pid"
   done
+}
+
+# Whether process $1 may be saving for a trap above it, whose 0 would then say nothing of the save that TERM cuts off.
+is_hidden_by_trap() {
+  [ -n "$traps" ] && read_process "$1" && [ "$name" != sleep ] || return 1
+  recall "$1"
+  while has "$members" "$parent"; do
+    ! has "$traps" "$parent" || return 0
+    recall "$parent"
+  done
+  return 1
 }
 
 # Whether a launcher whose code is needed has no child left, and so is about to exit with that code.

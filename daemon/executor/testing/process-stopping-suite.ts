@@ -178,6 +178,15 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(saves(command)).toBe(1);
     });
 
+    it.each([
+      ["sleep 1000 & until grep -q sleep /proc/$!/comm; do :; done; echo ready; wait", [0]],
+      ["python3 -uc 'import time; print(\"ready\"); time.sleep(1000)'", ["unknown", 0]],
+    ])("does not take a trap's 0 for the code of a program below it: %s", async (line, savers) => {
+      await start(`trap 'exit 0' TERM; ${line}; :`);
+      await harness.executor.endPart(part, 600_000);
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ savers });
+    });
+
     it("has the rest of its time, and no second TERM, when the daemon starts again meanwhile", async () => {
       const command = await start(`${save} & wait`);
       const first = harness.executor.endPart(part, 20_000);
