@@ -8,9 +8,10 @@
 #
 # A wrong role may cost a save, but no result: a code that cannot be read is recorded as unknown.
 
-# In hundredths of a second. Before PyTorch 2.4, torchrun looks at its ranks only every 5 s.
+# How long the stop waits, in hundredths of a second. Older versions of torchrun look at their ranks only every 5 s.
 SUSPEND_MAX=100
 LAUNCHER_MAX=1000
+SERVICE_MAX=500
 
 stop_phase=
 asked=
@@ -61,6 +62,7 @@ advance_stop() {
     release
     begin_phase over
   fi
+  [ "$now" -lt "$((phase_began + SERVICE_MAX))" ] || kill_idle_services
 }
 
 begin_phase() {
@@ -79,6 +81,10 @@ sort_group() {
   members=$(except '' $(group_pids))
   find_marked_processes
   for pid in $members; do read_role "$pid"; done
+  # A process that sets its title loses its variables.
+  for pid in $(except "$services $drivers" $members); do
+    ! is_below "$services" "$pid" || eval "process_$pid=\"\$process_$pid role=service\""
+  done
   suspended=
   blocked=
   for pid in $members; do
@@ -124,9 +130,10 @@ suspend_waiting() {
 #
 # torchrun, also inside accelerate, and DeepSpeed give their ranks a variable that they lack themselves
 # (torch/distributed/elastic/agent/server/local_elastic_agent.py; deepspeed/launcher/launch.py). The services are those of
-# scheduler/launch/ray.ts.
+# scheduler/launch/ray.ts, without the drivers of `ray job submit` (ray/dashboard/modules/job/job_supervisor.py).
 find_marked_processes() {
-  services=$(find_by_variable GPUMESH_SERVICE)
+  drivers=$(find_by_variable RAY_JOB_CONFIG_JSON_ENV_VAR)
+  services=$(except "$drivers" $(find_by_variable GPUMESH_SERVICE))
   ranks=$(find_by_variable 'TORCHELASTIC_RUN_ID|CROSS_RANK')
   rank_launchers=
   for rank in $ranks; do
@@ -205,13 +212,28 @@ list_helpers_in_use() {
 
 # Whether process $1 may be saving for a trap above it, whose 0 would then say nothing of the save that TERM cuts off.
 is_hidden_by_trap() {
-  [ -n "$traps" ] && read_process "$1" && [ "$name" != sleep ] || return 1
-  recall "$1"
+  [ -n "$traps" ] && read_process "$1" && [ "$name" != sleep ] && is_below "$traps" "$1"
+}
+
+# is_below LIST PID
+is_below() {
+  recall "$2"
   while has "$members" "$parent"; do
-    ! has "$traps" "$parent" || return 0
+    ! has "$1" "$parent" || return 0
     recall "$parent"
   done
   return 1
+}
+
+# After TERM, the gcs_server of Ray 2.54 may wait for ever. Only a worker can have something to save.
+kill_idle_services() {
+  for pid in $held; do
+    ! read_process "$pid" || case $name in ray::*) return 0 ;; esac
+  done
+  for pid in $held; do
+    recall "$pid"
+    [ "$role" != service ] || ! read_process "$pid" || kill -s KILL "$pid"
+  done
 }
 
 # Whether a launcher whose code is needed has no child left, and so is about to exit with that code.

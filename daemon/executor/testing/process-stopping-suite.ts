@@ -187,6 +187,14 @@ export function testStopping(open: () => ProcessHarness): void {
       expect(await harness.executor.wait(part, "task-0")).toMatchObject({ savers });
     });
 
+    it("keeps a service until its savers have ended, and does not wait for one that hangs", async () => {
+      const service = `GPUMESH_SERVICE=1 sh -c 'trap "echo asked" TERM; : >up; while :; do sleep 1; done'`;
+      const command = await start(`${service} & until [ -e up ]; do :; done; ${save}`);
+      expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
+      expect(harness.output(command)).toMatch(/saved\nasked/);
+      expect(await harness.executor.wait(part, "task-0")).toMatchObject({ savers: [0] });
+    });
+
     it("has the rest of its time, and no second TERM, when the daemon starts again meanwhile", async () => {
       const command = await start(`${save} & wait`);
       const first = harness.executor.endPart(part, 20_000);
