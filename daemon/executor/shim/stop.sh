@@ -62,7 +62,7 @@ advance_stop() {
     release
     begin_phase over
   fi
-  [ "$now" -lt "$((phase_began + SERVICE_MAX))" ] || kill_idle_services
+  [ "$now" -lt "$((phase_began + SERVICE_MAX))" ] || is_any_running $blocked || kill_services
 }
 
 begin_phase() {
@@ -82,8 +82,9 @@ sort_group() {
   find_marked_processes
   for pid in $members; do read_role "$pid"; done
   # A process that sets its title loses its variables.
-  for pid in $(except "$services $drivers" $members); do
-    ! is_below "$services" "$pid" || eval "process_$pid=\"\$process_$pid role=service\""
+  for pid in $(except "$ray_jobs" $members); do
+    has "$services" "$pid" || is_below "$services" "$pid" || continue
+    is_below "$ray_jobs" "$pid" || eval "process_$pid=\"\$process_$pid role=service\""
   done
   suspended=
   blocked=
@@ -130,10 +131,11 @@ suspend_waiting() {
 #
 # torchrun, also inside accelerate, and DeepSpeed give their ranks a variable that they lack themselves
 # (torch/distributed/elastic/agent/server/local_elastic_agent.py; deepspeed/launcher/launch.py). The services are those of
-# scheduler/launch/ray.ts, without the drivers of `ray job submit` (ray/dashboard/modules/job/job_supervisor.py).
+# scheduler/launch/ray.ts, without the user's code below them: busy workers, and the drivers of `ray job submit`
+# (ray/dashboard/modules/job/job_supervisor.py).
 find_marked_processes() {
-  drivers=$(find_by_variable RAY_JOB_CONFIG_JSON_ENV_VAR)
-  services=$(except "$drivers" $(find_by_variable GPUMESH_SERVICE))
+  services=$(find_by_variable GPUMESH_SERVICE)
+  ray_jobs=$(find_by_variable RAY_JOB_CONFIG_JSON_ENV_VAR)
   ranks=$(find_by_variable 'TORCHELASTIC_RUN_ID|CROSS_RANK')
   rank_launchers=
   for rank in $ranks; do
@@ -159,7 +161,7 @@ read_role() {
       mpirun* | mpiexec* | orterun | orted | prterun | prted | hydra_*_pr* | gpumesh-rsh) role=mpi ;;
       # These catch TERM to outlast a rank (scheduler/launch/mpi.ts, slurm/node).
       gpumesh-sh | srun-sh | batch-sh) [ "$((caught & TERM_BIT))" = 0 ] && role=other || role=ours ;;
-      raylet | gcs_server | ray::*) role=service ;;
+      raylet | gcs_server | ray::IDLE* | ray::Dashboard* | ray::RuntimeEnv* | ray::JobSuper*) role=service ;;
       # PyTorch's DataLoader and Weights & Biases make their program fail if one of these ends
       # (torch/utils/data/_utils/signal_handling.py; wandb/wandb#9963).
       pt_data_worker | wandb-*) role=helper ;;
@@ -168,7 +170,7 @@ read_role() {
       *) [ "$(((caught | masked) & TERM_BIT))" = 0 ] && role=other || role=saver ;;
     esac
     [ "$role" != saver ] || ! is_loader_worker || role=helper
-    ! has "$services" "$1" || role=service
+    case $role:$name in saver:ray::*) ray_jobs="$ray_jobs $1" ;; esac
     [ "$role" = mpi ] || ! has "$rank_launchers" "$1" || role=launcher
     # This link and the exit code need the same access, without which the code reads as 0 (proc_pid_stat(5)).
     case $role in saver | launcher | mpi) program=$(readlink "/proc/$1/exe") ;; esac
@@ -225,11 +227,8 @@ is_below() {
   return 1
 }
 
-# After TERM, the gcs_server of Ray 2.54 may wait for ever. Only a worker can have something to save.
-kill_idle_services() {
-  for pid in $held; do
-    ! read_process "$pid" || case $name in ray::*) return 0 ;; esac
-  done
+# After TERM, the gcs_server of Ray 2.54 may wait for ever.
+kill_services() {
   for pid in $held; do
     recall "$pid"
     [ "$role" != service ] || ! read_process "$pid" || kill -s KILL "$pid"
