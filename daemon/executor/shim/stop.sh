@@ -116,6 +116,8 @@ suspend_waiting() {
     recall "$process"
     # If a trap ends its shell, the kernel sends HUP to a process group below it that has a suspended member (exit(3)).
     [ "$role" != trap ] || [ "${chain_group:-$group}" = "$group" ] || role=other
+    # For a trap on EXIT, bash catches all signals that would end it (initialize_terminating_signals in sig.c).
+    [ "$role$catches_faults" != trap1 ] || [ "$process" = "$1" ] || role=other
     case $role in
       saver | trap) [ -z "$is_blocked" ] || blocked="$blocked $process" ;;
       launcher | mpi) is_blocked=1 ;;
@@ -154,8 +156,7 @@ find_by_variable() {
 
 # Notes the role, parent and process group of process $1 for `recall`, and whether its exit code can be read.
 read_role() {
-  role=gone
-  program=
+  role=gone program='' is_fork='' catches_faults=''
   if read_process "$1"; then
     case $name in
       mpirun* | mpiexec* | orterun | orted | prterun | prted | hydra_*_pr* | gpumesh-rsh) role=mpi ;;
@@ -165,19 +166,24 @@ read_role() {
       # PyTorch's DataLoader and Weights & Biases make their program fail if one of these ends
       # (torch/utils/data/_utils/signal_handling.py; wandb/wandb#9963).
       pt_data_worker | wandb-*) role=helper ;;
-      # These catch TERM only to pass it on (uv, crates/uv/src/child.rs; timeout(1); sudo(8); make, src/commands.c).
-      uv | timeout | sudo | make | micromamba | mamba) role=other ;;
+      # These catch TERM only to pass it on (uv, crates/uv/src/child.rs; timeout(1); sudo(8); make, src/commands.c;
+      # npm, @npmcli/run-script/lib/signal-manager.js).
+      uv | timeout | sudo | make | micromamba | mamba | npm | 'npm '*) role=other ;;
       *) [ "$(((caught | masked) & TERM_BIT))" = 0 ] && role=other || role=saver ;;
     esac
-    [ "$role" != saver ] || ! is_loader_worker || role=helper
+    [ "$((flags & 0x40))" = 0 ] || is_fork=1
+    [ "$((caught & FAULT_BITS))" != "$FAULT_BITS" ] || catches_faults=1
+    [ "$role" != saver ] || ! is_loader_worker "$1" || role=helper
     case $role:$name in saver:ray::*) ray_jobs="$ray_jobs $1" ;; esac
     [ "$role" = mpi ] || ! has "$rank_launchers" "$1" || role=launcher
     # This link and the exit code need the same access, without which the code reads as 0 (proc_pid_stat(5)).
     case $role in saver | launcher | mpi) program=$(readlink "/proc/$1/exe") ;; esac
     # A script's process has the script's name.
-    case $role:$name:$program in saver:*sh:* | saver:*sh | saver:*/busybox) role="trap" ;; esac
+    program_name=${program:-$name}
+    program_name=${program_name% (deleted)}
+    case $role:${program_name##*/} in saver:sh | saver:[akz]sh | saver:[bd]ash | saver:mksh | saver:*csh | saver:busybox) role="trap" ;; esac
   fi
-  eval "process_$1='role=$role parent=$parent group=$group is_readable=${program:+1}'"
+  eval "process_$1='role=$role parent=$parent group=$group is_readable=${program:+1} is_fork=$is_fork catches_faults=$catches_faults'"
 }
 
 recall() {
@@ -185,11 +191,17 @@ recall() {
 }
 
 TERM_BIT=$((1 << 14))
+ABRT_BIT=$((1 << 5))
+# BUS, FPE and SEGV.
+FAULT_BITS=$((1 << 6 | 1 << 7 | 1 << 10))
 
-# Workers have no name before PyTorch 2.5, and in torchdata. But they are forks without exec (PF_FORKNOEXEC), and catch
-# BUS, FPE and SEGV (torch/csrc/DataLoader.cpp).
+# Workers have no name before PyTorch 2.5, and in torchdata. But they catch the faults (torch/csrc/DataLoader.cpp), and are
+# forks without exec (PF_FORKNOEXEC) or spawned by multiprocessing. A trainer with faulthandler catches ABRT too, and so
+# do its workers: then the parent decides.
 is_loader_worker() {
-  [ "$((flags & 0x40))" != 0 ] && [ "$((caught & 0x4c0))" = "$((0x4c0))" ]
+  [ -n "$catches_faults" ] || return 1
+  [ -n "$is_fork" ] || grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline" || return 1
+  [ "$((caught & ABRT_BIT))" = 0 ] || (read_process "$parent" && [ "$((caught & TERM_BIT))" != 0 ])
 }
 
 # Reads these fields of proc_pid_stat(5). Fails once the process has ended, which takes all of its threads.
@@ -301,7 +313,8 @@ note_exit() {
   elif has "$launchers" "$parent" && [ "$stop_phase" != over ]; then
     # A launcher exits with 0 only if its ranks have.
     awaited_launchers="$(except "$parent" $awaited_launchers)$parent"
-  else
+  elif [ -z "$is_fork" ] || ! has "$savers" "$parent"; then
+    # A fork of a saver, such as a worker of its pool, has only inherited the handler. The saver's code counts for it.
     codes="$codes unknown"
   fi
 }

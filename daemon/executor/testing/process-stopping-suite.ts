@@ -49,6 +49,13 @@ signal.signal(signal.SIGCHLD, lambda *_: os._exit(1))
 exec(open("save.py").read())
 `;
 
+const POOL = `
+import os, signal, time
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+if os.fork() == 0: time.sleep(1000)
+exec(open("save.py").read())
+`;
+
 /** Registers the tests for commands that have work to save when they are told to stop. */
 export function testStopping(open: () => ProcessHarness): void {
   describe("a command that is told to stop", () => {
@@ -62,6 +69,11 @@ export function testStopping(open: () => ProcessHarness): void {
       writeFileSync(join(harness.root, "save.py"), SAVER);
       writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
       writeFileSync(join(harness.root, "load.py"), LOADER);
+      writeFileSync(join(harness.root, "pool.py"), POOL);
+      writeFileSync(
+        join(harness.root, "fork.py"),
+        'import os\nos.wait() if os.fork() else exec(open("save.py").read())',
+      );
       writeFileSync(
         join(harness.root, "drive.py"),
         "import subprocess, sys\nsubprocess.run(sys.argv[1:])\nprint('went on')",
@@ -107,6 +119,9 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "under a script of any name", line: "./finetune_llama_lora SAVE", savers: [0] },
       { how: "under a driver", line: "python3 drive.py SAVE badly", savers: [3], code: 3 },
       { how: "beside a loader's worker", line: "python3 load.py; echo went on", savers: [0] },
+      { how: "beside a worker of its pool", line: "python3 pool.py; echo went on", savers: [0] },
+      { how: "in a fork with faulthandler", line: "python3 -X faulthandler fork.py", savers: [0] },
+      { how: "under a trap on EXIT", line: "bash -c 'trap : EXIT; SAVE; echo went on'", savers: [0] },
       { how: "under a launcher", line: "exec python3 launch.py SAVE", savers: [0] },
       {
         how: "under a launcher in a shell",
