@@ -11,6 +11,9 @@ const KNOWN_LOG =
 export const WEIGHTS = /\.(?:ckpt|pth?|pth\.tar|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
 /** Weights from which no program resumes. */
 export const RESULT = /best|final/i;
+/** Samples, locks and status files. */
+export const BYPRODUCT =
+  /\.(?:png|jpe?g|gif|wav|mp4|lock)$|(?:^|\/)\.?(?:progress|status|heartbeat)(?:\.(?:json|txt|tmp))*$/;
 
 export function isKnownLog(path: string): boolean {
   return KNOWN_LOG.test(path) && !WEIGHTS.test(path);

@@ -27,7 +27,13 @@ import { hasChanged, classifySnapshot, type Snapshot, type NodeObservation } fro
 import { findStraySave } from "../watching/stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "../snapshots/watched-directory.ts";
 import { isDeclared, isPassedOver } from "../../../scheduler/model/job/declared-saves.ts";
-import { findLastSnapshot, labelSnapshot, wouldMislead, type LabelInput } from "./snapshot-labels.ts";
+import {
+  findLastSnapshot,
+  labelSnapshot,
+  mayHoldCutSave,
+  wouldMislead,
+  type LabelInput,
+} from "./snapshot-labels.ts";
 
 const OLD_SAVES_FACTOR = 2.5;
 const RELEASE_MS_MAX = 60_000;
@@ -230,7 +236,8 @@ export class GangSnapshots {
   async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     this.#isCopying = true;
     const plan = await this.#plan(seen, decision);
-    if (wouldMislead(plan)) return true;
+    // The last snapshot follows, and knows how the savers have ended.
+    if (wouldMislead(plan) || (plan.isRunning && mayHoldCutSave(plan))) return true;
     using replication = this.#openReplication(plan);
     const captured = await this.#captureAll(plan, replication);
     if (captured === null) return false;
@@ -410,7 +417,7 @@ export class GangSnapshots {
   #describe(plan: SnapshotPlan, captures: readonly Capture[], tree: MergedTree): Description {
     const { entry } = this.#own;
     const { decision, generation, isFirstAfterRestore } = plan;
-    const { isForced = false } = decision;
+    const isForced = decision.isForced === true || mayHoldCutSave(plan);
     const undeclared = classifySnapshot(captures, tree.bytes, { isForced, isFirstAfterRestore });
     const kind = decision.at.includes("mark") ? "marked" : decision.declaredBy ? "quiet" : undeclared;
     const grown = captures.find(({ grownPath }) => grownPath)?.grownPath;

@@ -5,6 +5,7 @@ import type { AssignedEntry } from "../../agent/ledger.ts";
 import { isAfterNotice } from "../watching/save-on-notice.ts";
 import { snapshotFormat } from "./snapshot-format.ts";
 import { goesByMarkFile, type NodeObservation, type Snapshot } from "./snapshot-policy.ts";
+import { mayHaveSaved } from "../../../scheduler/model/job/savers.ts";
 
 export interface LabelInput {
   readonly entry: Pick<AssignedEntry, "spec" | "attempt">;
@@ -55,6 +56,16 @@ export function wouldMislead({ entry, seen, decision, before }: LabelInput): boo
   if (goesByMarkFile({ automatic: entry.spec.checkpoint?.automatic === true, nodes: seen })) return true;
   const hasMarked = before.some((step) => step.attempt === entry.attempt.number && isMarked(step));
   return hasMarked && !seen.some(({ ending }) => ending === "succeeded");
+}
+
+/** Whether the job resumes from guesses, and the stop may be the reason for which its directory is quiet. */
+export function mayHoldCutSave(input: LabelInput): boolean {
+  const isCut = ({ ending, ranks, savers, quietBeforeSigtermMs = 0 }: NodeObservation): boolean =>
+    ranks === "running"
+      ? ending === "stopped"
+      : quietBeforeSigtermMs < 0 && !mayHaveSaved(savers || "killed");
+  const isGuess = input.decision.declaredBy === undefined;
+  return isGuess && input.seen.some(isCut) && labelSnapshot(input, false).marking === "lapsed";
 }
 
 /** The attempt's newest snapshot. */

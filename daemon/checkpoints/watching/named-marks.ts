@@ -2,16 +2,13 @@ import { basename, dirname, matchesGlob, normalize } from "node:path";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
-import { mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
+import { BYPRODUCT, mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
 import { SaveOrder, toSeries } from "./save-order.ts";
 import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
 import { findOpenForWriting } from "./writers.ts";
 
-/** Samples, locks and status files. */
-const BYPRODUCT =
-  /\.(?:png|jpe?g|gif|wav|mp4|lock)$|(?:^|\/)\.?(?:progress|status|heartbeat)(?:\.(?:json|txt|tmp))*$/;
 /** Programs keep such a file open from their start to their end. */
 const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
 /** Two whole saves differ a little in size. */

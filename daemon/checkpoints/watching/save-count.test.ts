@@ -4,11 +4,12 @@ import { SaveCount } from "./save-count.ts";
 /** Each word is a file that is written, and is followed by a pause. */
 function count(writes: string, open: readonly string[] = []): number {
   const saves = new SaveCount();
+  const listing = new Map();
   for (const path of writes.split(" ")) {
-    const entry = { kind: "file", path, size: 1 } as const;
+    const entry = { kind: "file", path, size: path.endsWith(".npy") ? 100 : 2e6 } as const;
     if (path === "match") saves.noteMatch();
     else saves.noteWrite(entry);
-    saves.notePause(new Map([[path, entry]]), () => new Set(open));
+    saves.notePause(listing.set(path, entry), () => new Set(open));
   }
   return saves.count;
 }
@@ -19,7 +20,8 @@ it.each([
   ["last.pt last.pt", 2],
   ["step-1/model.pt step-1/optimizer.pt step-2/model.pt", 2],
   ["model.pt match model.pt", 1],
-  ["best.pt best.pt state.json state.json", 0],
+  ["best.pt best.pt 1.png 2.png", 0],
+  ["model.pt match losses.npy losses.npy model.pt", 1],
 ])("%s are %i saves", (writes, saves) => expect(count(writes)).toBe(saves));
 
 it("a file that is still open is no save", () => {

@@ -1,13 +1,19 @@
 import { basename } from "node:path";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
-import { mayBeSave, RESULT, WEIGHTS, withoutStep } from "../../../transfer/save-names.ts";
+import { BYPRODUCT, mayBeSave, RESULT, WEIGHTS, withoutStep } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 
 type Listed = Pick<Scanned, "kind" | "path" | "size">;
 
+/** A smaller file, such as an array of losses, is no save by itself. */
+const SHARE_OF_LARGEST_MIN = 0.1;
+
 /** Some frameworks' weights have no known ending, but settings are much smaller. */
 export function holdsWeights({ kind, path, size }: Listed): boolean {
-  return kind === "file" && (WEIGHTS.test(path) || (size >= NO_SAVE_BYTES_MAX && mayBeSave(path)));
+  return (
+    kind === "file" &&
+    (WEIGHTS.test(path) || (size >= NO_SAVE_BYTES_MAX && mayBeSave(path) && !BYPRODUCT.test(path)))
+  );
 }
 
 /** Counts a job's saves since its named file last matched. A pause may lie inside a save, but a save writes each of its weights once. */
@@ -37,8 +43,11 @@ export class SaveCount {
     if (this.#written.size === 0) return;
     const open = findOpen();
     const closed = [...this.#written].filter((path) => !open.has(basename(path)));
+    if (closed.length === 0) return;
     for (const path of closed) this.#written.delete(path);
-    const series = closed.filter((path) => listing.has(path)).map(withoutStep);
+    const weights = listing.values().filter(holdsWeights);
+    const bytesMin = SHARE_OF_LARGEST_MIN * weights.reduce((most, { size }) => Math.max(most, size), 0);
+    const series = closed.filter((path) => (listing.get(path)?.size ?? -1) >= bytesMin).map(withoutStep);
     if (series.length === 0) return;
     if (this.#count === 0 || series.some((one) => this.#ofLastSave.has(one))) {
       this.#count += 1;
