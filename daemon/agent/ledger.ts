@@ -61,7 +61,7 @@ export interface StopNotice {
   readonly sigtermAt?: number;
   /** `onPreempt` still ran then. */
   readonly isEarly?: true;
-  /** The names of the files that a job with `savesOnNotice` had open for writing at either instant. */
+  /** The names of the files that a job with `savesOnNotice` or `checkpointMark` had open for writing at either instant. */
   readonly open: readonly string[];
 }
 

@@ -33,6 +33,7 @@ const MATCH = { isSettled: false, isShort: false };
 it.each<[string, string | null, Partial<NodeEnd>, Partial<LastMatch>?]>([
   ["the next line crashes", "mark", { savers: "failed", ending: "failed" }],
   ["a crash has cut it short", null, { savers: "failed", ending: "failed" }, { isShort: true }],
+  ["a handler's exit has cut it short", null, { savers: "exited" }, { isShort: true, isSettled: true }],
   ["a trap hides the code", "mark", { savers: "unknown" }],
   ["the saver is killed", null, { savers: "killed" }],
   ["it had settled before that", "mark", { savers: "killed" }, { isSettled: true }],
@@ -71,4 +72,11 @@ it.each([
   const entry = { spec: { savesOnNotice: true, onPreempt }, exits: [], savers: "none", notice };
   const end = describeEnd(entry as unknown as AssignedEntry, { anyAt: 6_100, ofSaveAt: 6_100 }, 0);
   expect(checkLastSave([end], null)).toBe(verdict);
+});
+
+it("no exit code declares a save for which onPreempt still waits", () => {
+  const notice = { at: 5_500, sigtermAt: 9_001, open: [], isEarly: true };
+  const entry = { spec: { savesOnNotice: true, onPreempt: "save" }, exits: [], savers: "exited", notice };
+  const end = describeEnd(entry as unknown as AssignedEntry, { anyAt: 9_100, ofSaveAt: 9_100 }, 0);
+  expect(checkLastSave([end], null)).toBeNull();
 });

@@ -39,7 +39,7 @@ export function describeEnd(
   const quietBeforeSigtermMs =
     notice === undefined ? -1 : Math.min(sigtermAt - anyAt, isAwaited ? 1 : Infinity);
   // The mark may be that of a periodic save. After `onPreempt`, the signal may have come inside the next one.
-  const isAtSigterm = savers === "exited" && isAfterNotice(ofSaveAt, sigtermAt);
+  const isAtSigterm = savers === "exited" && !isAwaited && isAfterNotice(ofSaveAt, sigtermAt);
   const hasSavedAgain =
     ofSaveAt > markedAt && (isAtSigterm || quietBeforeSigtermMs >= QUIET_BEFORE_SIGTERM_MS);
   const act = isAfterNotice(markedAt, at)
@@ -52,7 +52,8 @@ export function describeEnd(
   const hasSucceeded = exits.every(({ code }) => code === 0);
   const hasEnded = exits.some(({ endedBy }) => endedBy === "itself");
   return {
-    savers,
+    // The program that `onPreempt` has asked may have no handler, and then the 0 is that of another process.
+    savers: isAwaited && savers === "exited" && !hasEnded ? "unknown" : savers,
     quietBeforeSigtermMs,
     onNotice: declaresSaveOnNotice(spec) ? act : "",
     markedAt,
@@ -65,13 +66,13 @@ export function describeEnd(
  * the touch, whatever ends later.
  */
 export function checkLastSave(nodes: readonly NodeEnd[], match: LastMatch | null): "mark" | "exit" | null {
-  const isMatchWhole = ({ savers, quietBeforeSigtermMs }: NodeEnd): boolean => {
-    if (savers === "exited") return true;
+  const isMatchWhole = ({ savers, quietBeforeSigtermMs, ending }: NodeEnd): boolean => {
     // The listing at SIGTERM has seen which files were open.
-    if (savers === "none") return quietBeforeSigtermMs > 0;
-    return savers !== "killed" && match?.isShort === false;
+    if (ending === "succeeded" || (savers === "none" && quietBeforeSigtermMs > 0)) return true;
+    // A handler that only exits closes the file too.
+    return match?.isShort === false && (match.isSettled || (savers !== "none" && savers !== "killed"));
   };
-  if (match !== null && (match.isSettled || nodes.every(isMatchWhole))) return "mark";
+  if (match !== null && nodes.every(isMatchWhole)) return "mark";
 
   const acts = new Set(nodes.map(({ onNotice }) => onNotice));
   const hasSaved = acts.has("written after mark")

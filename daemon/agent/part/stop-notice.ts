@@ -15,7 +15,8 @@ export function noteStop(
   if (notice !== undefined && (moment === "onPreempt" || notice.sigtermAt !== undefined)) return notice;
   if (notice !== undefined && spec.onPreempt === undefined) return { ...notice, sigtermAt: notice.at };
   const now = Date.now();
-  const open = declaresSaveOnNotice(spec) ? pids().flatMap(listWritable) : [];
+  const open =
+    declaresSaveOnNotice(spec) || spec.checkpointMark !== undefined ? pids().flatMap(listWritable) : [];
   return {
     at: notice?.at ?? now,
     ...(moment !== "onPreempt" && { sigtermAt: now }),

@@ -8,7 +8,7 @@ function check(savers: SaversEnd, times: Record<string, number>, spec: object, m
     spec: { checkpoint: { path: "out" }, ...spec },
     attempt: { placedAt: 1_000 },
     exits: [{ code: 143, endedBy: "stopped" }],
-    notice: { at: 5_000, sigtermAt: 5_000, open: [] },
+    notice: { at: 5_000, sigtermAt: 5_000, open: ["last.pt"] },
     savers,
   } as unknown as Parameters<typeof checkSharedSave>[0];
   const listing = Object.entries(times).map(
@@ -24,6 +24,7 @@ const PROMISE = { ...NAMED, savesOnNotice: true };
 it.each<[string, string, SaversEnd, Record<string, number>, object, number?]>([
   ["between two saves", "", "none", { "model.pt": 2, "state.json": 3, "loss.png": 4 }, NAMED],
   ["inside a save", "model.pt", "none", { "state.json": 3, "model.pt": 4 }, NAMED],
+  ["inside its named file", "last.pt", "none", { "last.pt": 4 }, { checkpointMark: "last.pt" }],
   ["inside its first save since a restart", "model.pt", "none", { "state.json": 0, "model.pt": 4 }, NAMED],
   ["inside a save after a touch", "model.pt", "none", { "old.pt": 2, "model.pt": 4 }, {}, 3],
   ["inside a save, without any mark", "", "none", { "model.pt": 4 }, {}],

@@ -1,4 +1,4 @@
-import { matchesGlob, normalize } from "node:path";
+import { basename, matchesGlob, normalize } from "node:path";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
@@ -9,6 +9,7 @@ import { isByproduct, staysOpen } from "../watching/named-marks.ts";
 import { holdsWeights } from "../watching/save-count.ts";
 import { findLastWrites, isAfterNotice } from "../watching/save-on-notice.ts";
 import type { ListedFile } from "./list-files.ts";
+import { mayHaveSaved } from "../../../scheduler/model/job/savers.ts";
 
 const FILES_NAMED_MAX = 5;
 
@@ -36,7 +37,12 @@ export function checkSharedSave(
   const { spec, attempt, notice } = entry;
   const pattern = markedAt === 0 ? (spec.checkpointMark ?? "") : "";
   const matches = listing.filter(({ path }) => pattern !== "" && matchesGlob(path, normalize(pattern)));
-  const matchedAt = matches.reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), 0);
+  const newest = matches.reduce<ListedFile | undefined>(
+    (last, file) => (last && last.ctimeMs > file.ctimeMs ? last : file),
+    undefined,
+  );
+  const whole = matches.filter((file) => file !== newest || !mayBeCut(entry, file));
+  const matchedAt = whole.reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), 0);
   const lastMarkAt = markedAt || Math.max(matchedAt, named?.savedAt ?? 0);
   const later = listing.filter(
     ({ path, ctimeMs }) =>
@@ -50,13 +56,13 @@ export function checkSharedSave(
   const end = describeEnd(entry, writes, markedAt);
   const isAtMark =
     end.onNotice !== "" && later.length === 0 && isAfterNotice(lastMarkAt, notice?.at ?? Infinity);
-  // No listing has seen the named file while it was open, so a failure may have closed it early.
-  const match = { isSettled: markedAt > 0, isShort: end.savers === "failed" };
+  const match = { isSettled: markedAt > 0, isShort: false };
   const declaredBy = checkLastSave([end], isAtMark ? match : null);
   if (declaredBy !== null)
     return { declared: { declaredAt: writes.anyAt, declaredBy, onNotice: true }, unfinished: "" };
 
-  const hasMarked = lastMarkAt > 0 || findMarking(attempt.from && [attempt.from]) !== undefined;
+  const hasMarked =
+    lastMarkAt > 0 || newest !== undefined || findMarking(attempt.from && [attempt.from]) !== undefined;
   if (!hasMarked || end.ending === "succeeded" || !later.some(holdsWeights))
     return { declared: {}, unfinished: "" };
   const paths = later.map(({ path }) => shellWord(path)).toSorted();
@@ -65,4 +71,10 @@ export function checkSharedSave(
     declared: {},
     unfinished: `the job wrote ${paths.slice(0, FILES_NAMED_MAX).join(", ")}${more} in ${spec.checkpoint?.path} after its last mark, so that save may be unfinished. On shared storage the next attempt finds these files as they are: move them away unless the save is whole`,
   };
+}
+
+/** Whether the named file was being written when its savers failed or were ended. */
+function mayBeCut({ notice, savers = "killed" }: Entry, { path, ctimeMs }: ListedFile): boolean {
+  if (notice === undefined || mayHaveSaved(savers)) return false;
+  return notice.open.includes(basename(path)) || isAfterNotice(ctimeMs, notice.sigtermAt ?? notice.at);
 }
