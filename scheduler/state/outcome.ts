@@ -10,7 +10,7 @@ import type {
 } from "../model/job/job.ts";
 import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
-import { hasAdvanced } from "./checkpoints.ts";
+import { findNewerWeights, hasAdvanced } from "./checkpoints.ts";
 
 /** After this many refused preparations in a row the job fails, because no node seems able to prepare it. */
 export const REFUSALS_MAX = 3;
@@ -139,7 +139,10 @@ function failuresOn(part: Part | undefined): readonly ReportedExit[] {
  */
 export function stalledAtTimeLimit(job: JobRecord, outcome: Outcome): Outcome | null {
   if (outcome.kind !== "retry" || outcome.cause.kind !== "timeLimit" || hasAdvanced(job)) return null;
-  const cure = job.checkpointProblem ?? "save more often, or raise the limit";
+  const isUnmarked = findNewerWeights(job.steps ?? [])?.attempt === job.attempts;
+  const cure =
+    job.checkpointProblem ??
+    (isUnmarked ? "mark its last save, or raise the limit" : "save more often, or raise the limit");
   const reason = `${outcome.reason} with no new checkpoint, so the job is not requeued: ${cure}`;
   return { kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason };
 }

@@ -19,6 +19,18 @@ import {
   withUnused,
   withVerdict,
 } from "./checkpoints.ts";
+import type { SaversEnd } from "../model/job/savers.ts";
+import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
+import { findSaversEnd } from "./last-preemption.ts";
+
+/** Why the promised save at SIGTERM does not count. */
+const WHY_UNDECLARED: Partial<Record<SaversEnd, string>> = {
+  none: ": no process had a handler for SIGTERM",
+  unknown: ": a trap, a parent's handler or an unfinished onPreempt has hidden the exit code of its save",
+  terminated: ": a process with a handler for SIGTERM gave 143 instead of 0",
+  failed: ": a process has failed",
+  killed: ": a process was killed",
+};
 
 /**
  * The newest checkpoint that is not passed over, and on which no attempt has failed; undefined for none. So a job that marks gets its newest
@@ -61,11 +73,12 @@ export function concludeChoice(job: JobRecord, attempt: Attempt, outcome: Outcom
   const choice = chosen
     ? `resumes from the checkpoint of ${formatInstant(chosen.at)}`
     : "would begin from scratch";
+  const why = declaresSaveOnNotice(job.spec) ? (WHY_UNDECLARED[findSaversEnd(job)] ?? "") : "";
   const next = attempt.number + 1;
   const way = listCandidates(concluded, next).includes(newer)
     ? `. If it is whole, end the job and continue from it: gpumesh run --resume-from ${job.id}@${next} -- COMMAND`
     : "";
-  const text = `the job ${choice}, because its newer snapshot of ${formatInstant(newer.at)} has no mark, and may hold half a save${way}`;
+  const text = `the job ${choice}, because its newer snapshot of ${formatInstant(newer.at)} has no mark, and may hold half a save${why}${way}`;
   const node = attempt.parts[0]?.node ?? "";
   const warning = { kind: "newerSnapshot", attempt: attempt.number, node, text } as const;
   return { ...concluded, warnings: withWarning(concluded.warnings ?? [], warning) };
@@ -120,7 +133,8 @@ export function afterFailedResume(
         `the checkpoint may hold no save yet, so the job is tried once without its resume arguments; the checkpoint is kept as ${job.id}@${attempt.number}`,
       ),
     };
-  if (hasAdvanced(job)) return null;
+  // An attempt that has written weights has loaded its checkpoint, even if those are passed over.
+  if (hasAdvanced(job) || findNewerWeights(job.steps ?? [])?.attempt === attempt.number) return null;
   if (from.verdict === "noSave") return { steps: withVerdict(earlier, from, "cleared"), outcome };
   const all = (job.steps ?? []).filter(isProgress);
   const kept = (job.steps ?? []).filter((step) => isProgress(step) || isPassedOver(step));
