@@ -35,6 +35,8 @@ advance_stop() {
     running_savers="$running_savers $savers $traps"
     record_savers
     ask $savers $traps
+    # A running cluster of Ray kills the workers of a driver that has exited, even those that save.
+    [ -z "$ray_workers" ] || ask $(except "$ray_jobs" $services)
     begin_phase saving
   fi
   record_savers
@@ -80,7 +82,9 @@ begin_phase() {
 sort_group() {
   members=$(except '' $(group_pids))
   find_marked_processes
+  ray_workers=
   for pid in $members; do read_role "$pid"; done
+  ray_jobs="$ray_jobs $ray_workers"
   # A process that sets its title loses its variables.
   for pid in $(except "$ray_jobs" $members); do
     has "$services" "$pid" || is_below "$services" "$pid" || continue
@@ -174,7 +178,7 @@ read_role() {
     [ "$((flags & 0x40))" = 0 ] || is_fork=1
     [ "$((caught & FAULT_BITS))" != "$FAULT_BITS" ] || catches_faults=1
     [ "$role" != saver ] || ! is_loader_worker "$1" || role=helper
-    case $role:$name in saver:ray::*) ray_jobs="$ray_jobs $1" ;; esac
+    case $role:$name in saver:ray::*) ray_workers="$ray_workers $1" ;; esac
     [ "$role" = mpi ] || ! has "$rank_launchers" "$1" || role=launcher
     # This link and the exit code need the same access, without which the code reads as 0 (proc_pid_stat(5)).
     case $role in saver | launcher | mpi) program=$(readlink "/proc/$1/exe") ;; esac
