@@ -119,9 +119,10 @@ suspend_waiting() {
   while has "$members" "$process"; do
     recall "$process"
     # If a trap ends its shell, the kernel sends HUP to a process group below it that has a suspended member (exit(3)).
-    [ "$role" != trap ] || [ "${chain_group:-$group}" = "$group" ] || role=other
-    # For a trap on EXIT, bash catches all signals that would end it (initialize_terminating_signals in sig.c).
-    [ "$role$catches_faults" != trap1 ] || [ "$process" = "$1" ] || role=other
+    if [ "$role" = trap ] && [ "${chain_group:-$group}" != "$group" ]; then
+      # The trap then runs after the release, where nobody sees how it ends.
+      role=other codes="$codes unknown"
+    fi
     case $role in
       saver | trap) [ -z "$is_blocked" ] || blocked="$blocked $process" ;;
       launcher | mpi) is_blocked=1 ;;
@@ -160,7 +161,7 @@ find_by_variable() {
 
 # Notes the role, parent and process group of process $1 for `recall`, and whether its exit code can be read.
 read_role() {
-  role=gone program='' is_fork='' catches_faults=''
+  role=gone program=''
   if read_process "$1"; then
     case $name in
       mpirun* | mpiexec* | orterun | orted | prterun | prted | hydra_*_pr* | gpumesh-rsh) role=mpi ;;
@@ -175,8 +176,6 @@ read_role() {
       uv | timeout | sudo | make | micromamba | mamba | npm | 'npm '*) role=other ;;
       *) [ "$(((caught | masked) & TERM_BIT))" = 0 ] && role=other || role=saver ;;
     esac
-    [ "$((flags & 0x40))" = 0 ] || is_fork=1
-    [ "$((caught & FAULT_BITS))" != "$FAULT_BITS" ] || catches_faults=1
     [ "$role" != saver ] || ! is_loader_worker "$1" || role=helper
     case $role:$name in saver:ray::*) ray_workers="$ray_workers $1" ;; esac
     [ "$role" = mpi ] || ! has "$rank_launchers" "$1" || role=launcher
@@ -187,7 +186,7 @@ read_role() {
     program_name=${program_name% (deleted)}
     case $role:${program_name##*/} in saver:sh | saver:[akz]sh | saver:[bd]ash | saver:mksh | saver:*csh | saver:busybox) role="trap" ;; esac
   fi
-  eval "process_$1='role=$role parent=$parent group=$group is_readable=${program:+1} is_fork=$is_fork catches_faults=$catches_faults'"
+  eval "process_$1='role=$role parent=$parent group=$group is_readable=${program:+1}'"
 }
 
 recall() {
@@ -195,17 +194,20 @@ recall() {
 }
 
 TERM_BIT=$((1 << 14))
-ABRT_BIT=$((1 << 5))
+ILL_BIT=$((1 << 3))
 # BUS, FPE and SEGV.
 FAULT_BITS=$((1 << 6 | 1 << 7 | 1 << 10))
 
 # Workers have no name before PyTorch 2.5, and in torchdata. But they catch the faults (torch/csrc/DataLoader.cpp), and are
-# forks without exec (PF_FORKNOEXEC) or spawned by multiprocessing. A trainer with faulthandler catches ABRT too, and so
-# do its workers: then the parent decides.
+# forks without exec (PF_FORKNOEXEC) or spawned by multiprocessing. A trainer with faulthandler or UCX catches ILL too. Its forks
+# inherit that, so there the parent decides.
 is_loader_worker() {
-  [ -n "$catches_faults" ] || return 1
-  [ -n "$is_fork" ] || grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline" || return 1
-  [ "$((caught & ABRT_BIT))" = 0 ] || (read_process "$parent" && [ "$((caught & TERM_BIT))" != 0 ])
+  [ "$((caught & FAULT_BITS))" = "$FAULT_BITS" ] || return 1
+  if [ "$((flags & 0x40))" = 0 ]; then
+    [ "$((caught & ILL_BIT))" = 0 ] && grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline"
+  else
+    [ "$((caught & ILL_BIT))" = 0 ] || (read_process "$parent" && [ "$((caught & TERM_BIT))" != 0 ])
+  fi
 }
 
 # Reads these fields of proc_pid_stat(5). Fails once the process has ended, which takes all of its threads.
@@ -317,8 +319,7 @@ note_exit() {
   elif has "$launchers" "$parent" && [ "$stop_phase" != over ]; then
     # A launcher exits with 0 only if its ranks have.
     awaited_launchers="$(except "$parent" $awaited_launchers)$parent"
-  elif [ -z "$is_fork" ] || ! has "$savers" "$parent"; then
-    # A fork of a saver, such as a worker of its pool, has only inherited the handler. The saver's code counts for it.
+  else
     codes="$codes unknown"
   fi
 }

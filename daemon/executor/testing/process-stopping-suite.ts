@@ -119,9 +119,19 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "under a script of any name", line: "./finetune_llama_lora SAVE", savers: [0] },
       { how: "under a driver", line: "python3 drive.py SAVE badly", savers: [3], code: 3 },
       { how: "beside a loader's worker", line: "python3 load.py; echo went on", savers: [0] },
-      { how: "beside a worker of its pool", line: "python3 pool.py; echo went on", savers: [0] },
+      {
+        how: "beside a worker of its pool",
+        line: "python3 pool.py; echo went on",
+        savers: ["unknown", 0],
+        code: 143,
+      },
       { how: "in a fork with faulthandler", line: "python3 -X faulthandler fork.py", savers: [0] },
-      { how: "under a trap on EXIT", line: "bash -c 'trap : EXIT; SAVE; echo went on'", savers: [0] },
+      {
+        how: "under a trap on EXIT",
+        line: "bash -c 'trap : EXIT; SAVE; echo went on'",
+        savers: [143, "unknown"],
+        code: 143,
+      },
       { how: "under a launcher", line: "exec python3 launch.py SAVE", savers: [0] },
       {
         how: "under a launcher in a shell",
@@ -141,7 +151,12 @@ export function testStopping(open: () => ProcessHarness): void {
         savers: ["unknown", 7],
         code: 7,
       },
-      { how: "under timeout and a trap", line: "trap 'exit 7' TERM; timeout 900 SAVE & wait", savers: [0] },
+      {
+        how: "under timeout and a trap",
+        line: "trap 'exit 7' TERM; timeout 900 SAVE & wait",
+        savers: ["unknown", 0],
+        code: 7,
+      },
     ])("gets a grace period $how, and ends with it", async ({ line, savers, code = 0 }) => {
       const command = await start(line.replace("SAVE", save));
       expect(await harness.executor.endPart(part, 600_000)).toEqual({ kind: "gone" });
