@@ -24,9 +24,10 @@ import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
 import { findSaversEnd } from "./last-preemption.ts";
 
 /** Why the promised save at SIGTERM does not count. */
-const WHY_UNDECLARED: Partial<Record<SaversEnd, string>> = {
+const WHY_UNDECLARED: Record<SaversEnd, string> = {
   none: ": no process had a handler for SIGTERM",
-  unknown: ": a trap, a parent's handler or an unfinished onPreempt has hidden the exit code of its save",
+  exited: ": it exited with 0, but wrote no new file after SIGTERM, or onPreempt still ran then",
+  unknown: ": a trap or a parent's handler has hidden the exit code of its save",
   terminated: ": a process with a handler for SIGTERM gave 143 instead of 0",
   failed: ": a process has failed",
   killed: ": a process was killed",
@@ -73,7 +74,7 @@ export function concludeChoice(job: JobRecord, attempt: Attempt, outcome: Outcom
   const choice = chosen
     ? `resumes from the checkpoint of ${formatInstant(chosen.at)}`
     : "would begin from scratch";
-  const why = declaresSaveOnNotice(job.spec) ? (WHY_UNDECLARED[findSaversEnd(job)] ?? "") : "";
+  const why = declaresSaveOnNotice(job.spec) ? WHY_UNDECLARED[findSaversEnd(job)] : "";
   const next = attempt.number + 1;
   const way = listCandidates(concluded, next).includes(newer)
     ? `. If it is whole, end the job and continue from it: gpumesh run --resume-from ${job.id}@${next} -- COMMAND`

@@ -125,6 +125,7 @@ it.each<[string, object, Partial<NodeObservation>[], Partial<PolicyInput>?]>([
     { at: ["exit"], isLapsed: false },
     [{ ...OLD, ranks: "exited", ending: "stopped" }],
   ],
+  ["a short file follows SIGTERM", { kind: "wait" }, [{ ...named({ isShort: true }), ending: "stopped" }]],
   ["two saves had no match", { at: ["quiet"], isLapsed: true }, [{ ...OLD, version: 2, saveCount: 2 }]],
   ["a node without matches saves too", { kind: "idle" }, [OLD, { ...named({ matchedAt: 0 }), saveCount: 2 }]],
 ])("with a named mark, %s: %j", (_, decision, nodes, more) => {

@@ -121,7 +121,10 @@ function haveMarksLapsed(input: PolicyInput): boolean {
 /** Guesses go on while matches take no effect, so that a job that never pauses still has checkpoints. */
 function decideByNamedMarks(input: PolicyInput): Decision {
   const { nodes, marked, pendingMs } = input;
-  if (findLastMatch(input)?.isSettled)
+  const match = findLastMatch(input);
+  // A handler that only exits closes the file too, and the program may take long to end.
+  const mayBeCut = match?.isShort === true && nodes.some(({ ending }) => ending);
+  if (match?.isSettled && !mayBeCut)
     return { kind: "snapshot", at: nodes.map(() => "named"), declaredBy: "mark" };
   const isNew = ({ named }: NodeObservation, node: number): boolean =>
     Boolean(named?.matchedAt) && named?.matchedAt !== marked?.[node]?.named?.matchedAt;

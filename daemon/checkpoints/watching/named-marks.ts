@@ -252,7 +252,10 @@ export class NamedMarks {
   }
 
   #noteMatch(match: Listed, wasAway: boolean, old: Listed | undefined): void {
-    this.#isShort = match.size < WHOLE_SHARE_MIN * (this.#match?.size ?? old?.size ?? 1);
+    const bytesBefore = this.#match?.size ?? old?.size ?? 0;
+    // A small file is written at once, and its size changes with the numbers in it.
+    this.#isShort =
+      bytesBefore < NO_SAVE_BYTES_MAX ? match.size === 0 : match.size < WHOLE_SHARE_MIN * bytesBefore;
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;

@@ -35,7 +35,7 @@ export interface NamedMarkObservation {
    */
   'path'?: (string);
   /**
-   * That file is shorter than the one before it.
+   * That file is empty, or shorter than a large one before it.
    */
   'isShort'?: (boolean);
 }
@@ -74,7 +74,7 @@ export interface NamedMarkObservation__Output {
    */
   'path': (string);
   /**
-   * That file is shorter than the one before it.
+   * That file is empty, or shorter than a large one before it.
    */
   'isShort': (boolean);
 }
