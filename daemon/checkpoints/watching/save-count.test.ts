@@ -1,15 +1,17 @@
 import { expect, it } from "vitest";
 import { SaveCount } from "./save-count.ts";
 
+const SIZES: Record<string, number> = { "losses.npy": 100, "base.pt": 9e9 };
+
 /** Each word is a file that is written, and is followed by a pause. */
 function count(writes: string, open: readonly string[] = []): number {
   const saves = new SaveCount();
   const listing = new Map();
   for (const path of writes.split(" ")) {
-    const entry = { kind: "file", path, size: path.endsWith(".npy") ? 100 : 2e6 } as const;
-    if (path === "match") saves.noteMatch();
+    const entry = { kind: "file", path, size: SIZES[path] ?? 2e6 } as const;
+    if (path === "match") saves.noteMatch(listing);
     else saves.noteWrite(entry);
-    saves.notePause(listing.set(path, entry), () => new Set(open));
+    saves.notePause(path === "match" ? listing : listing.set(path, entry), () => new Set(open));
   }
   return saves.count;
 }
@@ -20,6 +22,8 @@ it.each([
   ["last.pt last.pt", 2],
   ["step-1/model.pt step-1/optimizer.pt step-2/model.pt", 2],
   ["model.pt match model.pt", 1],
+  ["model.pt match 1.webp 2.webp", 0],
+  ["base.pt lora.pt match lora.pt match lora.pt lora.pt", 2],
   ["best.pt best.pt 1.png 2.png", 0],
   ["model.pt match losses.npy losses.npy model.pt", 1],
 ])("%s are %i saves", (writes, saves) => expect(count(writes)).toBe(saves));

@@ -22,6 +22,9 @@ export class SaveCount {
   /** As from `withoutStep`. */
   readonly #ofLastSave = new Set<string>();
   readonly #written = new Set<string>();
+  readonly #sinceMatch = new Set<string>();
+  /** The weights of the last marked save. Before the first, the whole directory stands for it. */
+  #marked: readonly Listed[] = [];
 
   get count(): number {
     return this.#count;
@@ -29,10 +32,14 @@ export class SaveCount {
 
   /** The entry was created or rewritten. */
   noteWrite(entry: Listed): void {
-    if (holdsWeights(entry) && !RESULT.test(entry.path)) this.#written.add(entry.path);
+    if (!holdsWeights(entry) || RESULT.test(entry.path)) return;
+    this.#written.add(entry.path);
+    this.#sinceMatch.add(entry.path);
   }
 
-  noteMatch(): void {
+  noteMatch(listing: ReadonlyMap<string, Listed>): void {
+    this.#marked = [...this.#sinceMatch].flatMap((path) => listing.get(path) ?? []);
+    this.#sinceMatch.clear();
     this.#count = 0;
     this.#ofLastSave.clear();
     this.#written.clear();
@@ -45,9 +52,13 @@ export class SaveCount {
     const closed = [...this.#written].filter((path) => !open.has(basename(path)));
     if (closed.length === 0) return;
     for (const path of closed) this.#written.delete(path);
-    const weights = listing.values().filter(holdsWeights);
-    const bytesMin = SHARE_OF_LARGEST_MIN * weights.reduce((most, { size }) => Math.max(most, size), 0);
-    const series = closed.filter((path) => (listing.get(path)?.size ?? -1) >= bytesMin).map(withoutStep);
+    const isLikeSave = resembles(
+      this.#marked.length > 0 ? this.#marked : [...listing.values()].filter(holdsWeights),
+    );
+    const series = closed
+      .flatMap((path) => listing.get(path) ?? [])
+      .filter(isLikeSave)
+      .map(({ path }) => withoutStep(path));
     if (series.length === 0) return;
     if (this.#count === 0 || series.some((one) => this.#ofLastSave.has(one))) {
       this.#count += 1;
@@ -55,4 +66,11 @@ export class SaveCount {
     }
     for (const one of series) this.#ofLastSave.add(one);
   }
+}
+
+/** Beside weights with a known ending, a large file with another one is a sample. */
+function resembles(save: readonly Listed[]): (file: Listed) => boolean {
+  const bytesMin = SHARE_OF_LARGEST_MIN * save.reduce((most, { size }) => Math.max(most, size), 0);
+  const hasEndings = save.some(({ path }) => WEIGHTS.test(path));
+  return ({ path, size }) => size >= bytesMin && (!hasEndings || WEIGHTS.test(path));
 }
