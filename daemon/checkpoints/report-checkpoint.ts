@@ -27,6 +27,7 @@ export async function reportCheckpoint(
   readonly steps: readonly CheckpointRecord[];
   readonly partners: readonly (readonly string[])[];
   readonly hasAllNodes: boolean;
+  readonly readsLabels: boolean;
 }> {
   const request = {
     jobId: job,
@@ -41,6 +42,7 @@ export async function reportCheckpoint(
     steps: JSON.parse(reply.stepsJson) as CheckpointRecord[],
     partners: rest.savedBytes ? (JSON.parse(reply.partnersJson) as string[][]) : [reply.candidates],
     hasAllNodes: reply.hasAllNodes,
+    readsLabels: reply.readsLabels,
   };
 }
 

@@ -83,7 +83,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   charge(state, job, at);
   const checked = withdrawUnprovenSave({ ...job, state: next });
   const stopped = withStopEvidence(concludePreemption(state, checked), at);
-  const ended = concludeChoice(stopped, next.attempt, next.outcome);
+  const ended = concludeChoice(state, stopped, next.attempt, next.outcome);
   const nodes = next.attempt.parts.map((part) => part.node);
   const noRankBegan = next.attempt.parts.every(({ progress }) => "noRankBegan" in progress);
   const afterLaunch = noRankBegan ? vainLaunch(job, at, next.attempt, next.outcome) : null;

@@ -1,5 +1,11 @@
 import { supports } from "../model/format.ts";
-import { findMarking, isDeclared, lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
+import {
+  findMarking,
+  isPassedOver,
+  isDeclared,
+  lastDeclaredAt,
+  takesSnapshots,
+} from "../model/job/declared-saves.ts";
 import type { ReturnReservation } from "../model/job/job-reservation.ts";
 import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
 import { isReturning } from "../model/job/short-job.ts";
@@ -43,7 +49,8 @@ export function concludePreemption(view: View, job: JobRecord): JobRecord {
   const markedAt = declaredAt === job.mark?.at ? (job.mark?.unsavedFrom ?? declaredAt) : declaredAt;
   const savedAt = hasSavedOnNotice(job) ? preempted.at : markedAt;
   const lostMs = Math.max(0, preempted.at - (savedAt ?? state.startedAt ?? preempted.at));
-  const resuming = supports(state.attempt, "resumeChoice") ? job : chooseBefore9(job, preempted);
+  const isLabelled = supports(state.attempt, "resumeChoice") || job.steps?.some(isPassedOver) === true;
+  const resuming = isLabelled ? job : chooseBefore9(job, preempted);
   if (!("rule" in preempted)) return { ...resuming, resumeTest: { ...preempted, lostMs } };
   const unsavedInARow = savedAt === undefined ? preempted.unsavedInARow : 0;
   const isUnknown = supports(state.attempt, "resumeChoice") && findSaversEnd(job) === "unknown";

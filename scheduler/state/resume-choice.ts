@@ -65,8 +65,13 @@ export function listCandidates(
 }
 
 /** The job whose attempt has just ended. Success declares its last snapshot. Otherwise it is told if the choice passes over newer weights. */
-export function concludeChoice(job: JobRecord, attempt: Attempt, outcome: Outcome): JobRecord {
-  if (!supports(attempt, "resumeChoice")) return job;
+export function concludeChoice(
+  view: Pick<StateView, "mesh">,
+  job: JobRecord,
+  attempt: Attempt,
+  outcome: Outcome,
+): JobRecord {
+  if (!supports(view, "resumeChoice")) return job;
   const concluded = outcome.kind === "succeed" ? declareLastSnapshot(job, attempt) : job;
   const newer = findNewerWeights(concluded.steps ?? []);
   if (newer?.attempt !== attempt.number) return concluded;
@@ -74,7 +79,8 @@ export function concludeChoice(job: JobRecord, attempt: Attempt, outcome: Outcom
   const choice = chosen
     ? `resumes from the checkpoint of ${formatInstant(chosen.at)}`
     : "would begin from scratch";
-  const why = declaresSaveOnNotice(job.spec) ? WHY_UNDECLARED[findSaversEnd(job)] : "";
+  const isPromised = declaresSaveOnNotice(job.spec) && supports(attempt, "resumeChoice");
+  const why = isPromised ? WHY_UNDECLARED[findSaversEnd(job)] : "";
   const next = attempt.number + 1;
   const way = listCandidates(concluded, next).includes(newer)
     ? `. If it is whole, end the job and continue from it: gpumesh run --resume-from ${job.id}@${next} -- COMMAND`

@@ -60,5 +60,11 @@ export async function takeCheckpointReport(
     request.savedBytes.length === 0 ? [] : choosePartners(view, job, request.savedBytes, nextNodes),
   );
   const candidates = [...replicaCandidates(view, job, [caller])];
-  return { stepsJson, candidates, partnersJson, hasAllNodes: !attempt.parts.some(isGone) };
+  return {
+    stepsJson,
+    candidates,
+    partnersJson,
+    hasAllNodes: !attempt.parts.some(isGone),
+    readsLabels: supports(view, "resumeChoice"),
+  };
 }

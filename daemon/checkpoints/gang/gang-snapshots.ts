@@ -40,6 +40,8 @@ const RELEASE_MS_MAX = 60_000;
 const STRAY_SAVES = { firstMs: 5_000, maxMs: 120_000 };
 const INEXACT =
   "the checkpoint directory is too large for an atomic snapshot, so constantly changing files may be slightly newer than the checkpoint: exclude them with --checkpoint-exclude";
+const UNDECLARED =
+  "the save at SIGTERM has neither a mark nor a known exit code 0, so the job resumes from its last mark. Its files are among this attempt's results: gpumesh job files";
 
 type Mesh = MeshAccess & {
   readonly transfers: Transfers;
@@ -236,8 +238,13 @@ export class GangSnapshots {
   async #snapshot(seen: readonly NodeObservation[], decision: Snapshot): Promise<boolean> {
     this.#isCopying = true;
     const plan = await this.#plan(seen, decision);
+    if (wouldMislead(plan)) {
+      const hasSaved = seen.some(({ onNotice }) => onNotice === "written");
+      if (hasSaved) await warnJob(this.#mesh, this.#own.entry, "droppedSave", UNDECLARED);
+      return true;
+    }
     // The last snapshot follows, and knows how the savers have ended.
-    if (wouldMislead(plan) || (plan.isRunning && mayHoldCutSave(plan))) return true;
+    if (plan.isRunning && mayHoldCutSave(plan)) return true;
     using replication = this.#openReplication(plan);
     const captured = await this.#captureAll(plan, replication);
     if (captured === null) return false;
@@ -310,12 +317,13 @@ export class GangSnapshots {
     const savedBytes = seen.map((node, index) =>
       Math.max(0, node.savedBytes - (this.#savedBytes[index] ?? 0)),
     );
-    const { steps, partners } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
+    const { steps, partners, readsLabels } = await this.#report(this.#format.hasParts ? { savedBytes } : {});
     this.#saves = steps.filter(isSave);
     const last = findLastSnapshot({ entry, before: steps });
     return {
       entry,
       noticeAt,
+      readsLabels,
       seen,
       decision,
       at,

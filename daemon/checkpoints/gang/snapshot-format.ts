@@ -12,8 +12,6 @@ export interface SnapshotFormat {
   readonly recordsOneSave: boolean;
   readonly recordsGangWrites: boolean;
   readonly recordsMarkTime: boolean;
-  /** The leader chooses by the labels. Otherwise it takes the newest snapshot, so a job that marks must not end with a guess. */
-  readonly hasLabels: boolean;
 }
 
 export function snapshotFormat(attempt: { readonly format?: number | undefined }): SnapshotFormat {
@@ -25,6 +23,5 @@ export function snapshotFormat(attempt: { readonly format?: number | undefined }
     recordsOneSave: supports(attempt, "idleTimes"),
     recordsGangWrites: supports(attempt, "sharedFolder"),
     recordsMarkTime: supports(attempt, "declaredSaves"),
-    hasLabels: supports(attempt, "resumeChoice"),
   };
 }

@@ -11,6 +11,7 @@ function guess({ before = [MARK] as object[], node = {}, decision = {}, format =
     seen: [{ ranks: "killed", markedAt: 0, ...node }],
     decision: { at: ["exit"], ...decision },
     before,
+    readsLabels: format >= 9,
     at: 9,
     noticeAt: null,
   } as unknown as LabelInput;
@@ -36,7 +37,7 @@ it.each([
   expect(mayHoldCutSave(guess({ node, decision: { isLapsed: true } }))).toBe(may);
 });
 
-it("an attempt from before format 9 takes no last guess after a mark", () => {
+it("in a mesh before format 9, an attempt takes no last guess after a mark", () => {
   const node = { markedAt: 5 };
   expect([8, FORMAT].map((format) => wouldMislead(guess({ node, format })))).toEqual([true, false]);
 });

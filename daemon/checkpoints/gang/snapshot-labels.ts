@@ -13,6 +13,8 @@ export interface LabelInput {
   readonly decision: Snapshot;
   /** The job's checkpoints so far. */
   readonly before: readonly CheckpointRecord[];
+  /** Otherwise the leader takes the newest snapshot, so a job that marks must not end with a guess. */
+  readonly readsLabels: boolean;
   /** The snapshot's beginning, and that of the grace period once the first node's ranks have ended (Unix ms). */
   readonly at: number;
   readonly noticeAt: number | null;
@@ -26,10 +28,10 @@ type Labels = Pick<
 /** The facts by which the leader chooses among a job's snapshots. */
 export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels {
   const { entry, seen, decision, before } = input;
-  const { hasLabels, recordsMarkTime } = snapshotFormat(entry.attempt);
+  const { recordsMarkTime } = snapshotFormat(entry.attempt);
   const { declaredBy, isLapsed } = decision;
   const declared = declaredBy && dateDeclaration(input);
-  if (!hasLabels) return recordsMarkTime || declared?.onNotice ? { ...declared } : {};
+  if (!input.readsLabels) return recordsMarkTime || declared?.onNotice ? { ...declared } : {};
 
   const markPath =
     declaredBy === "mark" &&
@@ -50,9 +52,9 @@ export function labelSnapshot(input: LabelInput, hasNewWeights: boolean): Labels
 }
 
 /** Whether the snapshot would be taken for the job's newest save, although the job marks and this is only a guess. */
-export function wouldMislead({ entry, seen, decision, before }: LabelInput): boolean {
+export function wouldMislead({ entry, seen, decision, before, readsLabels }: LabelInput): boolean {
   const isLastGuess = decision.at.includes("exit") && decision.declaredBy === undefined && !decision.isLapsed;
-  if (snapshotFormat(entry.attempt).hasLabels || !isLastGuess) return false;
+  if (readsLabels || !isLastGuess) return false;
   if (goesByMarkFile({ automatic: entry.spec.checkpoint?.automatic === true, nodes: seen })) return true;
   const hasMarked = before.some((step) => step.attempt === entry.attempt.number && isMarked(step));
   return hasMarked && !seen.some(({ ending }) => ending === "succeeded");

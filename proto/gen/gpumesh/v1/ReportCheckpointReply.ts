@@ -18,6 +18,10 @@ export interface ReportCheckpointReply {
    * No node of the attempt has stopped its part or lost it.
    */
   'hasAllNodes'?: (boolean);
+  /**
+   * The mesh has format 9, so it chooses among snapshots by their labels, whenever the attempt was placed.
+   */
+  'readsLabels'?: (boolean);
 }
 
 export interface ReportCheckpointReply__Output {
@@ -37,4 +41,8 @@ export interface ReportCheckpointReply__Output {
    * No node of the attempt has stopped its part or lost it.
    */
   'hasAllNodes': (boolean);
+  /**
+   * The mesh has format 9, so it chooses among snapshots by their labels, whenever the attempt was placed.
+   */
+  'readsLabels': (boolean);
 }
