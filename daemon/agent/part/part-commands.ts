@@ -35,6 +35,8 @@ export class PartCommands {
   #launch: LaunchResult;
   /** Commands that this daemon or an earlier one has started. */
   readonly #started = new Set<string>();
+  /** As the executor has given them. */
+  readonly #recorded = new Map<string, CommandExit>();
   readonly #watching = new AbortController();
 
   constructor({ context, plan, entry, secrets, onExit }: PartCommandsOptions) {
@@ -161,13 +163,13 @@ export class PartCommands {
     return [...this.#started].filter((name) => !isUserCommand(name) && name !== ON_PREEMPT);
   }
 
-  /** Ask this only when the part is gone. A remote command that has ended by itself has given its code to its caller. */
-  async classifySavers(): Promise<SaversEnd> {
-    const exits = this.ofJob().map(async (name) => {
-      const exit = await this.#context.executor.wait(this.#handle, name);
-      return exit.endedBy === "itself" && this.task(name) === undefined ? [] : [exit];
+  /** Ask this after `collectExits`. A remote command that has ended by itself has given its code to its caller. */
+  classifySavers(): SaversEnd {
+    const exits = this.ofJob().flatMap((name) => {
+      const exit = this.#recorded.get(name) ?? this.exits.get(name);
+      return exit === undefined || (exit.endedBy === "itself" && this.task(name) === undefined) ? [] : exit;
     });
-    return classifySavers((await Promise.all(exits)).flat());
+    return classifySavers(exits);
   }
 
   get #tasks(): readonly TaskLaunch[] {
@@ -175,6 +177,7 @@ export class PartCommands {
   }
 
   async #reported(name: string, exit: CommandExit): Promise<ReportedExit> {
+    this.#recorded.set(name, exit);
     const log = { ...this.#outputFiles(name), owner: this.#plan.owner };
     const isTask = this.task(name) !== undefined;
     const reported = await reportedExit(name, exit, log, isTask);

@@ -499,7 +499,7 @@ export class PartRunner implements GpuHolder {
   ): Promise<Pick<AssignedEntry, "exits" | "savers" | "copyMs">> {
     const beganMs = performance.now();
     const ended = {
-      ...(this.#entry.kind === "started" && { savers: await this.#commands.classifySavers() }),
+      ...(this.#entry.kind === "started" && { savers: this.#commands.classifySavers() }),
       ...(this.#notice && { notice: this.#notice }),
     };
     const unsaved = await this.#preparation.save({ ...this.#entry, ...ended, exits });
