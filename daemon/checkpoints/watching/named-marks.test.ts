@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { NamedMarks, type Listed } from "./named-marks.ts";
+import { isShort, NamedMarks, type Listed } from "./named-marks.ts";
 import { checkNamedMark } from "../shared-storage/shared-marks.ts";
 
 const LOOK_MS = 250;
@@ -207,4 +207,13 @@ it.each([
   const saves = ["5", "10", "15"].map((step) => save.replaceAll(/N\b/g, step));
   const lastFiles = saves.map((words) => words.split(" ").at(-1));
   expect(new Directory(pattern).play(`${saves.join(" 9 ")} 9`)).toBe(lastFiles.join(" "));
+});
+
+it.each([
+  [20, 24, false],
+  [0, 24, true],
+  [400_000, 800_000, true],
+  [1e9 - 1e6, 1e9, false],
+])("a named file of %i bytes after one of %i is short: %s", (bytes, before, expected) => {
+  expect(isShort(bytes, before)).toBe(expected);
 });

@@ -13,6 +13,8 @@ import { findOpenForWriting } from "./writers.ts";
 const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
 /** Two whole saves differ a little in size. */
 const WHOLE_SHARE_MIN = 0.99;
+/** The size of a small file changes with the numbers in it. */
+const SLACK_BYTES = 4_096;
 /** The validation between a save and its `best.pt` may take so much longer than before. */
 export const DELAY_FACTOR = 1.5;
 const WARN_AFTER = { quietMs: 20_000, busyMs: 60_000, matches: 5 };
@@ -95,6 +97,11 @@ export class NamedMarks {
     // A listing only seldom meets the draft of a status file.
     const names = [path, path.replace(/\.tmp$/, "")];
     return names.some((name) => (this.#edits.get(name)?.count ?? 0) >= STATUS_REWRITES);
+  }
+
+  /** The named file of the newest mark. */
+  get match(): Listed | null {
+    return this.#match;
   }
 
   observe(hasSucceeded = false): NamedObservation {
@@ -252,10 +259,7 @@ export class NamedMarks {
   }
 
   #noteMatch(match: Listed, wasAway: boolean, old: Listed | undefined): void {
-    const bytesBefore = this.#match?.size ?? old?.size ?? 0;
-    // A small file is written at once, and its size changes with the numbers in it.
-    this.#isShort =
-      bytesBefore < NO_SAVE_BYTES_MAX ? match.size === 0 : match.size < WHOLE_SHARE_MIN * bytesBefore;
+    this.#isShort = isShort(match.size, this.#match?.size ?? old?.size ?? 0);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;
@@ -335,4 +339,9 @@ function sortByTime(writes: readonly Write[]): readonly Write[] {
       times.set(folder, Math.min(ctimeMs, times.get(folder) ?? ctimeMs));
   const dated = writes.map((write) => ({ ...write, ctimeMs: times.get(write.path) ?? write.ctimeMs }));
   return dated.toSorted((a, b) => a.ctimeMs - b.ctimeMs);
+}
+
+/** Whether a named file may have been cut off, by the size of its last version. */
+export function isShort(bytes: number, bytesBefore: number): boolean {
+  return bytes === 0 || bytes < Math.min(WHOLE_SHARE_MIN * bytesBefore, bytesBefore - SLACK_BYTES);
 }
