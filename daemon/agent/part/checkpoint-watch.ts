@@ -33,6 +33,8 @@ export interface NamedMark {
   readonly unsavedFrom: number;
   /** Its last change, by the storage's clock. */
   readonly savedAt: number;
+  /** The size of its named file. */
+  readonly namedBytes?: number;
   /** The entries of the directory then, without logs and status files. */
   readonly paths: ReadonlySet<string>;
   readonly statusPaths: readonly string[];

@@ -3,7 +3,13 @@ import type { SaversEnd } from "../../../scheduler/model/job/savers.ts";
 import { checkSharedSave } from "./shared-save.ts";
 
 /** The attempt began at 1 s, and was stopped at 5 s. Files have their times in seconds. */
-function check(savers: SaversEnd, times: Record<string, number>, spec: object, markedAt = 0) {
+function check(
+  savers: SaversEnd,
+  times: Record<string, number>,
+  spec: object,
+  markedAt = 0,
+  named?: Parameters<typeof checkSharedSave>[3],
+) {
   const entry = {
     spec: { checkpoint: { path: "out" }, ...spec },
     attempt: { placedAt: 1_000 },
@@ -14,7 +20,7 @@ function check(savers: SaversEnd, times: Record<string, number>, spec: object, m
   const listing = Object.entries(times).map(
     ([path, at]) => ({ kind: "file", path, size: 9, ctimeMs: at * 1_000 + 1 }) as const,
   );
-  const { declared, unfinished } = checkSharedSave(entry, listing, markedAt * 1_000);
+  const { declared, unfinished } = checkSharedSave(entry, listing, markedAt * 1_000, named);
   return declared.declaredBy ?? /wrote (.*) in out after its last mark/.exec(unfinished)?.[1] ?? "";
 }
 
@@ -34,4 +40,9 @@ it.each<[string, string, SaversEnd, Record<string, number>, object, number?]>([
   ["and touches its mark before 143", "mark", "terminated", { "model.pt": 6 }, PROMISE, 7],
 ])("a job on shared storage is stopped %s: %j", (_, verdict, savers, times, spec, markedAt) => {
   expect(check(savers, times, spec, markedAt)).toBe(verdict);
+});
+
+it("warns of a named file that a handler's exit has left short", () => {
+  const named = { savedAt: 3_000, statusPaths: [], namedBytes: 2e6 };
+  expect(check("exited", { "last.pt": 6 }, { checkpointMark: "last.pt" }, 0, named)).toBe("last.pt");
 });

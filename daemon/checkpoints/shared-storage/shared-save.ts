@@ -5,7 +5,7 @@ import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
 import { describeEnd, checkLastSave } from "../last-save.ts";
-import { isByproduct, staysOpen } from "../watching/named-marks.ts";
+import { isByproduct, isShort, staysOpen } from "../watching/named-marks.ts";
 import { holdsWeights } from "../watching/save-count.ts";
 import { findLastWrites, isAfterNotice } from "../watching/save-on-notice.ts";
 import type { ListedFile } from "./list-files.ts";
@@ -32,7 +32,7 @@ export function checkSharedSave(
   entry: Entry,
   listing: readonly ListedFile[],
   markedAt: number,
-  named?: Pick<NamedMark, "savedAt" | "statusPaths">,
+  named?: Pick<NamedMark, "savedAt" | "statusPaths" | "namedBytes">,
 ): SharedSave {
   const { spec, attempt, notice } = entry;
   const pattern = markedAt === 0 ? (spec.checkpointMark ?? "") : "";
@@ -41,7 +41,7 @@ export function checkSharedSave(
     (last, file) => (last && last.ctimeMs > file.ctimeMs ? last : file),
     undefined,
   );
-  const whole = matches.filter((file) => file !== newest || !mayBeCut(entry, file));
+  const whole = matches.filter((file) => file !== newest || !mayBeCut(entry, file, named?.namedBytes));
   const matchedAt = whole.reduce((at, { ctimeMs }) => Math.max(at, ctimeMs), 0);
   const lastMarkAt = markedAt || Math.max(matchedAt, named?.savedAt ?? 0);
   const later = listing.filter(
@@ -73,8 +73,12 @@ export function checkSharedSave(
   };
 }
 
-/** Whether the named file was being written when its savers failed or were ended. */
-function mayBeCut({ notice, savers = "killed" }: Entry, { path, ctimeMs }: ListedFile): boolean {
-  if (notice === undefined || mayHaveSaved(savers)) return false;
+/** Whether the named file was being written when its savers failed or were ended, or a handler has left it short. */
+function mayBeCut(
+  { notice, savers = "killed" }: Entry,
+  { path, size, ctimeMs }: ListedFile,
+  bytesBefore = 0,
+): boolean {
+  if (notice === undefined || (mayHaveSaved(savers) && !isShort(size, bytesBefore))) return false;
   return notice.open.includes(basename(path)) || isAfterNotice(ctimeMs, notice.sigtermAt ?? notice.at);
 }
