@@ -26,9 +26,12 @@ import { findSaversEnd } from "./last-preemption.ts";
 /** Why the promised save at SIGTERM does not count. */
 const WHY_UNDECLARED: Record<SaversEnd, string> = {
   none: ": no process had a handler for SIGTERM",
-  exited: ": it exited with 0, but wrote no new file after SIGTERM, or onPreempt still ran then",
-  unknown: ": a trap or a parent's handler has hidden the exit code of its save",
-  terminated: ": a process with a handler for SIGTERM gave 143 instead of 0",
+  exited:
+    ": it exited with 0, but wrote no new file after SIGTERM, left its named file short, or onPreempt still ran then",
+  unknown:
+    ": an exit code was hidden, as it is below a trap or a parent's handler, and in a forked process pool",
+  terminated:
+    ": a process with a handler for SIGTERM, such as a shell with a trap on EXIT, gave 143 instead of 0",
   failed: ": a process has failed",
   killed: ": a process was killed",
 };
