@@ -26,7 +26,8 @@ main() {
   exec 3<>"$base.caller" 4<>"$base.news"
   trap 'echo stop >&3' TERM HUP INT
   # Ranks that are asked to end may have work to save, so the shell that has started them ignores TERM and waits.
-  printf '%s\n' "$host" "trap : TERM; $*" >"$base.request" && : >"$base.out" || fail "can not ask the node's daemon"
+  # Its name says that this trap is not the user's (daemon/executor/shim/stop.sh).
+  printf '%s\n' "$host" "printf gpumesh-sh 2>/dev/null >/proc/self/comm; trap : TERM; $*" >"$base.request" && : >"$base.out" || fail "can not ask the node's daemon"
   : >"${0%/*}/bell"
   follow 5<"$base.out" 6<"$base.err" &
   # A signal ends the wait, but not the process that it waits for.

@@ -165,7 +165,7 @@ read_role() {
   if read_process "$1"; then
     case $name in
       mpirun* | mpiexec* | orterun | orted | prterun | prted | hydra_*_pr* | gpumesh-rsh) role=mpi ;;
-      # These catch TERM to outlast a rank (scheduler/launch/mpi.ts, slurm/node).
+      # These catch TERM to outlast a rank (scheduler/launch/mpi.ts, gpumesh-rsh.sh, slurm/node).
       gpumesh-sh | srun-sh | batch-sh) [ "$((caught & TERM_BIT))" = 0 ] && role=other || role=ours ;;
       raylet | gcs_server | ray::IDLE* | ray::Dashboard* | ray::RuntimeEnv* | ray::JobSuper*) role=service ;;
       # PyTorch's DataLoader and Weights & Biases make their program fail if one of these ends
