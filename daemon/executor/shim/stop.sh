@@ -194,24 +194,20 @@ recall() {
 }
 
 TERM_BIT=$((1 << 14))
-CHLD_BIT=$((1 << 16))
 ILL_BIT=$((1 << 3))
 # BUS, FPE and SEGV.
 FAULT_BITS=$((1 << 6 | 1 << 7 | 1 << 10))
 
 # Workers have no name before PyTorch 2.5, and in torchdata. But they catch the faults (torch/csrc/DataLoader.cpp), and are
-# forks without exec (PF_FORKNOEXEC) or spawned by multiprocessing. With faulthandler or UCX, a trainer catches them as well, and
-# ILL too. Then the parent decides: a fork inherits its handler for TERM, and the parent of spawned workers catches CHLD
-# (torch/utils/data/_utils/signal_handling.py).
+# forks without exec (PF_FORKNOEXEC) or spawned by multiprocessing. A trainer with faulthandler or UCX catches ILL too. Its forks
+# inherit that, so there the parent decides.
 is_loader_worker() {
   [ "$((caught & FAULT_BITS))" = "$FAULT_BITS" ] || return 1
   if [ "$((flags & 0x40))" = 0 ]; then
-    grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline" || return 1
-    parent_bits=$CHLD_BIT
+    [ "$((caught & ILL_BIT))" = 0 ] && grep -qszx -- --multiprocessing-fork "/proc/$1/cmdline"
   else
-    parent_bits=$TERM_BIT
+    [ "$((caught & ILL_BIT))" = 0 ] || (read_process "$parent" && [ "$((caught & TERM_BIT))" != 0 ])
   fi
-  [ "$((caught & ILL_BIT))" = 0 ] || (read_process "$parent" && [ "$((caught & parent_bits))" != 0 ])
 }
 
 # Reads these fields of proc_pid_stat(5). Fails once the process has ended, which takes all of its threads.

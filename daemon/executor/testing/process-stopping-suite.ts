@@ -49,17 +49,6 @@ signal.signal(signal.SIGCHLD, lambda *_: os._exit(1))
 exec(open("save.py").read())
 `;
 
-/** The same with a worker that multiprocessing has spawned, and with faulthandler. */
-const SPAWNING_LOADER = `
-import os, signal, subprocess, sys
-worker = "import signal, time; signal.signal(signal.SIGTERM, lambda *_: exit(1)); print(flush=True); time.sleep(1000)"
-command = [sys.executable, "-X", "faulthandler", "-c", worker, "--multiprocessing-fork"]
-child = subprocess.Popen(command, stdout=subprocess.PIPE)
-child.stdout.readline()
-signal.signal(signal.SIGCHLD, lambda *_: os._exit(1))
-exec(open("save.py").read())
-`;
-
 const POOL = `
 import os, signal, time
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
@@ -80,7 +69,6 @@ export function testStopping(open: () => ProcessHarness): void {
       writeFileSync(join(harness.root, "save.py"), SAVER);
       writeFileSync(join(harness.root, "launch.py"), LAUNCHER);
       writeFileSync(join(harness.root, "load.py"), LOADER);
-      writeFileSync(join(harness.root, "spawn.py"), SPAWNING_LOADER);
       writeFileSync(join(harness.root, "pool.py"), POOL);
       writeFileSync(
         join(harness.root, "fork.py"),
@@ -131,7 +119,6 @@ export function testStopping(open: () => ProcessHarness): void {
       { how: "under a script of any name", line: "./finetune_llama_lora SAVE", savers: [0] },
       { how: "under a driver", line: "python3 drive.py SAVE badly", savers: [3], code: 3 },
       { how: "beside a loader's worker", line: "python3 load.py; echo went on", savers: [0] },
-      { how: "beside a spawned worker", line: "python3 spawn.py; echo went on", savers: [0] },
       {
         how: "beside a worker of its pool",
         line: "python3 pool.py; echo went on",
