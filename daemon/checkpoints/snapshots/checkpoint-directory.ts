@@ -548,7 +548,7 @@ export class CheckpointDirectory {
     this.#hasScanned = true;
     if (at - this.#detector.activity.at >= SHORT_QUIET_MS)
       this.#saves.notePause(listing, () => findOpenForWriting(this.#pids));
-    if (this.#named?.take(listing, at, this.#pids)) this.#saves.noteMatch(listing, this.#named.match);
+    if (this.#named?.take(listing, at, this.#pids)) this.#saves.noteMatch(listing);
     this.#listing = listing;
     if (this.#options.hasPeers) this.#renames.follow(this.#options.folder, listing);
     this.#reads?.watch.take(listing, this.#detector.savedBytes - this.#reads.savedBytes);

@@ -9,9 +9,8 @@ function count(writes: string, open: readonly string[] = []): number {
   const listing = new Map();
   for (const path of writes.split(" ")) {
     const entry = { kind: "file", path, size: SIZES[path] ?? 2e6 } as const;
-    if (path !== "match") saves.noteWrite(entry);
-    if (path === "match" || path.startsWith("named"))
-      saves.noteMatch(listing, path === "match" ? null : entry);
+    if (path === "match") saves.noteMatch(listing);
+    else saves.noteWrite(entry);
     saves.notePause(path === "match" ? listing : listing.set(path, entry), () => new Set(open));
   }
   return saves.count;
@@ -25,9 +24,9 @@ it.each([
   ["model.pt match model.pt", 1],
   ["model.pt match 1.webp 2.webp", 0],
   ["base.pt lora.pt match lora.pt match lora.pt lora.pt", 2],
-  ["base.pt lora.pt named.pt lora.pt lora.pt", 2],
   ["losses.npy best.pt match losses.npy losses.npy", 0],
   ["args.pkl last.msgpack match last.msgpack last.msgpack", 2],
+  ["last.tar best.pt match last.tar last.tar", 2],
   ["best.pt best.pt 1.png 2.png", 0],
   ["model.pt match losses.npy losses.npy model.pt", 1],
 ])("%s are %i saves", (writes, saves) => expect(count(writes)).toBe(saves));

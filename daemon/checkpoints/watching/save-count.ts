@@ -23,7 +23,7 @@ export class SaveCount {
   readonly #ofLastSave = new Set<string>();
   readonly #written = new Set<string>();
   readonly #sinceMatch = new Set<string>();
-  /** The last named file, or the weights before it if it is small. Before the first, the whole directory stands for it. */
+  /** The weights of the last marked save. Before the first, the whole directory stands for it. */
   #marked: readonly Listed[] = [];
 
   get count(): number {
@@ -37,12 +37,8 @@ export class SaveCount {
     if (!RESULT.test(entry.path)) this.#written.add(entry.path);
   }
 
-  noteMatch(listing: ReadonlyMap<string, Listed>, match: Listed | null): void {
-    // What precedes the first match may include a frozen base model.
-    this.#marked =
-      match !== null && match.size >= NO_SAVE_BYTES_MAX
-        ? [match]
-        : [...this.#sinceMatch].flatMap((path) => listing.get(path) ?? []);
+  noteMatch(listing: ReadonlyMap<string, Listed>): void {
+    this.#marked = [...this.#sinceMatch].flatMap((path) => listing.get(path) ?? []);
     this.#sinceMatch.clear();
     this.#count = 0;
     this.#ofLastSave.clear();
@@ -75,6 +71,8 @@ export class SaveCount {
 /** Beside weights with a known ending, a large file with another one is a sample. */
 function resembles(save: readonly Listed[]): (file: Listed) => boolean {
   const bytesMin = SHARE_OF_LARGEST_MIN * save.reduce((most, { size }) => Math.max(most, size), 0);
-  const hasEndings = save.some(({ path, size }) => size >= bytesMin && WEIGHTS.test(path));
+  const large = save.filter(({ size }) => size >= bytesMin);
+  const periodic = large.filter(({ path }) => !RESULT.test(path));
+  const hasEndings = (periodic.length > 0 ? periodic : large).some(({ path }) => WEIGHTS.test(path));
   return ({ path, size }) => size >= bytesMin && (!hasEndings || WEIGHTS.test(path));
 }
