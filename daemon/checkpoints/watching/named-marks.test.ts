@@ -212,6 +212,7 @@ it.each([
 it.each([
   [20, 24, false],
   [0, 24, true],
+  [0, 0, false],
   [400_000, 800_000, true],
   [1e9 - 1e6, 1e9, false],
 ])("a named file of %i bytes after one of %i is short: %s", (bytes, before, expected) => {

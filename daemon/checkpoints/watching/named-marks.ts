@@ -259,7 +259,7 @@ export class NamedMarks {
   }
 
   #noteMatch(match: Listed, wasAway: boolean, old: Listed | undefined): void {
-    this.#isShort = isShort(match.size, this.#match?.size ?? old?.size ?? 0);
+    this.#isShort = isShort(match.size, this.#match?.size ?? old?.size);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;
@@ -342,6 +342,9 @@ function sortByTime(writes: readonly Write[]): readonly Write[] {
 }
 
 /** Whether a named file may have been cut off, by the size of its last version. */
-export function isShort(bytes: number, bytesBefore: number): boolean {
-  return bytes === 0 || bytes < Math.min(WHOLE_SHARE_MIN * bytesBefore, bytesBefore - SLACK_BYTES);
+export function isShort(bytes: number, bytesBefore: number | undefined): boolean {
+  if (bytes === 0) return bytesBefore !== 0;
+  return (
+    bytesBefore !== undefined && bytes < Math.min(WHOLE_SHARE_MIN * bytesBefore, bytesBefore - SLACK_BYTES)
+  );
 }
