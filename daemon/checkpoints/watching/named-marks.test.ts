@@ -218,3 +218,16 @@ it.each([
 ])("a named file of %i bytes after one of %i is short: %s", (bytes, before, expected) => {
   expect(isShort(bytes, before)).toBe(expected);
 });
+
+it("compares the first named file with its version from before the save", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "gpumesh-marks-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = new Directory("last.pt", ["last.pt"]);
+  directory.pids = [process.pid];
+  const file = await open(join(folder, "last.pt"), "w");
+  directory.write("last.pt", 0);
+  directory.play("1");
+  await file.close();
+  directory.play("1");
+  expect(directory.marks.observe()).toMatchObject({ path: "last.pt", isShort: true });
+});

@@ -147,7 +147,7 @@ export class NamedMarks {
     for (const { path, ctimeMs } of this.#match === null ? later : [])
       if (ctimeMs - markedAt > QUIET_MS) this.#order.noteBeforeMark(path, true);
     if (match?.isCutOff) this.#noteCutOff(match);
-    else if (match !== undefined) this.#noteMatch(match, wasAway, before.get(match.path));
+    else if (match !== undefined) this.#noteMatch(match, wasAway);
     for (const write of later) this.#noteLater(write);
 
     if (this.#match === null) this.#noteLikely(others);
@@ -233,6 +233,7 @@ export class NamedMarks {
         writes.push({
           ...entry,
           isNew: begun.old === undefined,
+          bytesBefore: begun.old?.size,
           wasOpen: begun.pids.length > 0,
           isCutOff: hasLostWriter && !this.#hasWholeSize(entry, begun.old),
         });
@@ -258,8 +259,8 @@ export class NamedMarks {
     this.#isPassed = true;
   }
 
-  #noteMatch(match: Listed, wasAway: boolean, old: Listed | undefined): void {
-    this.#isShort = isShort(match.size, this.#match?.size ?? old?.size);
+  #noteMatch(match: Write, wasAway: boolean): void {
+    this.#isShort = isShort(match.size, this.#match?.size ?? match.bytesBefore);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;
@@ -326,6 +327,8 @@ export function staysOpen(path: string, pattern: string): boolean {
 
 interface Write extends Listed {
   readonly isNew: boolean;
+  /** Its size before this write began. */
+  readonly bytesBefore: number | undefined;
   /** An earlier listing has found it unfinished. */
   readonly wasOpen: boolean;
   readonly isCutOff: boolean;
