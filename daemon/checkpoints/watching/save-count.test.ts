@@ -1,7 +1,12 @@
 import { expect, it } from "vitest";
 import { SaveCount } from "./save-count.ts";
 
-const SIZES: Record<string, number> = { "losses.npy": 100, "args.pkl": 100, "base.pt": 9e9 };
+const SIZES: Record<string, number> = {
+  "losses.npy": 100,
+  "args.pkl": 100,
+  "base.pt": 9e9,
+  "merged-best.pt": 9e9,
+};
 
 /** Each word is a file that is written, and is followed by a pause. */
 function count(writes: string, open: readonly string[] = []): number {
@@ -27,6 +32,7 @@ it.each([
   ["losses.npy best.pt match losses.npy losses.npy", 0],
   ["args.pkl last.msgpack match last.msgpack last.msgpack", 2],
   ["last.tar best.pt match last.tar last.tar", 2],
+  ["last.pt merged-best.pt match last.pt last.pt", 2],
   ["best.pt best.pt 1.png 2.png", 0],
   ["model.pt match losses.npy losses.npy model.pt", 1],
 ])("%s are %i saves", (writes, saves) => expect(count(writes)).toBe(saves));
