@@ -5,7 +5,7 @@ const SIZES: Record<string, number> = {
   "losses.npy": 100,
   "args.pkl": 100,
   "base.pt": 9e9,
-  "merged-best.pt": 9e9,
+  "large-best.pt": 9e9,
 };
 
 /** Each word is a file that is written, and is followed by a pause. */
@@ -32,7 +32,7 @@ it.each([
   ["losses.npy best.pt match losses.npy losses.npy", 0],
   ["args.pkl last.msgpack match last.msgpack last.msgpack", 2],
   ["last.tar best.pt match last.tar last.tar", 2],
-  ["last.pt merged-best.pt match last.pt last.pt", 2],
+  ["preds.npy large-best.pt match preds.npy preds.npy", 0],
   ["best.pt best.pt 1.png 2.png", 0],
   ["model.pt match losses.npy losses.npy model.pt", 1],
 ])("%s are %i saves", (writes, saves) => expect(count(writes)).toBe(saves));

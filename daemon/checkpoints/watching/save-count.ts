@@ -69,10 +69,10 @@ export class SaveCount {
 }
 
 /** Beside weights with a known ending, a large file with another one is a sample. */
-function resembles(marked: readonly Listed[]): (file: Listed) => boolean {
-  const periodic = marked.filter(({ path }) => !RESULT.test(path));
-  const save = periodic.some(({ size }) => size >= NO_SAVE_BYTES_MAX) ? periodic : marked;
+function resembles(save: readonly Listed[]): (file: Listed) => boolean {
   const bytesMin = SHARE_OF_LARGEST_MIN * save.reduce((most, { size }) => Math.max(most, size), 0);
-  const hasEndings = save.some(({ path, size }) => size >= bytesMin && WEIGHTS.test(path));
+  const large = save.filter(({ size }) => size >= bytesMin);
+  const periodic = large.filter(({ path }) => !RESULT.test(path));
+  const hasEndings = (periodic.length > 0 ? periodic : large).some(({ path }) => WEIGHTS.test(path));
   return ({ path, size }) => size >= bytesMin && (!hasEndings || WEIGHTS.test(path));
 }
