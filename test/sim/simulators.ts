@@ -6,6 +6,7 @@ const SIMULATORS = {
   mesh: () => import("./mesh/mesh.ts"),
   machines: () => import("./mesh/machines.ts"),
   fencing: () => import("./fencing/fencing.ts"),
+  waiting: () => import("./waiting/waiting.ts"),
 } as const;
 
 /** The simulator with this name on the command line. Throws if there is none. */

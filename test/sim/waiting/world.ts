@@ -1,0 +1,285 @@
+import { cycle, nextDue } from "../../../scheduler/cycle.ts";
+import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
+import { FORMAT } from "../../../scheduler/model/format.ts";
+import { nodeId, poolId, type JobId, type NodeId } from "../../../scheduler/model/ids.ts";
+import { indexSet } from "../../../scheduler/model/index-set.ts";
+import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import { apply } from "../../../scheduler/state/apply.ts";
+import { TestCluster, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
+import type { Clock } from "../clock.ts";
+import { DISK_BYTES, HOUR_MS, MINUTE_MS, type Operation, type Scenario, type Submit } from "./scenario.ts";
+import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
+import { dueCopies } from "../../../scheduler/state/artifacts/plan.ts";
+
+export const POOL = poolId("gpus");
+const EPOCH_MS = 1_700_000_000_000;
+const BOOT_MS = 2 * MINUTE_MS;
+const SAVE_MS = 20_000;
+const CYCLES_MAX = 50;
+const PREPARATION_MS = { quick: 5_000, slow: 20 * MINUTE_MS, outage: 5_000, down: 5_000, broken: 30_000 };
+/** A copy leaves this much, and beside other jobs that much. */
+const MARGIN_BYTES = { alone: 1, shared: 5 };
+
+/** Hears of each command before it is applied, and of each attempt that all its nodes have space for. */
+export interface Observer {
+  readonly before: (command: Command) => void;
+  readonly accepted: (job: JobRecord) => void;
+}
+
+/** The real state and scheduler, with simulated nodes, disks, jobs, provider and operator. No node or leader fails. */
+export class World extends TestCluster {
+  readonly scenario: Scenario;
+  readonly #clock: Clock;
+  readonly #observer: Observer;
+  readonly #submits: Submit[] = [];
+  /** The bytes of files that belong to no job. */
+  readonly #otherBytes = new Map<string, number>();
+  /** By node, the jobs that have a copy there. */
+  readonly #copies = new Map<NodeId, Set<JobId>>();
+  /** What the nodes and the provider have begun to do. */
+  readonly #begun = new Set<string>();
+  #cancelWakeUp = (): void => {};
+
+  constructor(scenario: Scenario, clock: Clock, observer: Observer) {
+    super();
+    this.scenario = scenario;
+    this.#clock = clock;
+    this.#observer = observer;
+  }
+
+  override get now(): number {
+    return EPOCH_MS + this.#clock.now;
+  }
+
+  /** Checks no invariants of the state, which would take most of the time. */
+  override must(command: Command): ApplyResult {
+    this.#observer.before(command);
+    const result = apply(this.state, command, this.log.push(command));
+    if (result.kind === "refused") throw new Error(`${command.kind} was refused: ${result.reason}`);
+    return result;
+  }
+
+  begin(): void {
+    const { ownDisks, rented, minRunSeconds, faults } = this.scenario;
+    const at = this.now;
+    this.register("head", { gpus: 0, format: FORMAT });
+    for (const [index, usedBytes] of ownDisks.entries()) this.#join(`own${index}`, usedBytes);
+    if (rented !== null) {
+      const plan = testPlan({ dedicated: { least: rented.least, most: rented.most } });
+      this.must({ kind: "createPool", at, requestId: "pool", plan });
+    }
+    if (minRunSeconds !== null) {
+      const rules = { defaults: {}, limits: {}, preemption: { minRunSeconds } };
+      this.must({
+        kind: "setPool",
+        at,
+        requestId: "fair",
+        pool: POOL,
+        setupTask: null,
+        healthChecks: [],
+        rules,
+      });
+    }
+    for (const fault of faults)
+      this.#after(fault.atMinute * MINUTE_MS, () =>
+        fault.kind === "submit" ? this.#submit(fault) : this.#operate(fault),
+      );
+    this.#schedule();
+  }
+
+  findSubmit({ spec }: Pick<JobRecord, "spec">): Submit {
+    return this.#submits[Number(spec.name)]!;
+  }
+
+  /** The largest copy that the node would take now, or if no job ran there. */
+  spaceOn(node: NodeId, when: "now" | "alone" = "now"): number {
+    const jobs = when === "now" ? [...(this.#copies.get(node) ?? [])] : [];
+    const copiedBytes = jobs.reduce((sum, id) => sum + this.findSubmit(this.job(id)).copyBytes, 0);
+    const marginBytes = jobs.length > 0 ? MARGIN_BYTES.shared : MARGIN_BYTES.alone;
+    return Math.max(0, DISK_BYTES - (this.#otherBytes.get(node) ?? 0) - copiedBytes - marginBytes);
+  }
+
+  get spaceOnNewMachine(): number {
+    return DISK_BYTES - (this.scenario.rented?.usedBytes ?? DISK_BYTES) - MARGIN_BYTES.alone;
+  }
+
+  listNodes(): readonly NodeId[] {
+    const nodes = [...this.state.nodes.values()];
+    return nodes.filter(({ facts, leaving }) => facts?.pool === POOL && !leaving).map(({ id }) => id);
+  }
+
+  #after(ms: number, act: () => void): () => void {
+    return this.#clock.after(ms, () => {
+      act();
+      this.#schedule();
+    });
+  }
+
+  #once(what: string, act: () => void): void {
+    if (this.#begun.has(what)) return;
+    this.#begun.add(what);
+    act();
+  }
+
+  #schedule(): void {
+    for (let cycles = 0; ; cycles++) {
+      if (cycles === CYCLES_MAX) throw new Error("the scheduler does not come to rest");
+      const commands = cycle(this.state, this.now, { token: () => "secret" });
+      if (commands.length === 0) break;
+      for (const command of commands) this.must(command);
+    }
+    for (const job of this.state.activeJobs()) this.#followJob(job);
+    for (const { name, state, evacuatingSince } of this.state.cloud.machines.values()) {
+      if (evacuatingSince !== undefined)
+        this.#once(`evacuate ${name} ${evacuatingSince}`, () => this.#evacuate());
+      if (state.kind === "asked") this.#once(`make ${name}`, () => this.#make(name));
+      if (state.kind === "unwanted") this.#once(`delete ${name}`, () => this.#delete(name));
+    }
+    this.#cancelWakeUp();
+    const due = nextDue(this.state, this.now);
+    if (due !== null) this.#cancelWakeUp = this.#after(due - this.now, () => {});
+  }
+
+  #join(name: string, usedBytes: number): void {
+    this.#otherBytes.set(name, usedBytes);
+    this.register(name, { pool: POOL, format: FORMAT });
+  }
+
+  #make(machine: NodeId): void {
+    const isAt = (kind: string): boolean => this.state.cloud.machines.get(machine)?.state.kind === kind;
+    this.#after(
+      10_000,
+      () => isAt("asked") && this.must({ kind: "noteMachine", at: this.now, machine, is: "made" }),
+    );
+    this.#after(BOOT_MS, () => isAt("made") && this.#join(machine, this.scenario.rented!.usedBytes));
+  }
+
+  /** Copies all logs and results to the head node. */
+  #evacuate(): void {
+    this.#after(10_000, () => {
+      const { now: at, state } = this;
+      const node = nodeId("head");
+      for (const { artifact } of dueCopies(state, catalogue(state, at).values())) {
+        const { id, encoding } = artifact;
+        if (encoding.kind === "folders")
+          this.must({ kind: "noteResultCopy", at, part: { ...encoding.part, holders: [node] } });
+        else this.must({ kind: "noteCopies", at, changes: [{ id, node, isThere: true }] });
+      }
+    });
+  }
+
+  #delete(machine: NodeId): void {
+    this.#after(30_000, () => {
+      if (this.state.nodes.has(machine)) this.must({ kind: "forgetNode", at: this.now, node: machine });
+      this.must({ kind: "forgetMachine", at: this.now, machine });
+    });
+  }
+
+  #submit(submit: Submit): void {
+    const { user, nodeCount, gpus, priority, isResumable, limitMinutes, tasks } = submit;
+    const spec = testSpec({
+      name: String(this.#submits.push(submit) - 1),
+      pool: POOL,
+      nodeCount,
+      priority,
+      shape: { kind: "share", gpus, slots: 1 },
+      ...(isResumable && { savesOnNotice: true }),
+      ...(limitMinutes !== null && { maxRunSeconds: limitMinutes * 60 }),
+    });
+    const array = tasks > 1 && { array: { indexes: indexSet(Array(tasks).keys()), atOnce: null } };
+    this.must({ kind: "submitJob", at: this.now, requestId: spec.name, spec, submittedBy: user, ...array });
+  }
+
+  #operate(operation: Operation): void {
+    const nodes = this.listNodes();
+    const node = nodes[operation.node % nodes.length];
+    if (node === undefined) return;
+    const forMs = operation.forMinutes * MINUTE_MS;
+    const undo = (act: () => void): unknown =>
+      this.#after(forMs, () => this.listNodes().includes(node) && act());
+    const fill = (bytes: number): unknown => this.#otherBytes.set(node, this.#otherBytes.get(node)! + bytes);
+    if (operation.kind === "drain") {
+      const { deadlineMinutes } = operation;
+      this.drain([node], deadlineMinutes === null ? {} : { forMs: deadlineMinutes * MINUTE_MS });
+      undo(() => this.resume(node));
+    } else if (operation.kind === "fill") {
+      fill(operation.bytes);
+      undo(() => fill(-operation.bytes));
+    } else if (this.node(node).reservation === undefined)
+      this.reserve([node], [operation.user], { fromMs: operation.inMinutes * MINUTE_MS, forMs });
+  }
+
+  #followJob(job: JobRecord): void {
+    const { id, attempts, state } = job;
+    const later = (ms: number, act: () => void): void =>
+      void this.#after(
+        ms,
+        () => this.job(id).attempts === attempts && this.job(id).state.kind === state.kind && act(),
+      );
+    this.#once(`${id} ${attempts} ${state.kind}`, () => {
+      const { runMinutes, isResumable } = this.findSubmit(job);
+      if (state.kind === "starting") later(1_000, () => this.#copy(job) && this.#prepare(job, later));
+      if (state.kind === "terminating")
+        later(state.startedAt === null ? 1_000 : SAVE_MS, () => this.#stop(job));
+      if (state.kind !== "running" || runMinutes === null) return;
+      const doneMs = isResumable ? (job.used?.runSeconds ?? 0) * 1_000 : 0;
+      later(runMinutes * MINUTE_MS - doneMs, () => {
+        for (const { node } of state.attempt.parts) this.exit(id, node);
+      });
+    });
+  }
+
+  /** Returns false if a node has refused. */
+  #copy(job: JobRecord): boolean {
+    const { copyBytes } = this.findSubmit(job);
+    const nodes = activeAttempt(job)!.parts.map(({ node }) => node);
+    const short = nodes.find((node) => this.spaceOn(node) < copyBytes);
+    if (short !== undefined) {
+      const outage = this.spaceOn(short, "alone") >= copyBytes && { outage: "storage" as const };
+      this.#tell(job, [short], {
+        kind: "refused",
+        reason: "no space",
+        neededBytes: copyBytes,
+        ...outage,
+      } as PartReport);
+      return false;
+    }
+    for (const node of nodes) this.#copies.set(node, new Set(this.#copies.get(node)).add(job.id));
+    this.#observer.accepted(job);
+    return true;
+  }
+
+  #prepare(job: JobRecord, later: (ms: number, act: () => void) => void): void {
+    const { preparation } = this.findSubmit(job);
+    if (preparation === "endless") return;
+    const nodes = activeAttempt(job)!.parts.map(({ node }) => node);
+    const isDown =
+      preparation === "down" || (preparation === "outage" && this.now < job.submittedAt + HOUR_MS);
+    const refusal = {
+      kind: "refused",
+      reason: preparation,
+      ...(isDown && { outage: "registry" as const }),
+    } as const;
+    later(PREPARATION_MS[preparation], () => {
+      if (isDown || preparation === "broken") this.#tell(job, nodes.slice(0, 1), refusal);
+      else this.#tell(job, nodes, { kind: "prepared" });
+    });
+  }
+
+  #stop(job: JobRecord): void {
+    const left = this.attempt(job.id).parts.filter(
+      ({ progress }) => !["stopped", "lost"].includes(progress.kind),
+    );
+    const nodes = left.map(({ node }) => node);
+    this.#tell(job, nodes, { kind: "stopped", exits: [], noResults: true, savers: "exited" });
+  }
+
+  #tell({ id }: JobRecord, nodes: readonly NodeId[], report: PartReport): void {
+    for (const node of nodes) {
+      if (report.kind !== "prepared") this.#copies.get(node)?.delete(id);
+      this.must(this.report(id, node, report));
+    }
+  }
+}
