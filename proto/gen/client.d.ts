@@ -1265,6 +1265,10 @@ interface Drain__Output {
    * When the jobs that still run there are moved; 0 if they may finish.
    */
   'deadlineMs': (number);
+  /**
+   * The queued jobs that were to start on the node, such as a gang that has left it for a short job.
+   */
+  'waitingJobs': (number)[];
 }
 /**
  * The resources that one job uses on one node.

@@ -11,8 +11,7 @@ import {
 import type { Machine } from "../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
 import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
-import { findReservation } from "../model/job/job-reservation.ts";
-import { activeAttempt, type JobRecord, type JobSpec, type ReservedPart } from "../model/job/job.ts";
+import { activeAttempt, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { countNodes, findPlacement } from "../placement/gang.ts";
@@ -27,6 +26,7 @@ import { backoffUntil } from "../state/interruption.ts";
 import { nextAttempt } from "../state/numbering.ts";
 import { accessIn } from "../state/reservation.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
+import { listHeldNodes, type HeldNodes } from "../state/held-nodes.ts";
 
 /** What the waiting jobs would start on. */
 export interface Demand {
@@ -90,14 +90,21 @@ export function demandOf(view: PlanView, now: number): Demand {
     place(job);
   }
 
+  const held = new Map(listHeldNodes(view, now).map((one) => [one.job.id, one]));
+  const keep = ({ job, parts }: HeldNodes): void => {
+    keepFree(draft, job, parts);
+    for (const { node } of parts) needed.set(node, job.id);
+  };
+  held.forEach(keep);
+
   const queue = new Queue(allBranches(view.indexedQueue()), lagsAt(view, now), accessIn(view));
   for (let job = queue.next(); job !== null; job = queue.next()) {
-    if (backoffUntil(job, now) !== null) continue;
-    const reserved = reservationBeingFreed(view, draft, job);
-    if (reserved !== null) {
-      keepFree(draft, job, reserved);
-      for (const { node } of reserved) needed.set(node, job.id);
-    } else if (!alternativesOf(job).some(place)) queue.refuse();
+    const own = held.get(job.id);
+    if (backoffUntil(job, now) !== null || (own !== undefined && areOpen(draft, own))) continue;
+    for (const { node } of own?.parts ?? []) draft.release(node, job.id);
+    if (alternativesOf(job).some(place)) continue;
+    if (own !== undefined) keep(own);
+    queue.refuse();
   }
   const missing = growth.asked.flatMap(({ name, ...order }) => {
     const job = needed.get(name);
@@ -106,18 +113,12 @@ export function demandOf(view: PlanView, now: number): Demand {
   return { needed, missing, awaiting, withGangs };
 }
 
-/** The place that others are just leaving for the job. A job keeps the record of a place whose nodes have gone since. */
-function reservationBeingFreed(view: PlanView, draft: Draft, job: JobRecord): readonly ReservedPart[] | null {
-  const reservation = findReservation(job);
-  if (reservation?.kind !== "immediate") return null;
-  const { parts } = reservation;
-  const isThere = ({ node }: ReservedPart): boolean => {
+/** A reservation outlasts the loss or the drain of its nodes. Its job then needs others. */
+function areOpen(draft: Draft, { job, parts }: HeldNodes): boolean {
+  return parts.every(({ node }) => {
     const traits = draft.node(node)?.traits;
     return traits !== undefined && isOpenTo(traits, job);
-  };
-  const isBeingLeft = ({ node }: ReservedPart): boolean =>
-    view.allocationsOf(node).some((held) => view.jobs.get(held.job)?.state.kind === "terminating");
-  return parts.every(isThere) && parts.some(isBeingLeft) ? parts : null;
+  });
 }
 
 /** Whether the mesh may ask for so many such machines of the pool now. */

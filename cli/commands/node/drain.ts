@@ -102,7 +102,12 @@ export function describeDrained(nodes: readonly Node[], { move = false }: DrainF
         ? "finishes there"
         : `may finish there until ${instant(deadlineMs)}, and then is stopped`;
     const left = jobs.map((id) => `job ${id} ${future}`).join("; ");
-    return visible(`${name} accepts no new jobs; ${left === "" ? "nothing runs there" : left}`);
+    const waiting = (drain?.waitingJobs ?? []).map(
+      (id) => `; job ${id} was to start there, and now needs another node or the end of the drain`,
+    );
+    return visible(
+      `${name} accepts no new jobs; ${left === "" ? "nothing runs there" : left}${waiting.join("")}`,
+    );
   });
   return [...lines, visible(`To end the drain: gpumesh ${undo}`)].map((line) => `${line}\n`).join("");
 }

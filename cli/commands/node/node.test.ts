@@ -22,7 +22,7 @@ const share = {
   memoryMib: 1_536,
   untilMs: 0,
 };
-const drain = { sinceMs: NOON, by: "ada", reason: "new fan", deadlineMs: 0 };
+const drain = { sinceMs: NOON, by: "ada", reason: "new fan", deadlineMs: 0, waitingJobs: [] };
 
 it("gpumesh node list says for whom a node is reserved", async () => {
   const reservation = { forWhom: ["bob"], fromMs: NOON, untilMs: NOON + 3_600_000, by: "ada", reason: "" };
@@ -91,6 +91,14 @@ describe("gpumesh node show", () => {
 });
 
 describe("gpumesh node drain and resume", () => {
+  it("names a job that was to return to the node", async () => {
+    const nodes = [node({ drain: { ...drain, waitingJobs: [7] } })];
+    await bench.serve({ DrainNodes: (_, reply) => reply(null, { nodes }) });
+    expect((await gpumesh("node", "drain", "a")).stdout).toContain(
+      "nothing runs there; job 7 was to start there",
+    );
+  });
+
   it.each([
     [[], 0, "job 3 finishes there"],
     [["--move"], 1, "job 3 is stopped there"],

@@ -12,6 +12,7 @@ import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
 import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { presentGpuActivity } from "./gpu-activity.ts";
 import { presentRisks } from "./present-risks.ts";
+import { listHeldNodes, type HeldNodes } from "../../../scheduler/state/held-nodes.ts";
 
 /** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
 const NODES_LISTED_MAX = 200;
@@ -62,5 +63,10 @@ export function consensusOf(context: ApiContext): Consensus {
   const members = new Map(context.directory.members().map((member) => [member.name, member]));
   const { silentMs, gpuMeterOf } = context;
   const leaderName = leader === null ? undefined : context.directory.byNumber(leader)?.name;
-  return { leader: leaderName ?? "", term, members, silentMs, gpuMeterOf };
+  let held: readonly HeldNodes[] | undefined;
+  const waitingFor: Consensus["waitingFor"] = (node) =>
+    (held ??= listHeldNodes(storeOf(context).view(), context.now()))
+      .filter(({ parts }) => parts.some((part) => part.node === node))
+      .map(({ job }) => job.id);
+  return { leader: leaderName ?? "", term, members, silentMs, gpuMeterOf, waitingFor };
 }

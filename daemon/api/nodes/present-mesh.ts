@@ -5,7 +5,7 @@ import {
   type NodeRecord,
 } from "../../../scheduler/model/node/node.ts";
 import { describeGpuPart } from "../../../scheduler/model/job/gpu-part.ts";
-import type { NodeId } from "../../../scheduler/model/ids.ts";
+import type { JobId, NodeId } from "../../../scheduler/model/ids.ts";
 import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
 import type { Reservation } from "../../../scheduler/model/node/reservation.ts";
 import { runsUntil } from "../../../scheduler/model/job/time-limits.ts";
@@ -33,6 +33,8 @@ export interface Consensus {
   /** Milliseconds since the node's newest renewal; null if unknown. */
   readonly silentMs: (node: NodeId) => number | null;
   readonly gpuMeterOf?: ApiContext["gpuMeterOf"];
+  /** The queued jobs whose reservations hold the node. */
+  readonly waitingFor?: (node: NodeId) => JobId[];
 }
 
 /** The node as users see it. */
@@ -87,7 +89,10 @@ export function presentNode(
     })),
     rdmaPorts: [...(facts?.inventory.rdma ?? [])],
     jobs: allocations.map((allocation) => allocation.job),
-    drain: record.drain === null ? null : presentDrain(record.drain),
+    drain:
+      record.drain === null
+        ? null
+        : { ...presentDrain(record.drain), waitingJobs: consensus.waitingFor?.(record.id) ?? [] },
     reservation:
       record.reservation === undefined
         ? null

@@ -18,14 +18,11 @@ import {
 import { STEP_MS } from "../../../scheduler/model/queueing/queue-position.ts";
 import { RETURN_SLACK_MS } from "../../../scheduler/preempt/backfill.ts";
 import { FEW_GPUS } from "../../../scheduler/preempt/idle-gpus.ts";
-import {
-  GAIN_MS_MIN,
-  RETURN_OVERDUE_MS,
-  STARVATION_LIMIT_MS,
-} from "../../../scheduler/preempt/job-reservations.ts";
+import { GAIN_MS_MIN, STARVATION_LIMIT_MS } from "../../../scheduler/preempt/job-reservations.ts";
 import { ATTEMPT_MS_MIN, FACTOR as LONG_JOB_FACTOR } from "../../../scheduler/preempt/long-runners.ts";
 import { WAIT_MS_MAX, WAIT_SHARE } from "../../../scheduler/preempt/wait-for-save.ts";
 import { HELD_ON_SECONDS } from "../../../scheduler/state/fair-share.ts";
+import { RETURN_OVERDUE_MS } from "../../../scheduler/state/held-nodes.ts";
 import { HORIZON_MS } from "../../../scheduler/state/nodes/planned-stops.ts";
 import {
   ASSUMED_BYTES_PER_MS,

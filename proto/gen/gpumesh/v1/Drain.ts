@@ -10,6 +10,10 @@ export interface Drain {
    * When the jobs that still run there are moved; 0 if they may finish.
    */
   'deadlineMs'?: (number | string | Long);
+  /**
+   * The queued jobs that were to start on the node, such as a gang that has left it for a short job.
+   */
+  'waitingJobs'?: (number | string | Long)[];
 }
 
 export interface Drain__Output {
@@ -20,4 +24,8 @@ export interface Drain__Output {
    * When the jobs that still run there are moved; 0 if they may finish.
    */
   'deadlineMs': (number);
+  /**
+   * The queued jobs that were to start on the node, such as a gang that has left it for a short job.
+   */
+  'waitingJobs': (number)[];
 }

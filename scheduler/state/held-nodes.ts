@@ -1,0 +1,65 @@
+import { findReservation } from "../model/job/job-reservation.ts";
+import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
+import { hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
+import { representatives } from "./indexes/order-index.ts";
+import type { PlanView } from "./planning/what-if.ts";
+import { isLessUrgent } from "./preemption.ts";
+
+/** So long after its time, a return becomes an ordinary future reservation. */
+export const RETURN_OVERDUE_MS = 30 * 60_000;
+
+type View = Pick<PlanView, "allocationsOf" | "liveJob">;
+
+/** The nodes on which a queued job is to start, whatever becomes free elsewhere. */
+export interface HeldNodes {
+  readonly job: JobRecord;
+  readonly parts: readonly ReservedPart[];
+  /** Unix ms; Infinity if they are held until other jobs have left. */
+  readonly until: number;
+}
+
+/** The nodes that the job's reservation holds at `now` (Unix ms); null for none. The queue, the autoscaler and drains ask here. */
+export function findHeldNodes(view: View, job: JobRecord, now: number): HeldNodes | null {
+  const reservation = findReservation(job);
+  if (reservation === null) return null;
+  const { parts } = reservation;
+  switch (reservation.kind) {
+    case "immediate":
+      return listJobsOn(view, parts).some(({ state }) => state.kind === "terminating")
+        ? { job, parts, until: Infinity }
+        : null;
+    // It moves to the nodes that become free first, which may take weeks.
+    case "future":
+      return null;
+    case "return": {
+      // `freeAt` does not count the preparation of a short job.
+      const preparationMs = listShortJobs(view, job).length > 0 ? SHORT_MS_MAX : 0;
+      const until = reservation.freeAt + preparationMs + RETURN_OVERDUE_MS;
+      return now < until ? { job, parts, until } : null;
+    }
+  }
+}
+
+/** A job with a reservation has a branch of the queue to itself. */
+export function listHeldNodes(
+  view: View & Pick<PlanView, "indexedQueue">,
+  now: number,
+): readonly HeldNodes[] {
+  return representatives(view.indexedQueue()).flatMap((job) => findHeldNodes(view, job, now) ?? []);
+}
+
+/** The jobs with a short time limit that have come to the nodes to which this one waits to return, unless they outrank it. */
+export function listShortJobs(view: View, victim: JobRecord): readonly JobRecord[] {
+  const reservation = findReservation(victim);
+  if (reservation?.kind !== "return") return [];
+  const isNew = (job: JobRecord): boolean =>
+    (activeAttempt(job)?.placedAt ?? 0) >= (victim.preempted?.at ?? 0);
+  return listJobsOn(view, reservation.parts).filter(
+    (job) => hasShortLimit(job) && isNew(job) && !isLessUrgent(victim, job),
+  );
+}
+
+function listJobsOn(view: View, parts: readonly ReservedPart[]): readonly JobRecord[] {
+  const ids = new Set(parts.flatMap(({ node }) => view.allocationsOf(node)).map(({ job }) => job));
+  return [...ids].flatMap((id) => view.liveJob(id) ?? []);
+}
