@@ -12,9 +12,10 @@ import { holdingOf, type Holding } from "../preempt/shares.ts";
 import { isStoppedForEqual, keepsAsMuch, type VictimRule } from "../preempt/victim-rules.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
-import { isOnReservation, isPreemptible, isPreemptibleBy } from "../state/preemption.ts";
+import { isPreemptible, isPreemptibleBy } from "../state/preemption.ts";
 import { backfillsFor, whyNeverPreempted, whyProtected } from "../state/protection.ts";
 import { letsSmallerGo } from "../state/queue-order.ts";
+import { whyNoReturn } from "../preempt/returns.ts";
 
 interface Search {
   /** The waiting job. */
@@ -120,8 +121,7 @@ function whyNoShortJob({ job, plan }: Search, victims: readonly JobRecord[]): st
   if (!isShort(view, job, now)) return "this job has used up its hour as a short job";
   if (!holdsFew(shares.heldBy(job)) && victims.some(({ submittedBy }) => submittedBy !== job.submittedBy))
     return `${job.submittedBy} holds too many GPUs to preempt with a short job`;
-  const hasBackfill = victims.some((victim) => isOnReservation(view, victim));
-  return hasBackfill ? "backfill has no GPUs to return to after a short job" : null;
+  return victims.flatMap((victim) => whyNoReturn(plan, victim, job) ?? [])[0] ?? null;
 }
 
 /** For the jobs that could each be a victim. Null if priority and backfill free enough. */

@@ -77,6 +77,23 @@ describe("a short job", () => {
     expect(pool.where(gang)).toBe(NODES);
   });
 
+  it.each([
+    ["drained", (pool: FairPool) => pool.drain(["dev4"])],
+    [
+      "soon reserved",
+      (pool: FairPool) => pool.reserve(["dev4"], ["cy"], { fromMs: 9 * MINUTE_MS, forMs: 1e9 }),
+    ],
+  ])("spares a gang with a node that is %s, and is told so", (_, close) => {
+    const { pool } = withGang();
+    close(pool);
+    const test = pool.ask("bob", 1, FIVE_MINUTES);
+    pool.after(2);
+    expect(pool.stops).toEqual([]);
+    const visibility = new Visibility(pool.state, "default");
+    const why = describeFairPreemption({ view: pool.state, job: pool.job(test), now: pool.now, visibility });
+    expect(why).toContain("could not return to node dev4");
+  });
+
   it("shares one stop with the other tests", () => {
     const pool = new FairPool(4);
     for (const nodes of ["dev1 dev2", "dev3 dev4"]) pool.runOn(nodes, "ada", 8, ON_NOTICE);

@@ -8,7 +8,7 @@ import type { Allocation } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
-import { isOnReservation, ranUntil } from "../state/preemption.ts";
+import { ranUntil } from "../state/preemption.ts";
 import { backfillsFor, whyProtected } from "../state/protection.ts";
 import { findDestinations } from "./destinations.ts";
 import { holdsFew, isShort, leavesFewIdle, planReturn, priceIdleGpus } from "./idle-gpus.ts";
@@ -16,6 +16,7 @@ import { hasOutrun } from "./long-runners.ts";
 import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
 import { holdingOf, plus, requestedBy, type Holding } from "./shares.ts";
+import { whyNoReturn } from "./returns.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
 export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob", "shortJob"] as const;
@@ -101,8 +102,7 @@ const CHOICES: Readonly<Record<Exclude<SearchRule, "priority">, (search: Search)
     const targets = [...ofOthers, ...listOwnLongJobs(search)];
     const returnsAt = planReturn(job, now);
     return {
-      // Backfill has no GPUs of its own to return to.
-      targets: targets.filter((target) => !isOnReservation(view, target.job)),
+      targets: targets.filter((target) => whyNoReturn(plan, target.job, job) === null),
       surcharge: (target) => priceIdle(search, target),
       permits: (victims, nodes) => {
         const own = shares.partHeldBy(job, holdingOn(search, nodes));
