@@ -22,6 +22,7 @@ import {
   type ComingPreemption,
 } from "./coming-preemptions.ts";
 import { explainSparedJobs, findObstacles, whyNotOutranked } from "./spared-jobs.ts";
+import { preemptionBackoffUntil } from "../model/job/vain-preemptions.ts";
 
 const REASONS_NAMED_MAX = 3;
 const VICTIMS_NAMED_MAX = 3;
@@ -41,6 +42,8 @@ interface Question {
 export function describeFairPreemption(question: Question): string | null {
   const { view, job, now } = question;
   const { pool } = job.spec;
+  // The job's reason says so.
+  if (preemptionBackoffUntil(job, now) !== null) return null;
   if (fairPreemptionOf(view.mesh, pool) === undefined) {
     const rules = { ...poolRules(view.mesh, pool), preemption: { minRunSeconds: MIN_RUN_SECONDS_DEFAULT } };
     const found = findPreemptionAlone(overlay(view, { kind: "rules", pool, rules }), job, now);

@@ -118,6 +118,8 @@ function whyTooCostly(search: Search, victims: readonly Victim[], gained: Holdin
 function whyNoShortJob({ job, plan }: Search, victims: readonly JobRecord[]): string | null {
   const { view, now, shares } = plan;
   if (!supports(view, "shortJobs")) return "short jobs are no exception until all nodes are upgraded";
+  if (job.vainPreemptions !== undefined)
+    return "this job no longer counts as short, because it did not start in its turn; submit it again once it prepares in time";
   if (!isShort(view, job, now)) return "this job has used up its hour as a short job";
   if (!holdsFew(shares.heldBy(job)) && victims.some(({ submittedBy }) => submittedBy !== job.submittedBy))
     return `${job.submittedBy} holds too many GPUs to preempt with a short job`;

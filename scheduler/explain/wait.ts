@@ -43,6 +43,7 @@ import { describeSupply } from "./supply.ts";
 import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 import { pauseStatus } from "../state/pause-status.ts";
+import { preemptionBackoffUntil } from "../model/job/vain-preemptions.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;
@@ -115,7 +116,16 @@ function reasonOfAll(view: StateView, job: JobRecord, state: Queued, now: number
     return `; or else ${describeDemand(one.spec)} (${short})`;
   });
   const supply = reason.kind === "resources" ? describeSupply(view, job, now) : "";
-  return { ...reason, summary: reason.summary + lacks.join("") + supply };
+  return {
+    ...reason,
+    summary: reason.summary + lacks.join("") + supply + describePreemptionBackoff(job, now),
+  };
+}
+
+function describePreemptionBackoff(job: JobRecord, now: number): string {
+  const until = preemptionBackoffUntil(job, now);
+  if (until === null) return "";
+  return `; it preempts no job until ${formatInstant(until)}, because it did not start after ${job.vainPreemptions?.count} preemptions`;
 }
 
 function reasonToWait(view: StateView, job: JobRecord, state: Queued, now: number): WaitReason {

@@ -120,7 +120,9 @@ const FEATURES = {
   shortJobs: 8,
   tmpResults: 8,
   unreadableResults: 8,
+  lapsedReservations: 9,
   resumeChoice: 9,
+  vainPreemptions: 9,
 } as const;
 
 export type Feature = keyof typeof FEATURES;

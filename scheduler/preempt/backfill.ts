@@ -123,6 +123,7 @@ export class Backfill {
     const limitMs = (job.spec.maxRunSeconds ?? Infinity) * 1_000;
     if (lender.kind === "return") {
       if (isLessUrgent(lender.job, job)) return "moreUrgent";
+      if (job.vainPreemptions !== undefined) return null;
       if (now + limitMs <= lender.freeAt + RETURN_SLACK_MS) return "endsInTime";
       // For a long job, less than an hour of work is not worth another stop.
       return limitMs === Infinity && now < lender.freeAt && isShort(view, job, now) ? "preemptible" : null;

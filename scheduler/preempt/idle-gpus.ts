@@ -38,10 +38,15 @@ export function priceIdleGpus(view: PlanView, victim: JobRecord, job: JobRecord)
   return (countIdleGpus([victim], requestedBy(job)) * runMs) / 1_000;
 }
 
-/** Whether jobs like this one end within an hour, and can be held to that: by their time limit, or by preemption. */
+/** Whether jobs like this one end within an hour, and can be held to that: by their time limit, or by preemption. A job that has not started in its turn gets no second one. */
 export function isOfShortKind(view: PlanView, job: JobRecord): boolean {
   const isBounded = job.spec.maxRunSeconds !== undefined || isResumable(job);
-  return isBounded && estimateRunMs(view, job) <= SHORT_MS_MAX && supports(view, "shortJobs");
+  return (
+    isBounded &&
+    job.vainPreemptions === undefined &&
+    estimateRunMs(view, job) <= SHORT_MS_MAX &&
+    supports(view, "shortJobs")
+  );
 }
 
 /** Whether the job is of a short kind, and its earlier attempts have not shown otherwise. */

@@ -11,6 +11,7 @@ import { ranUntil } from "../state/preemption.ts";
 import { protectedUntil, whyNeverPreempted, whyUnsaved } from "../state/protection.ts";
 import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
+import { preemptionBackoffUntil } from "../model/job/vain-preemptions.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */
 export const FACTOR = 4;
@@ -44,6 +45,7 @@ export function preemptLongRunner(
     );
     const job = first === undefined ? undefined : view.liveJob(first.job);
     if (first === undefined || job === undefined || ownerOf(job) !== ownerOf(victim)) continue;
+    if (preemptionBackoffUntil(job, now) !== null) continue;
     if (FACTOR * workOf(guessedNeed(view, job)) > workUntilNow(victim)) continue;
     const spec = specBy(job.spec, first.alternative);
     const reserved = first.parts

@@ -43,6 +43,7 @@ import { isResumeTest } from "../model/job/preemption.ts";
 import { withStopEvidence } from "./resume-test.ts";
 import { warnOfDroppedSave } from "./last-save.ts";
 import { countPreemption } from "./preemption-sums.ts";
+import { chargeVainPreemption } from "./vain-preemptions.ts";
 
 /** A job keeps the details of at most this many past attempts. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -130,8 +131,9 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
   const goodput = goodputUntil(state, ended, at, unsavedFrom(ended, past, spent));
   const back = findReturn(ended);
   const destination = outcome.kind === "retry" ? (back?.parts ?? destinationOf(ended)) : undefined;
+  const { hasPreempted, ...concluded } = warnOfDroppedSave(ended);
   moveJob(state, {
-    ...warnOfDroppedSave(ended),
+    ...concluded,
     ...tally(job, outcome),
     ...countPreemption(state, ended, at),
     ...items,
@@ -141,6 +143,7 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     state: afterwards(outcome, at, destination, back?.freeAt),
     ...withPastAttempt(state, job, past),
   });
+  if (hasPreempted) chargeVainPreemption(state, job, past);
   beginIdleTime(state, nodes, at);
 }
 

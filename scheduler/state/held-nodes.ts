@@ -4,6 +4,7 @@ import { hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
 import { representatives } from "./indexes/order-index.ts";
 import type { PlanView } from "./planning/what-if.ts";
 import { isLessUrgent } from "./preemption.ts";
+import { supports } from "../model/format.ts";
 
 /** So long after its time, a return becomes an ordinary future reservation. */
 export const RETURN_OVERDUE_MS = 30 * 60_000;
@@ -49,7 +50,7 @@ export function listHeldNodes(
 }
 
 /** The jobs with a short time limit that have come to the nodes to which this one waits to return, unless they outrank it. */
-export function listShortJobs(view: View, victim: JobRecord): readonly JobRecord[] {
+function listShortJobs(view: View, victim: JobRecord): readonly JobRecord[] {
   const reservation = findReservation(victim);
   if (reservation?.kind !== "return") return [];
   const isNew = (job: JobRecord): boolean =>
@@ -57,6 +58,29 @@ export function listShortJobs(view: View, victim: JobRecord): readonly JobRecord
   return listJobsOn(view, reservation.parts).filter(
     (job) => hasShortLimit(job) && isNew(job) && !isLessUrgent(victim, job),
   );
+}
+
+/** The short jobs that still prepare while this one waits to return, each with the time (Unix ms) by which it must start. */
+export function listStartLimits(
+  view: View & Pick<PlanView, "mesh">,
+  victim: JobRecord,
+): readonly { readonly job: JobRecord; readonly startsBy: number }[] {
+  if (!supports(view, "vainPreemptions")) return [];
+  return listShortJobs(view, victim).flatMap((job) =>
+    job.state.kind === "starting"
+      ? { job, startsBy: job.state.attempt.placedAt + (job.spec.maxRunSeconds ?? 0) * 1_000 }
+      : [],
+  );
+}
+
+/** The short jobs whose preparation has used up their turn at `now` (Unix ms). */
+export function listLateShortJobs(
+  view: View & Pick<PlanView, "mesh" | "indexedQueue">,
+  now: number,
+): readonly JobRecord[] {
+  return representatives(view.indexedQueue())
+    .flatMap((victim) => listStartLimits(view, victim))
+    .flatMap(({ job, startsBy }) => (startsBy <= now ? job : []));
 }
 
 function listJobsOn(view: View, parts: readonly ReservedPart[]): readonly JobRecord[] {

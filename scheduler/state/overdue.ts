@@ -10,10 +10,11 @@ import { formatOf } from "./format.ts";
 import { APPLIED, stale } from "./refusal.ts";
 import type { StateView } from "./state-view.ts";
 import type { State } from "./state.ts";
+import { listLateShortJobs } from "./held-nodes.ts";
 
 /**
  * Ends a gang that has reached its time limit or deadline. Unless it asks to be requeued at its time limit, the job is
- * not tried again, because it would take as long or end too late.
+ * not tried again, because it would take as long or end too late. A short job that is late for its start is requeued.
  */
 export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   const { at, job: id, attempt, withNotice } = command;
@@ -26,6 +27,12 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
     const reason = `its preparation took more than ${span(limitMs)} (limits.time of pool ${job.spec.pool}); shorten it, or use another pool`;
     const failure = { kind: "fail", exitCode: OVERDUE_EXIT_CODE, reason } as const;
     settle(state, job, terminating(job.state, job.state.attempt, failure), at);
+    return APPLIED;
+  }
+  if (listLateShortJobs(state, at).some((late) => late.id === id)) {
+    const reason = `a short job may prepare only for as long as its time limit (${span((job.spec.maxRunSeconds ?? 0) * 1_000)}) while a preempted job waits`;
+    const requeue = { kind: "retry", cause: { kind: "requeue" }, reason } as const;
+    settle(state, { ...job, hasPreempted: true }, terminating(job.state, job.state.attempt, requeue), at);
     return APPLIED;
   }
   const limit = runsUntil(job);

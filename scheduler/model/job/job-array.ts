@@ -80,7 +80,7 @@ function cancelledBy({ at, ...why }: NonNullable<JobArray["cancelled"]>): JobRec
 }
 
 function memberAt({ id, requestId, spec, cancelled, waitsFor, ...rest }: JobArray, index: number): JobRecord {
-  const { submittedAt, queuedFrom, submittedBy } = rest;
+  const { submittedAt, queuedFrom, submittedBy, vainPreemptions } = rest;
   const held = holdOfTask(rest, index);
   return {
     id: memberId(id, index),
@@ -101,5 +101,6 @@ function memberAt({ id, requestId, spec, cancelled, waitsFor, ...rest }: JobArra
         : cancelledBy(cancelled),
     ...UNTRIED,
     ...(held && { held }),
+    ...(vainPreemptions && { vainPreemptions }),
   };
 }

@@ -71,6 +71,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   // A trial enters each rung once, however often it is submitted.
   enterJob(state, {
     ...newJob(submission, defined({ waitsFor: openDependencies(state, whole.after) })),
+    ...defined({ vainPreemptions: sweep.vainPreemptions }),
     ...(earlier?.reading && { reading: { rungs: earlier.reading.rungs } }),
   });
   const next = sweep.again.length > 0 ? sweep.next : sweep.next + 1;

@@ -9,7 +9,7 @@ import {
   type JobState,
   type JobSummary,
 } from "../../model/job/job.ts";
-import { requestOf, type JobClass } from "./job-index.ts";
+import { requestOfJob, type JobClass } from "./job-index.ts";
 
 const { default: BTree } = sortedBTree;
 
@@ -91,10 +91,9 @@ export class ArrayIndex {
     for (const array of this.#open.values()) {
       const places = this.placesLeft(array);
       if (places <= 0) continue;
-      const { spec } = array;
       lines.push({
-        priority: spec.priority,
-        request: requestOf(spec),
+        priority: array.spec.priority,
+        request: requestOfJob(array),
         jobs: () => membersTogether(array).take(places),
       });
     }

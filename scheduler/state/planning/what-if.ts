@@ -5,7 +5,7 @@ import { holderKey, holdersOf } from "../../model/queueing/account.ts";
 import { accountsAfter } from "../fair-share.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import type { PoolRules } from "../../model/pool/pool-rules.ts";
-import { lineOf, requestOf, type JobClass } from "../indexes/job-index.ts";
+import { lineOf, type JobClass } from "../indexes/job-index.ts";
 import type { StateView } from "../state-view.ts";
 import { usageWith } from "../indexes/usage-index.ts";
 import { freeCapacityOf } from "./free-capacity.ts";
@@ -137,7 +137,7 @@ function* nextMember(view: PlanView, { spec }: JobRecord): Generator<JobClass> {
   if (array === undefined || array.atOnce === null || array.cancelled !== null) return;
   const [next] = membersTogether(array).drop(Math.max(0, view.placesLeft(array)));
   if (next === undefined) return;
-  yield { priority: next.spec.priority, request: requestOf(next.spec), jobs: () => [next] };
+  yield { priority: next.spec.priority, request: lineOf(next), jobs: () => [next] };
 }
 
 function withoutJob(view: PlanView, gone: JobRecord, at: number): PlanView {

@@ -38,6 +38,7 @@ import {
   WAIT_MS,
 } from "../../../scheduler/state/protection.ts";
 import { count, days, hours, itStates, minutes, percent, seconds } from "./stated.ts";
+import { COUNTED_MS, PREEMPTION_BACKOFF } from "../../../scheduler/model/job/vain-preemptions.ts";
 
 itStates("docs/jobs/preemption.md", [
   `preempt a job at most ${PREEMPTIONS_MAX} times`,
@@ -46,6 +47,9 @@ itStates("docs/jobs/preemption.md", [
   `a lost node | ${seconds(STOP_GRACE_MS)}`,
   `still runs ${seconds(AFTER_SIGTERM_MS)} before SIGKILL`,
   `grace period of less than ${seconds(2 * AFTER_SIGTERM_MS)}`,
+  `nor gets a reservation for ${minutes(PREEMPTION_BACKOFF.firstMs)}`,
+  `grows ${PREEMPTION_BACKOFF.factor} times with each further failure, up to ${hours(PREEMPTION_BACKOFF.maxMs)}`,
+  `begins anew after ${hours(COUNTED_MS)}`,
   `The delay is at most ${percent(WAIT_SHARE)}`,
   `No such delay is longer than ${hours(WAIT_MS_MAX)}`,
   `has waited for ${minutes(STARVATION_LIMIT_MS)}`,

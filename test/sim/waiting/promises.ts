@@ -29,6 +29,7 @@ interface Stop {
   readonly victim: JobId;
   readonly by: JobRecord;
   readonly isShort: boolean;
+  readonly nodes: readonly NodeId[];
 }
 
 interface Absence {
@@ -168,7 +169,8 @@ export class Promises implements Observer {
     const by = world.job(job);
     for (const { job: victim, returnsAt } of victims) {
       const isShort = returnsAt !== undefined;
-      this.#stops = [...this.#stops, { at, victim, by, isShort }];
+      const nodes = world.attempt(victim).parts.map(({ node }) => node);
+      this.#stops = [...this.#stops, { at, victim, by, isShort, nodes }];
       const same = this.#stops.filter((stop) => stop.victim === victim && stop.by.spec.name === by.spec.name);
       const counts = {
         inAll: same.length,
@@ -182,7 +184,6 @@ export class Promises implements Observer {
             `job ${victim}, for job ${job}`,
           );
       if (!isShort) continue;
-      const nodes = world.attempt(victim).parts.map(({ node }) => node);
       this.#absences.set(victim, {
         nodes,
         until: at + 2 * (returnsAt - at) + RETURN_MS_MAX,
@@ -191,7 +192,9 @@ export class Promises implements Observer {
     }
   }
 
+  /** An operator has closed these nodes. */
   #excuse(nodes: readonly NodeId[]): void {
+    this.#stops = this.#stops.filter((stop) => !stop.nodes.some((node) => nodes.includes(node)));
     for (const absence of this.#absences.values())
       absence.isExcused ||= nodes.some((node) => absence.nodes.includes(node));
   }

@@ -1,0 +1,35 @@
+import type { JobRecord } from "./job.ts";
+
+/** The attempts of a job, array or sweep for which other jobs were stopped, and that ended before their start. Format 9. */
+export interface VainPreemptions {
+  readonly count: number;
+  /** When the newest ended, in Unix ms. */
+  readonly at: number;
+}
+
+/** The back-off after the second such attempt. It grows by `factor` with each further one. */
+export const PREEMPTION_BACKOFF = { firstMs: 5 * 60_000, factor: 4, maxMs: 12 * 3_600_000 } as const;
+/** After so long without such an attempt, the count begins anew. */
+export const COUNTED_MS = 24 * 3_600_000;
+
+/** Tasks that fail side by side count once. Instants are Unix ms. */
+export function countVainPreemption(
+  before: VainPreemptions | undefined,
+  placedAt: number,
+  at: number,
+): VainPreemptions {
+  if (before === undefined || placedAt - before.at > COUNTED_MS) return { count: 1, at };
+  return { count: before.count + (placedAt >= before.at ? 1 : 0), at };
+}
+
+/** Until when (Unix ms) the job neither preempts nor gets a reservation; null if it may at `now`. */
+export function preemptionBackoffUntil(
+  { vainPreemptions }: Pick<JobRecord, "vainPreemptions">,
+  now: number,
+): number | null {
+  const { count = 0, at = 0 } = vainPreemptions ?? {};
+  const { firstMs, factor, maxMs } = PREEMPTION_BACKOFF;
+  const until = at + Math.min(firstMs * factor ** (count - 2), maxMs);
+  // An end that is further away comes from a clock that was set back.
+  return count > 1 && now < until && until <= now + maxMs ? until : null;
+}
