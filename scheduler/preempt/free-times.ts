@@ -4,7 +4,7 @@ import { runsUntil } from "../model/job/time-limits.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import type { FreeCapacity, Traits } from "../state/planning/free-capacity.ts";
-import { backfillsFor } from "../state/protection.ts";
+import { backfillsFor, whyProtected } from "../state/protection.ts";
 import { isReserved } from "./pending-releases.ts";
 import { byName, partsOn, type Planning } from "./planning.ts";
 import type { ReservationLedger } from "./reservation-ledger.ts";
@@ -26,7 +26,7 @@ export class FreeTimes {
   findEarliest(job: JobRecord): FutureReservation | null {
     const { nodeCount, sameLabel } = job.spec;
     const places: { readonly node: FreeCapacity; readonly traits: Traits; readonly freeAt: number }[] = [];
-    for (const group of this.#plan.draft.groups(job.spec)) {
+    for (const group of this.#plan.draft.groups(job)) {
       if (!isOpenTo(group.traits, job)) continue;
       for (const node of group.nodes()) {
         const freeAt = this.#estimateNode(node, job);
@@ -59,7 +59,7 @@ export class FreeTimes {
   countFreeBeside(job: JobRecord, parts: readonly ReservedPart[]): number {
     const fits = ({ traits }: Pick<FreeCapacity, "traits">): boolean => firstObjection(traits, job) === null;
     const inside = this.#findNodes(parts).filter(fits);
-    const groups = [...this.#plan.draft.groups(job.spec)].filter(fits);
+    const groups = [...this.#plan.draft.groups(job)].filter(fits);
     return groups.reduce((sum, { size }) => sum + size, 0) - inside.length;
   }
 
@@ -74,7 +74,7 @@ export class FreeTimes {
     const ends = pendingReleases
       .staying(node)
       .filter((holder) => !isReserved(holder) || this.#ledger.startsNext(holder.job))
-      .map(({ job }) => ({ job, at: estimateEnd(view.liveJob(job), waiting, now) }))
+      .map(({ job }) => ({ job, at: estimateEnd(this.#plan, view.liveJob(job), waiting) }))
       .toSorted((a, b) => a.at - b.at);
     for (let count = 0; count <= ends.length; count++) {
       const gone = ends.slice(0, count).map(({ job }) => job);
@@ -88,10 +88,11 @@ export class FreeTimes {
  * A job should end at its limit, if it has one. Without a limit it is expected to run for as long again as it has
  * run. A job that has not started is never near its end, because its expected end moves on with `now`.
  */
-function estimateEnd(job: JobRecord | undefined, waiting: JobRecord, now: number): number {
+function estimateEnd({ view, now }: Planning, job: JobRecord | undefined, waiting: JobRecord): number {
   if (job === undefined) return now + ASSUMED_RUN_MS;
   // Just after `now`, because it has not been told to leave yet.
-  if (backfillsFor(job, waiting)) return now + 1;
+  if (backfillsFor(job, waiting) && whyProtected(view, job, waiting, "backfill", now) === null)
+    return now + 1;
   const ranMs = job.state.kind === "running" ? now - job.state.startedAt : 0;
   const limitMs = (job.spec.maxRunSeconds ?? 0) * 1_000;
   return runsUntil(job) ?? now + Math.max(ranMs, ASSUMED_RUN_MS, limitMs);

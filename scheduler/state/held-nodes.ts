@@ -49,14 +49,15 @@ export function listHeldNodes(
   return representatives(view.indexedQueue()).flatMap((job) => findHeldNodes(view, job, now) ?? []);
 }
 
-/** The jobs with a short time limit that have come to the nodes to which this one waits to return, unless they outrank it. */
+/** The jobs with a short time limit that have come to the nodes to which this one waits to return, except by priority. */
 function listShortJobs(view: View, victim: JobRecord): readonly JobRecord[] {
   const reservation = findReservation(victim);
   if (reservation?.kind !== "return") return [];
   const isNew = (job: JobRecord): boolean =>
     (activeAttempt(job)?.placedAt ?? 0) >= (victim.preempted?.at ?? 0);
   return listJobsOn(view, reservation.parts).filter(
-    (job) => hasShortLimit(job) && isNew(job) && !isLessUrgent(victim, job),
+    (job) =>
+      hasShortLimit(job) && isNew(job) && (job.id === victim.preempted?.by || !isLessUrgent(victim, job)),
   );
 }
 
