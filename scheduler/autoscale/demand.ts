@@ -27,6 +27,7 @@ import { nextAttempt } from "../state/numbering.ts";
 import { accessIn } from "../state/reservation.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { listHeldNodes, type HeldNodes } from "../state/held-nodes.ts";
+import { mayFitNewMachine } from "../model/job/disk-shortage.ts";
 
 /** What the waiting jobs would start on. */
 export interface Demand {
@@ -166,10 +167,10 @@ class Growth {
   complete(job: JobRecord, fits: number, helps: () => boolean): boolean {
     const { spec } = job;
     const plan = this.#view.cloud.plans.get(spec.pool);
-    if (this.#isGrowing || plan === undefined) return false;
+    if (this.#isGrowing || plan === undefined || !mayFitNewMachine(job)) return false;
     const countIn = ({ name }: Choice): number =>
       countNodes(
-        [...this.#draft.groups(spec)].filter(
+        [...this.#draft.groups(job)].filter(
           ({ traits }) => traits.kind?.choice === name && firstObjection(traits, job) === null,
         ),
       );

@@ -130,7 +130,7 @@ function shorterLimit(forecast: Forecast, job: JobRecord): readonly Change[] {
 
 function otherPools(forecast: Forecast, job: JobRecord): readonly Change[] {
   const pools = new Set<string>();
-  for (const { traits } of forecast.view.freeCapacities().groups(job.spec))
+  for (const { traits } of forecast.view.freeCapacities().groups(job))
     if (traits.pool !== null) pools.add(traits.pool);
   pools.delete(job.spec.pool);
   return [...pools]
@@ -187,7 +187,7 @@ function pointsToReplace(
 /** The lowest priority, in points, at which the job could clear enough nodes if nothing were promised to others. */
 function pointsToClear(view: PlanView, job: JobRecord): number {
   const nodes: number[] = [];
-  for (const group of view.freeCapacities().groups(job.spec)) {
+  for (const group of view.freeCapacities().groups(job)) {
     if (!isOpenTo(group.traits, job)) continue;
     for (const node of group.nodes()) nodes.push(pointsToClearNodes(view, job, node));
   }
@@ -251,7 +251,7 @@ function endOfOther(forecast: Forecast, job: JobRecord): readonly Change[] {
 /** Jobs without which there would be enough nodes. A job may come more than once. */
 function* thoseInTheWay(view: PlanView, job: JobRecord): Generator<JobId> {
   const { spec } = job;
-  const groups = [...view.freeCapacities().groups(job.spec)].filter(({ traits }) => isOpenTo(traits, job));
+  const groups = [...view.freeCapacities().groups(job)].filter(({ traits }) => isOpenTo(traits, job));
   const fitting = groups.filter(({ traits }) => shapeFilter.check(traits, job));
   const missing = spec.nodeCount - fitting.reduce((sum, { size }) => sum + size, 0);
   /** For each job, how many more nodes would have capacity without it. */

@@ -63,6 +63,7 @@ export class Forecast {
       if (command.kind === "placeGang" && command.job === id)
         return { kind: "starts", ...choiceOf(command), parts: command.parts };
       if (command.kind !== "makeRoom" || command.job !== id || command.freeAt !== null) continue;
+      if (command.room.length === 0) break;
       const victims = command.victims.map(({ job }) => job);
       return { kind: "getsRoom", ...choiceOf(command), victims, nodes: command.room.map(({ node }) => node) };
     }

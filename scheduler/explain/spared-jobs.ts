@@ -27,7 +27,7 @@ interface Search {
 export function findObstacles(view: PlanView, job: JobRecord): ReadonlyMap<JobRecord, FreeCapacity> {
   const { shape } = job.spec;
   const releases = new PendingReleases();
-  const groups = [...view.freeCapacities().groups(job.spec)].filter(({ traits }) => isOpenTo(traits, job));
+  const groups = [...view.freeCapacities().groups(job)].filter(({ traits }) => isOpenTo(traits, job));
   const obstacles = new Map<JobRecord, FreeCapacity>();
   for (const node of groups.flatMap((group) => [...group.nodes()])) {
     const ids = node.holders.map((holder) => holder.job);

@@ -16,13 +16,16 @@ import { isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
 import type { StateView } from "../state/state-view.ts";
 import { count } from "./demand.ts";
+import { mayFitNewMachine } from "../model/job/disk-shortage.ts";
 
 /** Says when the job falls back to dedicated machines, and how its pool is scaling up. Each clause follows a `; `. */
 export function describeSupply(view: StateView, job: JobRecord, now: number): string {
   const until = waitsForSpotUntil(view, job);
   const parts = [
     ...(until === null ? [] : [`falls back to dedicated machines at ${formatInstant(until)}`]),
-    ...partsOf(view, job.spec.pool, now),
+    ...(mayFitNewMachine(job)
+      ? partsOf(view, job.spec.pool, now)
+      : ["its pool orders no more machines for it, because new ones lack the disk space too"]),
   ];
   return parts.map((part) => `; ${part}`).join("");
 }

@@ -293,7 +293,7 @@ function waitsForResources(
   because: string | null,
 ): Extract<WaitReason, { kind: "resources" }> {
   const { spec } = job;
-  const all = [...draftBeside(view).groups(job.spec)].map((group) => filterGroup(group, job)).toSorted(byUse);
+  const all = [...draftBeside(view).groups(job)].map((group) => filterGroup(group, job)).toSorted(byUse);
   const inPool = nearestToFit(
     all.filter((group) => group.isInPool),
     spec,

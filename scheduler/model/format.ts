@@ -120,6 +120,7 @@ const FEATURES = {
   shortJobs: 8,
   tmpResults: 8,
   unreadableResults: 8,
+  diskShortages: 9,
   lapsedReservations: 9,
   resumeChoice: 9,
   vainPreemptions: 9,

@@ -276,6 +276,8 @@ export const partReport = z.discriminatedUnion("kind", [
     outage: z.enum(["engine", "registry", "code", "storage", "pool"]).exactOptional(),
     /** Format 7. */
     blame: z.enum(IMAGE_BLAMES).exactOptional(),
+    /** Its disk lacks the space for the part's copies, which need this much. With `outage`, other jobs will free it. Format 9. */
+    neededBytes: count.exactOptional(),
   }),
   /** When the job had saved its work (Unix ms, by the node's clock), and how long that took if it has marked the beginning. */
   z.object({

@@ -1,5 +1,5 @@
 import type { JobId, NodeId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import type { JobRecord, JobSpec } from "../model/job/job.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import { allocationsBy, type Allocation, type PlacedGang, offersAllGpus } from "../state/capacity.ts";
 import type { NodeGroup, NodeIndex } from "../state/indexes/node-index.ts";
@@ -46,8 +46,8 @@ export class Draft {
     return this.#index().nodes();
   }
 
-  groups(spec?: JobSpec): Iterable<NodeGroup> {
-    return this.#index().groups(spec);
+  groups(job?: Pick<JobRecord, "spec" | "diskShortages">): Iterable<NodeGroup> {
+    return this.#index().groups(job);
   }
 
   /** The loss to others if this job goes to a node where it fits: see `Losses`. */

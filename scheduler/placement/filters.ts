@@ -1,6 +1,7 @@
 import type { Applicant } from "../state/reservation.ts";
 import type { Traits } from "../state/planning/free-capacity.ts";
 import type { Filter } from "./filter.ts";
+import { disk } from "./filters/disk.ts";
 import { drained } from "./filters/drained.ts";
 import { environment } from "./filters/environment.ts";
 import { kind } from "./filters/kind.ts";
@@ -20,6 +21,7 @@ export const FILTERS: readonly Filter[] = [
   ready,
   drained,
   reserved,
+  disk,
   shape,
   ports,
 ];

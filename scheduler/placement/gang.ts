@@ -41,7 +41,7 @@ export function findPlacement(
   mayTake: (spec: JobSpec, gpus: number) => boolean = () => true,
 ): Placement {
   const { spec } = job;
-  const groups = [...draft.groups(job.spec)].filter(({ traits }) => firstObjection(traits, job) === null);
+  const groups = [...draft.groups(job)].filter(({ traits }) => firstObjection(traits, job) === null);
   const allowed = byDomain(groups, spec.sameLabel);
   const fits = Math.max(0, ...allowed.map(countNodes));
   if (fits < spec.nodeCount) return { kind: "waits", fits };

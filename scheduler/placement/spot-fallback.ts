@@ -129,7 +129,7 @@ function canLeave(view: PlanView, { spec }: JobRecord): boolean {
 
 /** Whether the pool has, or may have, enough machines of the kind that the job asks for, if nothing else ran there. */
 function hasSuch(view: PlanView, spec: JobSpec): boolean {
-  const there = Iterator.from(new Draft(view).groups(spec))
+  const there = Iterator.from(new Draft(view).groups({ spec }))
     .filter(({ traits }) => allowsName(spec, traits.name))
     .filter(({ traits }) => traits.pool === spec.pool && traits.kind !== null && suits(traits.kind, spec))
     .reduce((sum, { size }) => sum + size, 0);

@@ -64,7 +64,7 @@ export class PreemptionCandidates {
     this.#pendingReleases = pendingReleases;
     this.#seen = this.#countChanges();
     const { job } = preemptor;
-    for (const group of plan.draft.groups(job.spec)) {
+    for (const group of plan.draft.groups(job)) {
       if (isOpenTo(group.traits, job)) for (const node of group.nodes()) this.#add(node);
     }
   }

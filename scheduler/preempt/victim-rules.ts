@@ -17,6 +17,7 @@ import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
 import { holdingOf, plus, requestedBy, type Holding } from "./shares.ts";
 import { whyNoReturn } from "./returns.ts";
+import { disk } from "../placement/filters/disk.ts";
 
 /** The rules of a fair pool for jobs of equal priority, in the order in which they are tried. */
 export const RULES_AMONG_EQUALS = ["consolidation", "fairShare", "longJob", "shortJob"] as const;
@@ -192,8 +193,10 @@ function listOwnLongJobs(search: Search): readonly Target[] {
   );
 }
 
-function countFreeGpus({ job: { spec }, plan }: Search): number {
-  const groups = [...plan.draft.groups(spec)].filter(({ traits }) => traits.pool === spec.pool);
+function countFreeGpus({ job, plan }: Search): number {
+  const groups = [...plan.draft.groups(job)].filter(
+    ({ traits }) => traits.pool === job.spec.pool && disk.check(traits, job),
+  );
   return groups.reduce((sum, { size, traits }) => sum + size * traits.freeGpus, 0);
 }
 

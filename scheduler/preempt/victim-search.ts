@@ -12,6 +12,7 @@ import { isOfShortKind, isShort } from "./idle-gpus.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import { buildRule, outranksRunningJob, type SearchRule, type Unprotected } from "./victim-rules.ts";
+import { nameDiskShortages } from "../model/job/disk-shortage.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;
@@ -126,7 +127,7 @@ export class VictimSearch {
 
 /** Equal for jobs of one priority that the filters let onto the same nodes. Gangs of all sizes share their candidates. */
 function candidatesKey(job: JobRecord): string {
-  return `${ownerOf(job)} ${requestOf({ ...job.spec, nodeCount: 1 })}`;
+  return `${ownerOf(job)} ${requestOf({ ...job.spec, nodeCount: 1 })}${nameDiskShortages(job)}`;
 }
 
 function chainKey({ spec }: JobRecord): string {

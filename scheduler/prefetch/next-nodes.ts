@@ -196,7 +196,7 @@ class Guesses {
 
   /** The nodes that would take a part if they were empty: at most one more than the job needs. */
   #findPossibleNodes(job: JobRecord): readonly FreeCapacity[] {
-    return Iterator.from(this.#draft.groups(job.spec))
+    return Iterator.from(this.#draft.groups(job))
       .filter(({ traits }) => isOpenTo(traits, job))
       .flatMap((group) => group.nodes())
       .filter(({ record }) => isLargeEnough(record, job.spec.shape))

@@ -40,6 +40,7 @@ import { noteResultCopy } from "./files/results.ts";
 import { noteHang } from "./apply/hangs.ts";
 import { noteRungs } from "./apply/early-stopping.ts";
 import { noteCopies, prepareHolders } from "./artifacts/record-holders.ts";
+import { failForSpace, noteDiskSpace } from "./apply/disk-shortages.ts";
 
 /**
  * Applies the command committed at raft index `index`. Deterministic: equal states and equal commands give equal
@@ -163,6 +164,10 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return beginDue(state, command);
     case "cancelLate":
       return cancelLate(state, command);
+    case "noteDiskSpace":
+      return noteDiskSpace(state, command);
+    case "failForSpace":
+      return failForSpace(state, command);
     case "leaveSpot":
       return leaveSpot(state, command);
     case "removeJobs":

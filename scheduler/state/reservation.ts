@@ -5,7 +5,7 @@ import type { Reservation } from "../model/node/reservation.ts";
 import type { PlanView } from "./planning/what-if.ts";
 
 /** Who asks for nodes, and what for. */
-export type Applicant = Pick<JobRecord, "spec" | "submittedBy">;
+export type Applicant = Pick<JobRecord, "spec" | "submittedBy" | "diskShortages">;
 
 /** @param whom as in `Reservation` */
 export function isFor(whom: readonly string[], { submittedBy, spec }: Applicant): boolean {

@@ -193,6 +193,8 @@ export interface StateView {
    * from spot machines to dedicated ones (see `mayLeaveSpot`). For some of them it is too early.
    */
   risingJobs(): Iterable<JobRecord>;
+  /** Queued jobs with `diskShortages`. */
+  jobsShortOfSpace(): Iterable<JobRecord>;
   /** See `isLongRunner`. */
   yieldingJobs(): Iterable<JobRecord>;
   readonly saving: Omit<SavingIndex, "move">;

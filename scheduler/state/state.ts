@@ -212,6 +212,9 @@ export class State implements StateView {
   endingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.ending();
   }
+  jobsShortOfSpace(): Iterable<JobRecord> {
+    return this.#jobIndex.shortOfSpace();
+  }
   yieldingJobs(): Iterable<JobRecord> {
     return this.#jobIndex.yielding();
   }

@@ -8,7 +8,7 @@ type Kind = JobState["kind"];
 
 /** The states that may follow each state. A move within a state replaces its data, such as the progress of a part. */
 const MOVES: Readonly<Record<Kind, readonly Kind[]>> = {
-  queued: ["queued", "starting", "cancelled"],
+  queued: ["queued", "starting", "failed", "cancelled"],
   starting: ["starting", "running", "terminating"],
   running: ["running", "terminating"],
   terminating: ["terminating", "queued", "succeeded", "failed", "cancelled"],

@@ -16,6 +16,7 @@ const DECISION_KINDS: ReadonlySet<Command["kind"]> = new Set([
   "moveGang",
   "startGang",
   "cancelLate",
+  "failForSpace",
   "beginDue",
   "placeGang",
   "makeRoom",

@@ -25,6 +25,7 @@ import type { State } from "../state.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 import { reopenJob } from "../transition.ts";
 import { unpinImage } from "./pin-image.ts";
+import { withDiskShortages } from "../../model/job/disk-shortage.ts";
 
 /** Queues a running or ended job again under its number. Of an array or a sweep, it requeues the jobs that have nodes. */
 export function requeue(
@@ -88,7 +89,7 @@ function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
   const mustWait = spec.checkpoint !== undefined && awaitsReports(state, job);
   reopenJob(state, {
     ...(mustWait && { held: REPORT_HOLD }),
-    ...unpinImage(state, untallyItems(state, job)),
+    ...unpinImage(state, untallyItems(state, withDiskShortages(job, []))),
     spec: confineByName(state.mesh, specBy(spec), submittedBy),
     state: {
       kind: "queued",

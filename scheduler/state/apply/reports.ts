@@ -45,6 +45,7 @@ import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 import { afterLostUpload } from "../artifacts/lost.ts";
 import { pinImage } from "./pin-image.ts";
 import { withDetails, type EndedDetails } from "../../model/job/job-change.ts";
+import { afterRefusalForSpace, withRefusalForSpace } from "./disk-shortages.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;
 type Report<Kind> = Extract<PartReport, { readonly kind: Kind }>;
@@ -253,13 +254,25 @@ function withMark(view: State, job: JobRecord, at: number, unsavedFrom?: number)
 }
 
 /** Nothing was started on the node, so its part is gone at once. */
-function takeRefused({ state, job, current, part, at }: Context, report: Report<"refused">): ApplyResult {
-  const { kind: _, reason, outage, blame, ...network } = report;
+function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
+  const { state, current, part, at } = context;
+  const { kind: _, reason, outage, blame, neededBytes, ...network } = report;
   if (part.progress.kind === "exited" || part.progress.kind === "stopped") return APPLIED;
+  const lacksSpace = neededBytes !== undefined && supports(state, "diskShortages");
+  const job = lacksSpace
+    ? withRefusalForSpace(
+        state,
+        context.job,
+        { node: part.node, bytes: neededBytes, isFinal: outage === undefined },
+        at,
+      )
+    : context.job;
   if (outage === "engine") noteEngineOutage(state, part.node, at, reason);
   const attempt = { ...withProgress(current.attempt, part, { kind: "stopped", exits: [] }), ...network };
   if (current.kind === "terminating") {
     settle(state, job, withAttempt(current, attempt), at);
+  } else if (lacksSpace) {
+    settle(state, job, terminating(current, attempt, afterRefusalForSpace(part.node, reason)), at);
   } else if (outage !== undefined && supports(state, "volumes")) {
     const outcome =
       (outage === "code" ? afterLostUpload(state, job) : null) ?? afterOutage(job, outage, part.node, reason);

@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
 import { nodeId, type NodeId } from "../../model/ids.ts";
-import type { JobSpec } from "../../model/job/job.ts";
+import type { JobRecord } from "../../model/job/job.ts";
 import type { Traits, FreeCapacity } from "../planning/free-capacity.ts";
 
 const { default: BTree } = sortedBTree;
@@ -39,11 +39,14 @@ export class NodeIndex {
     return this.#byName.values();
   }
 
-  /** Each node that the job names is a group of its own. */
-  groups({ nodeNames }: Pick<JobSpec, "nodeNames"> = {}): Iterable<NodeGroup> {
-    if (nodeNames === undefined) return this.#groups.values();
-    const { only = [], except = [] } = nodeNames;
-    const named = [...new Set([...only, ...except])].flatMap((name) => this.get(nodeId(name)) ?? []);
+  /** Each node that the job names or avoids is a group of its own. */
+  groups(job?: Pick<JobRecord, "spec" | "diskShortages">): Iterable<NodeGroup> {
+    if ((job?.spec.nodeNames ?? job?.diskShortages) === undefined) return this.#groups.values();
+    const { only = [], except = [] } = job?.spec.nodeNames ?? {};
+    const avoided = job?.diskShortages?.map(({ node }) => node) ?? [];
+    const named = [...new Set([...only, ...except, ...avoided])].flatMap(
+      (name) => this.get(nodeId(name)) ?? [],
+    );
     const others = this.copy();
     for (const { record } of named) others.remove(record.id);
     return [

@@ -12,8 +12,8 @@ const START_MS_MAX = 15 * MINUTE_MS;
 const RETURN_MS_MAX = 35 * MINUTE_MS;
 /** In one day, for one job or array that does not start. */
 const VAIN_STOPS_MAX = { asShortJob: 1, inAll: 7, inFourMinutes: 2 };
-/** For each node of a job: two that refuse it, and one whose place an operator or another job has taken. */
-const VAIN_ORDERS_MAX = 3;
+/** For each node of each job or array. */
+const VAIN_ORDERS_MAX = 2;
 
 export const MARKS = [
   "a gang returns after a short job",
@@ -48,9 +48,9 @@ export class Promises implements Observer {
   /** The stops whose preemptor has not started since. */
   #stops: readonly Stop[] = [];
   readonly #absences = new Map<JobId, Absence>();
-  /** The machines that no job has used, with the name of the job for which they were ordered. */
-  readonly #unused = new Map<NodeId, string>();
-  readonly #vainOrders = new Map<string, number>();
+  /** The machines that were ordered for a job, and that none has used. */
+  readonly #unused = new Set<NodeId>();
+  #vainOrders = 0;
   readonly #refused = new Set<JobId>();
 
   constructor(verdict: Verdict, world: () => World) {
@@ -91,7 +91,7 @@ export class Promises implements Observer {
     const { state } = world;
     for (const { name, probation, state: machine } of state.cloud.machines.values())
       if (machine.kind !== "joined" && machine.kind !== "unwanted" && probation?.job !== undefined)
-        this.#unused.set(name, world.job(probation.job).spec.name);
+        this.#unused.add(name);
     for (const job of state.queuedJobs()) this.#checkStart(job);
     for (const [id, absence] of this.#absences) this.#checkReturn(world.job(id), absence);
     for (const node of state.nodes.values())
@@ -115,7 +115,8 @@ export class Promises implements Observer {
     const lent = nodes.filter((node) =>
       this.#listClaims(node, job).every((other) => this.#mayBackfill(job, other)),
     ).length;
-    const rentable = this.#countRentable(job);
+    // The holder of a reservation would take a new machine too.
+    const rentable = nodes.length > free ? 0 : this.#countRentable(job);
     // A gang that is to return waits for its own nodes.
     if (Math.max(free + rentable, lent) < nodeCount || findReservation(job)?.kind === "return")
       return void this.#startableSince.delete(job.id);
@@ -170,8 +171,14 @@ export class Promises implements Observer {
     for (const { job: victim, returnsAt } of victims) {
       const isShort = returnsAt !== undefined;
       const nodes = world.attempt(victim).parts.map(({ node }) => node);
-      this.#stops = [...this.#stops, { at, victim, by, isShort, nodes }];
-      const same = this.#stops.filter((stop) => stop.victim === victim && stop.by.spec.name === by.spec.name);
+      const newest = { at, victim, by, isShort, nodes };
+      this.#stops = [...this.#stops, newest];
+      const same = this.#stops.filter(
+        (stop) =>
+          stop.victim === victim &&
+          stop.by.spec.name === by.spec.name &&
+          (stop === newest || this.#hasFailed(stop)),
+      );
       const counts = {
         inAll: same.length,
         asShortJob: same.filter((stop) => stop.isShort).length,
@@ -190,6 +197,11 @@ export class Promises implements Observer {
         isExcused: false,
       });
     }
+  }
+
+  /** Whether the attempt for which the victim was stopped has ended. */
+  #hasFailed({ by, at }: Stop): boolean {
+    return (this.#world().job(by.id).history.at(-1)?.endedAt ?? 0) > at;
   }
 
   /** An operator has closed these nodes. */
@@ -220,15 +232,10 @@ export class Promises implements Observer {
     for (const [id, { nodes, isExcused }] of this.#absences)
       if (nodes.includes(machine) && !isExcused)
         this.#verdict.fail("no machine is deleted before a gang's return", `${machine}, of job ${id}`);
-    const name = this.#unused.get(machine);
-    if (name === undefined) return;
-    const count = (this.#vainOrders.get(name) ?? 0) + 1;
-    this.#vainOrders.set(name, count);
-    if (count > VAIN_ORDERS_MAX * world.findSubmit({ spec: { name } } as JobRecord).nodeCount)
-      this.#verdict.fail(
-        "no machine is ordered in vain again and again",
-        `${count} for the jobs named ${name}`,
-      );
+    if (this.#unused.has(machine)) this.#vainOrders++;
+    const submits = world.scenario.faults.filter((fault) => fault.kind === "submit");
+    if (this.#vainOrders > submits.reduce((sum, { nodeCount }) => sum + VAIN_ORDERS_MAX * nodeCount, 0))
+      this.#verdict.fail("no machine is ordered in vain again and again", `${this.#vainOrders} machines`);
   }
 
   /** A job fails for space only if too few disks could hold it. Operators may have filled and cleaned a disk since. */

@@ -8,6 +8,9 @@ import { MARKS, Promises } from "./promises.ts";
 import { drawScenario, MINUTE_MS, RUN_MS, type Scenario } from "./scenario.ts";
 import { World } from "./world.ts";
 
+/** In a day. A job whose registry is down takes about 1,000. */
+const COMMANDS_MAX = 50_000;
+
 /** A day of one pool with all features of the scheduler at once. See docs/internals/testing.md. */
 export const simulator = simulatorOf({
   script: "sim:waiting",
@@ -30,6 +33,7 @@ async function simulate(scenario: Scenario, print?: (line: string) => void): Pro
   });
   const look = (): void => {
     promises.look();
+    if (world.log.length > COMMANDS_MAX) verdict.fail("the log stays small", `${world.log.length} commands`);
     clock.after(MINUTE_MS, look);
   };
   print?.(JSON.stringify(scenario));

@@ -12,6 +12,7 @@ import type { Clock } from "../clock.ts";
 import { DISK_BYTES, HOUR_MS, MINUTE_MS, type Operation, type Scenario, type Submit } from "./scenario.ts";
 import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { dueCopies } from "../../../scheduler/state/artifacts/plan.ts";
+import { findFreedDisks } from "../../../scheduler/state/apply/disk-shortages.ts";
 
 export const POOL = poolId("gpus");
 const EPOCH_MS = 1_700_000_000_000;
@@ -87,6 +88,7 @@ export class World extends TestCluster {
         fault.kind === "submit" ? this.#submit(fault) : this.#operate(fault),
       );
     this.#schedule();
+    this.#watchDisks();
   }
 
   findSubmit({ spec }: Pick<JobRecord, "spec">): Submit {
@@ -121,6 +123,16 @@ export class World extends TestCluster {
     if (this.#begun.has(what)) return;
     this.#begun.add(what);
     act();
+  }
+
+  /** The leader's look at the space that nodes report. */
+  #watchDisks(): void {
+    const freeBytesOn = (node: NodeId): number | null =>
+      this.state.nodes.has(node) ? this.spaceOn(node) : null;
+    const commands = findFreedDisks(this.state, freeBytesOn, this.now);
+    for (const command of commands) this.must(command);
+    if (commands.length > 0) this.#schedule();
+    this.#clock.after(MINUTE_MS / 2, () => this.#watchDisks());
   }
 
   #schedule(): void {
@@ -243,7 +255,7 @@ export class World extends TestCluster {
         reason: "no space",
         neededBytes: copyBytes,
         ...outage,
-      } as PartReport);
+      });
       return false;
     }
     for (const node of nodes) this.#copies.set(node, new Set(this.#copies.get(node)).add(job.id));

@@ -250,7 +250,7 @@ function reportOf(state: JobState["kind"] | undefined, c: number, d: number): Pa
   if (c % 12 === 11) return pickFrom(anything, Math.floor(c / 12));
   switch (state) {
     case "starting":
-      return { kind: "prepared" };
+      return d % 13 === 0 ? { kind: "refused", reason: "no space", neededBytes: 100 } : { kind: "prepared" };
     case "running":
       return { kind: "exited", exits };
     default:

@@ -4,7 +4,7 @@ import { indexSet } from "../../../model/index-set.ts";
 import { requeueOf, type JobUpdate } from "../../../model/job/job-change.ts";
 import { DEPENDENCY_RULES, PRIORITIES, type ArrayShape, type JobSpec } from "../../../model/job/job.ts";
 import { PURGE_AFTER_MS } from "../../apply/purge.ts";
-import { pickFrom, someJob, USERS, type Draw, type Fields, type Generators } from "./draw.fixture.ts";
+import { NODES, pickFrom, someJob, USERS, type Draw, type Fields, type Generators } from "./draw.fixture.ts";
 import { drawSpec } from "./specs.fixture.ts";
 
 const SWEEP = { name: "search", file: "", trials: 3, atOnce: 2 };
@@ -43,6 +43,19 @@ export const JOB_GENERATORS = {
   },
   beginDue: { weight: 3, needs: "jobChanges", make: () => ({}) },
   cancelLate: { weight: 3, make: () => ({}) },
+  noteDiskSpace: {
+    weight: 2,
+    needs: "diskShortages",
+    make: ({ a, b }) => ({ node: pickFrom(NODES, a), bytes: b % 200 }),
+  },
+  failForSpace: {
+    weight: 3,
+    needs: "diskShortages",
+    make: ({ state, a }) => {
+      const job = someJob(state, a, [...state.jobsShortOfSpace()]);
+      return { job, attempt: state.job(job)?.attempts ?? 0 };
+    },
+  },
   leaveSpot: {
     weight: 3,
     make: ({ state, a }) => {

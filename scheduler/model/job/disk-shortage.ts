@@ -1,0 +1,60 @@
+import type { JobId, NodeId } from "../ids.ts";
+import type { JobRecord } from "./job.ts";
+
+/** A node has refused a job for lack of disk space. The job avoids it until it has the space. Format 9. */
+export interface DiskShortage {
+  readonly node: NodeId;
+  /** What all of the job's copies there need. */
+  readonly bytes: number;
+  /** The job does not try the node before then (Unix ms), so that one which overstates its space causes no loop. */
+  readonly notBefore: number;
+  /** The node lacks them even without its other jobs. */
+  readonly isFinal?: true;
+  /** Set beside `isFinal` if the node is a new machine of its pool. Further ones are likely to be as small. */
+  readonly isOfNewMachine?: true;
+}
+
+/** Ends the shortages that the node no longer has. */
+export interface NoteDiskSpace {
+  readonly kind: "noteDiskSpace";
+  readonly at: number;
+  readonly node: NodeId;
+  /** How much a job may copy to it now. */
+  readonly bytes: number;
+}
+
+/** Fails a queued job for which too few nodes can have the space. */
+export interface FailForSpace {
+  readonly kind: "failForSpace";
+  readonly at: number;
+  readonly job: JobId;
+  /** The number of its newest attempt. */
+  readonly attempt: number;
+}
+
+type Refused = Pick<JobRecord, "diskShortages">;
+
+/** After so many, a pool orders no more machines for the job. */
+export const NEW_MACHINES_SHORT_MAX = 2;
+
+export function findDiskShortage({ diskShortages }: Refused, node: NodeId | null): DiskShortage | undefined {
+  return diskShortages?.find((shortage) => shortage.node === node);
+}
+
+export function mayFitNewMachine({ diskShortages = [] }: Refused): boolean {
+  return diskShortages.filter(({ isOfNewMachine }) => isOfNewMachine).length < NEW_MACHINES_SHORT_MAX;
+}
+
+/** Equal for jobs that avoid the same nodes for the same cause; empty for none. */
+export function nameDiskShortages({ diskShortages = [] }: Refused): string {
+  return diskShortages
+    .map(({ node, isFinal, isOfNewMachine }) => ` not on ${node} ${isFinal} ${isOfNewMachine}`)
+    .join("");
+}
+
+export function withDiskShortages(job: JobRecord, all: readonly DiskShortage[]): JobRecord {
+  const { diskShortages: _, ...others } = job;
+  return all.length === 0
+    ? others
+    : { ...others, diskShortages: all.toSorted((a, b) => (a.node < b.node ? -1 : 1)) };
+}
