@@ -103,6 +103,7 @@ export class Agent {
       onPoolSettings: (json) => this.#followPool(json),
       statuses: () => statusesOf(this.#ledger.entries(), (entry) => this.#status(entry)),
       activities: () => activitiesOf(this.parts()),
+      freeBytes: options.storage.freeBytes,
       onOrder: (message) => this.#enqueue(message),
       onLease: () => this.#leaseMoved(),
       absentMs: () => this.#absentMs(),

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { makeFileTree } from "../../runtime/file-tree.fixture.ts";
-import { READY, type Readiness } from "../agent/part/hooks/hook.ts";
+import { READY, refuseForFullDisk, type Readiness } from "../agent/part/hooks/hook.ts";
 import { CopySpace } from "./copy-space.ts";
 
 const BLOCK = 2 ** 16;
@@ -14,9 +14,12 @@ function makeDisk(...parts: readonly string[]) {
   const statfs = vi.spyOn(fs, "statfsSync").mockImplementation(() => ({ ...disk }) as fs.StatsFs);
   onTestFinished(() => statfs.mockRestore());
   const onShort = vi.fn<(bytes: number) => void>();
+  const neighbour = { savedBlocks: 0, isStopping: false };
   const space = new CopySpace({
     folder: root,
     running: () => new Set(parts),
+    isStopping: () => neighbour.isStopping,
+    largestSaveBytes: () => neighbour.savedBlocks * BLOCK,
     listOtherCopies: () => [root],
     onShort,
   });
@@ -33,7 +36,7 @@ function makeDisk(...parts: readonly string[]) {
     };
     return space.reserve({ part: "1.1", what: "its code", bytes: blocks * BLOCK }, write, signal);
   };
-  return { disk, copy, onShort, space };
+  return { disk, copy, onShort, space, neighbour };
 }
 
 it("lets a job wait for the space of copies that began with its own", async () => {
@@ -80,17 +83,47 @@ it("takes the space of evicted caches, but evicts none for a copy larger than th
   expect(await copy(80)).toEqual(READY);
 });
 
-it("leaves a quarter of the disk to a running job, but holds up no small copy", async () => {
-  const { disk, copy } = makeDisk("1.1", "2.1");
-  expect(await copy(46)).toMatchObject({ outage: "storage" });
-  expect(await copy(45)).toEqual(READY);
+it("leaves a running job two of its saves, whatever the size of the copy, but holds up no small one", async () => {
+  const { disk, copy, space, neighbour } = makeDisk("1.1", "2.1");
+  neighbour.savedBlocks = 15;
+  expect(await copy(41)).toMatchObject({ outage: "storage", neededBytes: 41 * BLOCK });
+  expect(await copy(40)).toEqual(READY);
   disk.bavail = 11;
-  expect(await copy(1)).toEqual(READY);
+  expect(await copy(1 / 16)).toEqual(READY);
+  expect(space.freeBytes()).toBe(Math.floor(BLOCK / 10));
+});
+
+it("asks for the space of all copies of a job", async () => {
+  const { copy, neighbour } = makeDisk("1.1", "2.1");
+  neighbour.savedBlocks = 15;
+  await copy(30);
+  expect(await copy(20)).toMatchObject({ neededBytes: 50 * BLOCK });
+});
+
+it("waits for the space of a job that is stopping", async () => {
+  const { disk, copy, neighbour, onShort } = makeDisk("1.1", "2.1");
+  neighbour.isStopping = true;
+  const copying = copy(80);
+  disk.bavail = 90;
+  expect(await copying).toEqual(READY);
+  expect(onShort).not.toHaveBeenCalled();
+});
+
+it("asks for more than was free if a copy fills the disk all the same", async () => {
+  const { space } = makeDisk("1.1");
+  const wanted = { part: "1.1", what: "its code", bytes: BLOCK };
+  const refusal = await space.reserve(
+    wanted,
+    async () => refuseForFullDisk("full"),
+    new AbortController().signal,
+  );
+  expect(refusal).toEqual({ kind: "refused", reason: "full", neededBytes: 65 * BLOCK + 1 });
 });
 
 it("starts one of two jobs that each fit only alone", async () => {
   const parts = ["1.1", "2.1"];
-  const { space } = makeDisk(...parts);
+  const { space, neighbour } = makeDisk(...parts);
+  neighbour.savedBlocks = 15;
   const { signal } = new AbortController();
   const start = (part: string) =>
     space.reserve({ part, what: "its code", bytes: 60 * BLOCK }, async () => READY, signal);

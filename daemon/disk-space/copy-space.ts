@@ -2,17 +2,21 @@ import fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatBytes } from "../../runtime/byte-size.ts";
 import { unlessAborted } from "../../runtime/unless-aborted.ts";
-import type { Readiness } from "../agent/part/hooks/hook.ts";
+import { hasFilledDisk, type Readiness } from "../agent/part/hooks/hook.ts";
 import { runScript } from "../agent/part/hooks/run-script.ts";
 import type { WantedCopy } from "../agent/part/job-storage.ts";
-import { hasSpace, keptFreeBytes, neighboursBytes } from "../artifacts/trees/block-store.ts";
+import { hasSpace, keptFreeBytes } from "../artifacts/trees/block-store.ts";
 import { diskUseOf } from "./disk-use.ts";
 
 /** The collector evicts at most every 30 s. */
 export const EVICTION_MS_MAX = 45_000;
 const LOOK_MS = 1_000;
-/** Beside other jobs, a copy leaves this multiple of its size free, up to `neighboursBytes`. So a small copy does not wait. */
-export const FREE_PER_COPIED_BYTE = 10;
+/** A stopping job has its grace period, and then replicates its last save. */
+const STOP_MS_MAX = 600_000;
+/** Beside other jobs, a copy leaves so many of their largest saves free, and at least this share of the disk. */
+export const MARGIN = { saves: 2, share: 1 / 20 } as const;
+/** A copy of up to this share of the disk, such as a job's code, may use that margin. */
+export const SMALL_COPY_SHARE = 1 / 1_000;
 
 /** Succeeds if a file of $1 can be cloned into the folder $2. */
 const TRY_REFLINK = `probe=$(mktemp -p "$2") || exit
@@ -24,6 +28,9 @@ interface CopySpaceOptions {
   readonly folder: string;
   /** The parts that have not stopped on this node. */
   readonly running: () => ReadonlySet<string>;
+  readonly isStopping: (part: string) => boolean;
+  /** 0 if the part has not saved. */
+  readonly largestSaveBytes: (part: string) => number;
   /** The copies that are deleted when all parts but this one have ended. */
   readonly listOtherCopies: (part: string) => readonly string[];
   /** Asks the collector to evict caches until so many bytes are free. */
@@ -37,6 +44,8 @@ export class CopySpace {
   readonly #reserved = new Map<Promise<Readiness>, WantedCopy>();
   /** Parts that go back to the queue. No space is kept for them, or jobs that start together would all wait for each other. */
   #leaving = new Set<string>();
+  /** By part: the bytes of its copies so far, which its next attempt needs again. */
+  readonly #copiedBytes = new Map<string, number>();
 
   constructor(options: CopySpaceOptions) {
     this.#options = options;
@@ -50,9 +59,21 @@ export class CopySpace {
     return bytes;
   }
 
+  /** As `JobStorage.freeBytes`. */
+  freeBytes(): number | undefined {
+    try {
+      return this.#measureFreeBytes(null);
+    } catch {
+      // The node reports a disk that it cannot read as a fault, and must go on renewing its lease.
+      return undefined;
+    }
+  }
+
   /** As `JobStorage.withSpace`. */
   async reserve(wanted: WantedCopy, copy: () => Promise<Readiness>, signal: AbortSignal): Promise<Readiness> {
-    let hasAwaitedEviction = false;
+    const { running, isStopping } = this.#options;
+    const stopsEndMs = performance.now() + STOP_MS_MAX;
+    let evictionEndsMs: number | undefined;
     while (!this.#fits(wanted)) {
       if (this.#reserved.size > 0) {
         // The written part of a copy in progress counts twice, so the shortage is certain only after its end.
@@ -60,60 +81,84 @@ export class CopySpace {
         signal.throwIfAborted();
         continue;
       }
-      const isEvicting = this.#askForEviction(wanted);
-      this.#leaving = this.#leaving.intersection(this.#options.running()).add(wanted.part);
-      const refusal = await this.#refuse(wanted);
-      if ("outage" in refusal) return refusal;
-      this.#leaving.delete(wanted.part);
-      if (!isEvicting || hasAwaitedEviction) return refusal;
-      const endMs = performance.now() + EVICTION_MS_MAX;
-      while (!this.#fits(wanted) && performance.now() < endMs) await sleep(LOOK_MS, undefined, { signal });
-      hasAwaitedEviction = true;
+      // After a refusal, a job that this one has preempted would return and take its space again.
+      const awaitsStop = running()
+        .values()
+        .some((other) => other !== wanted.part && isStopping(other));
+      if (performance.now() >= (awaitsStop ? stopsEndMs : (evictionEndsMs ?? 0))) {
+        const isEvicting = this.#askForEviction(wanted);
+        const refusal = await this.#refuse(wanted);
+        if ("outage" in refusal || !isEvicting || evictionEndsMs !== undefined) return refusal;
+        this.#leaving.delete(wanted.part);
+        evictionEndsMs = performance.now() + EVICTION_MS_MAX;
+      }
+      await sleep(LOOK_MS, undefined, { signal });
     }
+    return this.#copy(wanted, copy);
+  }
+
+  async #copy(wanted: WantedCopy, copy: () => Promise<Readiness>): Promise<Readiness> {
+    const { part, bytes } = wanted;
+    const running = this.#options.running();
+    for (const known of this.#copiedBytes.keys()) if (!running.has(known)) this.#copiedBytes.delete(known);
+    const earlierBytes = this.#copiedBytes.get(part) ?? 0;
+    this.#copiedBytes.set(part, earlierBytes + bytes);
+    const freeBytes = this.#measureFreeBytes(part);
     const copying: Promise<Readiness> = copy().finally(() => this.#reserved.delete(copying));
     this.#reserved.set(copying, wanted);
-    return copying;
+    const readiness = await copying;
+    if (!hasFilledDisk(readiness)) return readiness;
+    // The copy is larger than its size said, or others have written meanwhile.
+    const outage = this.#listNeighbours(part).length > 0 && { outage: "storage" as const };
+    return { ...readiness, neededBytes: earlierBytes + freeBytes + 1, ...outage };
   }
 
-  #fits(wanted: WantedCopy): boolean {
+  #fits({ part, bytes }: WantedCopy): boolean {
+    return bytes <= this.#measureFreeBytes(part);
+  }
+
+  /** How much the part may copy now; null stands for a new one. */
+  #measureFreeBytes(part: string | null): number {
     const disk = fs.statfsSync(this.#options.folder);
     const reservedBytes = this.#reserved.values().reduce((sum, copy) => sum + copy.bytes, 0);
-    return disk.bavail * disk.bsize - reservedBytes >= this.#freeBytesMin(disk, wanted);
+    const freeBytes = disk.bavail * disk.bsize - reservedBytes;
+    const smallBytes = Math.min(freeBytes - keptFreeBytes(disk), SMALL_COPY_SHARE * disk.blocks * disk.bsize);
+    return Math.floor(Math.max(0, smallBytes, freeBytes - this.#measureMargin(disk, part)));
   }
 
-  #freeBytesMin(disk: fs.StatsFs, { part, bytes }: WantedCopy): number {
-    const hasNeighbours = [...this.#options.running()].some(
-      (other) => other !== part && !this.#leaving.has(other),
-    );
-    const forNeighbours = hasNeighbours ? Math.min(bytes * FREE_PER_COPIED_BYTE, neighboursBytes(disk)) : 0;
-    return bytes + Math.max(keptFreeBytes(disk), forNeighbours);
+  #measureMargin(disk: fs.StatsFs, part: string | null): number {
+    const neighbours = this.#listNeighbours(part);
+    if (neighbours.length === 0) return keptFreeBytes(disk);
+    const savedBytes = neighbours.reduce((sum, other) => sum + this.#options.largestSaveBytes(other), 0);
+    return Math.max(MARGIN.saves * savedBytes, Math.ceil(MARGIN.share * disk.blocks * disk.bsize));
+  }
+
+  #listNeighbours(part: string | null): readonly string[] {
+    return [...this.#options.running()].filter((other) => other !== part && !this.#leaving.has(other));
   }
 
   /** False if even an empty disk is too small. */
-  #askForEviction(wanted: WantedCopy): boolean {
+  #askForEviction({ part, bytes }: WantedCopy): boolean {
     const disk = fs.statfsSync(this.#options.folder);
-    const freeBytesMin = this.#freeBytesMin(disk, wanted);
+    const freeBytesMin = bytes + this.#measureMargin(disk, part);
     if (freeBytesMin > disk.blocks * disk.bsize) return false;
     this.#options.onShort(freeBytesMin);
     return true;
   }
 
-  /** An outage lets the job wait without a limit. Any other refusal sends it to another node, and fails it in the end. */
-  async #refuse(wanted: WantedCopy): Promise<Readiness> {
-    const { part, what, bytes } = wanted;
-    const { folder, listOtherCopies } = this.#options;
+  /** An outage says that the copy fits once other jobs have ended. */
+  async #refuse({ part, what, bytes }: WantedCopy): Promise<Readiness> {
+    const { folder, listOtherCopies, running } = this.#options;
+    this.#leaving = this.#leaving.intersection(running()).add(part);
     const disk = fs.statfsSync(folder);
-    const freeBytesMin = this.#freeBytesMin(disk, wanted);
+    const needed = formatBytes(bytes + this.#measureMargin(disk, part));
     const uses = await diskUseOf(listOtherCopies(part));
     const heldBytes = uses.reduce((sum, use) => sum + use, 0);
-    const free = formatBytes(disk.bavail * disk.bsize);
-    const shortage = `the job's copy of ${what} needs ${formatBytes(freeBytesMin)} free in ${folder}, which has ${free}`;
+    const shortage = `the job's copy of ${what} needs ${needed} free in ${folder}, which has ${formatBytes(disk.bavail * disk.bsize)}`;
+    const refusal = { kind: "refused", neededBytes: (this.#copiedBytes.get(part) ?? 0) + bytes } as const;
     if (!hasSpace(disk, bytes - heldBytes))
-      return {
-        kind: "refused",
-        reason: `${shortage}: enlarge the disk, or free space with gpumesh job remove`,
-      };
+      return { ...refusal, reason: `${shortage}: enlarge the disk, or free space with gpumesh job remove` };
     const reason = `${shortage}; other jobs free up to ${formatBytes(heldBytes)} when they end, and then ${formatBytes(bytes + keptFreeBytes(disk))} will do`;
-    return { kind: "refused", reason, outage: "storage" };
+    return { ...refusal, reason, outage: "storage" };
   }
 }

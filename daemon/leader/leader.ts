@@ -31,6 +31,7 @@ import type { Peers } from "../mesh/peers.ts";
 import { Replication } from "./replication.ts";
 import { startHangs } from "./hangs.ts";
 import { startNodeTimeouts } from "./node-timeouts.ts";
+import { startDiskShortages } from "./disk-shortages.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -151,6 +152,7 @@ export class Leader {
       startBackups({ store, now, log }),
       startEvictions({ store, now, log }),
       startHangs({ store, sessions, now, log }),
+      startDiskShortages({ store, sessions, now, log }),
       startPoolLimits({ store, sessions, now, log }),
       ...(notifier === undefined ? [] : [startNotifier({ store, ...notifier, now, log })]),
       ...(maker === undefined ? [] : [startMachines({ store, maker, now, log })]),

@@ -52,6 +52,8 @@ interface NodeConnection {
   /** The activities in the newest renewal. */
   activities: Readonly<Record<string, PartActivity__Output>>;
   hasRenewed?: boolean;
+  /** As in the newest renewal, unless the node has refused a job since. */
+  freeBytes?: number | undefined;
   readonly gpuMeter: GpuMeter;
 }
 
@@ -134,6 +136,11 @@ export class Sessions {
       : activity;
   }
 
+  /** How much a job could copy to the node; null if that is unknown. */
+  freeBytesOn(node: NodeId): number | null {
+    return this.#lines.get(node)?.freeBytes ?? null;
+  }
+
   gpuMeterOf(node: NodeId): GpuMeter | null {
     return this.#lines.get(node)?.gpuMeter ?? null;
   }
@@ -155,6 +162,7 @@ export class Sessions {
     );
     line.activities = activities;
     line.hasRenewed = true;
+    line.freeBytes = message.renewal.freeBytes;
     line.gpuMeter.record(this.#options.store.view(), gpuReadings);
     if (hasChanged) this.#dispatchAll();
     this.#noteRungs(line);
@@ -321,6 +329,7 @@ export class Sessions {
     } else if (report !== null && part !== undefined) {
       if (!advancesPart(part.progress, report.value, store.view().liveJob(job)))
         return this.#settle(line, status, report.value.kind);
+      if (report.value.kind === "refused") line.freeBytes = undefined;
       const command = {
         kind: "reportPart",
         at: this.#options.now(),

@@ -324,6 +324,8 @@ export class Daemon {
       transferLimit: this.#config.transferLimit,
       folders: this.#options.folder,
       running: () => new Set(this.#agent?.parts().map(({ name }) => name)),
+      isStopping: (part) =>
+        this.#agent?.parts().some(({ name, isEnding }) => name === part && isEnding) === true,
       runAs: this.#config.runAs,
       deadlineMs: (part) =>
         this.#agent

@@ -18,6 +18,7 @@ import type { Lease } from "./lease.ts";
 import type { Report } from "./reports.ts";
 import { Reports } from "./reports.ts";
 import type { GpuReading } from "../../../proto/gen/gpumesh/v1/GpuReading.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
 
 /** As often as GPUs are sampled. */
 export const READINGS_EVERY_MS = 5_000;
@@ -35,6 +36,8 @@ export interface LinkOptions {
   readonly statuses: () => readonly PartStatus[];
   /** What the parts do, as a renewal reports it. */
   readonly activities: () => Record<string, PartActivity>;
+  /** As in a renewal. */
+  readonly freeBytes?: () => number | undefined;
   /** As in the hello. */
   readonly absentMs: () => number;
   /** By uuid. */
@@ -279,6 +282,7 @@ export class Link {
       wallMs: Date.now(),
       activities: activities(),
       gpuReadings: this.#dueReadings(now),
+      ...defined({ freeBytes: this.#options.freeBytes?.() }),
     };
     call.told = renewal.activities;
     call.stream.write({ renewal: { sequence: lease.send(now), ...renewal } });

@@ -89,6 +89,8 @@ export interface JobStorage {
     copy: () => Promise<Readiness>,
     signal: AbortSignal,
   ) => Promise<Readiness>;
+  /** How much a new part could copy now; undefined if the disk cannot be read. */
+  readonly freeBytes: () => number | undefined;
   readonly volumes: VolumeMounts;
   /** Begins to give results their manifest. Nothing waits for that. Safe to repeat. */
   readonly hashResults: (made: Pick<MadeResults, "job" | "attempt" | "folders" | "user">) => void;

@@ -1,10 +1,10 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
-import { isDamage, type Transfers } from "../../artifacts/streams/transfers.ts";
+import { isDamage, isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
 import { runAs } from "../../executor/run-as.ts";
 import type { WantedCode } from "../part/job-storage.ts";
-import { READY, type Readiness } from "../part/hooks/hook.ts";
+import { READY, refuseForFullDisk, type Readiness } from "../part/hooks/hook.ts";
 
 interface CodeSources extends OtherNodes {
   readonly transfers: Transfers;
@@ -27,7 +27,8 @@ export async function bringCode(
       return READY;
     } catch (error) {
       if (isDamage(error) || error instanceof Interrupted) throw error;
-      return { kind: "refused", reason: `the job's code cannot be unpacked: ${errorMessage(error)}` };
+      const reason = `the job's code cannot be unpacked: ${errorMessage(error)}`;
+      return isDiskFull(error) ? refuseForFullDisk(reason) : { kind: "refused", reason };
     }
   };
   try {

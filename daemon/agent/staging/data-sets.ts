@@ -11,7 +11,7 @@ import { readLastUses } from "../../artifacts/last-uses.ts";
 import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import { UNCREATABLE_FILE } from "../../artifacts/trees/read-only-file.ts";
 import type { WantedData } from "../part/job-storage.ts";
-import { READY, type Readiness } from "../part/hooks/hook.ts";
+import { READY, refuseForFullDisk, type Readiness } from "../part/hooks/hook.ts";
 import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
@@ -188,6 +188,7 @@ export class DataSets implements Cache {
       // Otherwise the next try goes on with the files that have come.
       if (!signal.aborted && !isOutage) await this.deleteStored([`${id}.new`]).catch(() => undefined);
       const reason = `${describe(name, owner)} cannot be ${isOfFetch ? "fetched" : "unpacked"}: ${errorMessage(error)}`;
+      if (isDiskFull(error)) return refuseForFullDisk(reason);
       return { kind: "refused", reason, ...(isOutage && { outage: "code" }) };
     }
   }

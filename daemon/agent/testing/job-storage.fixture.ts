@@ -10,6 +10,7 @@ export const fullStorage: JobStorage = {
   bringData: async () => READY,
   measureCopy: async () => 0,
   withSpace: (_, copy) => copy(),
+  freeBytes: () => undefined,
   volumes: noVolumes,
   warn: async () => undefined,
   folderReports: { report: async () => null, forget: async () => undefined },

@@ -257,7 +257,7 @@ export function keptFreeBytes({ blocks, bsize }: fs.StatsFs): number {
   return Math.min(FREE_BYTES_MIN, Math.ceil((blocks * bsize) / SMALL_DISK_PARTS));
 }
 
-/** The space that large copies leave for the saves of other jobs. */
+/** The space that a copy of unknown size leaves for the saves of other jobs. */
 export function neighboursBytes({ blocks, bsize }: fs.StatsFs): number {
   return Math.ceil((blocks * bsize) / 4);
 }

@@ -6,7 +6,13 @@ import type { Volume } from "../../../scheduler/model/job/volume.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, RestoreProgress } from "../../agent/part/job-storage.ts";
 import { findResumeBucket } from "../../agent/part/hooks/checkpoint.ts";
-import { READY, readyUnless, type Readiness } from "../../agent/part/hooks/hook.ts";
+import {
+  hasFilledDisk,
+  READY,
+  refuseForFullDisk,
+  readyUnless,
+  type Readiness,
+} from "../../agent/part/hooks/hook.ts";
 import type { Coverage } from "../../artifacts/results/coverage.ts";
 import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import { toFailure } from "../../buckets/bucket-client.ts";
@@ -104,7 +110,7 @@ export class CheckpointRestore {
       manifestOnly: true,
     };
     const noManifest = await transfers.fetch(manifest, { signal }).then(() => null, refuse);
-    if (noManifest !== null) return noManifest;
+    if (noManifest !== null) return hasFilledDisk(noManifest) ? readyUnless(noManifest.reason) : noManifest;
     const earlier = await this.#findReusable(entry);
     if (!(await directory.layOut({ ...from, earlier }, { signal }))) return READY;
 
@@ -139,6 +145,7 @@ export class CheckpointRestore {
     const reserved = await this.#options.withSpace(wanted, fill, signal);
     // Sparse files may fit although their size does not.
     const filled = "outage" in reserved ? reserved : await fill();
+    if (hasFilledDisk(filled)) return reserved;
     if (filled.kind === "prepared") await directory.prepare(from, { signal });
     return filled;
   }
@@ -157,7 +164,7 @@ export class CheckpointRestore {
   /** The job waits for holders that are away. After damage it goes back to an older checkpoint, if it has one. */
   async #refuseRestore(entry: AssignedEntry, error: unknown): Promise<Readiness> {
     const reason = `the checkpoint cannot be restored: ${errorMessage(error)}`;
-    if (isDiskFull(error)) return { kind: "refused", reason };
+    if (isDiskFull(error)) return refuseForFullDisk(reason);
     if (!isDamage(error)) return { kind: "refused", reason, outage: "code" };
     const { steps } = await reportCheckpoint(this.#options, entry, { problem: reason, isDamaged: true });
     return steps.some(({ name }) => name === entry.attempt.from?.name)

@@ -59,6 +59,7 @@ export class WatchedDirectory {
   readonly #hurries = new DisposableStack();
   /** Of the newest large save. */
   #progress: ProgressMeter | null = null;
+  #largestSaveBytes = 0;
 
   constructor(place: CheckpointLocation, { store, lanes }: Pick<Transfers, "store" | "lanes">) {
     const { entry, folder, mark, attemptDir, user, runningMs } = place;
@@ -103,6 +104,15 @@ export class WatchedDirectory {
   /** When (Unix ms) the grace period began; null until the ranks have ended. */
   get noticeAt(): number | null {
     return this.#ended?.notice?.at ?? null;
+  }
+
+  /** The most that this node has written for one snapshot. At least its share of the restored save. */
+  get largestSaveBytes(): number {
+    const { from, parts } = this.entry.attempt;
+    return Math.max(
+      this.#largestSaveBytes,
+      Math.ceil((from?.oneSaveBytes ?? from?.savedBytes ?? 0) / parts.length),
+    );
   }
 
   get isStopping(): boolean {
@@ -193,6 +203,7 @@ export class WatchedDirectory {
     { bytes, ...request }: StoreRequest & { readonly bytes: number },
     context: Partial<CallContext>,
   ): Promise<Capture | null> {
+    this.#largestSaveBytes = Math.max(this.#largestSaveBytes, bytes);
     this.#progress = bytes < LARGE_SAVE_BYTES ? null : new ProgressMeter(bytes);
     const onBytes = (more: number): void => this.noteSent(request.journal ? 0 : more);
     return this.#worker.call(

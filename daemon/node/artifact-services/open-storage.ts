@@ -38,6 +38,7 @@ interface StorageOptions
   readonly folders: Pick<DataFolder, "path" | "scratch" | "jobs" | "contents" | "dataSets">;
   /** The attempts that have not stopped on this node. */
   readonly running: () => ReadonlySet<string>;
+  readonly isStopping: (attempt: string) => boolean;
   /** Names the control groups of this daemon. */
   readonly cgroupBaseName: string;
   /** Aborted when the daemon shuts down. */
@@ -78,9 +79,11 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     log: options.log,
     ending,
   });
-  const space = new CopySpace({
+  const space: CopySpace = new CopySpace({
     folder: folders.scratch,
     running: options.running,
+    isStopping: options.isStopping,
+    largestSaveBytes: (part) => checkpoints.replicated.find(part)?.largestSaveBytes ?? 0,
     listOtherCopies: (part) => listOtherCopies(folders.jobs, options.running(), part),
     onShort: (bytes) => (results.wantedBytes = Math.max(results.wantedBytes, bytes)),
   });
@@ -139,6 +142,7 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
       bringData: (wanted, signal) => dataSets.bring(wanted, signal),
       measureCopy: (source) => space.measure(source),
       withSpace,
+      freeBytes: () => space.freeBytes(),
       volumes: openVolumes(folders, cgroupBaseName, options.log),
       checkpoints,
       folders: served,

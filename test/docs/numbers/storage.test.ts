@@ -13,11 +13,11 @@ import { LOG_COPY_BYTES_MAX } from "../../../daemon/artifacts/logs/log-copies.ts
 import { SHIP_EVERY_MS } from "../../../daemon/artifacts/logs/log-shipper.ts";
 import { DISK_RESERVE_BYTES, TRY_MS_MAX } from "../../../daemon/artifacts/results/send-results.ts";
 import { BYTES_PER_LANE, LANES_MAX } from "../../../daemon/artifacts/streams/lanes.ts";
-import { keptFreeBytes, neighboursBytes } from "../../../daemon/artifacts/trees/block-store.ts";
+import { keptFreeBytes } from "../../../daemon/artifacts/trees/block-store.ts";
 import { VERIFY_BYTES_PER_MS } from "../../../daemon/artifacts/verify-rate.ts";
 import { MINOR_MIN } from "../../../daemon/buckets/rclone-version.ts";
 import { CACHE_SHARE } from "../../../daemon/commands/mount-folder-command.ts";
-import { EVICTION_MS_MAX, FREE_PER_COPIED_BYTE } from "../../../daemon/disk-space/copy-space.ts";
+import { EVICTION_MS_MAX, MARGIN, SMALL_COPY_SHARE } from "../../../daemon/disk-space/copy-space.ts";
 import { NEIGHBOURS_BYTES } from "../../../daemon/disk-space/disk-watch.ts";
 import { DEFAULT_RETENTION_POLICY } from "../../../daemon/disk-space/retention-policy.ts";
 import { PulledImages } from "../../../daemon/executor/containers/pulled-images.ts";
@@ -47,11 +47,11 @@ import { COPIES } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { EVICTED_MS_MAX, LOST_SPOT_MS_MAX } from "../../../scheduler/state/artifacts/clean-up.ts";
 import { WAIT_BYTES_PER_MS } from "../../../scheduler/state/artifacts/plan.ts";
 import { QUEUED_MS_MIN } from "../../../scheduler/state/files/exports.ts";
-import { BACKOFF } from "../../../scheduler/state/interruption.ts";
 import { REFUSALS_MAX } from "../../../scheduler/state/outcome.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { STALL_MS_MAX, WINDOW_BYTES } from "../../../transfer/stream.ts";
 import { count, days, gibibytes, hours, itStates, mebibytes, minutes, percent, seconds } from "./stated.ts";
+import { NEW_MACHINES_SHORT_MAX } from "../../../scheduler/model/job/disk-shortage.ts";
 
 const MIB = 2 ** 20;
 
@@ -129,12 +129,11 @@ itStates("docs/operating/disk.md", [
   `less than ${percent(FREE_SHARE_MIN)} of the disk is free`,
   `data sets and environments every ${days(VERIFY_EVERY_MS)}`,
   `must leave ${keptFreeOnLargeDisk} free, or ${keptFreeOnSmallDisk} of the disk`,
-  `leave ${FREE_PER_COPIED_BYTE} times its own size free`,
-  `margin is at most ${percent(neighboursBytes(diskWith(1e12)) / 1e12)}`,
-  `${5 + 5 * FREE_PER_COPIED_BYTE} GB beside other jobs`,
-  `tries again at least every ${minutes(BACKOFF.maxMs)}`,
+  `${MARGIN.saves} times the largest save of each, and at least ${percent(MARGIN.share)}`,
+  `${5 + MARGIN.saves * 40} GB beside a job`,
+  `up to ${100 * SMALL_COPY_SHARE} % of the disk`,
   `waits up to ${seconds(EVICTION_MS_MAX)}`,
-  `After ${REFUSALS_MAX} such tries`,
+  `after ${NEW_MACHINES_SHORT_MAX} new ones`,
   `less than ${keptFreeOnLargeDisk} free (${keptFreeOnSmallDisk} of a small disk)`,
   `less than ${gibibytes(HEALTHY_FREE_MIN * MIB)} or fewer than ${count(HEALTHY_FREE_MIN)} inodes`,
   `once ${gibibytes(RELIEF * HEALTHY_FREE_MIN * MIB)} and ${count(RELIEF * HEALTHY_FREE_MIN)} inodes are free`,

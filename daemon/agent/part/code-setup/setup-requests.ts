@@ -45,7 +45,7 @@ export function serveSetup(setup: RunningSetup, signal: AbortSignal): Promise<Re
     if (readiness.kind === "prepared") return readiness;
     // Waiting always helps: a setup asks only while another job uses the last environment.
     const reason = `the disk lacks ${formatBytes(bytes)} for the job's setup, which runs when the jobs that use its last result have ended`;
-    return { kind: "refused", reason, outage: "storage" };
+    return { ...readiness, reason, outage: "storage" };
   }
 
   return serve();

@@ -8,8 +8,10 @@ import { ProgressMeter } from "../../../artifacts/progress.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../guarded-fs/files.ts";
+import { entryKey, type AssignedEntry } from "../../ledger.ts";
+import type { JobStorage, WantedData } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
-import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { hasFilledDisk, READY, readyUnless, type Readiness, type PreparationHook } from "./hook.ts";
 import { absolutePath, isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
 
 const LOOK_MS_MAX = 5_000;
@@ -18,7 +20,8 @@ const LOOK_MS_MAX = 5_000;
 export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths">): PreparationHook {
   let activity: string | null = null;
   return {
-    begin: async ({ spec, attempt }, signal) => {
+    begin: async (entry, signal) => {
+      const { spec, attempt } = entry;
       const { data = [], container } = spec;
       const gang = attempt.parts.map(({ node }) => node);
       try {
@@ -35,7 +38,12 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
             progress.add(more);
             activity = `is fetching data set ${name}: ${progress.text}`;
           };
-          const result = await storage.bringData({ name, content, isPrivate, gang, onBytes }, signal);
+          const result = await bringToCache(
+            storage,
+            entry,
+            { name, content, isPrivate, gang, onBytes },
+            signal,
+          );
           if (result.kind === "refused") return result;
         }
         return READY;
@@ -45,6 +53,23 @@ export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths"
     },
     activity: () => activity,
   };
+}
+
+/** The cache may have most of the files already, so their size counts only once the disk has proved too full. */
+export async function bringToCache(
+  storage: JobStorage,
+  entry: AssignedEntry,
+  wanted: WantedData,
+  signal: AbortSignal,
+): Promise<Readiness> {
+  const bring = (): Promise<Readiness> => storage.bringData(wanted, signal);
+  const readiness = await bring();
+  if (!hasFilledDisk(readiness)) return readiness;
+  return storage.withSpace(
+    { part: entryKey(entry), what: wanted.name, bytes: wanted.content.bytes },
+    bring,
+    signal,
+  );
 }
 
 /** Why the data set cannot be at its path outside a container; null if it can. */

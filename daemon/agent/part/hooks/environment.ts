@@ -2,6 +2,7 @@ import { FORMAT } from "../../../../scheduler/model/format.ts";
 import { whyNotInEnvironment } from "../../../../scheduler/model/job/uploaded-environment.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
+import { bringToCache } from "./data.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 
@@ -11,7 +12,8 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
   let bytes: number | null = null;
   const onBytes = (more: number): void => void (bytes = (bytes ?? 0) + more);
   return {
-    begin: async ({ spec, attempt }, signal) => {
+    begin: async (entry, signal) => {
+      const { spec, attempt } = entry;
       if (spec.uploadedEnvironment === undefined) return READY;
       // This node may have joined after the job was admitted.
       const why = whyNotInEnvironment(spec, {
@@ -25,7 +27,12 @@ export function bringEnvironment({ storage }: Pick<PartContext, "storage">): Pre
       bytes = 0;
       try {
         for (const { path, content } of folders) {
-          const result = await storage.bringData({ name: path, content, owner, gang, onBytes }, signal);
+          const result = await bringToCache(
+            storage,
+            entry,
+            { name: path, content, owner, gang, onBytes },
+            signal,
+          );
           if (result.kind === "refused") return result;
         }
         return READY;

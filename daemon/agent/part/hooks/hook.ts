@@ -28,6 +28,17 @@ export function readyUnless(reason: string | null): Readiness {
   return reason === null ? READY : { kind: "refused", reason };
 }
 
+/** The refusal of a copy that has met a full disk. `JobStorage.withSpace` adds how much space it needs. */
+export function refuseForFullDisk(reason: string): Readiness {
+  return { kind: "refused", reason, neededBytes: 0 };
+}
+
+export function hasFilledDisk(
+  readiness: Readiness,
+): readiness is Extract<Readiness, { readonly kind: "refused" }> {
+  return readiness.kind === "refused" && readiness.neededBytes === 0;
+}
+
 /** A hook, or several of them in an order. */
 export type Step =
   PreparationHook | { readonly order: "inTurn" | "together"; readonly steps: readonly Step[] };

@@ -26,6 +26,11 @@ export interface Renewal {
    * This machine's own clock (Unix ms).
    */
   'wallMs'?: (number | string | Long);
+  /**
+   * How much a further job could copy to this node now. Absent if its disk cannot be read.
+   */
+  'freeBytes'?: (number | string | Long);
+  '_freeBytes'?: "freeBytes";
 }
 
 /**
@@ -50,4 +55,9 @@ export interface Renewal__Output {
    * This machine's own clock (Unix ms).
    */
   'wallMs': (number);
+  /**
+   * How much a further job could copy to this node now. Absent if its disk cannot be read.
+   */
+  'freeBytes'?: (number);
+  '_freeBytes'?: "freeBytes";
 }
