@@ -12,11 +12,13 @@ import { removeLayers } from "./setup-layer.ts";
 
 const CLEAN_MS_MAX = 600_000;
 export const UNUSED_MINUTES_MAX = { normal: 14 * 24 * 60, urgent: 60 };
+/** A sweep leaves a layer for each trial. */
+export const LAYER_MINUTES_MAX = 24 * 60;
 export const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
 const COMPILE_CACHE_LINK = join(TMP_FOLDER_NAME, COMPILE_CACHE_NAME);
 
 /**
- * Removes results that no job has used for days, an unused compile cache that is old or too large, and unused environments
+ * Removes results and layers that no job has used for days, an unused compile cache that is old or too large, and unused environments
  * that were replaced or never finished. The other words are the attempts that are not over. Their links are read and not
  * followed, because they may lead into a view. An attempt that an older release has begun has a link, but no `used-by`.
  *
@@ -51,6 +53,8 @@ for lock in */lock; do
   newest=$folder/done
   [ -e "$newest" ] || newest=$lock
   [ -z "$(find "$newest" -mmin +$minutes)" ] || flock -n "$lock" rm -rf "$folder"
+  find "$folder" -maxdepth 2 -path '*/layer.*/lock' -mmin +$((minutes < ${LAYER_MINUTES_MAX} ? minutes : ${LAYER_MINUTES_MAX})) |
+    while read -r old; do flock -n "$old" rm -rf "\${old%/lock}"; done
   for env in "$folder"/env.*; do
     is_used || is_current || is_used || { find "$env" -type d ! -perm -200 -exec chmod u+w {} +; rm -rf "$env"; }
   done

@@ -18,6 +18,15 @@
 #     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
+#     layer.*     for each stamp, the result of a run in an overlay; later attempts apply it in their own overlays
+#
+# A layer has its own `built`, `built.tar`, `stamp` and `done`, and:
+#
+#     base        the `left` of the environment below it
+#     added.tar   the files that the run added to that environment or changed there; `removed` names those that go first
+#     outcome     in place of `stamp`: `uncached` if the run cannot be cached, `failed` if it works only from scratch
+#
+# An attempt locks its layer (descriptor 8), and then the folder (9). Descriptor 7 reaches the layer below an overlay.
 set -u
 results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9
 shift 9
@@ -36,6 +45,8 @@ sorted() { LC_ALL=C sort -u "$@"; }
 # Prints the lines of sorted stdin that sorted file $1 lacks.
 except() { LC_ALL=C comm -23 - "$1"; }
 digest() { sha256sum | cut -c 1-32; }
+# Debian's BusyBox has none, and no change of a variable would be seen.
+command -v printenv >/dev/null || printenv() { env | sed -n "s/^$1=//p" | grep ''; }
 
 link=$GPUMESH_SETUP_DIR
 attempt=$(resolve "$GPUMESH_ATTEMPT_DIR")
@@ -241,7 +252,7 @@ run() (
     [ -d "$env" ] || if [ -n "$python" ]; then make_venv; else mkdir "$env"; fi || exit
     export VIRTUAL_ENV="$env" PYTHONUSERBASE="$env" UV_PROJECT_ENVIRONMENT="$env"
   fi
-  GPUMESH_SETUP_DIR=$env PATH=$env/bin:$PATH PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_INPUT=1 "$@" 9>&-
+  GPUMESH_SETUP_DIR=$env PATH=$env/bin:$PATH PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_INPUT=1 "$@" 7<&- 8>&- 9>&-
   code=$?
   mkdir -p "$env" && relocate_editables && exit "$code"
 )
@@ -282,26 +293,26 @@ list_versions() {
 }
 
 # Prints the cached files in whose place the job has its own.
-list_conflicts() { list_copy ! -type d | LC_ALL=C comm -12 - "$folder/built"; }
+list_conflicts() { list_copy ! -type d | LC_ALL=C comm -12 - "$result/built"; }
 
 # Adds the cached files that the job's copy lacks.
 restore_built() {
-  [ -s "$folder/built" ] || return 0
+  [ -s "$result/built" ] || return 0
   list_conflicts | sed 's/[][*?\\]/\\&/g' >"$work/conflicts"
-  tar -xf "$folder/built.tar" -C "$copy" -X "$work/conflicts"
+  tar -xf "$result/built.tar" -C "$copy" -X "$work/conflicts"
 }
 
 # Caches the files that the command added. Fails if they cannot give another job all that a run would.
 save_built() {
   list_versions >"$work/versions.now"
-  : >"$folder/built"
-  rm -f "$folder/built.tar"
+  : >"$result/built"
+  rm -f "$result/built.tar"
   [ -n "$copy" ] || { [ "$(digest <"$work/versions")" = "$(digest <"$work/versions.now")" ]; return; }
   list_copy | except "$work/names" >"$work/built"
   # Beside a restored checkpoint, the command may have written files that belong to this job alone.
   [ -z "$restored" ] || { outside_checkpoint <"$work/built" >"$work/own"; mv "$work/own" "$work/built"; }
   if [ -s "$work/built" ]; then
-    tar -cf "$folder/built.tar" -C "$copy" --no-recursion -T "$work/built" && cp "$work/built" "$folder/built" || return
+    tar -cf "$result/built.tar" -C "$copy" --no-recursion -T "$work/built" && cp "$work/built" "$result/built" || return
   fi
   [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
 }
@@ -362,8 +373,8 @@ outside_checkpoint() {
 # Prints why the cached result cannot stand in for a run; nothing if it can.
 explain_rerun() {
   if [ -n "$opaque" ]; then printf 'the inputs of `%s` cannot be known\n' "$opaque"
-  elif [ ! -e "$folder/stamp" ]; then echo "its changes to the working directory${image:+, the container} or other folders could not be cached"
-  elif [ "$(cat "$folder/stamp")" != "$stamp" ]; then echo "a file or variable has changed"
+  elif [ ! -e "$result/stamp" ]; then echo "its changes to the working directory${image:+, the container} or other folders could not be cached"
+  elif [ "$(cat "$result/stamp")" != "$stamp" ]; then echo "a file or variable has changed"
   else list_conflicts | outside_checkpoint | sed 's/^\.\//the job has its own /; q'
   fi
 }
@@ -377,6 +388,8 @@ run_on_top() {
 }
 
 run_from_scratch() {
+  # Beside the last environment, a new one needs as much space again.
+  ! $was_in_use || ask_daemon "$(du -sk "$newest" | cut -f 1)"
   env=$(mktemp -u "$folder/env.XXXXXX") || return
   run "$@" && return
   code=$?
@@ -384,13 +397,81 @@ run_from_scratch() {
   return "$code"
 }
 
-# The loop uses a little CPU time, so that a pool's idle limit can end only the job that has the lock.
-wait_for_lock() (
+# Locks descriptor $1. The loop uses a little CPU time, so that a pool's idle limit can end only the job that has the lock.
+lock() (
+  flock -n "$1" && exit
   echo "waits for another job that sets up the same on this node" >&2
-  while sleep 1; do :; done >/dev/null 2>&1 9>&- &
+  while sleep 1; do :; done >/dev/null 2>&1 8>&- 9>&- &
   trap 'kill $!' EXIT
-  flock 9
+  flock "$1"
 )
+
+# Records what `save_built` and `left_all_else_unchanged` compare with.
+list_before_run() {
+  restored=$(ls -A "$checkpoint" 2>/dev/null)
+  list_copy >"$work/names"
+  list_versions >"$work/versions"
+  ls -A "$attempt" | sorted >"$work/attempt"
+  list_transient >"$work/transient"
+}
+
+# Each line ends with a name, and changes with its file. A folder has a second line, because a new mode does not empty it.
+list_environment() (
+  cd "$env" || exit
+  find . -mindepth 1 ! -type d -exec stat -c '%s %z %a %n' {} + \
+    -o -exec stat -c '0 folder %n' {} + -exec stat -c '0 mode %a %n' {} + | sorted
+)
+
+strip_to_names() { sed 's|^[^/]* \./|./|' | sorted; }
+
+# Keeps what the run has changed in the environment, unless that takes more than a tenth of the free space.
+save_layer() {
+  [ -z "$(find "$env" -name "*$NEWLINE*")" ] && list_environment >"$work/environment.now" || return
+  except "$work/environment" <"$work/environment.now" >"$work/added"
+  bytes=0
+  while read -r size _; do bytes=$((bytes + size)); done <"$work/added"
+  [ $((10 * bytes)) -le $(($(stat -f -c '%a * %S' "$layer/"))) ] || return
+  except "$work/environment.now" <"$work/environment" | grep -av '^0 mode ' | strip_to_names >"$layer/removed"
+  { echo .; strip_to_names <"$work/added"; } >"$work/added.names"
+  tar -cf "$layer/added.tar" -C "$env" --no-recursion -T "$work/added.names"
+}
+
+apply_layer() {
+  ask_daemon "$(du -k "$layer/added.tar" | cut -f 1)"
+  while IFS= read -r name; do rm -rf "${env:?}/$name" || return; done <"$layer/removed"
+  tar -xpf "$layer/added.tar" -C "$env" && restore_built
+}
+
+# Gives this attempt's overlay the result for its stamp, from the layer or by a run. Other setups need not wait for it.
+set_up_in_overlay() {
+  flock -u 9
+  result=$layer
+  if [ -n "$layer" ] && [ -z "$(explain_rerun)" ]; then
+    echo "job $(cat "$layer/done") has set up the same on this node"
+    apply_layer || { rm -f "$layer/stamp"; return 1; }
+    return
+  fi
+  printf '%s\n' "gpumesh: the setup runs again: $reason"
+  echo "gpumesh: another job uses the last result, so the setup runs on top of it, in this job's overlay"
+  [ "$outcome" != uncached ] || { layer= && flock -u 8; }
+  list_before_run
+  [ -z "$layer" ] || list_environment >"$work/environment" || return
+  result=$work/base
+  if ! run_on_top "$@"; then
+    # The cause may be the run of another job, as with apt on the node.
+    lock 9 && run_from_scratch "$@" || return
+    [ -z "$layer" ] || echo failed >"$layer/outcome"
+  elif [ -n "$layer" ]; then
+    result=$layer
+    rm -f "$layer/stamp"
+    if save_built && left_all_else_unchanged && save_layer; then
+      echo "$GPUMESH_JOB_ID" >"$layer/done" && sync "$layer"/* && echo "$stamp" >"$layer/stamp"
+    elif [ -z "$restored" ]; then
+      echo uncached >"$layer/outcome"
+    fi
+  fi
+  return 0
+}
 
 note_inputs
 python=$(python3 -I -c 'import sys; print(sys.version, sys.prefix)' 2>/dev/null)
@@ -399,16 +480,24 @@ stamp=$(sorted "$work/stamp" | digest)
 printf '%s\n' "gpumesh: the setup's cache key covers: the command${image:+, the image}, Python$(sorted "$work/covered" | sed 's/^/, /' | tr -d '\n')"
 
 folder=$results/$key
+result=$folder
 mkdir -p "$folder" || exit
+layer=
+if [ -z "$opaque" ]; then
+  layer=/proc/self/fd/7
+  mkdir -p "$folder/layer.$stamp" && touch "$folder/layer.$stamp/lock" || exit
+  exec 7<"$folder/layer.$stamp" 8>"$folder/layer.$stamp/lock"
+  lock 8 || exit
+fi
 exec 9>"$folder/lock"
-flock -n 9 || wait_for_lock || exit
+lock 9 || exit
 
 # The tasks of an array and the attempts of a job have the same value, and refresh once.
 refreshed=$folder/refreshed.$(printf %s "${SETUP_REFRESH-}" | digest)
 if [ -n "${SETUP_REFRESH-}" ] && [ ! -e "$refreshed" ]; then rm -f "$folder/done" && : >"$refreshed"; fi
 
 newest=$(readlink "$folder/current")
-env=
+env= reason=
 if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
   env=$newest
   reason=$(explain_rerun)
@@ -419,34 +508,35 @@ if [ -e "$folder/done" ] && [ -d "$folder/current" ]; then
     use_environment && restore_built
     exit
   fi
-  printf '%s\n' "gpumesh: the setup runs again: $reason"
 fi
 
 # conda makes an environment only where nothing is yet.
 [ ! -d "$env/conda-meta" ] || env=
-is_in_overlay=false
-if is_in_use; then
-  # Even a run on top may write each file anew.
-  ask_daemon "$(du -sk "$newest" | cut -f 1)"
-  if [ -n "$env" ] && enter_overlay; then
-    echo "gpumesh: another job uses the last result, so the setup runs in this job's overlay"
-    is_in_overlay=true
-  elif [ -n "$env" ]; then
-    echo "gpumesh: another job uses the last result, so the setup runs from scratch"
-    env=
+was_in_use=false
+if is_in_use; then was_in_use=true; fi
+if $was_in_use && [ -n "$env" ]; then
+  outcome=
+  if [ -n "$layer" ]; then
+    if [ "$(cat "$layer/base" 2>/dev/null)" != "$(cat "$folder/left")" ]; then
+      rm -f "$layer/stamp" "$layer/outcome" && sync "$layer/" && cp "$folder/left" "$layer/base" || exit
+    fi
+    outcome=$(cat "$layer/outcome" 2>/dev/null)
   fi
+  # Once the lock is gone, a run from scratch may replace these.
+  mkdir "$work/base" && { [ ! -s "$folder/built" ] || cp "$folder/built" "$folder/built.tar" "$work/base"; } || exit
+  if [ "$outcome" != failed ] && enter_overlay; then
+    set_up_in_overlay "$@"
+    exit
+  fi
+  env= reason="$reason; another job uses the last result, so the setup runs from scratch"
 fi
+[ -z "$reason" ] || printf '%s\n' "gpumesh: the setup runs again: $reason"
 
 rm -f "$folder/done" "$folder/stamp"
 # A power cut must not bring `done` back beside a half-changed environment.
 [ ! -d "$folder/current" ] || sync "$folder"
-restored=$(ls -A "$checkpoint" 2>/dev/null)
-list_copy >"$work/names"
-list_versions >"$work/versions"
-ls -A "$attempt" | sorted >"$work/attempt"
-list_transient >"$work/transient"
+list_before_run
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
-if $is_in_overlay; then exit 0; fi
 if save_built && left_all_else_unchanged; then echo "$stamp" >"$folder/stamp"; fi
 digest_environment >"$folder/left" && ln -sfn "$env" "$folder/current" || exit
 
