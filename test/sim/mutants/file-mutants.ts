@@ -73,7 +73,13 @@ export const FILE_MUTANTS: readonly Mutant[] = [
   {
     bug: "setup-loses-home",
     what: "a setup is cached although it has written to its home or a VOLUME",
-    edits: [{ file: "daemon/agent/part/code-setup/setup.sh", find: " && left_all_else_unchanged", put: "" }],
+    edits: [
+      {
+        file: "daemon/agent/part/code-setup/setup.sh",
+        find: " && left_all_else_unchanged; then",
+        put: "; then",
+      },
+    ],
     unitTests: "daemon/agent/part/code-setup/setup.ci.test.ts",
   },
   {
