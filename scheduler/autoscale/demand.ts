@@ -122,6 +122,24 @@ function areOpen(draft: Draft, { job, parts }: HeldNodes): boolean {
   });
 }
 
+/** The tasks of an array that wait for a server try again together, but each holds a node only for seconds. */
+const ORDER_AFTER_OUTAGE_MS = 60_000;
+
+/** From when (Unix ms) the job may have machines ordered, if its back-off is for a server that is down; else null. */
+export function ordersFrom({ state, history }: JobRecord): number | null {
+  const outcome = history.at(-1)?.outcome;
+  const isRemote = outcome?.kind === "retry" && outcome.cause.kind === "outage" && outcome.node === undefined;
+  return isRemote && state.kind === "queued" && state.notBefore !== null
+    ? state.notBefore + ORDER_AFTER_OUTAGE_MS
+    : null;
+}
+
+function mayOrder(job: JobRecord, now: number): boolean {
+  const waitMs = (ordersFrom(job) ?? 0) - now;
+  // A longer wait comes from a clock that was set back.
+  return mayFitNewMachine(job) && (waitMs <= 0 || waitMs > ORDER_AFTER_OUTAGE_MS);
+}
+
 /** Whether the mesh may ask for so many such machines of the pool now. */
 export function isOpen(plan: PoolPlan, spot: boolean, now: number, count = 1): boolean {
   if (plan.paused === true || plan.listFailure !== undefined) return false;
@@ -167,7 +185,7 @@ class Growth {
   complete(job: JobRecord, fits: number, helps: () => boolean): boolean {
     const { spec } = job;
     const plan = this.#view.cloud.plans.get(spec.pool);
-    if (this.#isGrowing || plan === undefined || !mayFitNewMachine(job)) return false;
+    if (this.#isGrowing || plan === undefined || !mayOrder(job, this.#now)) return false;
     const countIn = ({ name }: Choice): number =>
       countNodes(
         [...this.#draft.groups(job)].filter(
