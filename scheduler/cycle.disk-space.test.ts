@@ -99,7 +99,7 @@ describe("a job that a node has refused for space", () => {
     pool.after(0);
     pool.finish(neighbour);
     pool.disks.set("dev1", "small");
-    pool.reportSpace(0);
+    pool.after(0);
     expect(pool.where(job)).toBe("failed");
   });
 

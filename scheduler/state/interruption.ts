@@ -77,6 +77,6 @@ export function backoffUntil({ state }: JobRecord, now: number): number | null {
  * at once (null), then after 1 s, 2 s, 4 s and so on, up to 5 minutes.
  */
 export function endOfBackoff(cause: RetryCause, at: number): number | null {
-  if (!("inARow" in cause) || cause.inARow === 1) return null;
+  if (!("inARow" in cause) || cause.inARow === 1 || "isOfSpace" in cause) return null;
   return at + backoffMs(BACKOFF, cause.inARow - 1);
 }

@@ -8,6 +8,8 @@ export interface DiskShortage {
   readonly bytes: number;
   /** The job does not try the node before then (Unix ms), so that one which overstates its space causes no loop. */
   readonly notBefore: number;
+  /** It may have them once the other jobs that it had then are gone. */
+  readonly isCrowded?: true;
   /** The node lacks them even without its other jobs. */
   readonly isFinal?: true;
   /** Set beside `isFinal` if the node is a new machine of its pool. Further ones are likely to be as small. */
@@ -48,7 +50,7 @@ export function mayFitNewMachine({ diskShortages = [] }: Refused): boolean {
 /** Equal for jobs that avoid the same nodes for the same cause; empty for none. */
 export function nameDiskShortages({ diskShortages = [] }: Refused): string {
   return diskShortages
-    .map(({ node, isFinal, isOfNewMachine }) => ` not on ${node} ${isFinal} ${isOfNewMachine}`)
+    .map((one) => ` not on ${[one.node, one.isCrowded, one.isFinal, one.isOfNewMachine].join()}`)
     .join("");
 }
 

@@ -25,12 +25,14 @@ export function withRefusalForSpace(
   at: number,
 ): JobRecord {
   const isOfNewMachine = isFinal && view.cloud.machines.get(node)?.probation !== undefined;
+  const isCrowded = !isFinal && view.allocationsOf(node).some((held) => held.job !== job.id);
   const repeats = job.history.filter((past) => outageOf(past) !== null && past.nodes.includes(node)).length;
   const notBefore = at + RETRY_MS * (2 ** repeats - 1);
   const shortage = {
     node,
     bytes,
     notBefore,
+    ...(isCrowded && { isCrowded }),
     ...(isFinal && { isFinal }),
     ...(isOfNewMachine && { isOfNewMachine }),
   };
@@ -41,22 +43,18 @@ export function withRefusalForSpace(
 }
 
 /** The job tries the next node at once, and nothing counts against this one. */
-export function afterRefusalForSpace(node: NodeId, reason: string): Outcome {
-  return { kind: "retry", cause: { kind: "outage", of: "storage", inARow: 1 }, reason: `${node}: ${reason}` };
+export function afterRefusalForSpace({ history }: JobRecord, node: NodeId, reason: string): Outcome {
+  const inARow = outageOf(history.at(-1))?.inARow ?? 1;
+  return {
+    kind: "retry",
+    cause: { kind: "outage", of: "storage", inARow, isOfSpace: true },
+    reason: `${node}: ${reason}`,
+  };
 }
 
-/**
- * Whether the job may try the node again. Once the node's other jobs have ended
- * it does so in any case, to learn whether the shortage is final.
- */
-function isOver(
-  view: StateView,
-  { node, bytes, notBefore, isFinal }: DiskShortage,
-  note: Pick<NoteDiskSpace, "at" | "bytes">,
-): boolean {
+function isOver({ bytes, notBefore }: DiskShortage, note: Pick<NoteDiskSpace, "at" | "bytes">): boolean {
   // A time that is further away comes from a clock that was set back.
-  if (note.at < notBefore && notBefore <= note.at + BACKOFF.maxMs) return false;
-  return bytes <= note.bytes || (isFinal === undefined && view.allocationsOf(node).length === 0);
+  return bytes <= note.bytes && (notBefore <= note.at || notBefore > note.at + BACKOFF.maxMs);
 }
 
 /** The commands that end a shortage, one for each node. `freeBytesOn` is null for a node that has not reported. */
@@ -70,7 +68,7 @@ export function findFreedDisks(
     for (const shortage of diskShortages) {
       const { node } = shortage;
       const bytes = freeBytesOn(node);
-      if (bytes !== null && isOver(view, shortage, { at, bytes }))
+      if (bytes !== null && isOver(shortage, { at, bytes }))
         freed.set(node, { kind: "noteDiskSpace", at, node, bytes });
     }
   return [...freed.values()];
@@ -79,7 +77,7 @@ export function findFreedDisks(
 export function noteDiskSpace(state: State, { node, bytes, at }: NoteDiskSpace): ApplyResult {
   for (const job of [...state.jobsShortOfSpace()].toSorted((a, b) => a.id - b.id)) {
     const shortage = findDiskShortage(job, node);
-    if (shortage === undefined || !isOver(state, shortage, { at, bytes })) continue;
+    if (shortage === undefined || !isOver(shortage, { at, bytes })) continue;
     moveJob(state, withDiskShortages(job, job.diskShortages?.filter((other) => other !== shortage) ?? []));
   }
   return APPLIED;

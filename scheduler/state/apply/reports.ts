@@ -272,7 +272,7 @@ function takeRefused(context: Context, report: Report<"refused">): ApplyResult {
   if (current.kind === "terminating") {
     settle(state, job, withAttempt(current, attempt), at);
   } else if (lacksSpace) {
-    settle(state, job, terminating(current, attempt, afterRefusalForSpace(part.node, reason)), at);
+    settle(state, job, terminating(current, attempt, afterRefusalForSpace(job, part.node, reason)), at);
   } else if (outage !== undefined && supports(state, "volumes")) {
     const outcome =
       (outage === "code" ? afterLostUpload(state, job) : null) ?? afterOutage(job, outage, part.node, reason);
