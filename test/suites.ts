@@ -200,6 +200,7 @@ const SIMULATORS: readonly (readonly [name: string, script: string, seeds: numbe
   ["simulator", "sim", 5_000],
   ["mesh simulator", "sim:mesh", 5_000],
   ["machines simulator", "sim:machines", 2_000],
+  ["waiting simulator", "sim:waiting", 2_000],
   ["fencing model", "sim:fencing", 5_000],
 ];
 /** The machines simulator has its fixed scenarios at 43, 49 and 51 to 56. */
