@@ -69,10 +69,6 @@ export class NodeAndClient {
     this.#imageVersion = version;
     const files = join(this.#engine.root, "small");
     writeFileSync(join(files, "version"), version);
-    // The tar of Debian's BusyBox has no -T, without which a setup's changes cannot be kept.
-    rmSync(join(files, "bin/tar"));
-    const libraries = execFileSync("ldd", ["/bin/tar"], { encoding: "utf8" }).match(/\/\S+/g) ?? [];
-    execFileSync("cp", ["--dereference", "--parents", "/bin/tar", ...libraries, files]);
     process.env["DOCKER_HOST"] = `unix://${this.#engine.root}/sock`;
     await this.#engine.makeImage(IMAGE, spawn("tar", ["-C", files, "-c", "."]).stdout, "VOLUME /workspace");
   }

@@ -86,26 +86,20 @@ describe.each([false, true])("jobs at the same time on a small disk; the node ca
     },
   );
 
-  it.each(canMount ? ways : [])(
-    "a changed setup runs once beside a running job: %s %j",
-    async (user, image) => {
-      const setup = `mkdir -p $GPUMESH_SETUP_DIR/lib; echo $GPUMESH_JOB_ID >>$GPUMESH_SETUP_DIR/lib/runs`;
-      const start = (rate: number): Promise<number> =>
-        jobs.start(
-          user,
-          ["--setup", setup, "--env", `LR=${rate}`, ...image],
-          "xargs <$GPUMESH_SETUP_DIR/lib/runs",
-        );
-      const ids = [await start(1), await start(2), await start(2), await start(3)];
-      const seen: string[] = [];
-      for (const id of ids) seen.push((await jobs.finish(id)) ?? "");
-      const [first, second, again, third] = seen;
-      expect(first).toMatch(/^\S+$/);
-      for (const onTop of [second, third]) expect(onTop).toMatch(new RegExp(`^${first} \\S+$`));
-      expect(again).toBe(second);
-      expect(third).not.toBe(second);
-    },
-  );
+  // Without an image, because the tar of Debian's BusyBox cannot pack a list of files.
+  it.each(canMount ? ways : [])("a changed setup runs once beside a running job: %s", async (user) => {
+    const setup = `mkdir -p $GPUMESH_SETUP_DIR/lib; echo $GPUMESH_JOB_ID >>$GPUMESH_SETUP_DIR/lib/runs`;
+    const start = (rate: number): Promise<number> =>
+      jobs.start(user, ["--setup", setup, "--env", `LR=${rate}`], "xargs <$GPUMESH_SETUP_DIR/lib/runs");
+    const ids = [await start(1), await start(2), await start(2), await start(3)];
+    const seen: string[] = [];
+    for (const id of ids) seen.push((await jobs.finish(id)) ?? "");
+    const [first, second, again, third] = seen;
+    expect(first).toMatch(/^\S+$/);
+    for (const onTop of [second, third]) expect(onTop).toMatch(new RegExp(`^${first} \\S+$`));
+    expect(again).toBe(second);
+    expect(third).not.toBe(second);
+  });
 
   it("one environment stays of those that jobs have written to", async () => {
     const { mesh } = place;

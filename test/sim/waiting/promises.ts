@@ -103,14 +103,14 @@ export class Promises implements Observer {
   #checkStart(job: JobRecord): void {
     const world = this.#world();
     const { nodeCount, copyBytes, gpus } = world.findSubmit(job);
-    const hasRoom = (node: NodeId): boolean => {
+    const hasCapacity = (node: NodeId): boolean => {
       const { drain, reservation } = world.node(node);
       const isOpen =
         drain === null && (!reservation?.hasBegun || reservation.forWhom.includes(job.submittedBy));
       const heldGpus = world.state.allocationsOf(node).flatMap((held) => held.gpus).length;
       return isOpen && GPUS_PER_NODE - heldGpus >= gpus && world.spaceOn(node) >= copyBytes;
     };
-    const nodes = world.listNodes().filter(hasRoom);
+    const nodes = world.listNodes().filter(hasCapacity);
     const free = nodes.filter((node) => this.#listClaims(node, job).length === 0).length;
     const lent = nodes.filter((node) =>
       this.#listClaims(node, job).every((other) => this.#mayBackfill(job, other)),
@@ -125,7 +125,7 @@ export class Promises implements Observer {
     if (world.now - since < START_MS_MAX) return;
     const promise =
       free + rentable >= nodeCount
-        ? "a job starts where there is room"
+        ? "a job starts where there is capacity"
         : "no reserved GPU idles beside backfill";
     this.#verdict.fail(
       promise,
@@ -149,8 +149,8 @@ export class Promises implements Observer {
   /** The plainest cases of docs/jobs/preemption.md. */
   #mayBackfill(job: JobRecord, lender: JobRecord): boolean {
     const world = this.#world();
-    const reservation = findReservation(lender)!;
-    if (reservation.kind === "immediate") return false;
+    const reservation = findReservation(lender);
+    if (reservation === null || reservation.kind === "immediate") return false;
     const { limitMinutes, isResumable, preparation } = world.findSubmit(job);
     const leftMs = reservation.freeAt - world.now;
     const endsInTime = (limitMinutes ?? Infinity) * MINUTE_MS <= leftMs;

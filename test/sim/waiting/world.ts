@@ -3,7 +3,7 @@ import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
 import { FORMAT } from "../../../scheduler/model/format.ts";
 import { nodeId, poolId, type JobId, type NodeId } from "../../../scheduler/model/ids.ts";
 import { indexSet } from "../../../scheduler/model/index-set.ts";
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { JobRecord } from "../../../scheduler/model/job/job.ts";
 import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import { TestCluster, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
@@ -92,7 +92,9 @@ export class World extends TestCluster {
   }
 
   findSubmit({ spec }: Pick<JobRecord, "spec">): Submit {
-    return this.#submits[Number(spec.name)]!;
+    const submit = this.#submits[Number(spec.name)];
+    if (submit === undefined) throw new Error(`nobody has submitted ${spec.name}`);
+    return submit;
   }
 
   /** The largest copy that the node would take now, or if no job ran there. */
@@ -165,7 +167,7 @@ export class World extends TestCluster {
       10_000,
       () => isAt("asked") && this.must({ kind: "noteMachine", at: this.now, machine, is: "made" }),
     );
-    this.#after(BOOT_MS, () => isAt("made") && this.#join(machine, this.scenario.rented!.usedBytes));
+    this.#after(BOOT_MS, () => isAt("made") && this.#join(machine, this.scenario.rented?.usedBytes ?? 0));
   }
 
   /** Copies all logs and results to the head node. */
@@ -211,7 +213,8 @@ export class World extends TestCluster {
     const forMs = operation.forMinutes * MINUTE_MS;
     const undo = (act: () => void): unknown =>
       this.#after(forMs, () => this.listNodes().includes(node) && act());
-    const fill = (bytes: number): unknown => this.#otherBytes.set(node, this.#otherBytes.get(node)! + bytes);
+    const fill = (bytes: number): unknown =>
+      this.#otherBytes.set(node, (this.#otherBytes.get(node) ?? 0) + bytes);
     if (operation.kind === "drain") {
       const { deadlineMinutes } = operation;
       this.drain([node], deadlineMinutes === null ? {} : { forMs: deadlineMinutes * MINUTE_MS });
@@ -246,7 +249,7 @@ export class World extends TestCluster {
   /** Returns false if a node has refused. */
   #copy(job: JobRecord): boolean {
     const { copyBytes } = this.findSubmit(job);
-    const nodes = activeAttempt(job)!.parts.map(({ node }) => node);
+    const nodes = this.attempt(job.id).parts.map(({ node }) => node);
     const short = nodes.find((node) => this.spaceOn(node) < copyBytes);
     if (short !== undefined) {
       const outage = this.spaceOn(short, "alone") >= copyBytes && { outage: "storage" as const };
@@ -266,7 +269,7 @@ export class World extends TestCluster {
   #prepare(job: JobRecord, later: (ms: number, act: () => void) => void): void {
     const { preparation } = this.findSubmit(job);
     if (preparation === "endless") return;
-    const nodes = activeAttempt(job)!.parts.map(({ node }) => node);
+    const nodes = this.attempt(job.id).parts.map(({ node }) => node);
     const isDown =
       preparation === "down" || (preparation === "outage" && this.now < job.submittedAt + HOUR_MS);
     const refusal = {
