@@ -4,7 +4,7 @@ import type { JobRecord } from "./job.ts";
 /** A node has refused a job for lack of disk space. The job avoids it until it has the space. Format 9. */
 export interface DiskShortage {
   readonly node: NodeId;
-  /** What all of the job's copies there need. */
+  /** The sum of the job's copies there. */
   readonly bytes: number;
   /** The job does not try the node before then (Unix ms), so that one which overstates its space causes no loop. */
   readonly notBefore: number;

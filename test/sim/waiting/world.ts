@@ -39,7 +39,7 @@ export class World extends TestCluster {
   readonly #otherBytes = new Map<string, number>();
   /** By node, the jobs that have a copy there. */
   readonly #copies = new Map<NodeId, Set<JobId>>();
-  /** What the nodes and the provider have begun to do. */
+  /** The steps that the nodes and the provider have begun. */
   readonly #begun = new Set<string>();
   #cancelWakeUp = (): void => {};
 
