@@ -101,6 +101,22 @@ describe.each([false, true])("jobs at the same time on a small disk; the node ca
     expect(third).not.toBe(second);
   });
 
+  it.each(canMount ? ["root" as const] : [])(
+    "tasks whose script takes a lock of the node all start, on top: %s",
+    async (user) => {
+      const { mesh } = place;
+      const lock = join(mesh.dir, "lock");
+      const file = "$GPUMESH_SETUP_DIR/package";
+      jobs.write(
+        "install",
+        `flock -n ${lock} sleep 0.5 || exit; [ -e ${file} ] || echo $GPUMESH_JOB_ID >${file}`,
+      );
+      const start = (): Promise<number> => jobs.start(user, ["--setup", "sh install # locks"], `cat ${file}`);
+      const ids = [await start(), ...(await Promise.all([start(), start(), start(), start()]))];
+      for (const id of ids) expect(await jobs.finish(id)).toBe(String(ids[0]));
+    },
+  );
+
   it("one environment stays of those that jobs have written to", async () => {
     const { mesh } = place;
     const before = jobs.usedMiB();

@@ -12,8 +12,8 @@ import { removeLayers } from "./setup-layer.ts";
 
 const CLEAN_MS_MAX = 600_000;
 export const UNUSED_MINUTES_MAX = { normal: 14 * 24 * 60, urgent: 60 };
-/** A sweep leaves a layer for each trial. */
-export const LAYER_MINUTES_MAX = 24 * 60;
+/** On a disk that is short of space, layers go at any age. */
+const LAYER_MINUTES_MAX = 24 * 60;
 export const COMPILE_CACHE_KIB_MAX = 10 * 1024 * 1024;
 const COMPILE_CACHE_LINK = join(TMP_FOLDER_NAME, COMPILE_CACHE_NAME);
 
@@ -53,8 +53,11 @@ for lock in */lock; do
   newest=$folder/done
   [ -e "$newest" ] || newest=$lock
   [ -z "$(find "$newest" -mmin +$minutes)" ] || flock -n "$lock" rm -rf "$folder"
-  find "$folder" -maxdepth 2 -path '*/layer.*/lock' -mmin +$((minutes < ${LAYER_MINUTES_MAX} ? minutes : ${LAYER_MINUTES_MAX})) |
+  find "$folder" -maxdepth 2 -path '*/layer.*/lock' -mmin +${LAYER_MINUTES_MAX} |
     while read -r old; do flock -n "$old" rm -rf "\${old%/lock}"; done
+  [ $minutes != ${UNUSED_MINUTES_MAX.urgent} ] || for old in "$folder"/layer.*/stamp; do
+    [ ! -e "$old" ] || flock -n "\${old%/*}/lock" rm -f "$old" "\${old%/*}/added.tar" "\${old%/*}/built.tar"
+  done
   for env in "$folder"/env.*; do
     is_used || is_current || is_used || { find "$env" -type d ! -perm -200 -exec chmod u+w {} +; rm -rf "$env"; }
   done

@@ -278,12 +278,24 @@ it.each([
   const withSpace: JobStorage["withSpace"] = async ({ bytes }, build) =>
     bytes <= freeMiB * 2 ** 20 ? build() : { kind: "refused", reason: "full" };
   const handle = { id: "2.1", dir: dirname(link) };
-  const setup = { handle, ended, storage: { withSpace }, mountOverlay: () => Promise.resolve() };
+  const setup = {
+    handle,
+    ended,
+    storage: { withSpace, freeBytes: () => 0 },
+    mountOverlay: () => Promise.resolve(),
+  };
   const served = await serveSetup(setup, new AbortController().signal);
   child.kill();
   await ended;
   expect(served).toMatchObject(readiness);
   expect(readFileSync(join(home, "ran"), "utf8")).toBe(runs);
+});
+
+it("does not bring back an extension module that a source file has replaced", async () => {
+  const line = "ls | grep -q py || touch op.abi3.so other.so";
+  await end(upload(line, 1));
+  const { link } = upload(line, 2, { "op.py": "" });
+  expect(readdirSync(join(dirname(link), "code")).toSorted()).toEqual(["op.py", "other.so", "out"]);
 });
 
 it("refreshes once for all later jobs, and keeps the old result while a job uses it", async () => {

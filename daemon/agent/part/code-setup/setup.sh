@@ -18,6 +18,7 @@
 #     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
+#     written     the KiB that the last run in an overlay wrote, which the next one reserves
 #     layer.*     for each stamp, the result of a run in an overlay; later attempts apply it in their own overlays
 #
 # A layer has its own `built`, `built.tar`, `stamp` and `done`, and:
@@ -26,7 +27,8 @@
 #     added.tar   the files that the run added to that environment or changed there; `removed` names those that go first
 #     outcome     in place of `stamp`: `uncached` if the run cannot be cached, `failed` if it works only from scratch
 #
-# An attempt locks its layer (descriptor 8), and then the folder (9). Descriptor 7 reaches the layer below an overlay.
+# An attempt locks its layer (descriptor 8), then the folder (9), then `running` (6), which only runs in overlays share.
+# Descriptor 7 reaches the folder below an overlay, and 5 its `built.tar`.
 set -u
 results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9
 shift 9
@@ -38,6 +40,7 @@ NEWLINE='
 '
 # Raise it when the results of earlier versions of this script must not be used.
 CACHE_VERSION=5
+LAYERS_MAX=3
 BUILD_VARIABLES='(PIP|UV|POETRY|CONDA|MAMBA|CMAKE|HOROVOD|DS_BUILD)_.*|CC|CXX|(C|CXX|CPP|LD)FLAGS|CUDA_HOME|FORCE_CUDA|TORCH_CUDA_ARCH_LIST'
 
 resolve() (cd -- "$1" 2>/dev/null && pwd -P)
@@ -233,6 +236,7 @@ ask_daemon() {
   [ -n "$request" ] || return 0
   ln -s "$1" "$attempt/$request" || exit
   while [ -L "$attempt/$request" ]; do sleep 0.1; done
+  ! rm "$attempt/$request.refused" 2>/dev/null
 }
 
 # From here on, no write reaches the cache. Fails if the attempt can have no overlay.
@@ -252,7 +256,7 @@ run() (
     [ -d "$env" ] || if [ -n "$python" ]; then make_venv; else mkdir "$env"; fi || exit
     export VIRTUAL_ENV="$env" PYTHONUSERBASE="$env" UV_PROJECT_ENVIRONMENT="$env"
   fi
-  GPUMESH_SETUP_DIR=$env PATH=$env/bin:$PATH PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_INPUT=1 "$@" 7<&- 8>&- 9>&-
+  GPUMESH_SETUP_DIR=$env PATH=$env/bin:$PATH PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_INPUT=1 "$@" 5<&- 6>&- 7<&- 8>&- 9>&-
   code=$?
   mkdir -p "$env" && relocate_editables && exit "$code"
 )
@@ -295,10 +299,18 @@ list_versions() {
 # Prints the cached files in whose place the job has its own.
 list_conflicts() { list_copy ! -type d | LC_ALL=C comm -12 - "$result/built"; }
 
-# Adds the cached files that the job's copy lacks.
+# Prints the cached extension modules that Python would import in place of a source file of the job.
+list_replaced_modules() {
+  grep -as '\.so$' "$result/built" | while IFS= read -r name; do
+    module=${name##*/}
+    [ ! -e "$copy/${name%/*}/${module%%.*}.py" ] || printf '%s\n' "$name"
+  done
+}
+
+# Adds the cached files that the job's copy lacks, except those in the lines of $1.
 restore_built() {
   [ -s "$result/built" ] || return 0
-  list_conflicts | sed 's/[][*?\\]/\\&/g' >"$work/conflicts"
+  { list_conflicts; [ -z "${1-}" ] || printf '%s\n' "$1"; } | sed 's/[][*?\\]/\\&/g' >"$work/conflicts"
   tar -xf "$result/built.tar" -C "$copy" -X "$work/conflicts"
 }
 
@@ -381,13 +393,13 @@ explain_rerun() {
 
 # Fails for a command that cannot run twice, such as a `git clone` into the environment.
 run_on_top() {
-  run "$@" && restore_built && return
-  echo "gpumesh: the setup failed on top of the last result, and runs from scratch" >&2
+  run "$@" && restore_built "$(list_replaced_modules)" && return
   list_copy ! -path "*$NEWLINE*" | except "$work/names" | while IFS= read -r name; do rm -rf "${copy:?}/$name"; done
   return 1
 }
 
 run_from_scratch() {
+  [ -z "$env" ] || echo "gpumesh: the setup failed on top of the last result, and runs from scratch" >&2
   # Beside the last environment, a new one needs as much space again.
   ! $was_in_use || ask_daemon "$(du -sk "$newest" | cut -f 1)"
   env=$(mktemp -u "$folder/env.XXXXXX") || return
@@ -397,13 +409,13 @@ run_from_scratch() {
   return "$code"
 }
 
-# Locks descriptor $1. The loop uses a little CPU time, so that a pool's idle limit can end only the job that has the lock.
+# Takes the words of flock. The loop uses a little CPU time, so that a pool's idle limit can end only the job that has the lock.
 lock() (
-  flock -n "$1" && exit
+  flock -n "$@" && exit
   echo "waits for another job that sets up the same on this node" >&2
-  while sleep 1; do :; done >/dev/null 2>&1 8>&- 9>&- &
+  while sleep 1; do :; done >/dev/null 2>&1 6>&- 8>&- 9>&- &
   trap 'kill $!' EXIT
-  flock "$1"
+  flock "$@"
 )
 
 # Records what `save_built` and `left_all_else_unchanged` compare with.
@@ -424,52 +436,77 @@ list_environment() (
 
 strip_to_names() { sed 's|^[^/]* \./|./|' | sorted; }
 
-# Keeps what the run has changed in the environment, unless that takes more than a tenth of the free space.
-save_layer() {
-  [ -z "$(find "$env" -name "*$NEWLINE*")" ] && list_environment >"$work/environment.now" || return
+measure_copy() { if [ -n "$copy" ]; then du -sk "$copy" | cut -f 1; else echo 0; fi; }
+
+# Lists the run's changes to the environment, and prints how many KiB it has written there and into the job's code.
+measure_run() {
+  list_environment >"$work/environment.now" || return
   except "$work/environment" <"$work/environment.now" >"$work/added"
-  bytes=0
+  bytes=$((($(measure_copy) - copy_kib) * 1024))
+  [ "$bytes" -ge 0 ] || bytes=0
   while read -r size _; do bytes=$((bytes + size)); done <"$work/added"
-  [ $((10 * bytes)) -le $(($(stat -f -c '%a * %S' "$layer/"))) ] || return
+  echo $((bytes / 1024))
+}
+
+# Keeps the run's $1 KiB in place of the layer that has been unused for longest.
+save_layer() {
+  rm -f "$layer/stamp"
+  ls -t "$cache"/layer.*/stamp 2>/dev/null | tail -n +$LAYERS_MAX | while read -r old; do
+    flock -n "${old%/*}/lock" rm -f "$old" "${old%/*}/added.tar" "${old%/*}/built.tar"
+  done
+  ask_daemon "?$1" || { echo "gpumesh: the disk lacks the space to keep this result for other jobs"; return 1; }
+  result=$layer
+  [ -z "$(find "$env" -name "*$NEWLINE*")" ] && save_built && left_all_else_unchanged || return
   except "$work/environment.now" <"$work/environment" | grep -av '^0 mode ' | strip_to_names >"$layer/removed"
   { echo .; strip_to_names <"$work/added"; } >"$work/added.names"
-  tar -cf "$layer/added.tar" -C "$env" --no-recursion -T "$work/added.names"
+  tar -cf "$layer/added.tar" -C "$env" --no-recursion -T "$work/added.names" || return
+  echo "$GPUMESH_JOB_ID" >"$layer/done" && sync "$layer"/* && echo "$stamp" >"$layer/stamp"
 }
 
 apply_layer() {
-  ask_daemon "$(du -k "$layer/added.tar" | cut -f 1)"
+  touch "$layer/stamp"
+  ask_daemon "$(du -ck "$layer"/*.tar | tail -n 1 | cut -f 1)"
   while IFS= read -r name; do rm -rf "${env:?}/$name" || return; done <"$layer/removed"
   tar -xpf "$layer/added.tar" -C "$env" && restore_built
 }
 
-# Gives this attempt's overlay the result for its stamp, from the layer or by a run. Other setups need not wait for it.
+# Runs go side by side if each has its own working directory, once one of them has shown how much space they need.
+may_share() { [ -s "$cache/written" ] && { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }; }
+
+# Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's, and is repeated alone.
+run_beside_others() {
+  if may_share; then mode=-s; else mode=-x; fi
+  lock $mode 6 || exit
+  [ ! -s "$cache/written" ] || ask_daemon "$(cat "$cache/written")"
+  run_on_top "$@" && return
+  [ $mode = -s ] && echo "gpumesh: the setup failed, and runs again alone" >&2 && lock -x 6 && run_on_top "$@"
+}
+
+# Gives this attempt's overlay the result for its stamp, from the layer or by a run.
 set_up_in_overlay() {
-  flock -u 9
   result=$layer
   if [ -n "$layer" ] && [ -z "$(explain_rerun)" ]; then
+    flock -u 9
     echo "job $(cat "$layer/done") has set up the same on this node"
     apply_layer || { rm -f "$layer/stamp"; return 1; }
     return
   fi
   printf '%s\n' "gpumesh: the setup runs again: $reason"
   echo "gpumesh: another job uses the last result, so the setup runs on top of it, in this job's overlay"
-  [ "$outcome" != uncached ] || { layer= && flock -u 8; }
+  ! may_share || flock -u 9
   list_before_run
-  [ -z "$layer" ] || list_environment >"$work/environment" || return
+  # No other job need wait for a run that cannot be kept.
+  [ -z "$layer" ] || [ -z "$restored$outcome" ] || { layer= && flock -u 8; }
+  copy_kib=$(measure_copy)
+  list_environment >"$work/environment" || return
   result=$work/base
-  if ! run_on_top "$@"; then
-    # The cause may be the run of another job, as with apt on the node.
-    lock 9 && run_from_scratch "$@" || return
+  if ! run_beside_others "$@"; then
+    run_from_scratch "$@" || return
     [ -z "$layer" ] || echo failed >"$layer/outcome"
-  elif [ -n "$layer" ]; then
-    result=$layer
-    rm -f "$layer/stamp"
-    if save_built && left_all_else_unchanged && save_layer; then
-      echo "$GPUMESH_JOB_ID" >"$layer/done" && sync "$layer"/* && echo "$stamp" >"$layer/stamp"
-    elif [ -z "$restored" ]; then
-      echo uncached >"$layer/outcome"
-    fi
+    return 0
   fi
+  kib=$(measure_run) && echo "$kib" >"$cache/written.$attempt_name" && mv "$cache/written.$attempt_name" "$cache/written" || return 0
+  [ -z "$layer" ] || save_layer "$kib" || { rm -f "$layer/stamp" "$layer"/*.tar; echo uncached >"$layer/outcome"; }
   return 0
 }
 
@@ -482,14 +519,14 @@ printf '%s\n' "gpumesh: the setup's cache key covers: the command${image:+, the 
 folder=$results/$key
 result=$folder
 mkdir -p "$folder" || exit
-layer=
+exec 6>"$folder/running" 7<"$folder" 9>"$folder/lock"
+cache=/proc/self/fd/7 layer=
 if [ -z "$opaque" ]; then
-  layer=/proc/self/fd/7
+  layer=$cache/layer.$stamp
   mkdir -p "$folder/layer.$stamp" && touch "$folder/layer.$stamp/lock" || exit
-  exec 7<"$folder/layer.$stamp" 8>"$folder/layer.$stamp/lock"
+  exec 8>"$folder/layer.$stamp/lock"
   lock 8 || exit
 fi
-exec 9>"$folder/lock"
 lock 9 || exit
 
 # The tasks of an array and the attempts of a job have the same value, and refresh once.
@@ -523,7 +560,11 @@ if $was_in_use && [ -n "$env" ]; then
     outcome=$(cat "$layer/outcome" 2>/dev/null)
   fi
   # Once the lock is gone, a run from scratch may replace these.
-  mkdir "$work/base" && { [ ! -s "$folder/built" ] || cp "$folder/built" "$folder/built.tar" "$work/base"; } || exit
+  mkdir "$work/base" || exit
+  if [ -s "$folder/built" ]; then
+    exec 5<"$folder/built.tar"
+    cp "$folder/built" "$work/base" && ln -s /proc/self/fd/5 "$work/base/built.tar" || exit
+  fi
   if [ "$outcome" != failed ] && enter_overlay; then
     set_up_in_overlay "$@"
     exit
@@ -532,7 +573,8 @@ if $was_in_use && [ -n "$env" ]; then
 fi
 [ -z "$reason" ] || printf '%s\n' "gpumesh: the setup runs again: $reason"
 
-rm -f "$folder/done" "$folder/stamp"
+lock 6 || exit
+rm -f "$folder/done" "$folder/stamp" "$folder/written"
 # A power cut must not bring `done` back beside a half-changed environment.
 [ ! -d "$folder/current" ] || sync "$folder"
 list_before_run
