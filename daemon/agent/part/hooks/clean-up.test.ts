@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { cleanUp as endTests, temporaryFolder } from "../../testing/agent.fixture.ts";
@@ -19,7 +19,10 @@ it("leaves only what the job has written", async () => {
   writeFileSync(unpackedMark(join(folder, "code")), "");
   // The job may give its file an old date, as cp -p does.
   writeFileSync(join(folder, "code/results/model.pt"), "trained");
-  execFileSync("touch", ["-d", "2001-01-01", join(folder, "code/results/model.pt")]);
+  // File times advance in ticks, and no job starts within the tick of its mark.
+  const { ctimeMs: markedMs } = statSync(unpackedMark(join(folder, "code")));
+  do execFileSync("touch", ["-d", "2001-01-01", join(folder, "code/results/model.pt")]);
+  while (statSync(join(folder, "code/results/model.pt")).ctimeMs <= markedMs);
   await cleanUp(folder, "tmp", undefined, fail);
   const left = readdirSync(folder, { recursive: true, encoding: "utf8" }).toSorted();
   expect(left).toEqual([
