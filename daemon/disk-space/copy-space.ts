@@ -31,7 +31,7 @@ interface CopySpaceOptions {
   readonly isStopping: (part: string) => boolean;
   /** 0 if the part has not saved. */
   readonly largestSaveBytes: (part: string) => number;
-  /** The copies that are deleted when all parts but this one have ended. */
+  /** The folders that may be deleted when all parts but this one have ended. */
   readonly listOtherCopies: (part: string) => readonly string[];
   /** Asks the collector to evict caches until so many bytes are free. */
   readonly onShort: (freeBytesMin: number) => void;
@@ -88,8 +88,10 @@ export class CopySpace {
       if (performance.now() >= (awaitsStop ? stopsEndMs : (evictionEndsMs ?? 0))) {
         const isEvicting = this.#askForEviction(wanted);
         const refusal = await this.#refuse(wanted);
-        if ("outage" in refusal || !isEvicting || evictionEndsMs !== undefined) return refusal;
+        if ("outage" in refusal) return refusal;
+        // It stays for the eviction, or to try whether its files are sparse.
         this.#leaving.delete(wanted.part);
+        if (!isEvicting || evictionEndsMs !== undefined) return refusal;
         evictionEndsMs = performance.now() + EVICTION_MS_MAX;
       }
       await sleep(LOOK_MS, undefined, { signal });
@@ -152,13 +154,14 @@ export class CopySpace {
     this.#leaving = this.#leaving.intersection(running()).add(part);
     const disk = fs.statfsSync(folder);
     const needed = formatBytes(bytes + this.#measureMargin(disk, part));
-    const uses = await diskUseOf(listOtherCopies(part));
+    // Measuring takes long with many files.
+    const uses = hasSpace(disk, bytes) ? [] : await diskUseOf(listOtherCopies(part));
     const heldBytes = uses.reduce((sum, use) => sum + use, 0);
     const shortage = `the job's copy of ${what} needs ${needed} free in ${folder}, which has ${formatBytes(disk.bavail * disk.bsize)}`;
     const refusal = { kind: "refused", neededBytes: (this.#copiedBytes.get(part) ?? 0) + bytes } as const;
     if (!hasSpace(disk, bytes - heldBytes))
       return { ...refusal, reason: `${shortage}: enlarge the disk, or free space with gpumesh job remove` };
-    const reason = `${shortage}; other jobs free up to ${formatBytes(heldBytes)} when they end, and then ${formatBytes(bytes + keptFreeBytes(disk))} will do`;
+    const reason = `${shortage}; other jobs free space when they end, and then ${formatBytes(bytes + keptFreeBytes(disk))} will do`;
     return { ...refusal, reason, outage: "storage" };
   }
 }

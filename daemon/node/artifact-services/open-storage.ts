@@ -84,7 +84,11 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     running: options.running,
     isStopping: options.isStopping,
     largestSaveBytes: (part) => checkpoints.replicated.find(part)?.largestSaveBytes ?? 0,
-    listOtherCopies: (part) => listOtherCopies(folders.jobs, options.running(), part),
+    listOtherCopies: (part) => [
+      ...listOtherCopies(folders.jobs, options.running(), part),
+      // The cache cannot evict those that they read.
+      ...(options.running().size > 1 ? [folders.dataSets] : []),
+    ],
     onShort: (bytes) => (results.wantedBytes = Math.max(results.wantedBytes, bytes)),
   });
   const withSpace = space.reserve.bind(space);

@@ -1,7 +1,7 @@
 // Only a read-only mount keeps a job of the daemon's own user from changing the node's cache. Without one, it gets a copy.
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join, parse } from "node:path";
-import { CODE_FOLDER_NAME, dataFolderOf, SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
+import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
 import { LAYERS_FOLDER_NAME, upperFolderOf } from "../code-setup/setup-layer.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
@@ -64,16 +64,14 @@ export function linksFolder(jobsDir: string): string {
   return join(dirname(jobsDir), "links");
 }
 
-/** The folders in which running parts may have copies, without those that the part `own` uses. */
+/** The folders in which running parts may have files that go with them, without those that the part `own` uses. */
 export function listOtherCopies(
   jobsDir: string,
   running: ReadonlySet<string>,
   own: string,
 ): readonly string[] {
   const others = [...running].filter((part) => part !== own);
-  const unshared = others
-    .map((part) => join(jobsDir, part))
-    .flatMap((attemptDir) => [dataFolderOf({ attemptDir }), join(attemptDir, CODE_FOLDER_NAME)]);
+  const unshared = others.map((part) => join(jobsDir, part));
   const links = linksFolder(jobsDir);
   const shared = (existsSync(links) ? readdirSync(links) : []).filter((copy) => {
     const isUser = (part: string): boolean => existsSync(join(links, parse(copy).name, part));
