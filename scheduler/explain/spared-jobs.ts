@@ -16,6 +16,7 @@ import { isPreemptible, isPreemptibleBy } from "../state/preemption.ts";
 import { backfillsFor, whyNeverPreempted, whyProtected } from "../state/protection.ts";
 import { letsSmallerGo } from "../state/queue-order.ts";
 import { whyNoReturn } from "../preempt/returns.ts";
+import { hasMissedStart } from "../model/job/vain-preemptions.ts";
 
 interface Search {
   /** The waiting job. */
@@ -118,7 +119,7 @@ function whyTooCostly(search: Search, victims: readonly Victim[], gained: Holdin
 function whyNoShortJob({ job, plan }: Search, victims: readonly JobRecord[]): string | null {
   const { view, now, shares } = plan;
   if (!supports(view, "shortJobs")) return "short jobs are no exception until all nodes are upgraded";
-  if (job.vainPreemptions !== undefined)
+  if (hasMissedStart(job))
     return "this job no longer counts as short, because it did not start in its turn; submit it again once it prepares in time";
   if (!isShort(view, job, now)) return "this job has used up its hour as a short job";
   if (!holdsFew(shares.heldBy(job)) && victims.some(({ submittedBy }) => submittedBy !== job.submittedBy))

@@ -14,9 +14,10 @@ import type { Victim } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
 import { outranksRunningJob, type SearchRule } from "./victim-rules.ts";
+import { hasMissedStart } from "../model/job/vain-preemptions.ts";
 
 /** With `backfills`, the job is preempted when one of those jobs can start. */
-export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills">;
+export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills" | "isOnReturn">;
 
 type Parts = readonly { readonly node: NodeId }[];
 
@@ -123,7 +124,7 @@ export class Backfill {
     const limitMs = (job.spec.maxRunSeconds ?? Infinity) * 1_000;
     if (lender.kind === "return") {
       if (isLessUrgent(lender.job, job)) return "moreUrgent";
-      if (job.vainPreemptions !== undefined) return null;
+      if (hasMissedStart(job)) return null;
       if (now + limitMs <= lender.freeAt + RETURN_SLACK_MS) return "endsInTime";
       // For a long job, less than an hour of work is not worth another stop.
       return limitMs === Infinity && now < lender.freeAt && isShort(view, job, now) ? "preemptible" : null;
@@ -136,12 +137,16 @@ export class Backfill {
     return job.queuedFrom < (lendsUntil(view, lender.job) ?? 0) ? "sameOwner" : null;
   }
 
-  #placeOn(lenders: readonly Lender[], job: JobRecord, attempt: number): Placement {
+  #placeOn(lenders: readonly Lender[], job: JobRecord, attempt: number): BackfillPlacement {
     if (lenders.length === 0) return { kind: "waits", fits: 0 };
     const { draft, quotaHeadroom } = this.#plan;
-    return this.#ledger.lend(lenders, () =>
+    const placement = this.#ledger.lend(lenders, () =>
       findPlacement(draft, job, attempt, quotaHeadroom.forPlacing(job)),
     );
+    const isOnReturn =
+      placement.kind === "placed" &&
+      lenders.some(({ kind, parts }) => kind === "return" && shareNode(parts, placement.parts));
+    return isOnReturn ? { ...placement, isOnReturn } : placement;
   }
 }
 

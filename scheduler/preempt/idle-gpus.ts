@@ -7,6 +7,7 @@ import type { PlanView } from "../state/planning/what-if.ts";
 import { ranUntil } from "../state/preemption.ts";
 import { isResumable, mayBackfill } from "../state/protection.ts";
 import { holdingOf, requestedBy, type Holding } from "./shares.ts";
+import { hasMissedStart } from "../model/job/vain-preemptions.ts";
 
 /** Less than a usual node. Other jobs soon fill such a gap. */
 export const FEW_GPUS = 7;
@@ -43,7 +44,7 @@ export function isOfShortKind(view: PlanView, job: JobRecord): boolean {
   const isBounded = job.spec.maxRunSeconds !== undefined || isResumable(job);
   return (
     isBounded &&
-    job.vainPreemptions === undefined &&
+    !hasMissedStart(job) &&
     estimateRunMs(view, job) <= SHORT_MS_MAX &&
     supports(view, "shortJobs")
   );

@@ -6,6 +6,7 @@ import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import { explainWait } from "../explain/wait.ts";
 import type { JobId } from "../model/ids.ts";
 import { Visibility } from "../state/visibility.ts";
+import { memberId } from "../model/job/job-array.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";
 const FIVE_MINUTES = { maxRunSeconds: 300 };
@@ -67,6 +68,32 @@ describe("a short job that does not start", () => {
     pool.ask("alice", 1, FIVE_MINUTES);
     pool.wait(10);
     expect(plan(pool)).toEqual([]);
+  });
+
+  it("costs its array nothing if it is cancelled", () => {
+    const pool = new Pool();
+    const array = pool.submitArray(2, 1, gpus(1, FIVE_MINUTES));
+    pool.wait(2);
+    pool.cancel(memberId(array, 0));
+    pool.wait(60);
+    expect(pool.job(memberId(array, 1)).attempts).toBe(1);
+  });
+
+  it("prepares on beside a victim that does not need its GPU", () => {
+    const pool = new Pool();
+    pool.cancel(pool.gang);
+    pool.stop(pool.gang);
+    pool.runOn(NODES, "ada", 6, ON_NOTICE);
+    pool.wait(31);
+    pool.ask("bob", 4, { maxRunSeconds: 3_600 });
+    pool.wait(2);
+    const bystander = pool.ask("alice", 1, { maxRunSeconds: 60, nodeNames: { only: ["dev4"] } });
+    pool.wait(30);
+    expect([pool.stops.length, pool.job(bystander).attempts, pool.where(bystander)]).toEqual([
+      1,
+      1,
+      "starting",
+    ]);
   });
 
   it("costs its whole array the right to preempt, but no equal job", () => {

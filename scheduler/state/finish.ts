@@ -43,7 +43,7 @@ import { isResumeTest } from "../model/job/preemption.ts";
 import { withStopEvidence } from "./resume-test.ts";
 import { warnOfDroppedSave } from "./last-save.ts";
 import { countPreemption } from "./preemption-sums.ts";
-import { chargeVainPreemption } from "./vain-preemptions.ts";
+import { chargeVainPreemption, hasFailedToStart } from "./vain-preemptions.ts";
 
 /** A job keeps the details of at most this many past attempts. */
 export const HISTORY_LENGTH_MAX = 20;
@@ -143,7 +143,12 @@ export function settle(state: State, job: JobRecord, changed: ActiveState, at: n
     state: afterwards(outcome, at, destination, back?.freeAt),
     ...withPastAttempt(state, job, past),
   });
-  if (hasPreempted) chargeVainPreemption(state, job, past);
+  if (hasPreempted && hasFailedToStart(next.attempt, past))
+    chargeVainPreemption(state, job, {
+      placedAt: past.placedAt,
+      at,
+      isOfSpace: outageOf(past)?.isOfSpace === true,
+    });
   beginIdleTime(state, nodes, at);
 }
 

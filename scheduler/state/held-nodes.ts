@@ -49,16 +49,16 @@ export function listHeldNodes(
   return representatives(view.indexedQueue()).flatMap((job) => findHeldNodes(view, job, now) ?? []);
 }
 
-/** The jobs with a short time limit that have come to the nodes to which this one waits to return, except by priority. */
+/** The jobs with a short time limit that have taken the GPUs to which this one waits to return, except by priority. */
 function listShortJobs(view: View, victim: JobRecord): readonly JobRecord[] {
   const reservation = findReservation(victim);
   if (reservation?.kind !== "return") return [];
-  const isNew = (job: JobRecord): boolean =>
-    (activeAttempt(job)?.placedAt ?? 0) >= (victim.preempted?.at ?? 0);
-  return listJobsOn(view, reservation.parts).filter(
-    (job) =>
-      hasShortLimit(job) && isNew(job) && (job.id === victim.preempted?.by || !isLessUrgent(victim, job)),
-  );
+  const { at = 0, by } = victim.preempted ?? {};
+  return listJobsOn(view, reservation.parts).filter((job) => {
+    const { placedAt = 0, isOnReturn } = activeAttempt(job) ?? {};
+    const isInTheWay = (isOnReturn ?? job.hasPreempted ?? false) && !isLessUrgent(victim, job);
+    return hasShortLimit(job) && placedAt >= at && (isInTheWay || job.id === by);
+  });
 }
 
 /** The short jobs that still prepare while this one waits to return, each with the time (Unix ms) by which it must start. */

@@ -11,6 +11,7 @@ import { APPLIED, stale } from "./refusal.ts";
 import type { StateView } from "./state-view.ts";
 import type { State } from "./state.ts";
 import { listLateShortJobs } from "./held-nodes.ts";
+import { chargeVainPreemption } from "./vain-preemptions.ts";
 
 /**
  * Ends a gang that has reached its time limit or deadline. Unless it asks to be requeued at its time limit, the job is
@@ -32,7 +33,8 @@ export function endOverdue(state: State, command: EndOverdue): ApplyResult {
   if (listLateShortJobs(state, at).some((late) => late.id === id)) {
     const reason = `a short job may prepare only for as long as its time limit (${span((job.spec.maxRunSeconds ?? 0) * 1_000)}) while a preempted job waits`;
     const requeue = { kind: "retry", cause: { kind: "requeue" }, reason } as const;
-    settle(state, { ...job, hasPreempted: true }, terminating(job.state, job.state.attempt, requeue), at);
+    settle(state, job, terminating(job.state, job.state.attempt, requeue), at);
+    chargeVainPreemption(state, job, { placedAt: job.state.attempt.placedAt, at, isOfSpace: false });
     return APPLIED;
   }
   const limit = runsUntil(job);

@@ -25,6 +25,8 @@ export interface Machine {
     /** Why it has failed. It may still recover. */
     readonly failure?: string;
   };
+  /** No job has started on it yet. Format 9. */
+  readonly isUnused?: true;
   /** Since when (Unix ms) it stays only until its logs and results are moved. From format 3 on. */
   readonly evacuatingSince?: number;
   /** The provider's answer when it last refused to delete it. Format 6. */

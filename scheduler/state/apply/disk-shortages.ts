@@ -24,7 +24,8 @@ export function withRefusalForSpace(
   { node, bytes, isFinal }: Pick<DiskShortage, "node" | "bytes"> & { readonly isFinal: boolean },
   at: number,
 ): JobRecord {
-  const isOfNewMachine = isFinal && view.cloud.machines.get(node)?.probation !== undefined;
+  const { isUnused, probation } = view.cloud.machines.get(node) ?? {};
+  const isOfNewMachine = isFinal && (isUnused ?? probation) !== undefined;
   const isCrowded = !isFinal && view.allocationsOf(node).some((held) => held.job !== job.id);
   const repeats = job.history.filter((past) => outageOf(past) !== null && past.nodes.includes(node)).length;
   const notBefore = at + RETRY_MS * (2 ** repeats - 1);

@@ -72,6 +72,7 @@ export function askMachine(state: State, { pool, spot, choice, job, at }: AskMac
       askedAt: at,
       ...(supports(state, "poolChoices") && { unusedSince: at }),
       idleSince: null,
+      ...(supports(state, "diskShortages") && { isUnused: true }),
       ...(supports(state, "probation") && { probation: job === undefined ? {} : { job } }),
     },
   });

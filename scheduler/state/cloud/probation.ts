@@ -68,6 +68,14 @@ export function passProbation(state: State, name: NodeId): void {
   forgetFoundTools(state, machine);
 }
 
+/** Does nothing for a node that is no machine of a pool. */
+export function noteMachineUsed(state: State, name: NodeId): void {
+  const known = state.cloud.machines.get(name);
+  if (known?.isUnused === undefined) return;
+  const { isUnused: _, ...machine } = known;
+  state.cloud.put({ kind: "machine", machine });
+}
+
 /** A machine that has a tool shows that the machines of its choice can get it. */
 function forgetFoundTools(state: State, { name, pool, choice }: Machine): void {
   const plan = state.cloud.plans.get(pool);

@@ -38,7 +38,11 @@ import {
   WAIT_MS,
 } from "../../../scheduler/state/protection.ts";
 import { count, days, hours, itStates, minutes, percent, seconds } from "./stated.ts";
-import { COUNTED_MS, PREEMPTION_BACKOFF } from "../../../scheduler/model/job/vain-preemptions.ts";
+import {
+  COUNTED_MS,
+  FOR_SPACE_MAX,
+  PREEMPTION_BACKOFF,
+} from "../../../scheduler/model/job/vain-preemptions.ts";
 
 itStates("docs/jobs/preemption.md", [
   `preempt a job at most ${PREEMPTIONS_MAX} times`,
@@ -50,6 +54,7 @@ itStates("docs/jobs/preemption.md", [
   `nor gets a reservation for ${minutes(PREEMPTION_BACKOFF.firstMs)}`,
   `grows ${PREEMPTION_BACKOFF.factor} times with each further failure, up to ${hours(PREEMPTION_BACKOFF.maxMs)}`,
   `begins anew after ${hours(COUNTED_MS)}`,
+  `The first ${FOR_SPACE_MAX} refusals`,
   `The delay is at most ${percent(WAIT_SHARE)}`,
   `No such delay is longer than ${hours(WAIT_MS_MAX)}`,
   `has waited for ${minutes(STARVATION_LIMIT_MS)}`,

@@ -12,6 +12,8 @@ const START_MS_MAX = 15 * MINUTE_MS;
 const RETURN_MS_MAX = 35 * MINUTE_MS;
 /** In one day, for one job or array that does not start. */
 const VAIN_STOPS_MAX = { asShortJob: 1, inAll: 7, inFourMinutes: 2 };
+/** So many more are allowed if a disk was full. */
+const FOR_SPACE_MAX = 2;
 /** For each node of each job or array. */
 const VAIN_ORDERS_MAX = 2;
 
@@ -52,6 +54,7 @@ export class Promises implements Observer {
   readonly #unused = new Set<NodeId>();
   #vainOrders = 0;
   readonly #refused = new Set<JobId>();
+  readonly #failed = new Set<JobId>();
 
   constructor(verdict: Verdict, world: () => World) {
     this.#verdict = verdict;
@@ -168,7 +171,9 @@ export class Promises implements Observer {
   #noteStops({ at, job, victims }: Preempt): void {
     const world = this.#world();
     const by = world.job(job);
-    for (const { job: victim, returnsAt } of victims) {
+    for (const { job: victim, returnsAt, rule } of victims) {
+      // A job that is preempted in turn has not failed to start.
+      if (rule !== "backfill") this.#stops = this.#stops.filter((stop) => stop.by.id !== victim);
       const isShort = returnsAt !== undefined;
       const nodes = world.attempt(victim).parts.map(({ node }) => node);
       const newest = { at, victim, by, isShort, nodes };
@@ -184,8 +189,9 @@ export class Promises implements Observer {
         asShortJob: same.filter((stop) => stop.isShort).length,
         inFourMinutes: same.filter((stop) => at - stop.at < 4 * MINUTE_MS).length,
       };
+      const forSpace = same.filter((stop) => this.#refused.has(stop.by.id)).length;
       for (const how of ["asShortJob", "inAll", "inFourMinutes"] as const)
-        if (counts[how] > VAIN_STOPS_MAX[how])
+        if (counts[how] > VAIN_STOPS_MAX[how] + Math.min(forSpace, FOR_SPACE_MAX))
           this.#verdict.fail(
             `no job is stopped again and again in vain (${how})`,
             `job ${victim}, for job ${job}`,
@@ -241,7 +247,8 @@ export class Promises implements Observer {
   /** A job fails for space only if too few disks could hold it. Operators may have filled and cleaned a disk since. */
   #checkFailure(job: JobRecord): void {
     if (job.state.kind !== "failed") return;
-    this.#refused.delete(job.id);
+    if (this.#failed.has(job.id)) return;
+    this.#failed.add(job.id);
     if (!job.state.reason.includes("no space")) return;
     const world = this.#world();
     this.#verdict.mark("a job fails for space");

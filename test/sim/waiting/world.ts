@@ -17,6 +17,8 @@ import { findFreedDisks } from "../../../scheduler/state/apply/disk-shortages.ts
 export const POOL = poolId("gpus");
 const EPOCH_MS = 1_700_000_000_000;
 const BOOT_MS = 2 * MINUTE_MS;
+/** Until a download has filled a disk. */
+const DOWNLOAD_MS = 12 * MINUTE_MS;
 const SAVE_MS = 20_000;
 const CYCLES_MAX = 50;
 const PREPARATION_MS = { quick: 5_000, slow: 20 * MINUTE_MS, outage: 5_000, down: 5_000, broken: 30_000 };
@@ -234,8 +236,10 @@ export class World extends TestCluster {
         () => this.job(id).attempts === attempts && this.job(id).state.kind === state.kind && act(),
       );
     this.#once(`${id} ${attempts} ${state.kind}`, () => {
-      const { runMinutes, isResumable } = this.findSubmit(job);
-      if (state.kind === "starting") later(1_000, () => this.#copy(job) && this.#prepare(job, later));
+      const { runMinutes, isResumable, copyBytes, preparation } = this.findSubmit(job);
+      const isDownload = preparation === "slow" && copyBytes > DISK_BYTES;
+      if (state.kind === "starting")
+        later(isDownload ? DOWNLOAD_MS : 1_000, () => this.#copy(job) && this.#prepare(job, later));
       if (state.kind === "terminating")
         later(state.startedAt === null ? 1_000 : SAVE_MS, () => this.#stop(job));
       if (state.kind !== "running" || runMinutes === null) return;
