@@ -75,6 +75,12 @@ it("holds up neither a small copy nor a cancelled job behind a long copy", async
   await expect(waiting).rejects.toThrow("aborted");
 });
 
+it("waits for no copy that has reserved nothing", async () => {
+  const { copy } = makeDisk();
+  void copy(0, Promise.withResolvers().promise);
+  expect(await copy(96)).toMatchObject({ kind: "refused" });
+});
+
 it("takes the space of evicted caches, but evicts none for a copy larger than the disk", async () => {
   const { disk, copy, onShort } = makeDisk();
   expect(await copy(96)).toMatchObject({ kind: "refused" });

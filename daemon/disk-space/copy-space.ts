@@ -107,7 +107,7 @@ export class CopySpace {
     this.#copiedBytes.set(part, earlierBytes + bytes);
     const freeBytes = this.#measureFreeBytes(part);
     const copying: Promise<Readiness> = copy().finally(() => this.#reserved.delete(copying));
-    this.#reserved.set(copying, wanted);
+    if (bytes > 0) this.#reserved.set(copying, wanted);
     const readiness = await copying;
     if (!hasFilledDisk(readiness)) return readiness;
     // The copy is larger than its size said, or others have written meanwhile.

@@ -475,11 +475,21 @@ may_share() { [ -s "$cache/written" ] && { [ -n "$copy" ] || [ "$here" = "$attem
 
 # Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's, and is repeated alone.
 run_beside_others() {
-  if may_share; then mode=-s; else mode=-x; fi
-  lock $mode 6 || exit
+  if may_share; then
+    run_locked -s "$@" && return
+    echo "gpumesh: the setup failed, and runs again alone" >&2
+    # A run that has the lock may wait for the space that this one has reserved.
+    ask_daemon 0
+  fi
+  run_locked -x "$@"
+}
+
+# $1: the option of flock
+run_locked() {
+  lock "$1" 6 || exit
+  shift
   [ ! -s "$cache/written" ] || ask_daemon "$(cat "$cache/written")"
-  run_on_top "$@" && return
-  [ $mode = -s ] && echo "gpumesh: the setup failed, and runs again alone" >&2 && lock -x 6 && run_on_top "$@"
+  run_on_top "$@"
 }
 
 # Gives this attempt's overlay the result for its stamp, from the layer or by a run.
