@@ -111,9 +111,26 @@ describe.each([false, true])("jobs at the same time on a small disk; the node ca
         "install",
         `flock -n ${lock} sleep 0.5 || exit; [ -e ${file} ] || echo $GPUMESH_JOB_ID >${file}`,
       );
-      const start = (): Promise<number> => jobs.start(user, ["--setup", "sh install # locks"], `cat ${file}`);
-      const ids = [await start(), ...(await Promise.all([start(), start(), start(), start()]))];
-      for (const id of ids) expect(await jobs.finish(id)).toBe(String(ids[0]));
+      const setup = ["--setup", "sh install # locks"];
+      const first = await jobs.start(user, setup, `cat ${file}`);
+      const words = [
+        "run",
+        "-d",
+        "--slots",
+        "1",
+        "--upload",
+        "--array",
+        "0-4",
+        ...setup,
+        "--",
+        `cat ${file}`,
+      ];
+      const array = Number(await place.type(user, join(mesh.dir, "project"), ...words));
+      for (const id of [1, 2, 3, 4, 5].map((nth) => array + nth)) {
+        expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
+        expect(Number(await mesh.log(id))).toBe(first);
+      }
+      await jobs.finish(first);
     },
   );
 

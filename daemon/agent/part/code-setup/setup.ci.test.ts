@@ -298,6 +298,12 @@ it("does not bring back an extension module that a source file has replaced", as
   expect(readdirSync(join(dirname(link), "code")).toSorted()).toEqual(["op.py", "other.so", "out"]);
 });
 
+it("keeps an extension module that was compiled from a source file", async () => {
+  const line = "ls $GPUMESH_SETUP_DIR | grep -q made || touch op.abi3.so $GPUMESH_SETUP_DIR/made";
+  await end(upload(line, 1, { "op.py": "" }));
+  expect(upload(line, 2, { "op.py": "" }).read("op.abi3.so")).toBe("");
+});
+
 it("refreshes once for all later jobs, and keeps the old result while a job uses it", async () => {
   const jobs = [{}, { SETUP_REFRESH: "a" }, { SETUP_REFRESH: "a" }, {}].map((variables, job) =>
     upload(RECORD, job, {}, variables),

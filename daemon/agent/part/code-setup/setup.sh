@@ -1,12 +1,12 @@
 # Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
-#     setup.sh RESULTS ATTEMPT REQUEST IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
+#     setup.sh RESULTS ATTEMPT REQUEST IMAGE TEXT WORDS OPAQUE VARIABLES DATA SUBMISSION COMMAND...
 #
 # RESULTS is the cache, and ATTEMPT the name of the attempt's folder on the node.
 # REQUEST is the name of the link of setup-requests.ts, or empty if nobody serves one.
 # IMAGE is the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
 # come from parse-setup.ts. VARIABLES are the names of the job's own variables. DATA has a line for each data set: its
-# variable, its content id, and its path if it has one.
+# variable, its content id, and its path if it has one. SUBMISSION is the number of the job's array or sweep, or else ATTEMPT.
 #
 # Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
 # on top of that folder's result: in this attempt's overlay, if another attempt uses the result. The folder holds:
@@ -15,10 +15,11 @@
 #     current     a link to the newest of them
 #     used-by.*   for each attempt that is not over, the name of its environment; the daemon removes it
 #     built.tar   the files that COMMAND added to the job's code, and their names in `built`
+#     paired      those of its extension modules that had a source file of their name then
 #     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
-#     written     the KiB that the last run in an overlay wrote, which the next one reserves
+#     written     the SUBMISSION of the last run in an overlay, and the KiB that it wrote
 #     layer.*     for each stamp, the result of a run in an overlay; later attempts apply it in their own overlays
 #
 # A layer has its own `built`, `built.tar`, `stamp` and `done`, and:
@@ -30,8 +31,8 @@
 # An attempt locks its layer (descriptor 8), then the folder (9), then `running` (6), which only runs in overlays share.
 # Descriptor 7 reaches the folder below an overlay, and 5 its `built.tar`.
 set -u
-results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9
-shift 9
+results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9 submission=${10}
+shift 10
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 for list in key stamp files covered; do : >"$work/$list"; done
@@ -300,12 +301,15 @@ list_versions() {
 list_conflicts() { list_copy ! -type d | LC_ALL=C comm -12 - "$result/built"; }
 
 # Prints the cached extension modules that Python would import in place of a source file of the job.
-list_replaced_modules() {
-  grep -as '\.so$' "$result/built" | while IFS= read -r name; do
+list_paired_modules() {
+  grep -asE '/[^./]+(\.abi3|\.cpython-[^./]+)?\.so$' "$result/built" | while IFS= read -r name; do
     module=${name##*/}
     [ ! -e "$copy/${name%/*}/${module%%.*}.py" ] || printf '%s\n' "$name"
   done
 }
+
+# Prints those whose source file is new. Cython and mypyc compile one that is there.
+list_replaced_modules() { [ ! -e "$result/paired" ] || list_paired_modules | except "$result/paired"; }
 
 # Adds the cached files that the job's copy lacks, except those in the lines of $1.
 restore_built() {
@@ -318,13 +322,14 @@ restore_built() {
 save_built() {
   list_versions >"$work/versions.now"
   : >"$result/built"
-  rm -f "$result/built.tar"
+  rm -f "$result/built.tar" "$result/paired"
   [ -n "$copy" ] || { [ "$(digest <"$work/versions")" = "$(digest <"$work/versions.now")" ]; return; }
   list_copy | except "$work/names" >"$work/built"
   # Beside a restored checkpoint, the command may have written files that belong to this job alone.
   [ -z "$restored" ] || { outside_checkpoint <"$work/built" >"$work/own"; mv "$work/own" "$work/built"; }
   if [ -s "$work/built" ]; then
     tar -cf "$result/built.tar" -C "$copy" --no-recursion -T "$work/built" && cp "$work/built" "$result/built" || return
+    list_paired_modules >"$result/paired"
   fi
   [ -z "$restored$(except "$work/versions.now" <"$work/versions")" ]
 }
@@ -470,25 +475,27 @@ apply_layer() {
   tar -xpf "$layer/added.tar" -C "$env" && restore_built
 }
 
-# Runs go side by side if each has its own working directory, once one of them has shown how much space they need.
-may_share() { [ -s "$cache/written" ] && { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }; }
+# Runs go side by side if each has its own working directory, once one of their array or sweep has shown their size.
+may_share() { [ -n "$written_kib" ] && { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }; }
 
-# Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's, and is repeated alone.
+# Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's. It is repeated alone,
+# unless it has changed the environment: a script might take half a download for a whole one.
 run_beside_others() {
   if may_share; then
     run_locked -s "$@" && return
-    echo "gpumesh: the setup failed, and runs again alone" >&2
     # A run that has the lock may wait for the space that this one has reserved.
     ask_daemon 0
+    [ "$(list_environment | digest)" = "$(digest <"$work/environment")" ] || { lock -x 6 || exit; return 1; }
+    echo "gpumesh: the setup failed, and runs again alone" >&2
   fi
   run_locked -x "$@"
 }
 
-# $1: the option of flock
+# $1: the option of flock. A run of unknown size may write each file anew.
 run_locked() {
   lock "$1" 6 || exit
   shift
-  [ ! -s "$cache/written" ] || ask_daemon "$(cat "$cache/written")"
+  ask_daemon "${written_kib:-$(du -sk "$env" | cut -f 1)}"
   run_on_top "$@"
 }
 
@@ -503,6 +510,7 @@ set_up_in_overlay() {
   fi
   printf '%s\n' "gpumesh: the setup runs again: $reason"
   echo "gpumesh: another job uses the last result, so the setup runs on top of it, in this job's overlay"
+  written_kib=$(sed -n "s/^$submission //p" "$cache/written" 2>/dev/null)
   ! may_share || flock -u 9
   list_before_run
   # No other job need wait for a run that cannot be kept.
@@ -515,7 +523,7 @@ set_up_in_overlay() {
     [ -z "$layer" ] || echo failed >"$layer/outcome"
     return 0
   fi
-  kib=$(measure_run) && echo "$kib" >"$cache/written.$attempt_name" && mv "$cache/written.$attempt_name" "$cache/written" || return 0
+  kib=$(measure_run) && echo "$submission $kib" >"$cache/written.$attempt_name" && mv "$cache/written.$attempt_name" "$cache/written" || return 0
   [ -z "$layer" ] || save_layer "$kib" || { rm -f "$layer/stamp" "$layer"/*.tar; echo uncached >"$layer/outcome"; }
   return 0
 }
@@ -574,6 +582,7 @@ if $was_in_use && [ -n "$env" ]; then
   if [ -s "$folder/built" ]; then
     exec 5<"$folder/built.tar"
     cp "$folder/built" "$work/base" && ln -s /proc/self/fd/5 "$work/base/built.tar" || exit
+    [ ! -e "$folder/paired" ] || cp "$folder/paired" "$work/base" || exit
   fi
   if [ "$outcome" != failed ] && enter_overlay; then
     set_up_in_overlay "$@"
