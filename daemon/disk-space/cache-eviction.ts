@@ -2,7 +2,7 @@ import type { Cache } from "../artifacts/cache.ts";
 import type { GateClient } from "./gate-client.ts";
 
 /** A job may be about to use files that are younger. */
-const GRACE_MS_MIN = 60_000;
+export const GRACE_MS_MIN = 60_000;
 const SEEN_MS_MAX = 3_600_000;
 
 interface Entry {

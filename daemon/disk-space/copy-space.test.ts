@@ -20,6 +20,7 @@ function makeDisk(...parts: readonly string[]) {
     running: () => new Set(parts),
     isStopping: () => neighbour.isStopping,
     largestSaveBytes: () => neighbour.savedBlocks * BLOCK,
+    newestUseOfCache: async () => 0,
     listOtherCopies: () => [root],
     onShort,
   });

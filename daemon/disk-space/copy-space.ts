@@ -6,6 +6,7 @@ import { hasFilledDisk, type Readiness } from "../agent/part/hooks/hook.ts";
 import { runScript } from "../agent/part/hooks/run-script.ts";
 import type { WantedCopy } from "../agent/part/job-storage.ts";
 import { hasSpace, keptFreeBytes } from "../artifacts/trees/block-store.ts";
+import { GRACE_MS_MIN } from "./cache-eviction.ts";
 import { diskUseOf } from "./disk-use.ts";
 
 /** The collector evicts at most every 30 s. */
@@ -33,6 +34,8 @@ interface CopySpaceOptions {
   readonly largestSaveBytes: (part: string) => number;
   /** The folders that may be deleted when all parts but this one have ended. */
   readonly listOtherCopies: (part: string) => readonly string[];
+  /** When (Unix ms) a job last asked for a cached data set that none needs now; 0 for never. */
+  readonly newestUseOfCache: () => Promise<number>;
   /** Asks the collector to evict caches until so many bytes are free. */
   readonly onShort: (freeBytesMin: number) => void;
 }
@@ -92,8 +95,10 @@ export class CopySpace {
         // It stays for the eviction, or to try whether its files are sparse.
         this.#leaving.delete(wanted.part);
         if (!isEvicting || evictionEndsMs !== undefined) return refusal;
-        evictionEndsMs = performance.now() + EVICTION_MS_MAX;
+        const graceMs = (await this.#options.newestUseOfCache()) + GRACE_MS_MIN - Date.now();
+        evictionEndsMs = performance.now() + Math.min(Math.max(0, graceMs), GRACE_MS_MIN) + EVICTION_MS_MAX;
       }
+      if (evictionEndsMs !== undefined) this.#askForEviction(wanted);
       await sleep(LOOK_MS, undefined, { signal });
     }
     return this.#copy(wanted, copy);

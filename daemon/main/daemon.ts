@@ -324,8 +324,7 @@ export class Daemon {
       transferLimit: this.#config.transferLimit,
       folders: this.#options.folder,
       running: () => new Set(this.#agent?.parts().map(({ name }) => name)),
-      isStopping: (part) =>
-        this.#agent?.parts().some(({ name, isEnding }) => name === part && isEnding) === true,
+      findPart: (part) => this.#agent?.parts().find(({ name }) => name === part),
       runAs: this.#config.runAs,
       deadlineMs: (part) =>
         this.#agent

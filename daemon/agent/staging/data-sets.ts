@@ -52,7 +52,12 @@ export class DataSets implements Cache {
   }
 
   has(id: string): boolean {
-    return ["", PRIVATE_FOLDER_NAME].some((below) => existsSync(join(this.#folder, below, id)));
+    return this.listFolders(id).some(existsSync);
+  }
+
+  /** Where the data set may be. */
+  listFolders(id: string): readonly string[] {
+    return ["", PRIVATE_FOLDER_NAME].map((below) => join(this.#folder, below, id));
   }
 
   /** Unpacks a data set unless it is here. Several callers share one download. */

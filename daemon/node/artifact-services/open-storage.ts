@@ -27,6 +27,8 @@ import { warnJob } from "../../mesh/warn-job.ts";
 import { FolderReporter } from "../../volumes/observers/folder-reporter.ts";
 import { sessionsFolder } from "../../volumes/sftp/session-sockets.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
+import type { PartRunner } from "../../agent/part/part-runner.ts";
+import { storedContents } from "../../../scheduler/model/job/retention.ts";
 
 const CALL_MS_MAX = 15_000;
 
@@ -38,7 +40,7 @@ interface StorageOptions
   readonly folders: Pick<DataFolder, "path" | "scratch" | "jobs" | "contents" | "dataSets">;
   /** The attempts that have not stopped on this node. */
   readonly running: () => ReadonlySet<string>;
-  readonly isStopping: (attempt: string) => boolean;
+  readonly findPart: (attempt: string) => Pick<PartRunner, "entry" | "isEnding"> | undefined;
   /** Names the control groups of this daemon. */
   readonly cgroupBaseName: string;
   /** Aborted when the daemon shuts down. */
@@ -79,16 +81,29 @@ export function openStorage({ folders, cgroupBaseName, ending, ...options }: Sto
     log: options.log,
     ending,
   });
+  const listContents = (...parts: readonly string[]): ReadonlySet<string> =>
+    new Set(
+      parts.flatMap((part) => storedContents(options.findPart(part)?.entry.spec ?? {})).map(({ id }) => id),
+    );
   const space: CopySpace = new CopySpace({
     folder: folders.scratch,
     running: options.running,
-    isStopping: options.isStopping,
+    isStopping: (part) => options.findPart(part)?.isEnding === true,
     largestSaveBytes: (part) => checkpoints.replicated.find(part)?.largestSaveBytes ?? 0,
     listOtherCopies: (part) => [
       ...listOtherCopies(folders.jobs, options.running(), part),
-      // The cache cannot evict those that they read.
-      ...(options.running().size > 1 ? [folders.dataSets] : []),
+      // The cache cannot evict the data sets that they read.
+      ...[...listContents(...options.running()).difference(listContents(part))].flatMap((id) =>
+        dataSets.listFolders(id),
+      ),
     ],
+    newestUseOfCache: async () => {
+      const needed = listContents(...options.running());
+      return Math.max(
+        0,
+        ...[...(await dataSets.lastUses())].flatMap(([id, at]) => (needed.has(id) ? [] : at)),
+      );
+    },
     onShort: (bytes) => (results.wantedBytes = Math.max(results.wantedBytes, bytes)),
   });
   const withSpace = space.reserve.bind(space);
