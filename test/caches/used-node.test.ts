@@ -109,7 +109,7 @@ describe.each([false, true])("jobs at the same time on a small disk; the node ca
       const file = "$GPUMESH_SETUP_DIR/package";
       jobs.write(
         "install",
-        `flock -n ${lock} sleep 0.5 || exit; [ -e ${file} ] || echo $GPUMESH_JOB_ID >${file}`,
+        `[ -e ${file} ] || echo $GPUMESH_JOB_ID >${file}; echo >>${file}; flock -n ${lock} sleep 0.5`,
       );
       const setup = ["--setup", "sh install # locks"];
       const first = await jobs.start(user, setup, `cat ${file}`);
@@ -128,7 +128,7 @@ describe.each([false, true])("jobs at the same time on a small disk; the node ca
       const array = Number(await place.type(user, join(mesh.dir, "project"), ...words));
       for (const id of [1, 2, 3, 4, 5].map((nth) => array + nth)) {
         expect((await mesh.succeeded(id)).attempts).toHaveLength(1);
-        expect(Number(await mesh.log(id))).toBe(first);
+        expect(await mesh.log(id)).toBe(`${first}\n\n\n`);
       }
       await jobs.finish(first);
     },

@@ -19,11 +19,7 @@ export function setupWords(
     setup = "",
     environment,
     data = [],
-    member,
-    trial,
-  }: Pick<JobSpec, "setup" | "environment" | "data" | "member" | "trial"> & {
-    readonly imageId?: string | undefined;
-  },
+  }: Pick<JobSpec, "setup" | "environment" | "data"> & { readonly imageId?: string | undefined },
   results: string,
   attempt: string,
   own: readonly string[],
@@ -33,18 +29,7 @@ export function setupWords(
   const { opaque, words } = parseSetup(setup);
   const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
   const inputs = [imageId, setup, words.join("\n"), opaque ?? "", variables, versions.join("\n")];
-  return [
-    "/bin/sh",
-    "-c",
-    SCRIPT,
-    "setup",
-    results,
-    attempt,
-    request,
-    ...inputs,
-    String(member?.array ?? trial?.sweep ?? attempt),
-    ...own,
-  ];
+  return ["/bin/sh", "-c", SCRIPT, "setup", results, attempt, request, ...inputs, ...own];
 }
 
 export function setupFailure(job: JobId, { command, code, reason }: ReportedExit): string {

@@ -1,12 +1,12 @@
 # Runs a job's setup, or takes its result from the user's cache on this node. See docs/jobs/setup.md.
 #
-#     setup.sh RESULTS ATTEMPT REQUEST IMAGE TEXT WORDS OPAQUE VARIABLES DATA SUBMISSION COMMAND...
+#     setup.sh RESULTS ATTEMPT REQUEST IMAGE TEXT WORDS OPAQUE VARIABLES DATA COMMAND...
 #
 # RESULTS is the cache, and ATTEMPT the name of the attempt's folder on the node.
 # REQUEST is the name of the link of setup-requests.ts, or empty if nobody serves one.
 # IMAGE is the container's image or empty, and TEXT the setup as the user wrote it. WORDS and OPAQUE
 # come from parse-setup.ts. VARIABLES are the names of the job's own variables. DATA has a line for each data set: its
-# variable, its content id, and its path if it has one. SUBMISSION is the number of the job's array or sweep, or else ATTEMPT.
+# variable, its content id, and its path if it has one.
 #
 # Inputs are of two kinds. Those of the key select a folder in RESULTS. A change in those of the stamp runs COMMAND again
 # on top of that folder's result: in this attempt's overlay, if another attempt uses the result. The folder holds:
@@ -19,7 +19,6 @@
 #     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
-#     written     the SUBMISSION of the last run in an overlay, and the KiB that it wrote
 #     layer.*     for each stamp, the result of a run in an overlay; later attempts apply it in their own overlays
 #
 # A layer has its own `built`, `built.tar`, `stamp` and `done`, and:
@@ -31,8 +30,8 @@
 # An attempt locks its layer (descriptor 8), then the folder (9), then `running` (6), which only runs in overlays share.
 # Descriptor 7 reaches the folder below an overlay, and 5 its `built.tar`.
 set -u
-results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9 submission=${10}
-shift 10
+results=$1 attempt_name=$2 request=$3 image=$4 text=$5 words=$6 opaque=$7 variables=$8 data=$9
+shift 9
 work=$(mktemp -d) || exit
 trap 'rm -rf "$work"' EXIT
 for list in key stamp files covered; do : >"$work/$list"; done
@@ -475,43 +474,49 @@ apply_layer() {
   tar -xpf "$layer/added.tar" -C "$env" && restore_built
 }
 
-# Runs go side by side if each has its own working directory, once one of their array or sweep has shown their size.
-may_share() { [ -n "$written_kib" ] && { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }; }
-
-# Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's. It is repeated alone,
-# unless it has changed the environment: a script might take half a download for a whole one.
-run_beside_others() {
-  if may_share; then
-    run_locked -s "$@" && return
-    # A run that has the lock may wait for the space that this one has reserved.
-    ask_daemon 0
-    [ "$(list_environment | digest)" = "$(digest <"$work/environment")" ] || { lock -x 6 || exit; return 1; }
-    echo "gpumesh: the setup failed, and runs again alone" >&2
-  fi
-  run_locked -x "$@"
+# Brings the overlay back to the environment below it. A script might else take half a download for a whole one.
+undo_run() {
+  [ -z "$(find "$env" -name "*$NEWLINE*")" ] && list_environment >"$work/environment.now" || return
+  except "$work/environment" <"$work/environment.now" | grep -av '^0 mode ' | strip_to_names |
+    while IFS= read -r name; do rm -rf "${env:?}/$name" || exit; done || return
+  except "$work/environment.now" <"$work/environment" | grep -av '^0 mode ' | strip_to_names |
+    while IFS= read -r name; do
+      [ -e "$env/$name" ] || [ -L "$env/$name" ] || cp -a "$cache/${env##*/}/$name" "$env/$name" || exit
+    done
 }
 
-# $1: the option of flock. A run of unknown size may write each file anew.
+has_own_folder() { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }
+
+# Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's, and is repeated alone.
+run_beside_others() {
+  has_own_folder || { run_locked -x "$@"; return; }
+  run_locked -s "$@" && return
+  echo "gpumesh: the setup failed, and runs again alone" >&2
+  # A run that has the lock may wait for the space that this one has reserved.
+  ask_daemon 0
+  lock -x 6 || exit
+  undo_run && run_locked -x "$@"
+}
+
+# $1: the option of flock. Even a run on top may write each file anew.
 run_locked() {
   lock "$1" 6 || exit
   shift
-  ask_daemon "${written_kib:-$(du -sk "$env" | cut -f 1)}"
+  ask_daemon "$(du -sk "$env" | cut -f 1)"
   run_on_top "$@"
 }
 
 # Gives this attempt's overlay the result for its stamp, from the layer or by a run.
 set_up_in_overlay() {
+  flock -u 9
   result=$layer
   if [ -n "$layer" ] && [ -z "$(explain_rerun)" ]; then
-    flock -u 9
     echo "job $(cat "$layer/done") has set up the same on this node"
     apply_layer || { rm -f "$layer/stamp"; return 1; }
     return
   fi
   printf '%s\n' "gpumesh: the setup runs again: $reason"
   echo "gpumesh: another job uses the last result, so the setup runs on top of it, in this job's overlay"
-  written_kib=$(sed -n "s/^$submission //p" "$cache/written" 2>/dev/null)
-  ! may_share || flock -u 9
   list_before_run
   # No other job need wait for a run that cannot be kept.
   [ -z "$layer" ] || [ -z "$restored$outcome" ] || { layer= && flock -u 8; }
@@ -523,8 +528,8 @@ set_up_in_overlay() {
     [ -z "$layer" ] || echo failed >"$layer/outcome"
     return 0
   fi
-  kib=$(measure_run) && echo "$submission $kib" >"$cache/written.$attempt_name" && mv "$cache/written.$attempt_name" "$cache/written" || return 0
-  [ -z "$layer" ] || save_layer "$kib" || { rm -f "$layer/stamp" "$layer"/*.tar; echo uncached >"$layer/outcome"; }
+  [ -z "$layer" ] || { kib=$(measure_run) && save_layer "$kib"; } ||
+    { rm -f "$layer/stamp" "$layer"/*.tar; echo uncached >"$layer/outcome"; }
   return 0
 }
 
@@ -593,7 +598,7 @@ fi
 [ -z "$reason" ] || printf '%s\n' "gpumesh: the setup runs again: $reason"
 
 lock 6 || exit
-rm -f "$folder/done" "$folder/stamp" "$folder/written"
+rm -f "$folder/done" "$folder/stamp"
 # A power cut must not bring `done` back beside a half-changed environment.
 [ ! -d "$folder/current" ] || sync "$folder"
 list_before_run
