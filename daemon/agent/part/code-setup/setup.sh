@@ -19,6 +19,7 @@
 #     left        a digest of the names, sizes and times in the newest environment, as COMMAND left them
 #     stamp       absent if the result cannot stand in for a run
 #     done        the job that made the result; absent after a run that failed or was interrupted
+#     array       the array whose task has run last, unless that wrote more than the size of the environment
 #     layer.*     for each stamp, the result of a run in an overlay; later attempts apply it in their own overlays
 #
 # A layer has its own `built`, `built.tar`, `stamp` and `done`, and:
@@ -485,11 +486,16 @@ undo_run() {
     done
 }
 
-has_own_folder() { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }
+# The other tasks of an array follow its first side by side, if each has its own working directory. That first run has
+# fetched whatever a script keeps on the node. Any other run may differ in ways that nobody knows, and goes alone.
+follows_own_array() {
+  [ -n "${GPUMESH_ARRAY_ID-}" ] && [ "$(cat "$cache/array" 2>/dev/null)" = "$GPUMESH_ARRAY_ID" ] &&
+    { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }
+}
 
 # Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's, and is repeated alone.
 run_beside_others() {
-  has_own_folder || { run_locked -x "$@"; return; }
+  $is_shared || { run_locked -x "$@"; return; }
   run_locked -s "$@" && return
   echo "gpumesh: the setup failed, and runs again alone" >&2
   # A run that has the lock may wait for the space that this one has reserved.
@@ -508,15 +514,17 @@ run_locked() {
 
 # Gives this attempt's overlay the result for its stamp, from the layer or by a run.
 set_up_in_overlay() {
-  flock -u 9
   result=$layer
   if [ -n "$layer" ] && [ -z "$(explain_rerun)" ]; then
+    flock -u 9
     echo "job $(cat "$layer/done") has set up the same on this node"
     apply_layer || { rm -f "$layer/stamp"; return 1; }
     return
   fi
   printf '%s\n' "gpumesh: the setup runs again: $reason"
   echo "gpumesh: another job uses the last result, so the setup runs on top of it, in this job's overlay"
+  is_shared=false
+  if follows_own_array; then is_shared=true && flock -u 9; fi
   list_before_run
   # No other job need wait for a run that cannot be kept.
   [ -z "$layer" ] || [ -z "$restored$outcome" ] || { layer= && flock -u 8; }
@@ -528,8 +536,9 @@ set_up_in_overlay() {
     [ -z "$layer" ] || echo failed >"$layer/outcome"
     return 0
   fi
-  [ -z "$layer" ] || { kib=$(measure_run) && save_layer "$kib"; } ||
-    { rm -f "$layer/stamp" "$layer"/*.tar; echo uncached >"$layer/outcome"; }
+  kib=$(measure_run) || return 0
+  $is_shared || [ "$kib" -gt "$(du -sk "$cache/${env##*/}" | cut -f 1)" ] || echo "${GPUMESH_ARRAY_ID-}" >"$cache/array"
+  [ -z "$layer" ] || save_layer "$kib" || { rm -f "$layer/stamp" "$layer"/*.tar; echo uncached >"$layer/outcome"; }
   return 0
 }
 
@@ -605,6 +614,7 @@ list_before_run
 { [ -n "$env" ] && run_on_top "$@"; } || run_from_scratch "$@" || exit
 if save_built && left_all_else_unchanged; then echo "$stamp" >"$folder/stamp"; fi
 digest_environment >"$folder/left" && ln -sfn "$env" "$folder/current" || exit
+echo "${GPUMESH_ARRAY_ID-}" >"$folder/array"
 
 # After a crash of the machine, `done` must not be there without the files.
 sync -f "$env" 2>/dev/null || sync
