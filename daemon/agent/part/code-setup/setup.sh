@@ -490,7 +490,12 @@ undo_run() {
 # fetched whatever a script keeps on the node. Any other run may differ in ways that nobody knows, and goes alone.
 follows_own_array() {
   [ -n "${GPUMESH_ARRAY_ID-}" ] && [ "$(cat "$cache/array" 2>/dev/null)" = "$GPUMESH_ARRAY_ID" ] &&
-    { [ -n "$copy" ] || [ "$here" = "$attempt" ]; }
+    { [ -n "$copy" ] || [ "$here" = "$attempt" ]; } && ! names_task
+}
+
+# Whether the command, or a file that it names, mentions the task's index.
+names_task() {
+  { printf '%s\n' "$text"; while IFS= read -r file; do cat "$file"; done <"$work/files"; } | grep -qaE 'ARRAY_(INDEX|TASK_ID)'
 }
 
 # Like `run_on_top`. A run that fails beside others may have met a lock of theirs, such as apt's, and is repeated alone.
