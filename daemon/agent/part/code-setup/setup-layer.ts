@@ -12,11 +12,19 @@ export const LAYERS_FOLDER_NAME = "setup-layers";
 const OPEN = `umask 066 && mkdir -p "$1/merged" && cd "$1" || exit
 mountpoint -q merged || mount --bind --make-private --make-shared "$2" merged`;
 
-/** The paths are relative, because the data folder's may have a comma or colon. */
+/**
+ * The paths are relative, because the data folder's may have a comma or colon. With `redirect_dir` (Linux 4.10) a folder of the
+ * cache can be renamed. With `volatile` (5.10) the unmount does not sync the whole disk, and a used `work` would refuse the
+ * next mount (filesystems/overlayfs.rst). A kernel may refuse either.
+ */
 const COVER = `cd "$1" || exit
 ! findmnt --source gpumesh-setup --mountpoint "$(pwd -P)/merged" || exit 0
-mkdir -p -m 700 upper work && chown --reference="$2" upper &&
-  mount -t overlay -o "lowerdir=$2,upperdir=upper,workdir=work" gpumesh-setup merged`;
+mkdir -p -m 700 upper && chown --reference="$2" upper || exit
+cover() {
+  rm -rf work && mkdir -m 700 work && mount -t overlay -o "lowerdir=$1,upperdir=upper,workdir=work$2" gpumesh-setup merged
+}
+for options in ,redirect_dir=on,volatile ,redirect_dir=on ,volatile; do ! cover "$2" $options 2>/dev/null || exit 0; done
+cover "$2"`;
 
 /** rmdir fails on a mount point, so rm never reaches the cache. */
 const REMOVE = `while mountpoint -q "$1/merged"; do umount --lazy "$1/merged" || exit; done
