@@ -17,13 +17,14 @@ import { supports } from "../../../scheduler/model/format.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
-import type { WrittenFolder } from "../../artifacts/results/made-results.ts";
+import { describeDenial, type WrittenFolder } from "../../artifacts/results/made-results.ts";
 import { files } from "../../guarded-fs/files.ts";
 import type { AssignedEntry } from "../ledger.ts";
+import { runScript } from "../part/hooks/run-script.ts";
 import { isLink } from "../part/job-folder.ts";
 import type { PartContext } from "../part/part-context.ts";
 import { planPart } from "../part/part-plan.ts";
-import { findFiles, isShown, type FoundFile } from "../../artifacts/results/find-files.ts";
+import { findFiles, isShown, LOCKED_CONTENTS, type FoundFile } from "../../artifacts/results/find-files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 
 const PIECE_BYTES = 262_144;
@@ -129,13 +130,20 @@ export async function* readJobFile(
   path: string,
   start: number,
 ): AsyncGenerator<FilePiece, void> {
-  const { folders, owner } = writtenFolders(places, entry);
+  const { folders, owner, user } = writtenFolders(places, entry);
   const folder = folders.find(({ name }) => path.startsWith(`${name}/`));
   const below = path.slice((folder?.name.length ?? 0) + 1);
   const isOfDaemon = folder?.except?.some((name) => isWithin(normalize(`./${below}`), name)) === true;
   if (folder === undefined || isOfDaemon || below.split("/").includes(".."))
     throw new Error(`job ${entry.job} has no file ${path} on this node`);
-  const file = await openOutput(join(folder.path, below), owner, constants.O_RDONLY | constants.O_NOFOLLOW);
+  const onDisk = join(folder.path, below);
+  const file = await openOutput(onDisk, owner, constants.O_RDONLY | constants.O_NOFOLLOW);
+  // A folder is listed only if it is locked. The job's user looks, so that nobody learns more than that user could.
+  if (
+    file === null &&
+    (below === LOCKED_CONTENTS || (await runScript('[ -d "$1" ]', [onDisk], user)) === null)
+  )
+    throw new Error(describeDenial("folder"));
   if (file === null) throw new Error(`job ${entry.job} has no file ${path} on this node`);
   try {
     const { size } = await file.facts();

@@ -111,16 +111,24 @@ async function fromAnyHolder(
   fetch: (source: string) => Promise<Readiness>,
 ): Promise<Readiness> {
   const away: string[] = [];
+  let denial: string | null = null;
   let fault = `no node has the files that the job wrote on ${part.node}`;
   for (const source of resultSources(directory, part)) {
     try {
       return await fetch(source);
     } catch (error) {
       const { code, details } = blameSource(error);
-      if (code === status.FAILED_PRECONDITION) fault = `${source} cannot read them: ${details}`;
+      if (code === status.FAILED_PRECONDITION && /: permission denied/i.test(details)) {
+        // Only the node that wrote them can tell a file from a folder.
+        if (denial === null || source === part.node) denial = details;
+      } else if (code === status.FAILED_PRECONDITION) fault = `${source} cannot read them: ${details}`;
       else if (code !== status.NOT_FOUND && part.holders.some((name) => name === source)) away.push(source);
     }
   }
+  if (away.length === 0 && denial !== null)
+    return readyUnless(
+      `the inputs from job ${part.job} are incomplete: ${denial}. Fix its owner and mode on ${part.node}, and submit again; for its path: gpumesh job show ${part.job}`,
+    );
   if (away.length === 0) return gone(part.job, fault);
   const cause = `the inputs from job ${part.job} are on ${away.join(" and ")}, which cannot be reached`;
   return { kind: "refused", outage: "code", reason: `${cause}; bring ${away[0]} back, or ${cure(part.job)}` };

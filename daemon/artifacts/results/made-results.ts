@@ -44,3 +44,14 @@ export function isLog(path: string): boolean {
   const [folder] = path.split("/", 1);
   return folder === "logs" || folder === "usage";
 }
+
+/** As `describeDenial` and the kernel refuse a file. */
+export const DENIED = /^(?:EACCES: )?permission denied/i;
+
+/** Why one of a job's results cannot be delivered. */
+export function describeDenial(kind: "file" | "folder" | "file or folder"): string {
+  return `Permission denied: the job's user cannot read this ${kind}`;
+}
+
+/** No bytes have this digest. A copy has it in its manifest for a result that it was denied. */
+export const UNKNOWN_DIGEST = "0".repeat(64);

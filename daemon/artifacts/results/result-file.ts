@@ -10,7 +10,13 @@ import { NO_DATA } from "../../../transfer/frames.ts";
 import { BLOCK_BYTES, fileTime, pathOnDisk, shownPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { runAs } from "../../executor/run-as.ts";
 import { findFiles, LOCKED_CONTENTS, type FoundFile } from "./find-files.ts";
-import { UnreadableResults, type Results, type WrittenFolder } from "./made-results.ts";
+import {
+  describeDenial,
+  UNKNOWN_DIGEST,
+  UnreadableResults,
+  type Results,
+  type WrittenFolder,
+} from "./made-results.ts";
 import { readManifest, type Manifest } from "./manifest-file.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY, S_IROTH, S_IWUSR } = fs.constants;
@@ -80,7 +86,10 @@ export class ResultFolders {
       normalize(`/${below}`) !== `/${below}`
     )
       throw new UnreadableResults(`the job has no file ${shownPath(path)}`);
-    if (below === LOCKED_CONTENTS && this.isMissing(path)) throw new UnreadableResults("Permission denied");
+    if (below === LOCKED_CONTENTS && this.isMissing(path))
+      throw new UnreadableResults(describeDenial("folder"));
+    if (this.#results.isCopy && this.manifest.get(path)?.blocks[0] === UNKNOWN_DIGEST)
+      throw new UnreadableResults(describeDenial("file or folder"));
     const { real, uid } = this.#resolve(folder);
     const file = fs.openSync(pathOnDisk(folder.path, below), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     const found = fs.fstatSync(file);
@@ -97,7 +106,7 @@ export class ResultFolders {
         isOwn,
       );
     fs.closeSync(file);
-    throw new UnreadableResults("Permission denied");
+    throw new UnreadableResults(describeDenial(found.isDirectory() ? "folder" : "file"));
   }
 
   /** Null for a file that is deleted, locked or replaced by a link. */

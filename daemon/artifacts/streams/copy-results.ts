@@ -14,13 +14,8 @@ import type { TransferStream } from "../../../transfer/stream.ts";
 import type { FoundFile } from "../results/find-files.ts";
 import type { User } from "../../executor/run-as.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
-import { UnreadableResults } from "../results/made-results.ts";
+import { DENIED, UNKNOWN_DIGEST, UnreadableResults } from "../results/made-results.ts";
 import { toManifest, writeManifest, type Manifest } from "../results/manifest-file.ts";
-
-/** As `ResultFolders.open` and the kernel refuse a file. */
-const DENIED = /^(?:EACCES: )?permission denied/i;
-/** No bytes have this digest. */
-const UNKNOWN_DIGEST = "0".repeat(64);
 
 export interface Copy {
   /** Of the job's folders, such as `outputs/MODEL`. */
