@@ -131,6 +131,8 @@ export interface PartSetup {
   readonly view?: JobView | undefined;
   /** As `readable`, at paths that only the commands have. Only for a daemon that can mount, and without a container. */
   readonly grafts?: readonly FolderMount[] | undefined;
+  /** As in `Grafts`. */
+  readonly project?: string | undefined;
   /** The text that commands find in /etc/hosts. Only for a daemon that can mount. */
   readonly hosts?: string | undefined;
   /** Commands then get the group of the GPUs' device files, as `grantDevices` decides. */

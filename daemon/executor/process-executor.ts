@@ -359,7 +359,11 @@ export class ProcessExecutor implements Executor {
         deniedDevices: record.setup.deniedDevices,
         view: record.setup.view,
         hostsFile: record.setup.hosts && this.#folder(part).hostsFile,
-        grafts: record.setup.grafts && { mounts: record.setup.grafts, scratch: folder.path },
+        grafts: record.setup.grafts && {
+          mounts: record.setup.grafts,
+          scratch: folder.path,
+          project: record.setup.project,
+        },
       };
       const { settings, script } = renderLaunch(part, command, places, this.#tools);
       folder.create(settings);

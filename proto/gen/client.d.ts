@@ -1936,6 +1936,11 @@ interface UploadedEnvironment__Output {
    * The import roots of editable installs that are in the job's code, relative to it.
    */
   'importPaths': (string)[];
+  /**
+   * The submitter's working directory. A job cannot write there if its node has that path only for the environment.
+   */
+  'submittedFrom'?: (string);
+  '_submittedFrom'?: "submittedFrom";
 }
 interface DataFolder__Output {
   /**

@@ -123,6 +123,7 @@ const FEATURES = {
   diskShortages: 9,
   lapsedReservations: 9,
   resumeChoice: 9,
+  submittedFrom: 9,
   vainPreemptions: 9,
 } as const;
 

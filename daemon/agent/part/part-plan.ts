@@ -148,6 +148,7 @@ export function planPart(
     [dir, shortAttemptDir].some((folder) => isWithin(path, join(folder, CODE_FOLDER_NAME)));
   const needsMount = (path: string): boolean => !isInVolume(path) && !isInCode(path);
   const ownGpus = attempt.parts[partIndex]?.gpus ?? [];
+  const project = spec.uploadedEnvironment?.submittedFrom;
   const setup = {
     user,
     home: meshHome,
@@ -157,6 +158,7 @@ export function planPart(
     hasGpus: ownGpus.length > 0,
     deniedDevices,
     grafts,
+    project: project && isWithin(spec.workingDirectory ?? "", project) ? undefined : project,
     hosts: planHosts(entry),
     container: spec.container && {
       ...(view && { view }),

@@ -8,6 +8,8 @@ import type { Principal } from "../../../scheduler/model/users/principal.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
+const ABSOLUTE_PATH = /^\/\P{Cc}{0,4095}$/u;
+
 const submitterFactsSchema = z.object({
   git: z
     .object({ commit: z.string().regex(/^[0-9a-f]{7,64}$/, "give a commit hash"), dirty: z.boolean() })
@@ -15,7 +17,7 @@ const submitterFactsSchema = z.object({
   pythonEnvironment: z
     .object({
       kind: z.enum(["conda", "venv"], "give conda or venv"),
-      prefix: z.string().regex(/^\/\P{Cc}{0,4095}$/u, "give an absolute path"),
+      prefix: z.string().regex(ABSOLUTE_PATH, "give an absolute path"),
     })
     .nullish(),
   uploadedEnvironment: uploadSchema.omit({ owner: true }).nullish(),
@@ -47,7 +49,10 @@ export function submitterFacts(
         "uploadedEnvironment requires pythonEnvironment, and cannot be used with a container or setup",
       );
   }
-  if (!supports(storeOf(context).view(), "environments")) return {};
+  const view = storeOf(context).view();
+  if (!supports(view, "environments")) return {};
+  if (!supports(view, "submittedFrom") || !ABSOLUTE_PATH.test(uploadedEnvironment?.submittedFrom ?? ""))
+    delete uploadedEnvironment?.submittedFrom;
   return {
     ...(git && { git: { commit: git.commit, ...(git.dirty && { dirty: true }) } }),
     ...(pythonEnvironment && !hasOwnEnvironment && { pythonEnvironment }),

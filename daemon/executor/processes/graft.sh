@@ -1,14 +1,18 @@
 #!/bin/sh
 # Mounts folders read-only at paths that need not exist, then becomes the command. It runs as root in a mount namespace
 # that passes no mount on. Root creates files only in SCRATCH, which only root can reach.
-# usage: graft.sh SCRATCH UID GID GROUPS_OPTION HOME [SOURCE TARGET]... -- COMMAND...
+# usage: graft.sh SCRATCH UID GID GROUPS_OPTION HOME MAKE MARK PROJECT [SOURCE TARGET]... -- COMMAND...
+#
+# No write may vanish. So the job's user creates a missing path if it can, and otherwise a read-only stand-in has it.
+# MAKE is a script that creates the folders of path $1, each with the file MARK. PROJECT is the submitter's working
+# directory, or empty: if it is among those folders it is read-only, because the user means the job's copy of it.
 #
 # The job's user chooses the targets and the files, and may own folders on the way. So each mount is built in SCRATCH,
 # and is then moved onto the working directory, which no link can redirect.
 set -eu
-uid=$2 gid=$3 groups_option=$4 home=$5 cwd=$PWD
+uid=$2 gid=$3 groups_option=$4 home=$5 make=$6 mark=$7 project=$8 cwd=$PWD
 exec 8<"$(mktemp -d "$1/grafts.XXXXXX")"
-shift 5
+shift 8
 scratch=/proc/self/fd/8
 original=.gpumesh-node
 mask=$(umask)
@@ -31,14 +35,24 @@ is_system_path() {
   [ "$uid" != 0 ] && grep -qsF "$1/" /etc/ld.so.cache
 }
 
-# Goes towards the target as far as the job's user gets, and leaves the rest of the way in $rest.
-approach() {
+# Root could create folders anywhere, such as the future home of a user. It does so only below these.
+# shellcheck disable=SC3013 # dash, bash and busybox all have -ef.
+is_home_or_open() { [ . -ef "$home" ] || [ -n "$(find . -maxdepth 0 -perm -002)" ]; }
+
+# Goes towards the path as far as the job's user gets, and leaves the rest of the way in $rest.
+walk() {
   cd /
-  rest=${1#/}/
-  while [ -n "$rest" ] && user_may_enter && [ -d "./${rest%%/*}" ]; do
+  rest=${1#/}/ may_create=false
+  while [ -n "$rest" ] && user_may_enter; do
+    if $may_create || [ "$uid" != 0 ] || is_home_or_open; then may_create=true; fi
+    [ -d "./${rest%%/*}" ] || break
     cd -P "./${rest%%/*}"
     rest=${rest#*/}
   done
+}
+
+approach() {
+  walk "$1"
   place=$(printf %s "${PWD%/}/$rest" | sed ":again; s|/\\$original/|/|; t again")
   if is_system_path "${place%/}"; then
     echo "nothing can be mounted at $1, which is a system folder of this node: use another path, or --setup" >&2
@@ -46,23 +60,7 @@ approach() {
   fi
 }
 
-# shellcheck disable=SC3065 # dash, bash and busybox all have -k.
-is_sticky() { [ -k . ]; }
-
-# In a folder such as /tmp, another user or a cleaner could remove a real mount point under the running job.
-# shellcheck disable=SC3013 # They also have -ef.
-is_own_home() { [ . -ef "$home" ] && ! is_sticky; }
-
-# The job's user creates $rest. The folders stay, because rmdir would detach other jobs' mounts (mount_namespaces(7)).
-# Their date marks them as placeholders (scheduler/model/command-line/placeholder.ts), until somebody adds an entry.
-make_mount_point() {
-  made=./${rest%/}
-  as_user mkdir -p "$made" || return
-  while [ "$made" != . ]; do
-    as_user touch -chd @2 "$made"
-    made=${made%/*}
-  done
-}
+make_mount_point() { as_user /bin/sh -c "$make" sh "$1" 2>/dev/null; }
 
 # Gives the folder $1 all entries of the working directory that it lacks. Mounts keep resolved paths as they are, but
 # where a user could swap an entry meanwhile, only links are safe.
@@ -95,9 +93,19 @@ cover() {
   mount --bind "$stand_in" "$stand_in"
   mount --move "$1" "$stand_in/$rest"
   if user_may_enter; then mirror "$stand_in"; fi
-  # New entries would be lost, so only folders for temporary files take any.
-  [ "$PWD" = "$(readlink -f /tmp)" ] || [ "$PWD" = "$(readlink -f /var/tmp)" ] || make_read_only "$stand_in"
+  make_read_only "$stand_in"
   if [ "$PWD" = / ]; then pivot_root "$stand_in" "$stand_in/$original"; else mount --move "$stand_in" .; fi
+}
+
+protect_project() {
+  walk "$project"
+  as_user test -e "$mark" && make_mount_point "$project" || return 0
+  walk "$project"
+  [ -z "$rest" ] || return 0
+  mkdir "$scratch/project"
+  mount --rbind . "$scratch/project"
+  make_read_only "$scratch/project"
+  mount --move "$scratch/project" .
 }
 
 # All sources come first, because a target may hide the way to them.
@@ -113,11 +121,12 @@ stage() {
 stage "$@"
 while [ "$1" != -- ]; do
   approach "$2"
-  if [ -n "$rest" ] && is_own_home && make_mount_point; then approach "$2"; fi
+  if $may_create && make_mount_point "$2"; then approach "$2"; fi
   if [ -z "$rest" ]; then mount --move "$scratch/$#" .; else cover "$scratch/$#"; fi
   shift 2
 done
 shift
+[ -z "$project" ] || protect_project
 umask "$mask"
 cd "$cwd"
 exec 8<&-

@@ -5,6 +5,8 @@ import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { mountOf, readMounts } from "../../guarded-fs/mount-location.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import type { JobView } from "../job-view.ts";
+import { PLACEHOLDER_FILE_NAME } from "../../../scheduler/model/command-line/placeholder.ts";
+import { MAKE_MOUNT_POINT } from "./make-mount-point.ts";
 import { needProgram, systemPath } from "./system-programs.ts";
 import { groupsOption, type User } from "../run-as.ts";
 
@@ -52,6 +54,8 @@ export interface Grafts {
   readonly mounts: readonly FolderMount[];
   /** A folder that only root can reach, and that is removed after the command. */
   readonly scratch: string;
+  /** The submitter's working directory, unless the job runs there. */
+  readonly project?: string | undefined;
 }
 
 /** The words, quoted for a shell, that run a command with these grafts. `user` is null for root. */
@@ -68,6 +72,9 @@ export function withGrafts(grafts: Grafts | undefined, cwd: string, user: User |
     String(gid),
     groupsOption(user),
     home,
+    `${MAKE_MOUNT_POINT}make_mount_point "$1"`,
+    PLACEHOLDER_FILE_NAME,
+    grafts.project ?? "",
   ];
   return [
     ...inOwnNamespace("slave", [], cwd),

@@ -22,7 +22,7 @@ import type { Peers } from "../../mesh/peers.ts";
 import { WrongContent } from "../../artifacts/legacy/blob-store.ts";
 import { digestsIn } from "../../artifacts/legacy/content-store.ts";
 import type { NodeStorage } from "./open-storage.ts";
-import { mayEnter } from "../../executor/may-enter.ts";
+import { mayStartIn } from "../../executor/may-enter.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import { isDiskFull } from "../../artifacts/streams/transfers.ts";
 
@@ -134,7 +134,7 @@ export function contentPeerCalls(
       const { path, runAs: named, confined } = call.request;
       const user = userOfJob({ ...(named !== "" && { runAs: named }), confined }, runAs);
       const account = findUser(user ?? String(process.getuid?.())) ?? null;
-      void mayEnter(path, user).then((found) => callback(null, { found, account }));
+      void mayStartIn(path, user).then((found) => callback(null, { found, account }));
     },
   };
 }

@@ -1,12 +1,19 @@
 import { OPTIONAL_DIRECTORY } from "../job/describe-command.ts";
 
+/** A file in each folder that a node has created only to mount on it, or below it. Such a folder is nobody's project. */
+export const PLACEHOLDER_FILE_NAME = ".gpumesh-mount-point";
+
+/** The Unix time with which format 8 marked those folders instead. */
+export const PLACEHOLDER_TIME = 2;
+
 /**
- * A shell condition. graft.sh gives this date to the folders that it creates only to mount on, and they count as missing.
+ * A shell condition.
  *
  * @param folder a shell word for an absolute path, or `.`
  */
 export function placeholderTest(folder: string): string {
-  return `[ "$(stat -c %Y ${folder} 2>/dev/null)" = 2 ]`;
+  const isDated = `[ "$(stat -c %Y ${folder} 2>/dev/null)" = ${PLACEHOLDER_TIME} ]`;
+  return `{ [ -e ${folder}/${PLACEHOLDER_FILE_NAME} ] || ${isDated}; }`;
 }
 
 /** Shell text in front of a line that enters the submitter's folder if the node has it. */

@@ -198,6 +198,8 @@ export const uploadedEnvironment = z.object({
     .max(64),
   /** The import roots of editable installs that are in the job's code, relative to it. */
   importPaths: listOf(text),
+  /** The submitter's working directory. Format 9. */
+  submittedFrom: text.exactOptional(),
 });
 
 const dependency: z.ZodType<Dependency> = z.object({

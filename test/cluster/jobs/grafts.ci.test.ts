@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { beforeEach, expect, it } from "vitest";
-import { mayEnter } from "../../../daemon/executor/may-enter.ts";
+import { mayStartIn } from "../../../daemon/executor/may-enter.ts";
 import { withGrafts } from "../../../daemon/executor/processes/own-mounts.ts";
 import { asUser } from "../../../daemon/executor/run-as.ts";
 import { placeholderGuard } from "../../../scheduler/model/command-line/placeholder.ts";
@@ -43,17 +43,20 @@ beforeEach((context) => {
   return () => rmSync(dir, { recursive: true });
 });
 
-/** `layout` changes the node's mounts, for this run only. */
 function run(
   targets: readonly string[],
   line: string,
-  layout = ":",
+  project?: string,
 ): { readonly stdout: string; readonly stderr: string } {
   const user = { name: "nobody", uid: 65_534, gid: 65_534, home: join(dir, "home") };
   const mounts = targets.map((target) => ({ source: join(dir, "source"), target: resolve(dir, target) }));
-  const words = withGrafts({ mounts, scratch: join(dir, "scratch") }, dir, user);
+  const words = withGrafts(
+    { mounts, scratch: join(dir, "scratch"), project: project && join(dir, project) },
+    dir,
+    user,
+  );
   const command = asUser(user, ["sh", "-c", line]).map(quote);
-  const script = `${layout} && ${[...words, ...command].join(" ")}`;
+  const script = [...words, ...command].join(" ");
   return spawnSync("unshare", ["--mount", "sh", "-c", script], { encoding: "utf8" });
 }
 
@@ -73,37 +76,55 @@ it("keeps new entries of the home, where the user makes the mount point", () => 
   expect(run(["home/project/env"], line).stderr).toBe("");
   expect(run(["home/project/env"], line).stderr).toBe("");
   expect(readFileSync(join(dir, "home/out/model"), "utf8")).toBe("source\nsource\n");
-  expect(readdirSync(join(dir, "home/project/env"))).toEqual([]);
+  expect(readdirSync(join(dir, "home/project/env"))).toEqual([".gpumesh-mount-point"]);
   expect(statSync(join(dir, "home/project")).uid).toBe(65_534);
 });
 
-it("leaves /tmp writable", () => {
-  const target = `/tmp/${basename(dir)}-env`;
-  expect(run([target], `mkdir ${target}-cache && cat ${target}/file`).stdout).toBe("source\n");
+it("keeps new entries of a folder for all users, and of an existing folder in the home", () => {
+  run(["home/other"], "mkdir home/.cache");
+  const line = "mkdir sticky/results home/.cache/pip && cat sticky/env/file home/.cache/env/file";
+  expect(run(["sticky/env", "home/.cache/env"], line).stdout).toBe("source\nsource\n");
+  expect(readdirSync(join(dir, "sticky"))).toEqual(["env", "file", "results"]);
+  expect(readdirSync(join(dir, "home/.cache"))).toEqual(["env", "pip"]);
 });
 
-it("leaves no mount point in another folder for all users, and refuses new entries instead of losing them", () => {
-  const { stdout, stderr } = run(["sticky/env"], "cat sticky/env/file && mkdir sticky/results");
-  expect(stdout).toBe("source\n");
-  expect(stderr).toContain("Read-only file system");
-  expect(readdirSync(join(dir, "sticky"))).toEqual(["file"]);
+it("lets root create no folder outside its home and those for all users", () => {
+  const mounts = [{ source: join(dir, "source"), target: "/mnt/ada/env" }];
+  const words = withGrafts({ mounts, scratch: join(dir, "scratch") }, dir, null).join(" ");
+  const script = `mount -t tmpfs -o mode=755 none /mnt && ${words} cat /mnt/ada/env/file; ls -A /mnt`;
+  expect(spawnSync("unshare", ["--mount", "sh", "-c", script], { encoding: "utf8" }).stdout).toBe("source\n");
 });
 
-it("refuses new entries in a folder that is also mounted at /var/tmp", () => {
-  const { stderr } = run(["sticky/env"], "mkdir sticky/results", `mount --bind ${dir}/sticky /var/tmp`);
-  expect(stderr).toContain("Read-only file system");
+it.each(["home/project", "home/project/sub"])(
+  "refuses writes to the invented working directory %s",
+  (project) => {
+    const line = `cat home/project/env/file; mkdir home/out; mkdir -p ${project}/runs`;
+    const { stdout, stderr } = run(["home/project/env"], line, project);
+    expect(stdout).toBe("source\n");
+    expect(stderr).toMatch(/^mkdir.*runs.*Read-only file system\n$/);
+  },
+);
+
+it("leaves a working directory writable that the node really has, even an empty one", async () => {
+  run(["home/other"], "mkdir home/project");
+  expect(await mayStartIn(join(dir, "home/project"), undefined)).toBe(true);
+  expect(run(["home/project/env"], "mkdir home/project/runs", "home/project").stderr).toBe("");
+  expect(await mayStartIn(join(dir, "home/project"), undefined)).toBe(true);
 });
 
-it("does not take the way to a mount point for the user's project, until it has files", async () => {
-  const line = `cd '${dir}/home/project' 2>/dev/null; pwd`;
+it.each(["new", "dated"])("never takes a %s placeholder for the user's project", async (kind) => {
+  const project = join(dir, "home/project");
+  const line = `cd '${project}' 2>/dev/null; pwd`;
   const findStart = (): string =>
     spawnSync("sh", ["-c", placeholderGuard(line) + line], { cwd: "/", encoding: "utf8" }).stdout;
-  run(["home/project/env"], "true");
-  expect(findStart()).toBe("/\n");
-  expect(await mayEnter(join(dir, "home/project"), undefined)).toBe(false);
-  writeFileSync(join(dir, "home/project/train.py"), "");
-  expect(findStart()).toBe(`${dir}/home/project\n`);
-  expect(await mayEnter(join(dir, "home/project"), undefined)).toBe(true);
+  if (kind === "dated") {
+    run(["home/other"], "mkdir -p home/project/env && touch -d @2 home/project home/project/env");
+    expect([findStart(), await mayStartIn(project, undefined)]).toEqual(["/\n", false]);
+  }
+  expect(run(["home/project/env"], "mkdir home/project/runs").stderr).toBe("");
+  expect([findStart(), await mayStartIn(project, undefined)]).toEqual(["/\n", false]);
+  rmSync(join(project, ".gpumesh-mount-point"));
+  expect([findStart(), await mayStartIn(project, undefined)]).toEqual([`${project}\n`, true]);
 });
 
 it("refuses new entries if the user cannot make the mount point, and creates nothing behind a link", () => {

@@ -70,7 +70,11 @@ export async function prepareEnvironment(
     folders.push(...paths.map((path) => ({ path, content: upload })));
   }
   const importPaths = [...plan.importPaths];
-  return { pythonEnvironment, uploadedEnvironment: { architecture: process.arch, folders, importPaths } };
+  const submittedFrom = cli.cwd;
+  return {
+    pythonEnvironment,
+    uploadedEnvironment: { architecture: process.arch, folders, importPaths, submittedFrom },
+  };
 }
 
 /** Unlike code, an environment has no ignore rules, and its links stay as they are. */

@@ -5,6 +5,8 @@ import { errorMessage } from "../../../../runtime/errors.ts";
 import type { JobData, JobSpec } from "../../../../scheduler/model/job/job.ts";
 import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";
+import { PLACEHOLDER_FILE_NAME } from "../../../../scheduler/model/command-line/placeholder.ts";
+import { MAKE_MOUNT_POINT } from "../../../executor/processes/make-mount-point.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
 import { files } from "../../../guarded-fs/files.ts";
@@ -15,6 +17,7 @@ import { hasFilledDisk, READY, readyUnless, type Readiness, type PreparationHook
 import { absolutePath, isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
 
 const LOOK_MS_MAX = 5_000;
+const MAKE = `${MAKE_MOUNT_POINT}PATH=${systemPath}; make_mount_point "$0"`;
 
 /** Brings the data sets that the job reads. */
 export function dataOf({ storage, paths }: Pick<PartContext, "storage" | "paths">): PreparationHook {
@@ -81,11 +84,11 @@ async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> 
   const instead = `omit the data set's path and use $${dataVariable(name)}`;
   if (isGrafted(data, spec)) return null;
   try {
-    await files.makeFolder(path);
+    await files.makeFolder(path, ["/bin/sh", "-c", MAKE, path]);
     const options = { env: { PATH: systemPath }, timeout: LOOK_MS_MAX };
     const { stdout } = await promisify(execFile)(
       "find",
-      [path, "-mindepth", "1", "-print", "-quit"],
+      [path, "-mindepth", "1", "!", "-name", PLACEHOLDER_FILE_NAME, "-print", "-quit"],
       options,
     );
     return stdout === ""

@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { join } from "node:path";
 import { SerialQueue } from "../../../../runtime/serial-queue.ts";
 import type { FolderMount } from "../../../executor/containers/folder-mount.ts";
+import { MAKE_MOUNT_POINT } from "../../../executor/processes/make-mount-point.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook, type Readiness } from "./hook.ts";
@@ -31,9 +32,9 @@ elif [ -e "$target" ] || [ -L "$target" ]; then
   echo "the node has other files at that path" >&2; exit 1
 fi
 remove "$users".* "$users"/* && echo "${NO_COPY}" >&2; exit 1`;
-const CREATE = `${COPY_FUNCTIONS}source=$1 target=$2 users=$3 part=$4
+const CREATE = `${COPY_FUNCTIONS}${MAKE_MOUNT_POINT}source=$1 target=$2 users=$3 part=$4
 own=$users.\${source##*/}
-mkdir -p "$users" "\${target%/*}/" && copy "$source" "$own" &&
+mkdir -p "$users" && make_mount_point "\${target%/*}" && copy "$source" "$own" &&
   ln -sfT "$own" "$target" && touch "$users/$part" || { remove "$users".*; exit 1; }`;
 const UNLINK = `${COPY_FUNCTIONS}target=$2 users=$3 part=$4
 rm "$users/$part" && rmdir "$users" || exit

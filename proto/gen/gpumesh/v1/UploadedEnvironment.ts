@@ -15,6 +15,11 @@ export interface UploadedEnvironment {
    * The import roots of editable installs that are in the job's code, relative to it.
    */
   'importPaths'?: (string)[];
+  /**
+   * The submitter's working directory. A job cannot write there if its node has that path only for the environment.
+   */
+  'submittedFrom'?: (string);
+  '_submittedFrom'?: "submittedFrom";
 }
 
 export interface UploadedEnvironment__Output {
@@ -30,4 +35,9 @@ export interface UploadedEnvironment__Output {
    * The import roots of editable installs that are in the job's code, relative to it.
    */
   'importPaths': (string)[];
+  /**
+   * The submitter's working directory. A job cannot write there if its node has that path only for the environment.
+   */
+  'submittedFrom'?: (string);
+  '_submittedFrom'?: "submittedFrom";
 }
