@@ -18,25 +18,43 @@ interface PlacedFile<File = JobFile> {
   readonly path: string;
 }
 
+export interface Arrangement {
+  /** Only the usage logs stay apart, and files may get the same place: see `resolveConflicts`. */
+  readonly merge: boolean;
+  /** As in `JobFiles`. */
+  readonly startedEmpty?: boolean | undefined;
+}
+
 /**
  * Gives each file of a job a relative path of its own. If the files come from several nodes, each node has a
  * folder. What the job wrote beside its code has the place that it has there, unless other files of the job are in a folder
- * of that name. With `merge` only the usage logs stay apart, and files may get the same place: see `resolveConflicts`.
+ * of that name. A job that started empty shares such folders, unless two files would collide.
  */
 export function arrangeResults<File extends JobFile>(
   files: readonly File[],
-  merge: boolean,
+  { merge, startedEmpty }: Arrangement,
   isOneNode = new Set(files.map(({ node }) => node)).size === 1,
 ): readonly PlacedFile<File>[] {
-  const firstOf = (path: string): string => path.split("/", 1)[0] ?? "";
-  const others = new Set(files.map(({ path }) => firstOf(path)).filter((name) => name !== "code"));
-  const isTaken = files.some(({ path }) => path.startsWith(CODE) && others.has(firstOf(path.slice(5))));
+  const paths = files.map(({ path }) => path);
+  const own = paths.filter((path) => path.startsWith(CODE)).map((path) => path.slice(CODE.length));
+  const others = paths.filter((path) => !path.startsWith(CODE));
+  const cut = (all: readonly string[]): readonly string[] =>
+    startedEmpty ? all : all.map((path) => path.split("/", 1)[0] ?? "");
+  const isTaken = liesWithin(cut(own), cut(others)) || liesWithin(cut(others), cut(own));
   return files.map((file) => {
     const isBesideCode = !isTaken && file.checkpoint === undefined && file.path.startsWith(CODE);
     const below = isBesideCode ? file.path.slice(CODE.length) : file.path;
     const merged = file.path.startsWith(USAGE) ? join(USAGE, file.node, below.slice(USAGE.length)) : below;
     return { file, path: isOneNode ? below : merge ? merged : join(file.node, below) };
   });
+}
+
+/** Whether one of the paths is among the others, or below one. */
+function liesWithin(paths: readonly string[], others: readonly string[]): boolean {
+  const places = new Set(others);
+  const isBelow = (path: string): boolean =>
+    places.has(path) || (dirname(path) !== path && isBelow(dirname(path)));
+  return paths.some(isBelow);
 }
 
 /**

@@ -17,6 +17,7 @@ export type GrantedFiles =
   | {
       readonly kind: "results";
       readonly merge: boolean;
+      readonly startedEmpty: boolean;
       readonly nodes: readonly (Omit<NodeResults, "streams"> & Pick<Sources, "sources">)[];
       readonly faults: readonly Fault[];
     };
@@ -56,7 +57,7 @@ export const calls = {
 async function open(files: GrantedFiles, dial: (grant: Grant) => TransferStream): Promise<ExportSource> {
   if (files.kind === "results") {
     const nodes = files.nodes.map((node) => ({ ...node, streams: node.sources.map(dial) }));
-    const { entries, faults } = await openResults(nodes, files.merge);
+    const { entries, faults } = await openResults(nodes, files);
     return { entries, faults: [...files.faults.map(toError), ...faults] };
   }
   const holders = files.parts.map(({ sources }) => new BlockSources(sources.map(dial)));

@@ -34,7 +34,7 @@ it("a merge keeps the newest version, and a reboot leaves a note", async () => {
     written("n1", holder("old", 1)),
     { ...written("n2", holder("new", 9)), mayBeTruncated: true },
   ];
-  expect(await read(await openResults(nodes, true))).toEqual([
+  expect(await read(await openResults(nodes, { merge: true }))).toEqual([
     expect.stringContaining("MAY-BE-TRUNCATED.txt: node n2 rebooted"),
     "model: new",
   ]);
@@ -42,12 +42,12 @@ it("a merge keeps the newest version, and a reboot leaves a note", async () => {
 
 it("a damaged file comes from the next holder", async () => {
   const node = written("n1", holder("good", 0, "evil"), holder("good"));
-  expect(await read(await openResults([node], false))).toEqual(["model: good"]);
+  expect(await read(await openResults([node], { merge: false }))).toEqual(["model: good"]);
 });
 
 it("a node that is away or has too few files is a fault, and the others keep their folders", async () => {
   const nodes = [written("n1", holder("a")), written("n2"), { ...written("n3", holder("c")), fileCount: 2 }];
-  const source = await openResults(nodes, false);
+  const source = await openResults(nodes, { merge: false });
   expect(await read(source)).toEqual(["n1/model: a"]);
   expect(source.faults).toEqual([expect.any(Interrupted), expect.any(Interrupted)]);
 });

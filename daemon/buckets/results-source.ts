@@ -1,7 +1,7 @@
 import { hasDigest } from "../../transfer/digest.ts";
 import { Interrupted } from "../../transfer/faults.ts";
 import { BLOCK_BYTES, byPath } from "../../transfer/manifest.ts";
-import { arrangeResults, resolveConflicts } from "../../transfer/arrange-results.ts";
+import { arrangeResults, resolveConflicts, type Arrangement } from "../../transfer/arrange-results.ts";
 import type { TransferStream } from "../../transfer/stream.ts";
 import { isShown, type FoundFile } from "../artifacts/results/find-files.ts";
 import { Manifest } from "../artifacts/results/manifest-file.ts";
@@ -26,11 +26,11 @@ interface ResultFile extends FoundFile, Pick<NodeResults, "node" | "streams"> {
 }
 
 /** Arranges the files as `job files get` does. @param nodes those that have files, or may have */
-export async function openResults(nodes: readonly NodeResults[], merge: boolean): Promise<ExportSource> {
+export async function openResults(nodes: readonly NodeResults[], how: Arrangement): Promise<ExportSource> {
   const listings = await Promise.allSettled(nodes.filter(({ fileCount }) => fileCount > 0).map(listFiles));
   const files = listings.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
   const faults = listings.flatMap((one) => (one.status === "rejected" ? [one.reason as Error] : []));
-  const { placed } = resolveConflicts(arrangeResults(files, merge, nodes.length === 1));
+  const { placed } = resolveConflicts(arrangeResults(files, how, nodes.length === 1));
   const entries = new Map(placed.map(({ file, path }) => [path, toEntry(file, path)]));
   const rebooted = nodes.filter(({ mayBeTruncated }) => mayBeTruncated);
   if (rebooted.length > 0) entries.set(TRUNCATION_NOTE, noteTruncation(rebooted));

@@ -111,7 +111,7 @@ export class Exporter {
     signal: AbortSignal,
   ): Promise<GrantedFiles> {
     const { mesh, transfers } = this.#stores;
-    const surveyed = await this.#surveyResults(job, attempt, signal);
+    const { nodes: surveyed, startedEmpty } = await this.#surveyResults(job, attempt, signal);
     const { parts = [] } = (await locateFiles(mesh, job))?.copied ?? {};
     const faults: Fault[] = [];
     const granted = surveyed.map(async ({ node, fault, fileCount, mayBeTruncated }) => {
@@ -125,7 +125,7 @@ export class Exporter {
       const { sources } = await findSources(fileCount > 0 ? [...holders] : [], undefined, ask, true);
       return { node, fileCount, mayBeTruncated, sources };
     });
-    return { kind: "results", merge, nodes: await Promise.all(granted), faults };
+    return { kind: "results", merge, startedEmpty, nodes: await Promise.all(granted), faults };
   }
 
   /** Sums up the listing that a user gets, for each node that has files, or may have. */
@@ -138,7 +138,10 @@ export class Exporter {
       string,
       { node: string; fileCount: number; fault: string; mayBeTruncated: boolean }
     >();
-    for await (const { node, files, fault, mayBeTruncated } of call as AsyncIterable<JobFiles__Output>) {
+    let startedEmpty = false;
+    for await (const message of call as AsyncIterable<JobFiles__Output>) {
+      const { node, files, fault, mayBeTruncated } = message;
+      startedEmpty ||= message.startedEmpty;
       if (files.length === 0 && fault === "" && !mayBeTruncated) continue;
       const sum = nodes.get(node) ?? { node, fileCount: 0, fault, mayBeTruncated };
       sum.fileCount += files.length;
@@ -146,7 +149,7 @@ export class Exporter {
       sum.mayBeTruncated ||= mayBeTruncated;
       nodes.set(node, sum);
     }
-    return [...nodes.values()].toSorted((a, b) => (a.node < b.node ? -1 : 1));
+    return { nodes: [...nodes.values()].toSorted((a, b) => (a.node < b.node ? -1 : 1)), startedEmpty };
   }
 }
 

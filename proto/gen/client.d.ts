@@ -2880,6 +2880,8 @@ interface JobFileList {
   readonly rebooted?: readonly string[];
   /** The files that were changed on their node after the attempt. Absent for none. */
   readonly edited?: readonly Pick<JobFile, "node" | "path">[];
+  /** The job neither ran in place, nor had code or inputs. */
+  readonly startedEmpty?: true;
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: {
     readonly path: string;

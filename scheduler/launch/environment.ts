@@ -9,7 +9,8 @@ import { checkpointFolder } from "./checkpoint-folder.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import { gpuEnvironment, sharingSettings } from "./gpu.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
-import { CODE_FOLDER_NAME, hasCodeFolder, layoutOf } from "./layout.ts";
+import { CODE_FOLDER_NAME, hasEmptyFolder, layoutOf } from "./layout.ts";
+import { hasCodeFolder } from "../model/job/code-folder.ts";
 import type { Layout } from "./layout.ts";
 import { mpiEnvironment } from "./mpi.ts";
 import { ncclEnvironment } from "./nccl.ts";
@@ -117,9 +118,10 @@ function assemble(
   }
   const logs = directories[LOG_VARIABLE];
   if (logs === undefined) throw new Error("Every job has a folder for its output files");
-  const ownFolder = hasCodeFolder(spec)
-    ? `${input.paths.sharedDir ?? "$GPUMESH_ATTEMPT_DIR"}/${CODE_FOLDER_NAME}`
-    : "$GPUMESH_ATTEMPT_DIR";
+  const ownFolder =
+    hasCodeFolder(spec) || hasEmptyFolder(input)
+      ? `${input.paths.sharedDir ?? "$GPUMESH_ATTEMPT_DIR"}/${CODE_FOLDER_NAME}`
+      : "$GPUMESH_ATTEMPT_DIR";
   const workingDirectory = absolute(
     expand.path(spec.workingDirectory ?? ownFolder, "workingDirectory"),
     "workingDirectory",

@@ -5,7 +5,7 @@ import type { NodeEnvironment } from "./environment.ts";
 import { gpuNumberWords } from "./gpu.ts";
 import type { LaunchInput, LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { withHangVariables } from "./hang.ts";
-import { layoutOf, TMP_FOLDER_NAME, tmpFolderName } from "./layout.ts";
+import { hasEmptyFolder, layoutOf, PREMADE_FOLDER_NAMES, TMP_FOLDER_NAME, tmpFolderName } from "./layout.ts";
 import { isOnLoopback, onItsNetwork, partAt } from "./gang.ts";
 import { exclusionWords, hostFiles, mpirunCommand, rankMark } from "./mpi.ts";
 import { emptyGraphFile, oldNcclWords } from "./nccl.ts";
@@ -42,7 +42,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
 
   const layout = layoutOf(input);
   const own = [layout.jobTemp, layout.tmp, layout.mounts, layout.remote];
-  // Job files may rely on ./tmp, even where it is not TMPDIR.
+  if (hasEmptyFolder(input)) own.push(...PREMADE_FOLDER_NAMES.map((name) => `${layout.code}/${name}`));
   if (tmpFolderName(input) !== TMP_FOLDER_NAME) own.push(`${input.paths.attemptDir}/${TMP_FOLDER_NAME}`);
   const shared = node.shared === null ? [] : [node.shared];
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];

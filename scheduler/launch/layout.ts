@@ -1,7 +1,6 @@
 import { supports } from "../model/format.ts";
-import type { JobSpec } from "../model/job/job.ts";
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
-import { isInProject } from "../model/data/project-data.ts";
+import { startsEmpty } from "../model/job/code-folder.ts";
 
 /** The folders and files of an attempt on one node. */
 export interface Layout {
@@ -46,25 +45,22 @@ export const USAGE_FOLDER_NAME = "usage";
 export const SETUP_LINK_NAME = "setup";
 export const TMP_FOLDER_NAME = "tmp";
 
-/** Whether the job has a folder `code`. Without uploaded code it is empty at first. */
-export function hasCodeFolder(spec: JobSpec): boolean {
-  const { code, workingDirectory, checkpoint, inputsFrom, items, data = [], sharedWorkingDirectory } = spec;
-  const isNeeded =
-    checkpoint?.automatic === true ||
-    inputsFrom !== undefined ||
-    items !== undefined ||
-    data.some(isInProject);
-  return code !== undefined || sharedWorkingDirectory === true || (workingDirectory === null && isNeeded);
+/**
+ * Whether a job that starts empty does so in `code`, where each file is a result. Before format 9 it starts in the
+ * attempt's folder, among the files of the mesh. Those cannot move below it, because root must not follow a name that the
+ * job can replace.
+ */
+export function hasEmptyFolder({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): boolean {
+  return startsEmpty(spec) && supports(attempt, "emptyStart");
 }
 
-/**
- * The name of TMPDIR, which is deleted when the attempt ends. A job that starts in the attempt's folder may put results
- * into ./tmp, so its TMPDIR has another name, as short for sockets. Checkpoints need `tmp`, also in the Python client.
- */
+/** Job files may write into these folders of an empty working directory without making them. */
+export const PREMADE_FOLDER_NAMES = [LOGS_FOLDER_NAME, TMP_FOLDER_NAME, "work"] as const;
+
+/** The name of TMPDIR, which is deleted when the attempt ends. In format 8 it makes way for a job's own ./tmp. */
 export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): string {
-  const startsInAttemptDir = spec.workingDirectory === null && !hasCodeFolder(spec);
-  const ownsTmp = startsInAttemptDir && spec.checkpoint === undefined && supports(attempt, "tmpResults");
-  return ownsTmp ? ".gm" : TMP_FOLDER_NAME;
+  const isFormat8 = supports(attempt, "tmpResults") && !supports(attempt, "emptyStart");
+  return isFormat8 && startsEmpty(spec) && spec.checkpoint === undefined ? ".gm" : TMP_FOLDER_NAME;
 }
 
 /** Whether the path is the folder or lies below it. Both are normalised. */

@@ -1,4 +1,5 @@
 import type { Attempt, JobSpec } from "../model/job/job.ts";
+import { CODE_FOLDER_NAME, hasEmptyFolder } from "./layout.ts";
 
 /** The folder's name in the attempt's folder. */
 export const SHARED_FOLDER_NAME = "shared";
@@ -19,7 +20,9 @@ export function sharesCode(spec: JobSpec, attempt: Pick<Attempt, "parts">): bool
 }
 
 /** The folder that the job's nodes share, as a template; null if they share none. */
-export function sharedFolder(spec: JobSpec, attempt: Pick<Attempt, "parts">, segment: string): string | null {
+export function sharedFolder(spec: JobSpec, attempt: Attempt, segment: string): string | null {
+  if (attempt.parts.length === 1 && hasEmptyFolder({ spec, attempt }))
+    return `$GPUMESH_ATTEMPT_DIR/${CODE_FOLDER_NAME}/${SHARED_FOLDER_NAME}`;
   if (attempt.parts.length === 1 || isFolderOfFirstNode(spec, attempt))
     return `$GPUMESH_ATTEMPT_DIR/${SHARED_FOLDER_NAME}`;
   return outputStaysOnNode(spec) ? null : `${spec.stdOutErrPathPrefix}/${segment}/${SHARED_FOLDER_NAME}`;

@@ -121,6 +121,7 @@ const FEATURES = {
   tmpResults: 8,
   unreadableResults: 8,
   diskShortages: 9,
+  emptyStart: 9,
   lapsedReservations: 9,
   resumeChoice: 9,
   submittedFrom: 9,

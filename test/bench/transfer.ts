@@ -255,7 +255,7 @@ async function moveJobFiles(
     if (listed.files.length < files.count) throw new Error(`only ${listed.files.length} files are listed`);
     const to = join(mesh.dir, "got");
     const cli = { stderr: new PassThrough().resume() } as unknown as Cli;
-    const { missed } = await saveFiles(cli, mesh.client, id, placeFiles(listed.files, to, false), {
+    const { missed } = await saveFiles(cli, mesh.client, id, placeFiles(listed.files, to, { merge: false }), {
       to,
       force: false,
       attempt: 0,

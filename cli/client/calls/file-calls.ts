@@ -32,6 +32,8 @@ export interface JobFileList {
   readonly rebooted?: readonly string[];
   /** The files that were changed on their node after the attempt. Absent for none. */
   readonly edited?: readonly Pick<JobFile, "node" | "path">[];
+  /** The job neither ran in place, nor had code or inputs. */
+  readonly startedEmpty?: true;
   /** The working directory of a job that ran in place. Its files are not listed. */
   readonly inPlace?: { readonly path: string; readonly nodes: readonly string[] };
 }
@@ -167,6 +169,7 @@ function toList(messages: readonly JobFiles__Output[]): JobFileList {
     faults: messages.flatMap(({ node, fault }) => (fault === "" ? [] : [{ node, reason: fault }])),
     ...(edited.length > 0 && { edited }),
     ...(rebooted.length > 0 && { rebooted }),
+    ...(messages.some(({ startedEmpty }) => startedEmpty) && { startedEmpty: true }),
     ...(inPlace[0] && {
       inPlace: { path: inPlace[0].inPlace, nodes: inPlace.map(({ node }) => node).toSorted() },
     }),

@@ -40,6 +40,7 @@ type Listing = {
   readonly id: number;
   /** The listed attempt, from which all files are read even if the job restarts; 0 for the newest. */
   readonly attempt: number;
+  readonly startedEmpty?: boolean | undefined;
 } & (MapFiles | { readonly kind: "job"; readonly list: readonly JobFile[]; readonly isWhole: boolean });
 
 const LINES_DEFAULT = 10;
@@ -136,7 +137,7 @@ export function addFilesCommand(group: Command, bind: Bind): void {
 async function save(
   cli: Cli,
   mesh: Mesh,
-  { kind, id, attempt, list }: Listing,
+  { kind, id, attempt, list, startedEmpty }: Listing,
   paths: readonly string[],
   flags: GetFlags & { readonly to: string },
 ) {
@@ -150,7 +151,7 @@ async function save(
     cli,
     mesh,
     id,
-    placeFiles(chosen(list, paths, id), flags.to, flags.merge === true),
+    placeFiles(chosen(list, paths, id), flags.to, { merge: flags.merge === true, startedEmpty }),
     options,
   );
 }
@@ -271,7 +272,14 @@ async function listed(
     const others = describeOtherAttempts(await mesh.job(id), attempt);
     if (others !== null) note(cli, others);
   }
-  return { kind: "job", id, attempt, list, isWhole: !faults.some(isOnNode) };
+  return {
+    kind: "job",
+    id,
+    attempt,
+    startedEmpty: found.startedEmpty,
+    list,
+    isWhole: !faults.some(isOnNode),
+  };
 }
 
 /** A word names a whole path, its end, or a folder on the way. */

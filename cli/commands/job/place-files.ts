@@ -1,5 +1,5 @@
 import { join, resolve, sep } from "node:path";
-import { arrangeResults } from "../../../transfer/arrange-results.ts";
+import { arrangeResults, type Arrangement } from "../../../transfer/arrange-results.ts";
 import type { JobFile } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -12,8 +12,12 @@ export interface PlacedFile {
 }
 
 /** As `arrangeResults`, below the folder. */
-export function placeFiles(files: readonly JobFile[], folder: string, merge: boolean): readonly PlacedFile[] {
-  return arrangeResults(files, merge).map(({ file, path }) => ({ file, path: pathBelow(folder, path) }));
+export function placeFiles(
+  files: readonly JobFile[],
+  folder: string,
+  how: Arrangement,
+): readonly PlacedFile[] {
+  return arrangeResults(files, how).map(({ file, path }) => ({ file, path: pathBelow(folder, path) }));
 }
 
 /** The absolute path for a name that a node chose. */

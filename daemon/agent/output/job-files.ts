@@ -3,7 +3,7 @@ import { basename, join, normalize, relative } from "node:path";
 import {
   CHECKPOINT_MARK_NAME,
   CODE_FOLDER_NAME,
-  hasCodeFolder,
+  hasEmptyFolder,
   isWithin,
   RANK_MARK_NAME,
   REMOTE_FOLDER_NAME,
@@ -13,6 +13,7 @@ import {
   tmpFolderName,
   USAGE_FOLDER_NAME,
 } from "../../../scheduler/launch/layout.ts";
+import { hasCodeFolder } from "../../../scheduler/model/job/code-folder.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
@@ -62,7 +63,10 @@ export function isCodeLinked({ spec, partIndex }: AssignedEntry, attemptDir: str
 /** Where the attempts of this node have their files. */
 export type JobPlaces = Pick<PartContext, "jobsDir" | "paths" | "runAs">;
 
-/** The folders into which an attempt writes on this node. `inPlace` is a working directory outside them, or empty. */
+/**
+ * The folders into which an attempt writes on this node. `inPlace` is a working directory outside them, or empty.
+ * `ofMesh` are the paths in the attempt's folder that the job has not written, or that are listed as other folders.
+ */
 export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   const {
     handle: { dir },
@@ -72,7 +76,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     copies,
   } = planPart(places, entry);
   const folders: WrittenFolder[] = [{ name: USAGE_FOLDER_NAME, path: join(dir, USAGE_FOLDER_NAME) }];
-  const written = { dir, folders, user: setup.user, owner, inPlace: "" };
+  const written = { dir, folders, user: setup.user, owner, inPlace: "", ofMesh: [] as readonly string[] };
   if (launch.kind === "refused") return written;
 
   const { logDirectory, workingDirectory, environment } = launch;
@@ -83,26 +87,23 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
     add(`outputs/${id}`, environment[`GPUMESH_OUTPUT_${id}`]);
 
   if (isCodeLinked(entry, dir)) return written;
-  if (hasCodeFolder(entry.spec)) {
-    const path = join(dir, CODE_FOLDER_NAME);
-    folders.unshift({ name: CODE_FOLDER_NAME, path, newerThan: unpackedMark(path) });
-  } else if (workingDirectory === dir) {
-    const listedApart = folders.map(({ path }) => relative(dir, path));
-    const dataSets = copies.map(({ target }) => relative(dir, target));
-    const listsShared =
-      supports(entry.attempt, "tmpResults") && !isFolderOfFirstNode(entry.spec, entry.attempt);
-    const except = [
-      ...DAEMON_NAMES,
-      tmpFolderName(entry),
-      ...(listsShared ? [] : [SHARED_FOLDER_NAME]),
-      ...launch.files.map(({ path }) => basename(path)),
-      ...listedApart,
-      ...dataSets,
-    ];
-    folders.unshift({ name: CODE_FOLDER_NAME, path: dir, except });
-  }
+  const listsShared =
+    supports(entry.attempt, "tmpResults") && !isFolderOfFirstNode(entry.spec, entry.attempt);
+  const ofMesh = [
+    ...DAEMON_NAMES,
+    tmpFolderName(entry),
+    ...(listsShared ? [] : [SHARED_FOLDER_NAME]),
+    ...launch.files.map(({ path }) => basename(path)),
+    ...folders.map(({ path }) => relative(dir, path)),
+    ...copies.map(({ target }) => relative(dir, target)),
+  ];
+  const code = { name: CODE_FOLDER_NAME, path: join(dir, CODE_FOLDER_NAME) };
+  if (hasCodeFolder(entry.spec)) folders.unshift({ ...code, newerThan: unpackedMark(code.path) });
+  else if (hasEmptyFolder(entry))
+    folders.unshift({ ...code, except: folders.map(({ path }) => relative(code.path, path)) });
+  else if (workingDirectory === dir) folders.unshift({ ...code, path: dir, except: ofMesh });
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));
-  return isListed ? written : { ...written, inPlace: workingDirectory };
+  return { ...written, ofMesh, inPlace: isListed ? "" : workingDirectory };
 }
 
 export interface ListedFiles extends JobFiles {

@@ -6,6 +6,7 @@ import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import {
   CODE_FOLDER_NAME,
+  hasEmptyFolder,
   isWithin,
   dataFolderOf,
   PRIVATE_FOLDER_NAME,
@@ -100,7 +101,8 @@ export function planPart(
       ? join(dirname(context.jobsDir), "homes", String(found.uid))
       : undefined;
   // On most systems nobody has no folder.
-  const home = user === "nobody" ? dir : (meshHome ?? found?.home ?? context.paths.home);
+  const homeOfNobody = hasEmptyFolder(entry) ? join(dir, CODE_FOLDER_NAME) : dir;
+  const home = user === "nobody" ? homeOfNobody : (meshHome ?? found?.home ?? context.paths.home);
   const { previous } = attempt;
   const previousDir = previous === null ? null : join(context.jobsDir, attemptKey(job, previous));
   const written = volumesOf(entry);

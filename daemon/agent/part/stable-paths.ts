@@ -2,7 +2,8 @@ import { basename, dirname, join } from "node:path";
 import { supports } from "../../../scheduler/model/format.ts";
 import type { LaunchInput, LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
-import { hasCodeFolder, isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { hasCodeFolder } from "../../../scheduler/model/job/code-folder.ts";
 import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { POOL_FOLDER } from "../../../scheduler/model/job/volume.ts";
 import type { JobView } from "../../executor/job-view.ts";
@@ -61,7 +62,8 @@ export function planStablePaths(
   const seen = {
     ...paths,
     ...(movesFolder && { attemptDir: folder, shortAttemptDir: folder }),
-    ...(movesFolder && paths.home === attemptDir && { home: folder }),
+    ...(movesFolder &&
+      isWithin(paths.home, attemptDir) && { home: folder + paths.home.slice(attemptDir.length) }),
     ...(mountRoot !== undefined && { mountRoot: mounted }),
     ...(poolMountRoot !== undefined && { poolMountRoot: join(mounted, POOL_FOLDER) }),
   };

@@ -6,6 +6,7 @@ import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { TransferGrant } from "../../../proto/gen/gpumesh/v1/TransferGrant.ts";
+import { startsEmpty } from "../../../scheduler/model/job/code-folder.ts";
 import { jobId as toJobId, nodeId } from "../../../scheduler/model/ids.ts";
 import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
 import { peerKey } from "../../mesh/tls/channels.ts";
@@ -28,8 +29,10 @@ export async function listJobFiles(
   if (call.request.checkpoint && !job.array) return listCheckpoint(neighbours, call);
   const { number, nodes } = attemptOf(job, call.request);
   const request = { jobId: call.request.jobId, attempt: number };
+  const spec = parseJobSpec(job.specJson ?? "");
+  const startedEmpty = spec.kind === "value" && startsEmpty(spec.value);
   const list = async (node: string): Promise<void> => {
-    const origin = { node, attempt: number };
+    const origin = { node, attempt: number, startedEmpty };
     try {
       const { hasMessages, loss } = await relayOwnOrCopy(neighbours, job, { attempt: number, node }, call, {
         own: (peer) => peer.listHeldFiles(request),

@@ -186,6 +186,7 @@ it("says what a failed one has said last, and where the rest is", () => {
 function upload(line: string, job: number, files: Texts = {}, variables: Texts = {}) {
   const { program, words, options, link } = call(line, job, variables);
   const cwd = join(dirname(link), "code");
+  writeFileSync(`${cwd}.unpacked`, "");
   mkdirSync(join(cwd, "out"), { recursive: true });
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(cwd, name)), { recursive: true });
@@ -349,6 +350,7 @@ it.each([
     );
     const cwd = join(dirname(link), "code");
     mkdirSync(join(cwd, "other"), { recursive: true });
+    writeFileSync(`${cwd}.unpacked`, "");
     symlinkSync(mount, join(cwd, "data"));
     expect(spawnSync(program, words, { ...options, cwd }).status).toBe(0);
   }

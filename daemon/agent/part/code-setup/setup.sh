@@ -55,8 +55,12 @@ command -v printenv >/dev/null || printenv() { env | sed -n "s/^$1=//p" | grep '
 link=$GPUMESH_SETUP_DIR
 attempt=$(resolve "$GPUMESH_ATTEMPT_DIR")
 here=$(pwd -P)
-# The job's own copy of its code; empty for a job that runs in place.
-case $here/ in "$attempt"/code/*) copy=$attempt/code ;; *) copy= ;; esac
+# The job's own copy of its code; empty for a job that runs in place, or starts in an empty folder.
+copy= starts_empty=false
+case $here/ in
+  "$attempt"/code/*) if [ -e "$attempt/code.unpacked" ]; then copy=$attempt/code; else starts_empty=true; fi ;;
+  "$attempt"/) starts_empty=true ;;
+esac
 checkpoint=$(resolve "${GPUMESH_CHECKPOINT_DIR:-/dev/null}")
 [ "$checkpoint" != "$here" ] || checkpoint=
 
@@ -293,6 +297,7 @@ list_copy() { [ -z "$copy" ] || (cd "$copy" && find . "$@" | sorted); }
 list_versions() {
   if [ -n "$copy" ]; then list_copy ! -type d -exec stat -c '%y %s %a %n' {} +
   elif [ "$here" = "$attempt" ]; then ls -A | grep -vx setup
+  elif $starts_empty; then find . | sorted
   else find . -maxdepth 2 -exec stat -c '%y %n' {} + 2>/dev/null | sorted
   fi
 }
@@ -490,7 +495,7 @@ undo_run() {
 # fetched whatever a script keeps on the node. Any other run may differ in ways that nobody knows, and goes alone.
 follows_own_array() {
   [ -n "${GPUMESH_ARRAY_ID-}" ] && [ "$(cat "$cache/array" 2>/dev/null)" = "$GPUMESH_ARRAY_ID" ] &&
-    { [ -n "$copy" ] || [ "$here" = "$attempt" ]; } && ! names_task
+    { [ -n "$copy" ] || $starts_empty; } && ! names_task
 }
 
 # Whether the command, or a file that it names, mentions the task's index.

@@ -22,7 +22,7 @@ export async function cleanUp(
 ): Promise<void> {
   const code = join(attemptDir, CODE_FOLDER_NAME);
   const tmp = join(attemptDir, tmpName);
-  if (!existsSync(code) && namesIn(tmp).length === 0) return;
+  if (!existsSync(unpackedMark(code)) && namesIn(tmp).length === 0) return;
   const fault = await runScript(SCRIPT, [tmp, code, unpackedMark(code)], user);
   if (fault !== null) log(`cannot clean up ${attemptDir}: ${fault}`, "warn");
 }

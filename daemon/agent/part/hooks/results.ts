@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
-import { isWithin, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, isWithin, PREMADE_FOLDER_NAMES } from "../../../../scheduler/launch/layout.ts";
 import { SHARED_FOLDER_NAME } from "../../../../scheduler/launch/shared-folder.ts";
 import { supports } from "../../../../scheduler/model/format.ts";
 import { findFiles } from "../../../artifacts/results/find-files.ts";
@@ -135,11 +135,12 @@ async function mayHaveResults(
   if (!isOwn(path, attemptDir)) return true;
   if (isLog(name)) return false;
   try {
-    const premade = path === attemptDir ? [TMP_FOLDER_NAME, SHARED_FOLDER_NAME] : [];
+    const premade = name === CODE_FOLDER_NAME ? [...PREMADE_FOLDER_NAMES, SHARED_FOLDER_NAME] : [];
     for (const entry of await readdir(path)) {
       if (except.includes(entry)) continue;
       if (!premade.includes(entry)) return true;
-      if (await mayHaveResults({ name, path: `${path}/${entry}` }, attemptDir)) return true;
+      if (await mayHaveResults({ name: `${name}/${entry}`, path: `${path}/${entry}` }, attemptDir))
+        return true;
     }
     return false;
   } catch (error) {

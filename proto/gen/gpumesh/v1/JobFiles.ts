@@ -32,6 +32,10 @@ export interface JobFiles {
    * The listed attempt; absent for a checkpoint, and from daemons before 0.6.0.
    */
   'attempt'?: (number);
+  /**
+   * The job started in an empty folder, so a download puts its `code/logs` and the like beside the folders of those names.
+   */
+  'startedEmpty'?: (boolean);
   '_attempt'?: "attempt";
 }
 
@@ -65,5 +69,9 @@ export interface JobFiles__Output {
    * The listed attempt; absent for a checkpoint, and from daemons before 0.6.0.
    */
   'attempt'?: (number);
+  /**
+   * The job started in an empty folder, so a download puts its `code/logs` and the like beside the folders of those names.
+   */
+  'startedEmpty': (boolean);
   '_attempt'?: "attempt";
 }
