@@ -59,7 +59,7 @@ const RECENT_MS = 1_000;
 /** Two writes within this time may leave the same time stamp. */
 const TICK_MS = 20;
 /** Scans take at most this share of a CPU. */
-const SCAN_SHARE = 0.1;
+const SCAN_SHARE = 0.075;
 
 export interface DirectoryOptions {
   /** Whether each snapshot reads all files again; by default on tmpfs. */

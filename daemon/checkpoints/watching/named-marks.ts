@@ -131,8 +131,10 @@ export class NamedMarks {
     const wasAway = now - this.#listedAt > QUIET_MS;
     this.#listing = listing;
     this.#listedAt = now;
-    for (const path of before.keys()) if (!listing.has(path)) this.#noteDeleted(path);
-    for (const entry of listing.values()) this.#noteIfChanged(entry, before.get(entry.path));
+    if (listing !== before) {
+      for (const path of before.keys()) if (!listing.has(path)) this.#noteDeleted(path);
+      for (const entry of listing.values()) this.#noteIfChanged(entry, before.get(entry.path));
+    }
     const writes = this.#takeFinished(listing, pids);
 
     const match = writes.findLast((write) => this.#isNamed(write));

@@ -81,6 +81,7 @@ export class SaveDetector {
    * @param onWrite gets each entry of a save that was created or rewritten
    */
   take(listing: Listing, now: number, markedAt: number, onWrite?: (entry: Scanned) => void): void {
+    if (listing === this.#listing) return;
     for (const path of this.#tracked.keys())
       if (!listing.has(path)) {
         this.#tracked.delete(path);
