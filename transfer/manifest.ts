@@ -45,6 +45,11 @@ export type Entry =
   | (EntryBase & { readonly kind: "folder"; readonly mode: number; readonly mtimeMs: number })
   | (EntryBase & { readonly kind: "link"; readonly target: string; readonly mtimeMs?: number });
 
+/** Names decide where a section of a manifest begins, and with it a block. So a change to one entry leaves the other sections as they were. */
+export function beginsSection(path: string): boolean {
+  return crc32(path) % BLOCK_ENTRIES_MEAN === 0;
+}
+
 /** Cuts a manifest into blocks: deflated JSON lines, of which none spans two blocks unless it is longer than one. */
 export class ManifestWriter<Stored> {
   readonly #store: (block: Buffer) => Stored;
@@ -57,9 +62,7 @@ export class ManifestWriter<Stored> {
 
   add(entry: EntryBase): void {
     const line = `${JSON.stringify(entry)}\n`;
-    // Names decide where a block ends, so a change to one entry leaves the other blocks as they were.
-    const isBoundary = crc32(entry.path) % BLOCK_ENTRIES_MEAN === 0;
-    if (isBoundary || this.#text.length + line.length > TEXT_BYTES) this.#flush();
+    if (beginsSection(entry.path) || this.#text.length + line.length > TEXT_BYTES) this.#flush();
     this.#text += line;
   }
 
@@ -78,14 +81,37 @@ export class ManifestWriter<Stored> {
   }
 }
 
-/** Throws for a path that could lead out of the tree's folder. */
-export function* decodeManifest<E extends EntryBase>(blocks: Iterable<Buffer>): Generator<E, void> {
+/** Yields the lines that end in each block. */
+function* readLines(blocks: Iterable<Buffer>): Generator<readonly string[], void> {
   let rest = "";
-  let shared: readonly string[] = [];
   for (const block of blocks) {
     const text = inflateRawSync(block, { maxOutputLength: TEXT_BYTES }).toString("latin1");
     const lines = (rest + text).split("\n");
     rest = lines.pop() ?? "";
+    yield lines;
+  }
+}
+
+/**
+ * The digests of the files' blocks, some of them several times. It skips the lines of small files that share the last block, so
+ * it is no check of a manifest.
+ */
+export function* skimManifest(blocks: Iterable<Buffer>): Generator<string, void> {
+  let repeated: string | null = null;
+  for (const lines of readLines(blocks))
+    for (const line of lines) {
+      if (repeated !== null && line.includes(repeated)) continue;
+      const entry = JSON.parse(line) as Entry;
+      if (entry.kind !== "file") continue;
+      repeated = `,"blocks":${JSON.stringify(entry.blocks)}`;
+      yield* entry.blocks;
+    }
+}
+
+/** Throws for a path that could lead out of the tree's folder. */
+export function* decodeManifest<E extends EntryBase>(blocks: Iterable<Buffer>): Generator<E, void> {
+  let shared: readonly string[] = [];
+  for (const lines of readLines(blocks)) {
     for (const line of lines) {
       const entry = JSON.parse(line) as E & { blocks?: readonly string[] };
       checkPath(entry.path);

@@ -10,6 +10,7 @@ import {
   BLOCK_BYTES,
   decodeManifest,
   ManifestWriter,
+  skimManifest,
   type Entry,
   type FileEntry,
   type Root,
@@ -140,10 +141,12 @@ export class StoredTree {
 
   /** Stores the manifest, and returns the tree's id. */
   writeManifest(entries: Iterable<{ readonly path: string }>, root: Pick<Root, "isIndex"> = {}): string {
-    return this.writeRoot({
-      ...root,
-      manifest: new ManifestWriter((block) => this.write(block)).end(entries),
-    });
+    return this.writeRoot({ ...root, manifest: this.writeEntries(entries) });
+  }
+
+  /** Stores a manifest or some of its sections, and returns the digests of their blocks. */
+  writeEntries(entries: Iterable<{ readonly path: string }>): readonly string[] {
+    return new ManifestWriter((block) => this.write(block)).end(entries);
   }
 
   writeRoot(root: Root): string {
@@ -157,8 +160,12 @@ export class StoredTree {
   }
 
   entries<E extends { readonly path: string } = Entry>(id: string): Generator<E, void> {
-    const digests = this.root(id).manifest.values();
-    return decodeManifest(digests.map((digest) => this.read(digest)));
+    return this.readEntries(this.root(id).manifest);
+  }
+
+  /** The reverse of `writeEntries`. */
+  readEntries<E extends { readonly path: string } = Entry>(digests: readonly string[]): Generator<E, void> {
+    return decodeManifest(digests.values().map((digest) => this.read(digest)));
   }
 
   files(id: string): IteratorObject<FileEntry> {
@@ -167,12 +174,8 @@ export class StoredTree {
 
   /** The digests of its files' blocks, some of them several times. */
   *fileBlocks(id: string): Generator<string, void> {
-    if (this.root(id).isIndex) return;
-    let last: readonly string[] = [];
-    for (const { blocks } of this.files(id)) {
-      if (blocks !== last) yield* blocks;
-      last = blocks;
-    }
+    const { isIndex, manifest } = this.root(id);
+    if (!isIndex) yield* skimManifest(manifest.values().map((digest) => this.read(digest)));
   }
 
   /** Null if the tree lacks the block, or if it is damaged. */
