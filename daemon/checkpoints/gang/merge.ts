@@ -94,12 +94,13 @@ export function withParents<E extends { readonly path: string }>(
 ): readonly E[] {
   const paths = new Set([""]);
   const chosen = entries.map((entry) => isChosen(entry));
+  if (!chosen.includes(false)) return entries;
   for (const entry of entries.values().filter((_, at) => chosen[at]))
     for (let path = parentPath(entry.path); !paths.has(path); path = parentPath(path)) paths.add(path);
   return entries.filter(({ path }, at) => chosen[at] || paths.has(path));
 }
 
-function withoutHistory(live: LiveEntry): MergedEntry {
+export function withoutHistory(live: LiveEntry): MergedEntry {
   const { generation: _, signature: __, log: ___, foreign: ____, ...entry } = live;
   return entry;
 }

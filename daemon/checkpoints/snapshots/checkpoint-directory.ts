@@ -15,7 +15,7 @@ import type { HashName } from "../../../transfer/digest.ts";
 import { isKnownLog, isNamedAsLog } from "../../../transfer/save-names.ts";
 import type { CoveredFile } from "../../artifacts/results/coverage.ts";
 import { StoredTree } from "../../artifacts/trees/block-store.ts";
-import { BLOCK_BYTES, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
+import { BLOCK_BYTES, byPath, pathOnDisk, shownPath } from "../../../transfer/manifest.ts";
 import { PLACED, PlannedFolder } from "../../artifacts/trees/placed-blocks.ts";
 import { withDaemonRights } from "../../artifacts/trees/rights.ts";
 import {
@@ -27,6 +27,7 @@ import {
 } from "../../artifacts/trees/scan-folder.ts";
 import { CaptureLanes } from "./capture-lanes.ts";
 import { DirectorySnapshot, type Capture, type Pin } from "./directory-snapshot.ts";
+import type { Section } from "./previous-snapshot.ts";
 import { finishedAtMark } from "./marks.ts";
 import { COMMON, RESTORED, withParents, type MergedEntry, type NodeEntry } from "../gang/merge.ts";
 import { NamedMarks, type NamedObservation } from "../watching/named-marks.ts";
@@ -148,6 +149,7 @@ export class CheckpointDirectory {
   readonly #isExcluded: Exclusion | undefined;
   #reads: { readonly watch: ReadWatch; readonly savedBytes: number } | null = null;
   #snapshot: DirectorySnapshot | null = null;
+  readonly #sections = new Map<string, readonly Section[]>();
   #pin: Pin | null = null;
   #restore: DirectoryRestore | null = null;
   /** The names of the files that the job had mapped when the snapshot began, and the signatures of the large ones that were flushed then. */
@@ -156,6 +158,7 @@ export class CheckpointDirectory {
   #hasScanned = false;
   #unreadable: string[] = [];
   #listing: Listing = new Map();
+  #sorted: { readonly listing: Listing; readonly entries: readonly Scanned[] } | null = null;
   /** These have changed during a copy since the last snapshot. */
   readonly #unsteady = new Set<string>();
   readonly #renames = new RenameWatch();
@@ -313,7 +316,9 @@ export class CheckpointDirectory {
     const chosen = this.#choose(request, snapshot);
     if (chosen === null) return "saving";
     const { changedAt } = this.#detector;
-    const changed = chosen.entries.filter((one) => one.kind === "file" && !snapshot.unchanged(one));
+    const changed = snapshot
+      .narrow(chosen.entries)
+      .filter((one) => one.kind === "file" && !snapshot.unchanged(one));
     const open = changed.length === 0 ? new Map<string, never>() : findOpenForWriting(pids);
     const isOpen = ({ path }: Scanned): boolean => open.has(basename(path));
     const isHalfWritten = (one: Scanned): boolean =>
@@ -383,6 +388,11 @@ export class CheckpointDirectory {
     }
   }
 
+  /** The digests of each section of a snapshot's manifest; undefined unless this process has just written it. */
+  findSections(id: string): readonly (readonly string[])[] | undefined {
+    return this.#sections.get(id)?.map(({ manifest }) => manifest);
+  }
+
   /** Nobody knows how long such a file was at the mark, so a job that resumes writes its last lines again. */
   #findGrownSinceMark(entries: readonly Scanned[]): string {
     const hasGrown = ({ path, ctimeMs }: Scanned): boolean =>
@@ -444,10 +454,11 @@ export class CheckpointDirectory {
       generation,
       this.#options.node,
       rereads,
+      this.#sections,
     );
     this.#maps = { names: findMapped(pids), flushed: new Set() };
+    for (const scanned of snapshot.narrow(this.#sort(this.#listing))) snapshot.keeps(scanned);
     for (const scanned of this.#listing.values()) {
-      snapshot.keeps(scanned);
       if (scanned.size <= SMALL_BYTES_MAX || !this.#isMapped(scanned)) continue;
       // The first write to a clean page sets the file's times (page_mkwrite in the kernel's filesystems/locking.rst).
       this.#withFile(scanned.path, fdatasyncSync);
@@ -476,8 +487,11 @@ export class CheckpointDirectory {
     // A map changes the file under all of its names.
     const mappedInodes = new Set(listing.filter(this.#isMapped).map(({ ino }) => ino));
     const mapped = new Set(listing.filter(({ kind, ino }) => kind === "file" && mappedInodes.has(ino)));
+    for (const { path } of mapped) snapshot.distrust(path);
     const toRead = new Set(
-      listing.filter((one) => one.kind === "file" && (mapped.has(one) || !snapshot.keeps(one))),
+      snapshot
+        .narrow(listing)
+        .filter((one) => one.kind === "file" && (mapped.has(one) || !snapshot.keeps(one))),
     );
     const files = new PinnedFiles(this.#ownFolder(), join(store, "trees", `${attempt}.pinned`), [...toRead]);
     const gone = [...this.#renames.successors].filter(([path]) => !this.#listing.has(path));
@@ -516,15 +530,21 @@ export class CheckpointDirectory {
     if (at === "named" && this.#named?.observe().version !== version) return null;
     if (at !== "mark") {
       const isOver = at === "quiet" && this.#detector.activity.at !== version;
-      return isOver ? null : { entries: [...listing.values()], isSaving: false };
+      return isOver ? null : { entries: this.#sort(listing), isSaving: false };
     }
     const { isLog } = this.#detector;
     const { markedAt } = this.#scan;
-    const entries = finishedAtMark(listing, markedAt, isLog, wasThere);
+    const entries = finishedAtMark(this.#sort(listing), markedAt, isLog, wasThere);
     // A scan is no instant: the job may just be deleting an old checkpoint.
     const again = this.#rescan();
-    if (entries.some(({ path }) => !again.has(path) && !isLog(path))) return null;
+    if (again !== listing && entries.some(({ path }) => !again.has(path) && !isLog(path))) return null;
     return { entries, isSaving: again.values().some((one) => one.ctimeMs > markedAt && !isLog(one.path)) };
+  }
+
+  #sort(listing: Listing): readonly Scanned[] {
+    if (this.#sorted?.listing !== listing)
+      this.#sorted = { listing, entries: [...listing.values()].toSorted(byPath) };
+    return this.#sorted.entries;
   }
 
   #rescan(): Listing {
@@ -549,6 +569,7 @@ export class CheckpointDirectory {
     if (at - this.#detector.activity.at >= SHORT_QUIET_MS)
       this.#saves.notePause(listing, () => findOpenForWriting(this.#pids));
     if (this.#named?.take(listing, at, this.#pids)) this.#saves.noteMatch(listing);
+    if (listing !== this.#listing) this.#sorted = null;
     this.#listing = listing;
     if (this.#options.hasPeers) this.#renames.follow(this.#options.folder, listing);
     this.#reads?.watch.take(listing, this.#detector.savedBytes - this.#reads.savedBytes);

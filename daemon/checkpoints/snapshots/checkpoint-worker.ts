@@ -15,6 +15,7 @@ import { compareNodes, type Comparison } from "../gang/compare-nodes.ts";
 import { levelNodes } from "./marks.ts";
 import { RESTORED, type NodeEntry } from "../gang/merge.ts";
 import type { Restore } from "../restoring/restore-directory.ts";
+import { SoleNode } from "../gang/sole-node.ts";
 import { splitIntoParts, type Split } from "../gang/split-parts.ts";
 
 /** Each call names the directory, so that a worker that replaces a dead one needs no other call first. */
@@ -41,6 +42,7 @@ interface Merge {
 
 export type MergedTree = Comparison & Split;
 
+const soleNode = new SoleNode();
 let opened: CheckpointDirectory | null = null;
 
 /** The calls of the process that looks after one attempt's checkpoint directory, as the job's user. */
@@ -99,6 +101,8 @@ export const calls = {
   /** Null if the nodes are at different saves. */
   merge: ({ store, name, ids, marks, hasParts }: Merge): MergedTree | null => {
     const tree = new StoredTree(store, name);
+    const sections = ids.length === 1 ? opened?.findSections(ids[0] ?? "") : undefined;
+    if (sections !== undefined) return soleNode.convert(tree, sections);
     const nodes = ids.map((id) => Array.from(tree.entries<NodeEntry>(id), withoutSignature));
     const level = marks === null ? nodes : levelNodes(nodes, marks.isSaving);
     if (level === null) return null;

@@ -1,10 +1,11 @@
 import { SHARED_BYTES_MAX, type FileContent } from "../../../transfer/block-cutter.ts";
-import { byPath, type FileEntry } from "../../../transfer/manifest.ts";
+import { beginsSection, byPath, type FileEntry } from "../../../transfer/manifest.ts";
 import { isKnownLog } from "../../../transfer/save-names.ts";
 import type { StoredTree } from "../../artifacts/trees/block-store.ts";
 import { signature, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 import type { CaptureLanes } from "./capture-lanes.ts";
 import { COMMON, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
+import { PreviousSnapshot, type Section } from "./previous-snapshot.ts";
 import type { PinnedFiles } from "./pinned-files.ts";
 import { withoutBlocks } from "../restoring/restore-directory.ts";
 import { holdsWeights } from "../watching/save-count.ts";
@@ -32,31 +33,46 @@ export interface Capture {
 export class DirectorySnapshot {
   readonly generation: number;
   readonly #tree: StoredTree;
-  readonly #previous: ReadonlyMap<string, NodeEntry>;
+  readonly #previous: PreviousSnapshot;
+  readonly #known: Map<string, readonly Section[]>;
   readonly #adopted = new Set<string>();
   readonly #node: number;
-  /** Those of the previous generation, by signature. */
-  readonly #linkGroups = new Map<string, string>();
   readonly #rereads: boolean;
 
-  /** @param rereads a file may have changed without a new status, so each of this node's own is read */
-  constructor(tree: (generation: number) => StoredTree, generation: number, node: number, rereads = false) {
+  /**
+   * @param rereads a file may have changed without a new status, so each of this node's own is read
+   * @param known as for `PreviousSnapshot`; afterwards it has only the previous generation and this one
+   */
+  constructor(
+    tree: (generation: number) => StoredTree,
+    generation: number,
+    node: number,
+    rereads: boolean,
+    known: Map<string, readonly Section[]>,
+  ) {
     this.#rereads = rereads;
     this.#node = node;
     this.generation = generation;
-    const [before, { id }] = [tree(generation - 1), tree(generation - 1)];
-    this.#previous = new Map(
-      id === null ? [] : before.entries<NodeEntry>(id).map((entry) => [entry.path, entry]),
-    );
-    for (const old of this.#previous.values())
-      if (old.kind === "file" && old.linkGroup !== undefined)
-        this.#linkGroups.set(old.signature, old.linkGroup);
+    const before = tree(generation - 1);
+    for (const id of known.keys()) if (rereads || id !== before.id) known.delete(id);
+    this.#known = known;
+    this.#previous = new PreviousSnapshot(before, known);
     for (const old of [generation, generation - 2]) tree(old).remove();
     this.#tree = tree(generation).create();
   }
 
+  /** The entries that need a closer look. The others are unchanged, and this snapshot has their blocks. */
+  narrow(sorted: readonly Scanned[]): readonly Scanned[] {
+    return this.#previous.compare(sorted, this.#adoptBlock).others;
+  }
+
+  /** Also from now on, `narrow` returns this path. */
+  distrust(path: string): void {
+    this.#previous.readAround(path);
+  }
+
   before(path: string): LiveEntry | undefined {
-    const old = this.#previous.get(path);
+    const old = this.#previous.find(path);
     return old?.kind === "deleted" ? undefined : old;
   }
 
@@ -68,10 +84,13 @@ export class DirectorySnapshot {
 
   /** Takes over the blocks of an earlier file. False if the node lacks one. */
   adopt(old: LiveEntry | undefined): old is LiveEntry & FileEntry {
-    const adoptBlock = (digest: string): boolean =>
-      this.#adopted.has(digest) || (this.#tree.adopt(digest) && !!this.#adopted.add(digest));
-    return old?.kind === "file" && (old.size === 0 || old.blocks.length > 0) && old.blocks.every(adoptBlock);
+    return (
+      old?.kind === "file" && (old.size === 0 || old.blocks.length > 0) && old.blocks.every(this.#adoptBlock)
+    );
   }
+
+  readonly #adoptBlock = (digest: string): boolean =>
+    this.#adopted.has(digest) || (this.#tree.adopt(digest) && !!this.#adopted.add(digest));
 
   /** Whether the file need not be read: it is unchanged, and this node has its blocks, or leaves them to another. */
   keeps(scanned: Scanned): boolean {
@@ -88,25 +107,44 @@ export class DirectorySnapshot {
   ): Omit<Capture, "isSaving"> {
     const read = pin.files.store(lanes, (path) => !pin.isExact && isLog(path));
     lanes.end();
-    const live = pin.listing.filter((scanned) => !pin.toRead.has(scanned) || read.has(scanned));
+    for (const [path] of pin.gone) this.distrust(path);
+    const { kept, others } = this.#previous.compare(pin.listing, this.#adoptBlock);
+    const live = others.filter((scanned) => !pin.toRead.has(scanned) || read.has(scanned));
     const sums = { own: 0, saves: 0, logs: 0, isNew: false, hasNewWeights: false };
-    // The entries are made one by one, because a million of them would fill the memory.
-    const entries = [...live, ...this.#deleted(live, pin.gone)]
-      .toSorted(byPath)
-      .values()
-      .map((one): NodeEntry => {
-        const entry =
-          "ino" in one ? this.#describe(one, read.get(one), pin.mapped.has(one), isLog(one.path)) : one;
-        const [isFresh, isOfTool] = [entry.generation === this.generation, isKnownLog(entry.path)];
-        sums.isNew ||=
-          isFresh && (!isMarked || ((entry.kind === "file" || entry.kind === "link") && !isOfTool));
-        if (entry.kind !== "file" || entry.shipped || isOfTool) return entry;
-        sums.own += entry.size;
-        if (isFresh) sums[entry.log ? "logs" : "saves"] += entry.size;
-        sums.hasNewWeights ||= isFresh && !entry.log && holdsWeights(entry);
-        return entry;
-      });
-    const id = this.#tree.writeManifest(entries);
+    const describe = (one: Scanned | NodeEntry): NodeEntry => {
+      const entry =
+        "ino" in one ? this.#describe(one, read.get(one), pin.mapped.has(one), isLog(one.path)) : one;
+      const [isFresh, isOfTool] = [entry.generation === this.generation, isKnownLog(entry.path)];
+      sums.isNew ||=
+        isFresh && (!isMarked || ((entry.kind === "file" || entry.kind === "link") && !isOfTool));
+      if (entry.kind !== "file" || entry.shipped || isOfTool) return entry;
+      sums.own += entry.size;
+      if (isFresh) sums[entry.log ? "logs" : "saves"] += entry.size;
+      sums.hasNewWeights ||= isFresh && !entry.log && holdsWeights(entry);
+      return entry;
+    };
+    // The entries are made section by section, because a million of them would fill the memory.
+    const written = cutIntoSections([...live, ...this.#deleted(live, pin.gone)].toSorted(byPath), kept).map(
+      (listed): Section => {
+        const ownBefore = sums.own;
+        const entries = listed.map(describe);
+        const scanned = listed.filter((one) => "ino" in one);
+        const blocks = new Set(
+          entries.flatMap((one) => (one.kind === "file" && !one.foreign ? one.blocks : [])),
+        );
+        return {
+          firstPath: listed[0]?.path ?? "",
+          manifest: this.#tree.writeEntries(entries),
+          contents: entries.every(isSettled)
+            ? { scanned, blocks: [...blocks], ownBytes: sums.own - ownBefore }
+            : null,
+        };
+      },
+    );
+    for (const { contents } of kept) sums.own += contents?.ownBytes ?? 0;
+    const sections = [...kept, ...written].toSorted((a, b) => (a.firstPath < b.firstPath ? -1 : 1));
+    const id = this.#tree.writeRoot({ manifest: sections.flatMap(({ manifest }) => manifest) });
+    this.#known.set(id, sections);
     const { isNew, hasNewWeights } = sums;
     return { id, isNew, hasNewWeights, newBytes: sums.saves, hasOnlyLogs: 2 * sums.logs > sums.own };
   }
@@ -136,14 +174,14 @@ export class DirectorySnapshot {
   /** A restored file keeps its group until it changes, because the merge may take each of its names from another node. */
   #linkGroup(scanned: Scanned): string | undefined {
     if (scanned.kind !== "file") return undefined;
-    const inherited = this.#linkGroups.get(signature(scanned));
+    const inherited = this.#previous.linkGroups.get(signature(scanned));
     return inherited ?? (scanned.nlink > 1 ? `${this.#node} ${signature(scanned)}` : undefined);
   }
 
   #deleted(live: readonly Scanned[], gone: Pin["gone"]): Iterable<NodeEntry> {
     const paths = new Set(live.values().map(({ path }) => path));
     const deleted = new Map<string, Exclude<NodeEntry, LiveEntry>>();
-    for (const [path, old] of this.#previous)
+    for (const [path, old] of this.#previous.entries)
       if (!paths.has(path) && (old.kind !== "deleted" || old.generation > COMMON))
         deleted.set(
           path,
@@ -168,6 +206,7 @@ export class DirectorySnapshot {
 
 /** A directory as it was at one scan. */
 export interface Pin {
+  /** Sorted by path. */
   readonly listing: readonly Scanned[];
   readonly toRead: ReadonlySet<Scanned>;
   readonly files: PinnedFiles;
@@ -183,4 +222,26 @@ export interface Pin {
 function hasOtherBytes(old: LiveEntry | undefined, content: FileContent | undefined): boolean {
   if (old?.kind !== "file" || content === undefined) return false;
   return old.size > SHARED_BYTES_MAX && old.blocks.length > 0 && old.blocks.join() !== content.blocks.join();
+}
+
+/** Cuts sorted entries where a section begins, and where one of the kept ones lies between them. */
+function* cutIntoSections<E extends { readonly path: string }>(
+  entries: readonly E[],
+  kept: readonly Section[],
+): Generator<readonly E[], void> {
+  let [start, passed] = [0, 0];
+  for (const [nth, { path }] of entries.entries()) {
+    const passedBefore = passed;
+    while (passed < kept.length && (kept[passed]?.firstPath ?? "") < path) passed += 1;
+    if (nth === start || (passed === passedBefore && !beginsSection(path))) continue;
+    yield entries.slice(start, nth);
+    start = nth;
+  }
+  if (start < entries.length) yield entries.slice(start);
+}
+
+/** Whether the next snapshot would describe the entry in the same way, if its listing is the same. */
+function isSettled(entry: NodeEntry): boolean {
+  if (entry.kind === "deleted") return entry.generation > COMMON;
+  return entry.signature !== "" && entry.linkGroup === undefined;
 }

@@ -1,4 +1,4 @@
-import type { Listing, Scanned } from "../../artifacts/trees/scan-folder.ts";
+import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { RESTORED, withParents, type LiveEntry, type NodeEntry } from "../gang/merge.ts";
 import { FileChanged } from "./pinned-files.ts";
 
@@ -9,12 +9,12 @@ import { FileChanged } from "./pinned-files.ts";
  * @throws FileChanged if that save has already replaced a finished file
  */
 export function finishedAtMark(
-  listing: Listing,
+  entries: readonly Scanned[],
   markedAt: number,
   isLog: (path: string) => boolean,
   wasThere: (path: string) => boolean,
 ): readonly Scanned[] {
-  return withParents([...listing.values()], ({ path, kind, size, ctimeMs, birthtimeMs }) => {
+  return withParents(entries, ({ path, kind, size, ctimeMs, birthtimeMs }) => {
     if (/\.tmp(?:\/|$)/.test(path)) return false;
     // Clocks of file systems tick every few ms. An empty entry with the time of the mark begins the next save.
     const isOlder = ctimeMs < markedAt || (ctimeMs === markedAt && (size > 0 || kind === "link"));
