@@ -11,17 +11,18 @@ import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
 import { TICKS_PER_SECOND, ticksOf } from "./process-use.ts";
 
-const SAVES = 3;
+const SAVES = 5;
 const SAVE_BYTES = 2e6;
 const FILES_PER_FOLDER = 1_000;
 const WAIT_MS_MAX = 900_000;
-/** The time at rest, in runs of `find`. It spans several listings. */
-const REST_FINDS = 60;
+/** About so many runs of `find` fit between two listings. */
+const LISTING_EVERY_FINDS = 20;
+const REST_FINDS = 5 * LISTING_EVERY_FINDS;
 const WAYS = ["guess", "mark file", "named mark"] as const;
 type Way = (typeof WAYS)[number];
 
 /**
- * A job on one of two bundled daemons has many small files in its checkpoint directory, and saves 2 MB more, three times. Gives the
+ * A job on one of two bundled daemons has many small files in its checkpoint directory, and saves 2 MB more, five times. Gives the
  * median CPU time of that daemon and its workers from a save until its checkpoint is replicated, beside that of
  * `find -printf '%s %T@'` on the directory. Also gives the median time for that, and the share of a core at rest.
  *
@@ -86,23 +87,27 @@ async function measure(mesh: TestMesh, files: number, way: Way) {
     const [cpuBefore, savedAtMs] = [readCpu(), Date.now()];
     fs.writeFileSync(join(folder, `step-${step}.pt`), randomBytes(SAVE_BYTES));
     if (way === "mark file") fs.writeFileSync(join(attemptDir, "checkpointed"), String(step));
-    const isReplicated = async (): Promise<boolean> => {
-      await sleep(200);
-      return ((await mesh.client.job(id)).checkpoint?.savedAtMs ?? 0) >= savedAtMs;
-    };
-    await mesh.until(isReplicated, `the checkpoint of step ${step}`, WAIT_MS_MAX);
+    for await (const { checkpoint } of mesh.client.watch(id, { signal: AbortSignal.timeout(WAIT_MS_MAX) }))
+      if ((checkpoint?.savedAtMs ?? 0) >= savedAtMs) break;
     return { cpu: readCpu() - cpuBefore, seconds: (Date.now() - savedAtMs) / 1_000 };
   };
 
   writeSamples(join(data, "samples"), files);
   fs.renameSync(join(data, "samples"), join(folder, "samples"));
   await save(0);
-  const findCpu = median(Array.from({ length: 5 }, () => timeFind(folder)));
+  const finds = [];
+  // After a pause, as the worker's listings are.
+  for (let run = 0; run < 5; run++) finds.push(await sleep(1_000).then(() => timeFind(folder)));
+  const findCpu = median(finds);
   const [restCpu, restMs] = [readCpu(), REST_FINDS * findCpu * 1_000];
   await sleep(restMs);
   const restShare = ((readCpu() - restCpu) * 1_000) / restMs;
   const saves = [];
-  for (let step = 1; step <= SAVES; step++) saves.push(await save(step));
+  for (let step = 1; step <= SAVES; step++) {
+    // The saves meet all phases of the listings.
+    await sleep((step / SAVES) * LISTING_EVERY_FINDS * findCpu * 1_000);
+    saves.push(await save(step));
+  }
   const [saveCpu, seconds] = [median(saves.map(({ cpu }) => cpu)), median(saves.map((one) => one.seconds))];
   return { saveCpu, findCpu, seconds, restShare };
 }
