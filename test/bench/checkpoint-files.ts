@@ -9,7 +9,7 @@ import { table } from "../../cli/output/table.ts";
 import { writeBundle } from "../../package/bundle.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";
-import { TICKS_PER_SECOND, ticksOf } from "./process-use.ts";
+import { ownTicks, TICKS_PER_SECOND, ticksOf } from "./process-use.ts";
 
 const SAVES = 5;
 const SAVE_BYTES = 2e6;
@@ -23,7 +23,7 @@ type Way = (typeof WAYS)[number];
 
 /**
  * A job on one of two bundled daemons has many small files in its checkpoint directory, and saves 2 MB more, five times. Gives the
- * median CPU time of that daemon and its workers from a save until its checkpoint is replicated, beside that of
+ * median CPU time of that daemon's workers from a save until its checkpoint is replicated, beside that of
  * `find -printf '%s %T@'` on the directory. Also gives the median time for that, and the share of a core at rest.
  *
  *   --files N,...   the numbers of small files (50000,500000)
@@ -57,15 +57,18 @@ export async function run({ flags }: BenchArguments): Promise<BenchResult> {
     "save, CPU s",
     "find, CPU s",
     "ratio",
+    "with the daemon",
     "replicated after, s",
     "at rest, % of a core",
   ];
-  const cells = rows.map(({ files, way, saveCpu, findCpu, seconds, restShare }) => [
+  const cells = rows.map(({ files, way, saveCpu, daemonCpu, findCpu, seconds, restShare }) => [
     String(files),
     way,
     saveCpu.toFixed(2),
     findCpu.toFixed(2),
-    ...[saveCpu / findCpu, seconds, 100 * restShare].map((value) => value.toFixed(1)),
+    ...[saveCpu / findCpu, (saveCpu + daemonCpu) / findCpu, seconds, 100 * restShare].map((value) =>
+      value.toFixed(1),
+    ),
   ]);
   return { table: table(heads, cells, Infinity), result: { rows } };
 }
@@ -81,15 +84,16 @@ async function measure(mesh: TestMesh, files: number, way: Way) {
   const { folder: data, pid } = mesh.daemon("n1");
   const attemptDir = join(data, "jobs", `${id}.1`);
   const folder = join(attemptDir, "code/out");
-  const readCpu = (): number => ticksOf(pid) / TICKS_PER_SECOND;
+  const readCpu = (): number => (ticksOf(pid) - ownTicks(pid)) / TICKS_PER_SECOND;
 
   const save = async (step: number) => {
-    const [cpuBefore, savedAtMs] = [readCpu(), Date.now()];
+    const [cpuBefore, ticksBefore, savedAtMs] = [readCpu(), ownTicks(pid), Date.now()];
     fs.writeFileSync(join(folder, `step-${step}.pt`), randomBytes(SAVE_BYTES));
     if (way === "mark file") fs.writeFileSync(join(attemptDir, "checkpointed"), String(step));
     for await (const { checkpoint } of mesh.client.watch(id, { signal: AbortSignal.timeout(WAIT_MS_MAX) }))
       if ((checkpoint?.savedAtMs ?? 0) >= savedAtMs) break;
-    return { cpu: readCpu() - cpuBefore, seconds: (Date.now() - savedAtMs) / 1_000 };
+    const daemonCpu = (ownTicks(pid) - ticksBefore) / TICKS_PER_SECOND;
+    return { cpu: readCpu() - cpuBefore, daemonCpu, seconds: (Date.now() - savedAtMs) / 1_000 };
   };
 
   writeSamples(join(data, "samples"), files);
@@ -109,7 +113,7 @@ async function measure(mesh: TestMesh, files: number, way: Way) {
     saves.push(await save(step));
   }
   const [saveCpu, seconds] = [median(saves.map(({ cpu }) => cpu)), median(saves.map((one) => one.seconds))];
-  return { saveCpu, findCpu, seconds, restShare };
+  return { saveCpu, daemonCpu: median(saves.map(({ daemonCpu }) => daemonCpu)), findCpu, seconds, restShare };
 }
 
 function writeSamples(folder: string, files: number): void {
