@@ -180,6 +180,40 @@ it.each([
   expect(stderr).toContain("the checkpoints in out/2 are another run's");
 });
 
+it.each([
+  { saved: "out/run-1", asked: "out/run-2", variables: RESUMED },
+  { saved: "out", asked: "out/run-2", variables: RESUMED },
+  { saved: "out/day-1/run", asked: "out", variables: { TORCHELASTIC_RESTART_COUNT: "1" } },
+  {
+    saved: "out/run-1",
+    asked: "out/run-2",
+    variables: { ...RESUMED, GPUMESH_RUN_ID: "mesh-2", GPUMESH_FROM_BUCKET: "1" },
+  },
+])("a resume in $asked is warned that its run has saved in $saved", ({ saved, asked, variables }) => {
+  attempt({}, `python3 -B train.py ${saved}`);
+  const { status, stdout, stderr } = attempt(variables, `python3 -B train.py ${asked}`);
+  expect({ status, stdout }).toEqual({ status: 0, stdout: "from 0\nended\n" });
+  expect(stderr).toContain(`no checkpoint in ${asked}, so this training starts from scratch`);
+  expect(stderr).toContain(`has saved in ${saved}: use the same folder in every attempt`);
+});
+
+it("that warning names the folder of the newest save, and opens only .lineage", () => {
+  attempt({}, `${TRAIN}/a && ${TRAIN}/b && ${TRAIN}/c && touch -t 200001010000 out/[ac]/*/.complete-*`);
+  const printsOpened = "sys.addaudithook(lambda event, words: event == 'open' and print(words[0]))";
+  const program = `import gpumesh, sys; ${printsOpened}; gpumesh.last_checkpoint('out/d')`;
+  const { stdout, stderr } = attempt(RESUMED, `python3 -B -c "${program}"`);
+  expect(stderr).toContain("has saved in out/b:");
+  expect(stdout.split("\n").filter((path) => path.includes("out/"))).toEqual([join(cwd, "out/.lineage")]);
+});
+
+it("another folder causes no warning in a first attempt, in another run, or once the attempt has used it", () => {
+  attempt({}, `${TRAIN}/1`);
+  const quiet = { status: 0, stderr: "" };
+  expect(attempt(RESUMED, `${TRAIN}/1 && ${TRAIN}/2`)).toMatchObject(quiet);
+  expect(attempt({}, `${TRAIN}/3`)).toMatchObject(quiet);
+  expect(attempt({ ...RESUMED, GPUMESH_RUN_ID: "mesh-2" }, `${TRAIN}/4`)).toMatchObject(quiet);
+});
+
 it("a job that resumes a job keeps the folds which that one got from a bucket", () => {
   run({}, `${TRAIN}/1`);
   attempt({ ...RESUMED, GPUMESH_FROM_BUCKET: "1" }, `${TRAIN}/2`);

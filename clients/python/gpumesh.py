@@ -73,6 +73,7 @@ _NUMBER = r"[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|nan\b|inf\b)"
 _VOTE_SECONDS = 1
 _VOTE_STEPS_MAX = 50
 _EXIT_TERMINATED = 143
+_CHECKPOINT_NAME = re.compile(r"checkpoint-\d+")
 _COMPLETE = ".complete-"
 _ENDED_FILE = ".ended-"
 _LOCAL_RUN = "local"
@@ -166,15 +167,26 @@ def last_checkpoint(folder: str | os.PathLike[str]) -> str | None:
     """The newest complete checkpoint that a callback or checkpointing() has saved there.
 
     None unless this attempt resumes or torchrun has restarted its ranks, and None after the training.
+    Warns if a resume finds nothing there, although this run has saved in another folder.
     """
     is_restart = "GPUMESH_CHECKPOINT_DIR" in os.environ and _restart_count() > 0
     resumes = os.environ.get("GPUMESH_RESUMED") or is_restart
     if not resumes or _claim_file(folder).exists():
         return None
-    found = [path for run in _read_lineage() for path in _list_checkpoints(folder, _COMPLETE + run)]
+    runs = _read_lineage()
+    found = [path for run in runs for path in _list_checkpoints(folder, _COMPLETE + run)]
     if found:
         lightning_file = found[-1] / _LIGHTNING_FILE
         return str(lightning_file if lightning_file.exists() else found[-1])
+    other_folder = _find_unused_folder(runs)
+    if other_folder is not None:
+        # This is no error, because a script that skips the finished folds of a cross-validation looks the same.
+        warnings.warn(
+            f"the job resumes, but has no checkpoint in {folder}, so this training starts from scratch. "
+            f"An earlier attempt has saved in {other_folder}: use the same folder in every attempt, without a time or a "
+            "random part in its name. Ignore this warning if that folder belongs to another training, such as an earlier fold",
+            stacklevel=2,
+        )
     if _list_checkpoints(folder, _COMPLETE + "*"):
         warnings.warn(f"the checkpoints in {folder} are another run's, so this training starts from scratch", stacklevel=2)
         return None
@@ -1241,6 +1253,22 @@ def _write_lineage():
     draft.replace(draft.with_name(_LINEAGE_FILE))
 
 
+def _find_unused_folder(runs):
+    """The folder with the newest checkpoint of these runs, among those in which this attempt has not trained, or None.
+
+    Opens no file, because the node would take that read for a resume.
+    """
+    saves = []
+    for parent, folders, _ in os.walk(os.environ["GPUMESH_CHECKPOINT_DIR"]):
+        checkpoints = set(filter(_CHECKPOINT_NAME.fullmatch, folders))
+        folders[:] = set(folders) - checkpoints
+        for file in (Path(parent, name, _COMPLETE + run) for name in checkpoints for run in runs):
+            with contextlib.suppress(OSError):
+                saves.append((file.stat().st_mtime, parent))
+    unused = (parent for _, parent in sorted(saves, reverse=True) if not _claim_file(parent).exists())
+    return next(map(os.path.relpath, unused), None)
+
+
 def _await_futures(returned):
     """Waits for the futures that a save has returned, and raises their errors. Ignores all other values.
 
@@ -1261,7 +1289,7 @@ def _has_saved_file(checkpoint):
 def _list_checkpoints(folder, pattern):
     """The checkpoints that hold such a file, oldest first."""
     paths = {file.parent for file in Path(folder).glob(f"checkpoint-*/{pattern}")}
-    return sorted((path for path in paths if re.fullmatch(r"checkpoint-\d+", path.name)), key=_read_step)
+    return sorted((path for path in paths if _CHECKPOINT_NAME.fullmatch(path.name)), key=_read_step)
 
 
 def _read_step(checkpoint):
