@@ -90,6 +90,41 @@ it("a script that waits for a stopped rank does not go on, but a launcher sees c
   expect(attempt(stopped, `TORCHELASTIC_RUN_ID=none ${TRAIN}; exit $?`).status).toBe(0);
 });
 
+it("`accelerate launch` sees code 0 from a single process, but a variable that the Trainer sets is no launcher", () => {
+  const launched = `ACCELERATE_DYNAMO_USE_FULLGRAPH=False ${TRAIN}; exit $?`;
+  expect(attempt({ AT_STEP: "stop()" }, launched).status).toBe(0);
+  const sets = "os.environ.update(ACCELERATE_MIXED_PRECISION='no', ACCELERATE_DYNAMO_BACKEND='inductor')";
+  expect(attempt({ AT_STEP: `${sets}; stop()` }, `${TRAIN}; exit $?`).status).toBe(143);
+});
+
+/** Prints the timeout of the group in which the ranks vote. $WORLD is the expression for torch's default group. */
+const VOTE_GROUP = `
+import os, sys
+from datetime import timedelta
+from types import SimpleNamespace
+import gpumesh
+
+def world(**timeout):
+    backend = SimpleNamespace(options=SimpleNamespace(_timeout=timedelta(**timeout)))
+    return SimpleNamespace(_device_types=["cuda"], _get_backend={"cuda": backend}.get)
+
+sys.modules["torch.distributed"] = SimpleNamespace(
+    is_available=lambda: True, is_initialized=lambda: True, get_rank=lambda: 0,
+    group=SimpleNamespace(WORLD=eval(os.environ["WORLD"])), new_group=lambda backend, timeout=None: print(timeout),
+)
+with gpumesh.checkpointing("out", print, every=1):
+    pass
+`;
+
+it.each([
+  { world: "world(hours=3)", timeout: "3:00:00" },
+  { world: "world(minutes=10)", timeout: "0:30:00" },
+  { world: "object()", timeout: "1 day, 0:00:00" },
+])("with the default group $world, a vote waits for $timeout", ({ world, timeout }) => {
+  writeFileSync(join(cwd, "train.py"), VOTE_GROUP);
+  expect(attempt({ WORLD: world })).toMatchObject({ status: 0, stdout: `${timeout}\n` });
+});
+
 it("SIGTERM kills without an order to stop, outside a job, and after the loop", () => {
   const signalled = { AT_STEP: "signal.raise_signal(signal.SIGTERM)" };
   expect(attempt(signalled)).toMatchObject({ signal: "SIGTERM", hasMarked: false });
@@ -280,6 +315,20 @@ it("Lightning with a stream gets a warning, and resumes at the step of its own l
   expect(first).toMatchObject({ status: 0, hasMarked: true });
   expect(first.stderr).toContain("repeats or skips samples");
   expect(attempt(RESUMED).stdout).toBe("out/checkpoint-20/lightning.ckpt\n");
+});
+
+it.each([
+  { version: "1.9", setting: "pass", code: 0 },
+  { version: "2 after SIGTERM", setting: "trainer.received_sigterm = True", code: 143 },
+])("under Lightning $version, an error stays as it is, and an exit has code $code", ({ setting, code }) => {
+  const raises = `
+${setting}
+for exception in (KeyError(), SystemExit(0)):
+    gpumesh.lightning_callback("out").on_exception(trainer, None, exception)
+raise exception
+`;
+  writeFileSync(join(cwd, "train.py"), LIGHTNING_STREAM + raises);
+  expect(attempt({}).status).toBe(code);
 });
 
 /** Gives that trainer a stand-in for AsyncCheckpointIO inside another plugin. Its thread ends with the statement $IN_SAVE. */

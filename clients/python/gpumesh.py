@@ -72,6 +72,8 @@ _DEFAULT_SECRETS = ("VOLUME_PASSWORD", "REGISTRY_PASSWORD", "AZURE_BATCHAI_STORA
 _NUMBER = r"[-+]?(?:(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|nan\b|inf\b)"
 _VOTE_SECONDS = 1
 _VOTE_STEPS_MAX = 50
+_VOTE_TIMEOUT_MIN = datetime.timedelta(minutes=30)
+_VOTE_TIMEOUT_FALLBACK = datetime.timedelta(days=1)
 _EXIT_TERMINATED = 143
 _CHECKPOINT_NAME = re.compile(r"checkpoint-\d+")
 _COMPLETE = ".complete-"
@@ -79,8 +81,9 @@ _ENDED_FILE = ".ended-"
 _LOCAL_RUN = "local"
 _LINEAGE_FILE = ".lineage"
 _LIGHTNING_FILE = "lightning.ckpt"
-# torchrun, DeepSpeed, Open MPI and MPICH give these to their ranks.
-_RANK_VARIABLES = ("TORCHELASTIC_RUN_ID", "CROSS_RANK", "OMPI_COMM_WORLD_RANK", "PMI_RANK")
+# torchrun, DeepSpeed, Open MPI, MPICH and `accelerate launch` give these to their ranks. A single process of Accelerate gets no
+# rank (utils/launch.py in accelerate 1.13), and TrainingArguments sets several of its other variables in the program itself.
+_RANK_VARIABLES = ("TORCHELASTIC_RUN_ID", "CROSS_RANK", "OMPI_COMM_WORLD_RANK", "PMI_RANK", "ACCELERATE_DYNAMO_USE_FULLGRAPH")
 
 
 class GpumeshError(Exception):
@@ -848,7 +851,7 @@ class _Training:
         is_gang = distributed and distributed.is_available() and distributed.is_initialized()
         self._is_first = not is_gang or distributed.get_rank() == 0
         # A vote on the CPU does not wait for the GPU's queue.
-        self._group = distributed.new_group(backend="gloo") if is_gang else None
+        self._group = distributed.new_group(backend="gloo", timeout=_read_vote_timeout(distributed)) if is_gang else None
         if self._in_job:
             self._previous_handler = signal.signal(signal.SIGTERM, self._on_sigterm) or signal.SIG_DFL
             os.register_at_fork(after_in_child=self.release_signal)
@@ -979,6 +982,20 @@ class _Training:
         return self._path(step) / (_ENDED_FILE + os.environ.get("GPUMESH_JOB_ID", ""))
 
 
+def _read_vote_timeout(distributed):
+    """A vote waits as long as the user's own collectives, so that it outlasts the same pauses.
+
+    A new group does not inherit the timeout of init_process_group(), and only private names reveal it
+    (_new_group_with_tag and _set_pg_timeout in distributed/distributed_c10d.py, torch 2.10).
+    """
+    world = distributed.group.WORLD
+    try:
+        timeout = max(world._get_backend(device).options._timeout for device in world._device_types)
+    except (AttributeError, RuntimeError, TypeError, ValueError):
+        return _VOTE_TIMEOUT_FALLBACK
+    return max(timeout, _VOTE_TIMEOUT_MIN)
+
+
 class _TrainerHooks:
     """The order of these calls is that of Trainer._run_epoch in transformers 5.17."""
 
@@ -1084,8 +1101,8 @@ class _LightningSetup:
         trainer.callbacks[:] = [other for other in trainer.callbacks if not isinstance(other, _LightningHooks)]
 
     def on_exception(self, trainer, module, exception):
-        # Lightning exits with 0 at SIGTERM, so half a training would count as a success.
-        if trainer.received_sigterm and isinstance(exception, SystemExit):
+        # Lightning exits with 0 at SIGTERM, so half a training would count as a success. Version 1.9 lacks the attribute.
+        if getattr(trainer, "received_sigterm", False) and isinstance(exception, SystemExit):
             exception.code = _EXIT_TERMINATED
 
 
