@@ -1,8 +1,9 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Stats } from "node:fs";
-import { mkdir, open, stat, type FileHandle } from "node:fs/promises";
+import { mkdir, stat, type FileHandle } from "node:fs/promises";
 import { promisify } from "node:util";
+import { openUnnoticed } from "../../runtime/open-unnoticed.ts";
 import { hasErrorCode } from "../../runtime/errors.ts";
 
 export interface FileFacts {
@@ -42,7 +43,7 @@ export class LocalFiles {
   }
 
   async open(path: string, flags: number): Promise<number | null> {
-    const file = await open(path, flags).catch((error: unknown) => {
+    const file = await openUnnoticed(path, flags).catch((error: unknown) => {
       if (isAbsent(error)) return null;
       throw error;
     });

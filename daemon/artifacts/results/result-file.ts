@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import { normalize } from "node:path";
 import { promisify } from "node:util";
 import { hasErrorCode } from "../../../runtime/errors.ts";
+import { openUnnoticedSync } from "../../../runtime/open-unnoticed.ts";
 import { shareThread } from "../../../runtime/turns.ts";
 import { releaseBuffer, takeBuffer } from "../../../transfer/buffers.ts";
 import { hasDigest } from "../../../transfer/digest.ts";
@@ -91,7 +92,7 @@ export class ResultFolders {
     if (this.#results.isCopy && this.manifest.get(path)?.blocks[0] === UNKNOWN_DIGEST)
       throw new UnreadableResults(describeDenial("file or folder"));
     const { real, uid } = this.#resolve(folder);
-    const file = fs.openSync(pathOnDisk(folder.path, below), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    const file = openUnnoticedSync(pathOnDisk(folder.path, below), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     const found = fs.fstatSync(file);
     const isOwn = this.#owner === null || found.uid === this.#owner;
     const mayRead = isOwn || (uid === this.#owner && (found.mode & S_IROTH) !== 0);

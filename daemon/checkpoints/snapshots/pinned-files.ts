@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { hasErrorCode } from "../../../runtime/errors.ts";
+import { openUnnoticedSync } from "../../../runtime/open-unnoticed.ts";
 import {
   BlockCutter,
   SHARED_BYTES_MAX,
@@ -14,8 +14,7 @@ import { unlessGone, type Scanned } from "../../artifacts/trees/scan-folder.ts";
 import * as fs from "node:fs";
 import type { CaptureLanes } from "./capture-lanes.ts";
 
-const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, O_NOATIME, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } =
-  fs.constants;
+const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK, COPYFILE_FICLONE, COPYFILE_FICLONE_FORCE } = fs.constants;
 /** Half of the lowest usual hard limit, to which Node raises its soft one. */
 const OPEN_FILES_MAX = 2_048;
 /** Without reflinks, a snapshot sets aside no more. That takes about a second. */
@@ -34,16 +33,8 @@ export class FileChanged extends Error {
 }
 
 /** Opens a file without following a link, waiting for a pipe, or counting as a read. Null if it has gone. */
-export function openScanned(folder: string, path: string, flags = O_NOATIME): number | null {
-  try {
-    return unlessGone(() =>
-      fs.openSync(pathOnDisk(folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | flags),
-    );
-  } catch (error) {
-    // The file has another owner.
-    if (flags !== 0 && hasErrorCode(error, "EPERM")) return openScanned(folder, path, 0);
-    throw error;
-  }
+export function openScanned(folder: string, path: string): number | null {
+  return unlessGone(() => openUnnoticedSync(pathOnDisk(folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
 }
 
 /** A file of which only the scanned length counts. */
