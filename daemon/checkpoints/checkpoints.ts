@@ -11,6 +11,7 @@ import { CheckpointDownloads } from "./checkpoint-downloads.ts";
 import type { Transfers } from "../artifacts/streams/transfers.ts";
 import { SharedDirectories } from "./shared-storage/shared-directory.ts";
 import type { CheckpointsOptions } from "./checkpoints-options.ts";
+import { findMarkedFile } from "./restoring/marked-file.ts";
 import { CheckpointRestore, findTree } from "./restoring/restore-checkpoint.ts";
 import { ReplicatedDirectories } from "./snapshots/replicated-directories.ts";
 
@@ -50,6 +51,8 @@ export class Checkpoints implements JobCheckpoints {
   restore(place: CheckpointLocation, progress: RestoreProgress, password = ""): Promise<Readiness> {
     return this.#restore.restore(place, progress, password);
   }
+
+  readonly findMarkedFile = findMarkedFile;
 
   adopt(place: CheckpointLocation): void {
     if (this.#findStorage(place) === this.replicated) this.replicated.adopt(place.entry);

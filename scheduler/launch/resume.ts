@@ -2,6 +2,7 @@ import { supports } from "../model/format.ts";
 import type { Toolkit } from "../model/job/toolkit.ts";
 import { appendArguments } from "./append-arguments.ts";
 import type { CheckpointFolder, LaunchInput } from "./launch-input.ts";
+import { RESUMED_FILE_NAME } from "./layout.ts";
 
 /** How an attempt tells the user's program that there is a checkpoint to continue from. */
 export interface Resumption {
@@ -14,7 +15,8 @@ export interface Resumption {
 }
 
 const RESUMED = "GPUMESH_RESUMED";
-const FOUND = '"$GPUMESH_ATTEMPT_DIR/resumed"';
+const FOUND = `"$GPUMESH_ATTEMPT_DIR/${RESUMED_FILE_NAME}"`;
+const EXPORT_MARKED = `[ ! -s ${FOUND} ] || { GPUMESH_RESUME_FILE=$GPUMESH_CHECKPOINT_DIR/$(cat ${FOUND}); GPUMESH_RESUME_DIR=\${GPUMESH_RESUME_FILE%/*}; export GPUMESH_RESUME_FILE GPUMESH_RESUME_DIR; }; `;
 
 /**
  * Only the nodes can see whether a shared directory holds something. They look before any rank can write there, so all
@@ -27,14 +29,15 @@ export function planResumption(
   const { toolkit, resumes } = spec;
   const words = spec.resumeArgs?.trim() ?? "";
   const told = (text: string): Toolkit => (words === "" ? toolkit : withWords(toolkit, text));
+  const marked = spec.checkpointMark === undefined ? "" : EXPORT_MARKED;
   if (attempt.startsOver) return { toolkit, prelude: "", check: null };
   if (supports(attempt, "attemptFormat") && (attempt.from ?? spec.resumeBucket) !== undefined)
-    return { toolkit: told(words), prelude: `export ${RESUMED}=1; `, check: null };
+    return { toolkit: told(words), prelude: `export ${RESUMED}=1; ${marked}`, check: null };
   if (checkpoint?.kind !== "shared" || (attempt.previous === null && resumes === undefined))
     return { toolkit, prelude: "", check: null };
   return {
     toolkit: told(`\${${RESUMED}:+${words}}`),
-    prelude: `[ ! -e ${FOUND} ] || export ${RESUMED}=1; `,
+    prelude: `[ ! -e ${FOUND} ] || export ${RESUMED}=1; ${marked}`,
     check: `[ -z "$(find "$GPUMESH_CHECKPOINT_DIR/" ! -type d 2>/dev/null | head -n 1)" ] || : >${FOUND}`,
   };
 }

@@ -139,6 +139,12 @@ export interface RestoreProgress {
 export interface JobCheckpoints {
   /** Creates the directory, with the checkpoint from which the attempt resumes. The password is that of its `resumeBucket`. */
   restore(place: CheckpointLocation, progress: RestoreProgress, password?: string): Promise<Readiness>;
+  /** The named file of the save from which the attempt resumes, relative to the directory; null for none. */
+  findMarkedFile(
+    entry: AssignedEntry,
+    directory: Pick<CheckpointLocation, "folder" | "user">,
+    signal: AbortSignal,
+  ): Promise<string | null>;
   /** An earlier daemon has left the attempt. Its gang waits for the last snapshot until `finish`. */
   adopt(place: CheckpointLocation): void;
   /** Replicates what the attempt saves, until `finish`. Named marks on shared storage go to `onMark`. */

@@ -19,6 +19,7 @@ import { bringEnvironment } from "./hooks/environment.ts";
 import { filesOf } from "./hooks/files.ts";
 import { inputsOf } from "./hooks/inputs.ts";
 import { JobCommands } from "./hooks/job-commands.ts";
+import { noteMarkedFile } from "./hooks/marked-file.ts";
 import { freePorts } from "./hooks/ports.ts";
 import { protectSetupCache, useSetupCache } from "./hooks/setup-cache.ts";
 import { linkCode, offerCode, reportOnCode } from "./hooks/shared-code.ts";
@@ -122,6 +123,7 @@ export class Preparation {
       protectSetupCache(context, plan),
       linkCode(plan, this.#volumes, "after setup"),
       commands,
+      noteMarkedFile(context, plan),
       // The cache of a setup must not take up the files that other nodes write.
       offerCode(context, plan),
       // A setup that saw the files of a batch would run again for each task.

@@ -18,6 +18,7 @@ export const fullStorage: JobStorage = {
   hashResults: () => undefined,
   keepResults: async () => null,
   checkpoints: {
+    findMarkedFile: async () => null,
     restore: async () => READY,
     adopt: () => undefined,
     watch: () => undefined,
