@@ -100,12 +100,15 @@ function charactersOf(text: string): readonly string[] {
 }
 
 /**
- * Replaces spaces by line feeds to keep lines within `width`. Changes nothing if there is only space for a few words.
+ * Replaces spaces by line feeds to keep lines within `width`. Changes nothing if there is only space for a few words. A
+ * command at the end stays one line, so that it can be pasted.
  */
 function folded(text: string, width: number): string {
   if (columnsOf(text) <= width || width < 24) return text;
   const lines = [""];
-  for (const word of text.split(" ")) {
+  const [command] = /(?<=: )gpumesh (?!.*[.;,] ).*$/.exec(text) ?? [];
+  const words = command ? [...text.slice(0, -command.length - 1).split(" "), command] : text.split(" ");
+  for (const word of words) {
     const longer = `${lines.at(-1)} ${word}`;
     if (lines.at(-1) === "") lines[lines.length - 1] = word;
     else if (columnsOf(longer) <= width) lines[lines.length - 1] = longer;

@@ -3338,6 +3338,8 @@ interface SubmitOptions {
   readonly items?: Items__Output;
 }
 interface RerunOptions {
+  /** Resumes from the checkpoint that was kept for this attempt, instead of the newest. Needs a leader of 0.8.0. */
+  readonly attempt?: number;
   readonly requestId?: string;
   /** Start from the last checkpoint of the earlier job, which has ended, and with its paths. */
   readonly resume?: boolean;

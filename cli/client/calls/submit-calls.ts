@@ -40,6 +40,8 @@ export interface SubmitOptions {
 }
 
 export interface RerunOptions {
+  /** Resumes from the checkpoint that was kept for this attempt, instead of the newest. Needs a leader of 0.8.0. */
+  readonly attempt?: number;
   readonly requestId?: string;
   /** Start from the last checkpoint of the earlier job, which has ended, and with its paths. */
   readonly resume?: boolean;
@@ -117,9 +119,14 @@ export function submitCalls(connection: Connection): SubmitCalls {
       }
     },
     async rerun(jobId, { set = [], env = [], command, ...options } = {}) {
-      const { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false } = options;
-      const change = { set: [...set], env: [...env], ...(command !== undefined && { command }) };
-      if (set.length > 0 || env.length > 0 || command !== undefined) {
+      const { requestId = randomUUID(), resume = false, resumeArgs = "", failed = false, attempt } = options;
+      const change = {
+        set: [...set],
+        env: [...env],
+        ...(command !== undefined && { command }),
+        ...(attempt !== undefined && { attempt }),
+      };
+      if (set.length > 0 || env.length > 0 || (command ?? attempt) !== undefined) {
         const request = { requestId, jobId, failed, resume, resumeArgs, ...change };
         return submitted(await connection.unary("rerunJob", request));
       }

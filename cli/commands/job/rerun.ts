@@ -1,6 +1,9 @@
 import { Option, type Command } from "commander";
-import { withMesh, type Bind } from "../../cli.ts";
-import type { Mesh } from "../../client/client.ts";
+import { defined } from "../../../scheduler/model/defined.ts";
+import { RESUME_FLAG } from "../../../scheduler/model/job/rerun-line.ts";
+import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
+import { ApiError } from "../../client/api-error.ts";
+import { hasEnded, type Mesh, type RerunOptions, type Submitted } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { fillPlaceholders } from "../map/placeholders.ts";
 import { commandLineOf } from "../submit/command-line.ts";
@@ -12,6 +15,9 @@ import { checkOneJob, jobNamed } from "./choice/job-words.ts";
 interface RerunFlags {
   readonly failed?: true;
   readonly resume?: true;
+  readonly cancel?: true;
+  readonly checkpoint?: string;
+  readonly checkpointMark?: string;
   readonly resumeArgs?: string;
   readonly set?: readonly string[];
   readonly env?: readonly string[];
@@ -22,7 +28,10 @@ export function addRerunCommand(group: Command, bind: Bind): void {
   const command = group
     .command("rerun")
     .description("submit a job again, with the same code, secrets and data; prints the new job's number")
-    .argument("<id>", "the job's number or name")
+    .argument(
+      "<id>",
+      "the job's number or name; 12@2 resumes from the checkpoint that was kept for attempt 2",
+    )
     .argument("[command...]", "after --: a new command, as its words or one shell command line")
     .option(
       "--env <NAME=VALUE>",
@@ -31,12 +40,25 @@ export function addRerunCommand(group: Command, bind: Bind): void {
     )
     .option("--set <property=value>", "change a property of a job file: time=2h; may be repeated", another)
     .addOption(
-      new Option("--failed", "of an array: only the tasks that failed").conflicts(["resume", "resumeArgs"]),
+      new Option("--failed", "of an array: only the tasks that failed").conflicts([
+        "resume",
+        "resumeArgs",
+        "cancel",
+      ]),
     )
+    .option("--cancel", "cancel the job if it has not ended, once the new one is known to be valid")
+    .option("--checkpoint <folder>", "change its checkpoint directory")
+    .option("--checkpoint-mark <pattern>", "change the file that ends each save")
     .option("--resume", "start from its last checkpoint, with its paths")
     .option("--resume-args <words>", "resume, and append these to the command, e.g. '--ckpt last'");
-  bind<RerunFlags>(command, async (cli, options, [word, ...words]) => {
+  bind<RerunFlags>(command, async (cli, options, [typed = "", ...words]) => {
+    const [, word = typed, attempt] = /^(.+)@([1-9]\d{0,8})$/.exec(typed) ?? [];
     checkOneJob(word);
+    if (options.resumeArgs?.includes(RESUME_FLAG))
+      throw new CliError(
+        `--resume-args: replace ${RESUME_FLAG} with the flag by which your program resumes`,
+        EXIT.usage,
+      );
     if (words.length > 0 && group.args.at(-words.length - 1) !== "--")
       throw new CliError(
         `give one job, and a new command after --: gpumesh job rerun ${word} -- COMMAND`,
@@ -46,13 +68,44 @@ export function addRerunCommand(group: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const id = await jobNamed(mesh, word);
       const newCommand = words.length > 0 && { command: await joinCommand(mesh, id, options, words) };
-      const submitted = await mesh.rerun(id, { ...options, env, ...newCommand });
+      const request = {
+        ...options,
+        env,
+        set: listSettings(options),
+        ...newCommand,
+        ...(attempt && { attempt: Number(attempt) }),
+      };
+      const submitted = await (options.cancel ? replaceJob(cli, mesh, id, request) : mesh.rerun(id, request));
       noteWarnings(cli, submitted);
       return submitted.kind === "faults"
         ? printFaults(cli, options, { jobId: 0, faults: submitted.faults })
         : leaveRunning(cli, options, mesh, submitted.jobId);
     });
   });
+}
+
+function listSettings({ set = [], checkpoint, checkpointMark }: RerunFlags): readonly string[] {
+  const changed = Object.entries(defined({ checkpoint, checkpointMark }));
+  return [...changed.map(([name, value]) => `${name}=${JSON.stringify(value)}`), ...set];
+}
+
+/** The first try finds the faults while the job still runs. Only a resume has to wait for its end. */
+async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOptions): Promise<Submitted> {
+  const early = await mesh.rerun(id, request).catch((error: unknown) => {
+    if (error instanceof ApiError && error.message.includes(`gpumesh job wait ${id}`)) return null;
+    throw error;
+  });
+  if (early?.kind === "faults") return early;
+  if (!hasEnded(await mesh.job(id))) {
+    await mesh.cancel(id);
+    note(
+      cli,
+      `job ${id} is being cancelled${early ? "" : "; the new job is submitted once its last checkpoint is stored"}`,
+    );
+  }
+  if (early !== null) return early;
+  await mesh.wait(id);
+  return mesh.rerun(id, request);
 }
 
 async function joinCommand(

@@ -37,6 +37,7 @@ const SETTINGS_LENGTH_MAX = 32_768;
 interface Rerun extends ResubmitJobRequest__Output {
   readonly resume?: boolean;
   readonly resumeArgs?: string;
+  readonly attempt?: number | undefined;
   readonly change?: SpecChange;
 }
 
@@ -64,7 +65,7 @@ export async function rerunJob(
   { set, env, command, ...request }: RerunJobRequest__Output,
   user: Principal,
 ): Promise<SubmitJobReply> {
-  const resume = request.resume || request.resumeArgs !== "";
+  const resume = request.resume || request.resumeArgs !== "" || request.attempt !== undefined;
   if (resume && request.failed)
     throw new CallError(status.INVALID_ARGUMENT, "an array cannot resume: give one of failed and resume");
   if (set.join("").length > SETTINGS_LENGTH_MAX)
@@ -90,7 +91,7 @@ function withResume(
   context: ApiContext,
   { deadline, ...same }: JobSpec,
   { id, spec }: Earlier,
-  resumeArgs: string,
+  { resumeArgs = "", attempt }: Pick<Rerun, "resumeArgs" | "attempt">,
 ): JobSpec {
   needSupport(context, "resume", "resume a job");
   if (spec.checkpoint === undefined) {
@@ -105,7 +106,7 @@ function withResume(
     resumes: {
       job: id,
       first: spec.resumes?.first ?? id,
-      ...defined({ hasNewCode: spec.resumes?.hasNewCode }),
+      ...defined({ hasNewCode: spec.resumes?.hasNewCode, attempt }),
     },
     ...parseResumeArgs(resumeArgs),
   };
@@ -121,7 +122,7 @@ function parseResumeArgs(resumeArgs: string): Pick<JobSpec, "resumeArgs"> {
 /** The new job is admitted like any other of this user. */
 async function rerun(
   context: ApiContext,
-  { requestId, jobId, failed, resume, resumeArgs = "", change }: Rerun,
+  { requestId, jobId, failed, resume, resumeArgs = "", attempt, change }: Rerun,
   user: Principal,
 ): Promise<SubmitJobReply> {
   checkRequestId(requestId);
@@ -139,7 +140,7 @@ async function rerun(
     store.view(),
     standalone(reseal(store, withAddedExport(store, earlier, user), requestId)),
   );
-  const unchanged = resume ? withResume(context, same, earlier, resumeArgs) : same;
+  const unchanged = resume ? withResume(context, same, earlier, { resumeArgs, attempt }) : same;
   const changed = await applyChange(unchanged, change);
   if (changed.kind === "faults") return { jobId: 0, faults: [...changed.faults] };
   const { spec } = changed;

@@ -36,7 +36,12 @@ export interface RerunJobRequest {
    * A shell command line that replaces the job's command.
    */
   'command'?: (string);
+  /**
+   * The new job starts from the checkpoint that was kept for this attempt of the earlier one; implies `resume`.
+   */
+  'attempt'?: (number);
   '_command'?: "command";
+  '_attempt'?: "attempt";
 }
 
 /**
@@ -72,5 +77,10 @@ export interface RerunJobRequest__Output {
    * A shell command line that replaces the job's command.
    */
   'command'?: (string);
+  /**
+   * The new job starts from the checkpoint that was kept for this attempt of the earlier one; implies `resume`.
+   */
+  'attempt'?: (number);
   '_command'?: "command";
+  '_attempt'?: "attempt";
 }

@@ -1,0 +1,32 @@
+import { shellWord } from "../text/shell-word.ts";
+import type { JobSpec } from "./job.ts";
+
+/** Stands for the flag with which a program resumes, which only its user knows. */
+export const RESUME_FLAG = "RESUME_FLAG";
+
+export interface Rerun {
+  /** The checkpoint from which the new job starts: the newest, that of an attempt, or none. */
+  readonly from: "newest" | number | null;
+  readonly checkpoint?: string | undefined;
+  readonly checkpointMark?: string | undefined;
+  readonly resumeArgs?: string | undefined;
+}
+
+/** Array tasks and trials have no rerun. */
+export function canRerun({ member, trial }: Pick<JobSpec, "member" | "trial">): boolean {
+  return member === undefined && trial === undefined;
+}
+
+/** The command that cancels a job, and submits it again with other options. */
+export function formatRerun(job: number, { from, checkpoint, checkpointMark, resumeArgs }: Rerun): string {
+  const options = Object.entries({
+    checkpoint,
+    "checkpoint-mark": checkpointMark,
+    "resume-args": resumeArgs,
+  });
+  return [
+    `gpumesh job rerun ${job}${typeof from === "number" ? `@${from}` : ""} --cancel`,
+    ...(from === null ? [] : ["--resume"]),
+    ...options.flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${shellWord(value)}`)),
+  ].join(" ");
+}
