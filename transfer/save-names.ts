@@ -9,6 +9,8 @@ const KNOWN_LOG =
   /(?:^|\/)(?:(?:__pycache__|wandb|mlruns|\.hydra)(?:\/|$)|(?:events\.out\.tfevents[^/]*|[^/]*\.log|hparams\.yaml|metrics\.csv)$)/;
 /** Programs may save below the folders of those tools too. */
 export const WEIGHTS = /\.(?:ckpt|pth?|pth\.tar|bin|safetensors|distcp|h5|keras|np[yz]|pkl)$/;
+/** Programs keep such a file open from their start to their end. */
+export const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
 /** Weights from which no program resumes. */
 export const RESULT = /best|final/i;
 /** Samples, locks and status files. */
@@ -24,9 +26,15 @@ export function isNamedAsLog(path: string): boolean {
   return isKnownLog(path) || /(?<![a-z])log(?:s|ging)?(?![a-z])|\.(?:out|err)$/i.test(path);
 }
 
-/** False for a log. Only the file's own name counts, because programs save below folders such as `lightning_logs`. */
+/** False for a log. The name of its folder counts only for rows, because programs save below folders such as `lightning_logs`. */
 export function mayBeSave(path: string): boolean {
-  return WEIGHTS.test(path) || !(isKnownLog(path) || isNamedAsLog(basename(path)));
+  const hasRows = /\.(?:[ct]sv|jsonl)$/.test(path);
+  return WEIGHTS.test(path) || !(isKnownLog(path) || isNamedAsLog(hasRows ? path : basename(path)));
+}
+
+/** The pattern for all paths that differ from this one only in their numbers. */
+export function toSeries(path: string): string {
+  return path.replaceAll(/(?<!\.h)\d+/g, "*");
 }
 
 /** Shards have names such as `rank1.pt`, `part0.pt`, `pp_rank_1`, `__1_0.distcp` and `model-00001-of-00002.safetensors`. */

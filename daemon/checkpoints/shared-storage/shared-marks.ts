@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { NamedMarkCheck__Output } from "../../../proto/gen/gpumesh/v1/NamedMarkCheck.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
+import { canRerun } from "../../../scheduler/model/job/rerun-line.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
 import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
@@ -30,7 +31,7 @@ export async function followNamedMarks(
   { onMark, warn }: MarkListener,
   signal: AbortSignal,
 ): Promise<never> {
-  const marks = new NamedMarks(pattern);
+  const marks = new NamedMarks(pattern, canRerun(place.entry.spec) ? place.entry.job : undefined);
   let match = { stamp: 0, seenAt: 0, unseenAt: 0 };
   let listedAt = Date.now();
   let reportedStamp = 0;

@@ -52,6 +52,8 @@ import { SHARED_BYTES_MAX } from "../../../transfer/block-cutter.ts";
 import { SHORT_QUIET_MS } from "../watching/quiet-times.ts";
 import { SaveCount } from "../watching/save-count.ts";
 
+/** The Python client reads it at each start and each save, whether the program loads anything or not. */
+const LINEAGE_FILE = ".lineage";
 const SAMPLE_BYTES = 4_096;
 /** A larger file is set aside only if nothing cheaper will do. */
 const SMALL_BYTES_MAX = 64e6;
@@ -76,7 +78,8 @@ export interface DirectoryOptions {
   readonly mark: string;
   /** The job's `checkpointMark`. */
   readonly namedMark?: string | undefined;
-  /** As for `NamedMarks`. */
+  /** Both as for `NamedMarks`. */
+  readonly rerunnable?: number | undefined;
   readonly namedSinceMs?: number | undefined;
   /** Patterns as in .gitignore. */
   readonly exclude?: readonly string[] | undefined;
@@ -170,7 +173,9 @@ export class CheckpointDirectory {
       options.exclude && ignore({ ignorecase: false, allowRelativePaths: true }).add(options.exclude);
     this.#isExcluded = rules && ((path) => rules.ignores(shownPath(path)));
     this.#named =
-      options.namedMark === undefined ? null : new NamedMarks(options.namedMark, options.namedSinceMs);
+      options.namedMark === undefined
+        ? null
+        : new NamedMarks(options.namedMark, options.rerunnable, options.namedSinceMs);
     this.#detector = new SaveDetector(this.#sample, now());
   }
 
@@ -237,7 +242,8 @@ export class CheckpointDirectory {
     const listing = [...this.#rescan().values()];
     if (restored !== null) {
       const saves = listing.filter(
-        ({ path, size }) => size > 0 && !restored.get(path)?.shipped && !isKnownLog(path),
+        ({ path, size }) =>
+          size > 0 && !restored.get(path)?.shipped && !isKnownLog(path) && path !== LINEAGE_FILE,
       );
       this.#reads = {
         watch: new ReadWatch(folder, attemptDir, saves),

@@ -4,6 +4,7 @@ import { TMP_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
 import { supports } from "../../../scheduler/model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../../scheduler/model/job/checkpoint.ts";
 import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import { canRerun } from "../../../scheduler/model/job/rerun-line.ts";
 import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
 import type { Volume } from "../../../scheduler/model/job/volume.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
@@ -90,6 +91,7 @@ export class WatchedDirectory {
       folder,
       mark,
       namedMark: spec.checkpointMark,
+      rerunnable: canRerun(spec) ? entry.job : undefined,
       namedSinceMs: entry.notice?.at,
       exclude: listExclusions(entry.spec, attemptDir, folder),
       ...own,

@@ -1,16 +1,16 @@
 import { basename, dirname, matchesGlob, normalize } from "node:path";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
+import { formatRerun } from "../../../scheduler/model/job/rerun-line.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
-import { BYPRODUCT, mayBeSave, RESULT, WEIGHTS } from "../../../transfer/save-names.ts";
+import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "../../../transfer/save-names.ts";
+import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 import { STATUS_REWRITES } from "./save-detector.ts";
-import { SaveOrder, toSeries } from "./save-order.ts";
+import { SaveOrder } from "./save-order.ts";
 import { BUSY_MS, QUIET_MS, QUIET_MS_MAX, quietMsAfter, SHORT_QUIET_MS } from "./quiet-times.ts";
 import { findOpenForWriting } from "./writers.ts";
 
-/** Programs keep such a file open from their start to their end. */
-const TABLE = /\.(?:[ct]sv|jsonl|txt)$/;
 /** Two whole saves differ a little in size. */
 const WHOLE_SHARE_MIN = 0.99;
 /** The size of a small file changes with the numbers in it. */
@@ -40,6 +40,8 @@ export interface NamedObservation {
 export class NamedMarks {
   readonly #pattern: string;
   readonly #sinceMs: number;
+  readonly #rerunnable: number | undefined;
+  #noMatch: string | undefined;
   readonly #order = new SaveOrder();
   #listing: Listing | null = null;
   #listedAt = 0;
@@ -70,8 +72,12 @@ export class NamedMarks {
   #likely: readonly string[] = [];
   #weightsAt = Infinity;
 
-  /** @param sinceMs from this time stamp on, files of the first listing do mark: they were written while no daemon watched */
-  constructor(pattern: string, sinceMs = Infinity) {
+  /**
+   * @param rerunnable the job's number, if a warning may offer its rerun
+   * @param sinceMs from this time stamp on, files of the first listing do mark: they were written while no daemon watched
+   */
+  constructor(pattern: string, rerunnable?: number, sinceMs = Infinity) {
+    this.#rerunnable = rerunnable;
     this.#sinceMs = sinceMs;
     this.#pattern = normalize(pattern);
   }
@@ -307,7 +313,16 @@ export class NamedMarks {
     const hasPaused = Math.min(savedForMs, this.#quietMs) >= WARN_AFTER.quietMs;
     const isOverdue = savedForMs >= WARN_AFTER.busyMs && this.#open.size === 0;
     if (this.#likely.length === 0 || !(hasSucceeded || hasPaused || isOverdue)) return "";
-    return `the job has written into its checkpoint directory, but no file that matches --checkpoint-mark ${shellWord(this.#pattern)}. Name the file that ends a save, relative to that directory. The newest files were: ${this.#likely.map((series) => shellWord(series)).join(", ")}`;
+    return (this.#noMatch ??= `the job has written into its checkpoint directory, but no file that matches --checkpoint-mark ${shellWord(this.#pattern)}. Name the file that ends a save, relative to that directory. The newest files were: ${this.#likely.map((series) => shellWord(series)).join(", ")}${this.#offerRerun()}`);
+  }
+
+  #offerRerun(): string {
+    const files = [...(this.#listing?.values() ?? [])].filter(({ kind }) => kind === "file");
+    const checkpointMark = suggestMark(
+      files.map(({ path, size, mtimeMs }) => ({ path: shownPath(path), size, changedAtMs: mtimeMs })),
+    );
+    if (this.#rerunnable === undefined || checkpointMark === undefined) return "";
+    return `. To continue with such a mark: ${formatRerun(this.#rerunnable, { from: "newest", checkpointMark })}`;
   }
 
   #describeNoPause(): string {

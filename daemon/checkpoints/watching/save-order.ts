@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import { toSeries } from "../../../transfer/save-names.ts";
 
 /**
  * Tells a file that follows the named file of a save, such as `best.pt`, from one that begins the next save. Pauses cannot: the
@@ -58,11 +59,6 @@ export class SaveOrder {
     const own = listNumbers(path);
     return ofMark.every((number, index) => own[index] === number);
   }
-}
-
-/** The pattern for all paths that differ from this one only in their numbers. */
-export function toSeries(path: string): string {
-  return path.replaceAll(/(?<!\.h)\d+/g, "*");
 }
 
 function listNumbers(path: string): readonly string[] {

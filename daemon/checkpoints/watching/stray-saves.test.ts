@@ -9,11 +9,12 @@ afterEach(cleanUp);
 it("warns of weights beside the checkpoint directory only while that has none", async () => {
   const attemptDir = temporaryFolder();
   const folder = join(attemptDir, "code/out");
-  const place = { entry: { spec: { checkpoint: { path: "out" } } }, attemptDir, folder, user: null };
+  const place = { entry: { job: 7, spec: { checkpoint: { path: "out" } } }, attemptDir, folder, user: null };
   const find = () => findStraySave(place as never, 0);
   mkdirSync(join(attemptDir, "code"));
   writeFileSync(join(attemptDir, "code/model.pt"), "weights");
   expect(await find()).toContain("model.pt");
+  expect(await find()).toMatch(/: gpumesh job rerun 7 --cancel --checkpoint \.$/);
   expect(await findStraySave(place as never, 0, 1_000)).toBe("");
   mkdirSync(folder);
   writeFileSync(join(folder, "train.log"), "step 1");

@@ -1,9 +1,12 @@
 import { join, relative } from "node:path";
 import { CODE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { canRerun, formatRerun } from "../../../scheduler/model/job/rerun-line.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { WEIGHTS } from "../../../transfer/save-names.ts";
+import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
-import { findFiles } from "../../artifacts/results/find-files.ts";
+import { findFiles, type FoundFile } from "../../artifacts/results/find-files.ts";
+import { QUIET_MS } from "./quiet-times.ts";
 
 /** A warning if the job has saved weights beside its checkpoint directory since this time (Unix ms), and none in it; else empty. */
 export async function findStraySave(
@@ -13,26 +16,24 @@ export async function findStraySave(
 ): Promise<string> {
   const path = join(attemptDir, CODE_FOLDER_NAME);
   if (folder === path) return "";
-  const findWritten = async (
-    where: Parameters<typeof findFiles>[0],
-    isSave: (path: string, size: number) => boolean,
-  ) => {
-    for await (const files of findFiles(where, user)) {
-      const save = files.find(
-        (file) => file.changedAtMs > sinceMs && file.size > 0 && isSave(file.path, file.size),
-      );
-      if (save !== undefined) return save.path;
-    }
-    return null;
+  const listWeights = async (where: Parameters<typeof findFiles>[0]): Promise<readonly FoundFile[]> => {
+    const pages = await Array.fromAsync(findFiles(where, user), (files) =>
+      files.filter((file) => file.changedAtMs > sinceMs && file.size > 0 && WEIGHTS.test(file.path)),
+    );
+    return pages.flat();
   };
-  const beside = { path, except: [relative(path, folder)] };
-  const stray = await findWritten(
-    beside,
-    (file, size) => size >= bytesMin && WEIGHTS.test(file) && !/(?:^|\/)\./.test(file),
-  );
+  const beside = await listWeights({ path, except: [relative(path, folder)] });
+  const stray = beside.find((file) => file.size >= bytesMin && !/(?:^|\/)\./.test(file.path))?.path;
   // The directory's first snapshot comes some seconds after its first save.
-  if (stray === null || (await findWritten({ path: folder }, (file) => WEIGHTS.test(file))) !== null)
-    return "";
+  if (stray === undefined || (await listWeights({ path: folder })).length > 0) return "";
   const better = stray.includes("/") ? (stray.split("/", 1)[0] ?? "") : ".";
-  return `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which a restart would lose: if the program loads that file when it starts again, use --checkpoint ${shellWord(better)}`;
+  const warning = `${entry.spec.checkpoint?.path} contains no checkpoint, but the job has written ${stray}, which a restart would lose: if the program loads that file when it starts again, use --checkpoint ${shellWord(better)}`;
+  if (!canRerun(entry.spec)) return warning;
+  const saves = beside
+    .map((file) => ({ ...file, path: relative(better, file.path) }))
+    .filter((file) => !file.path.startsWith("."));
+  // In the middle of a save, its last file is not known yet.
+  const isWhole = saves.every(({ changedAtMs }) => Date.now() - changedAtMs >= QUIET_MS);
+  const checkpointMark = isWhole ? suggestMark(saves) : undefined;
+  return `${warning}. To start from scratch with that: ${formatRerun(entry.job, { from: null, checkpoint: better, checkpointMark })}`;
 }

@@ -1,0 +1,27 @@
+import { expect, it } from "vitest";
+import { mayBeSave } from "./save-names.ts";
+import { suggestMark } from "./suggest-mark.ts";
+
+/** Each file is written a second after the one before it, and a dash stands for a minute. */
+it.each([
+  ["ckpt.pt train.log", "ckpt.pt"],
+  ["run/last.pt run/best.pt run/results.csv run/plot.png", "run/last.pt"],
+  ["epoch=8-step=90.ckpt - epoch=9-step=100.ckpt metrics.json", "epoch=*-step=*.ckpt"],
+  ["20270104-1200/epoch_9.pth - 20270104-1200/epoch_10.pth", "*-*/epoch_*.pth"],
+  ["checkpoint-5/model.safetensors checkpoint-5/rng_state.pth", "checkpoint-*/rng_state.pth"],
+  ["step-5/random_1.pkl - step-5/model.bin step-5/random_0.pkl", "step-*/random_0.pkl"],
+  ["step-5/random_0.pkl step-5/random_1.pkl", "step-*/random_1.pkl"],
+  ["a[1]/model.h5", "a?*?/model.h5"],
+  ["config.json best.pt", undefined],
+])("after %s, suggests %s", (writes, pattern) => {
+  let changedAtMs = 0;
+  const files = writes
+    .split(" ")
+    .map((path) => ({ path, size: 10, changedAtMs: (changedAtMs += path === "-" ? 60_000 : 1_000) }));
+  expect(suggestMark(files)).toBe(pattern);
+});
+
+it("takes rows in a folder of logs for no save, unlike other files there", () => {
+  const paths = ["structured_logs/rank_0.jsonl", "lightning_logs/0/state.json", "results/rows.jsonl"];
+  expect(paths.map((path) => mayBeSave(path))).toEqual([false, true, true]);
+});

@@ -1,0 +1,49 @@
+import { basename, dirname } from "node:path";
+import { NO_SAVE_BYTES_MAX } from "../scheduler/model/job/checkpoint.ts";
+import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "./save-names.ts";
+
+/** Two saves are further apart, and the ranks of one are mostly closer. */
+const SAME_SAVE_MS = 3_000;
+
+interface SavedFile {
+  /** Relative to the checkpoint directory. */
+  readonly path: string;
+  readonly size: number;
+  readonly changedAtMs: number;
+}
+
+/**
+ * A value for `--checkpoint-mark`: the pattern of the weights that were written last; undefined without any. A small file
+ * after them would do too, but programs also write those without a save.
+ */
+export function suggestMark(files: readonly SavedFile[]): string | undefined {
+  const weights = files.filter(
+    ({ path, size }) =>
+      size > 0 &&
+      (WEIGHTS.test(path) ||
+        (size >= NO_SAVE_BYTES_MAX && mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path))),
+  );
+  const periodic = weights.filter(({ path }) => !RESULT.test(path));
+  const last = periodic.toSorted((a, b) => a.changedAtMs - b.changedAtMs || compareNames(a, b)).at(-1);
+  if (last === undefined) return undefined;
+  const [folder, name] = [dirname(last.path), basename(last.path)];
+  // Then the numbers in its name are those of a rank or shard, and another one may come first in each save.
+  const isOfSameSave = (other: SavedFile): boolean =>
+    dirname(other.path) === folder
+      ? compareNames(other, last) > 0 || last.changedAtMs - other.changedAtMs < SAME_SAVE_MS
+      : basename(other.path) === name;
+  const series = toSeries(last.path);
+  const isFixed = periodic.some(
+    (other) => other !== last && toSeries(other.path) === series && isOfSameSave(other),
+  );
+  const own = isFixed && /\d/.test(folder) ? withoutWildcards(name) : toSeries(withoutWildcards(name));
+  return folder === "." ? own : `${toSeries(withoutWildcards(folder))}/${own}`;
+}
+
+function compareNames(one: SavedFile, other: SavedFile): number {
+  return one.path.localeCompare(other.path, "en", { numeric: true });
+}
+
+function withoutWildcards(path: string): string {
+  return path.replaceAll(/[*[\]{}()\\]|^-/g, "?");
+}
