@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { suggestMark } from "../../../../transfer/suggest-mark.ts";
 import { hasEnded, type Attempt, type Job, type Mesh } from "../../../client/client.ts";
 import { pause } from "../../../client/pause.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -6,15 +7,15 @@ import { span } from "../../../output/times.ts";
 import { describeLoss } from "../copy-logs.ts";
 import { describeEnd } from "../describe-job.ts";
 import { listWarnings } from "../warnings.ts";
-import { compareOutput, type Excerpt } from "./compare-output.ts";
+import { compareOutput, parseOutput, type Excerpt, type ParsedOutput } from "./compare-output.ts";
 import { watchMsLeft, type Evidence } from "./verdict.ts";
 
 /** A job without snapshots must be caught before it changes a file again. */
 const MARK_POLL_MS = 250;
 const POLL_MS = 1_000;
-const TAIL_LINES = 200;
+const TAIL_LINES = 10_000;
 /** In characters, for each stream. */
-const EXCERPT_LENGTH_MAX = 262_144;
+const EXCERPT_LENGTH_MAX = 1_000_000;
 
 /** The test of one attempt of a job. */
 export interface Test {
@@ -48,13 +49,12 @@ export async function collectEvidence(test: Test, waitMs: number): Promise<Evide
   const { mesh, id, attempt, signal, onProgress } = test;
   const restarted = await awaitRestart(test);
   const stopped = findStarted(restarted, attempt);
-  const start = await readExcerpt(test, stopped, "start");
-  const end = await readExcerpt(test, stopped, "end");
+  const before = await readOutput(test, stopped, true);
   let endsAt = performance.now() + waitMs;
   for (;;) {
     const job = await mesh.job(id);
     const next = findStarted(job, attempt + 1);
-    const output = compareOutput({ start, end, next: await readExcerpt(test, next, "start") });
+    const output = compareOutput(before, await readOutput(test, next, false));
     const { stop, ...known } = await mesh.resumeTest(id);
     if (!stop || known.attempt !== attempt)
       throw new CliError(`another test has stopped job ${id} again, so this one has no verdict`, EXIT.failed);
@@ -99,27 +99,46 @@ function describeRestart(
   };
 }
 
-/** Of the attempt's first task, which has rank 0. */
-async function readExcerpt(
+/** Of the attempt's first task, which has rank 0. Of a long stream it reads the start, and with `withEnd` also the end. */
+async function readOutput(
   { mesh, id, signal }: Test,
   { number, parts }: Attempt,
-  side: "start" | "end",
-): Promise<Excerpt> {
+  withEnd: boolean,
+): Promise<ParsedOutput> {
   const commands = parts
     .flatMap((part) => part.commands)
     .filter((name) => name.startsWith("task-"))
     .slice(0, 1);
-  const options = { attempt: number, commands, signal, ...(side === "end" && { tail: TAIL_LINES }) };
   const read = async (stream: keyof Excerpt): Promise<string> => {
+    const options = { attempt: number, commands, signal, stream };
     const decoder = new TextDecoder();
-    let text = "";
-    for await (const piece of mesh.logs(id, { ...options, stream })) {
-      text +=
+    let [start, end, offset] = ["", "", 0];
+    for await (const piece of mesh.logs(id, options)) {
+      start +=
         piece.kind === "lost" ? `\n${describeLoss(piece)}` : decoder.decode(piece.data, { stream: true });
-      if (side === "start" && text.length >= EXCERPT_LENGTH_MAX) break;
-      text = text.slice(-EXCERPT_LENGTH_MAX);
+      if (piece.kind === "data") offset = piece.offset + piece.data.length;
+      if (start.length >= EXCERPT_LENGTH_MAX) break;
     }
-    return text;
+    if (start.length < EXCERPT_LENGTH_MAX) return start;
+    for await (const piece of withEnd ? mesh.logs(id, { ...options, tail: TAIL_LINES }) : []) {
+      if (piece.kind === "lost") continue;
+      end += decoder.decode(piece.data.subarray(Math.max(0, offset - piece.offset)), { stream: true });
+      if (end.length > 2 * EXCERPT_LENGTH_MAX) end = end.slice(-EXCERPT_LENGTH_MAX);
+    }
+    // A cut may go through a number.
+    return (
+      start.slice(0, Math.max(start.lastIndexOf("\n"), start.lastIndexOf("\r")) + 1) + end.replace(/^.*/, "")
+    );
   };
-  return { stdout: await read("stdout"), stderr: await read("stderr") };
+  return parseOutput({ stdout: await read("stdout"), stderr: await read("stderr") });
+}
+
+/** A value for `--checkpoint-mark`, by the job's newest snapshot; undefined if it needs none, or if none is known. */
+export async function findMark(
+  { mesh, id }: Pick<Test, "mesh" | "id">,
+  { stop, storage, savesOnNotice }: Evidence,
+): Promise<string | undefined> {
+  if (stop.declared || savesOnNotice || storage !== "replicated" || !stop.savedBytes) return undefined;
+  const { files } = await mesh.jobFiles(id, { checkpoint: true });
+  return suggestMark(files);
 }

@@ -2,9 +2,16 @@ import { formatBytes } from "../../../../runtime/byte-size.ts";
 import { cutLines, facts, table } from "../../../output/table.ts";
 import { instant, span } from "../../../output/times.ts";
 import { visible, visibleLines } from "../../../output/visible.ts";
+import type { NextStep } from "./next-step.ts";
 import type { Evidence, Verdict } from "./verdict.ts";
 
-export function describeTest(id: number, evidence: Evidence, verdict: Verdict, width: number): string {
+export function describeTest(
+  id: number,
+  evidence: Evidence,
+  verdict: Verdict,
+  nextStep: NextStep | null,
+  width: number,
+): string {
   const { attempt, next, output, warnings, spared } = evidence;
   const pairs: readonly (readonly [string, string])[] = [
     ["Saved", describeSave(evidence)],
@@ -20,6 +27,7 @@ export function describeTest(id: number, evidence: Evidence, verdict: Verdict, w
     cutLines(quote(`The first lines of attempt ${next.number}`, output.after), width),
     ...(metrics.length === 0 ? [] : [table(["METRIC", "BEFORE", "AFTER"], metrics)]),
     visibleLines(`${verdict.result.toUpperCase()}: ${verdict.finding}.\n${verdict.advice}\n`),
+    ...(nextStep === null ? [] : [visibleLines(`${nextStep.purpose}\n  ${nextStep.command}\n`)]),
   ].join("\n");
 }
 

@@ -1,4 +1,7 @@
 import type { Command } from "commander";
+import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
+import { canRerun } from "../../../../scheduler/model/job/rerun-line.ts";
+import type { Mesh } from "../../../client/client.ts";
 import { note, present, requireOwnProcess, withMesh, type Bind, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { StatusLine } from "../../../output/status-line.ts";
@@ -7,8 +10,9 @@ import { confirm } from "../../confirm.ts";
 import { checkOneJob, jobNamed } from "../choice/job-words.ts";
 import { describeWarnings } from "../warnings.ts";
 import type { Test } from "./conduct.ts";
+import { findNextStep, type NextStep } from "./next-step.ts";
 import { describeTest } from "./report.ts";
-import { reachVerdict, type Evidence } from "./verdict.ts";
+import { reachVerdict, type Evidence, type Verdict } from "./verdict.ts";
 
 export const WAIT_MINUTES_DEFAULT = 5;
 
@@ -38,10 +42,26 @@ export function addTestResumeCommand(group: Command, bind: Bind): void {
       if (!options.yes) await confirm(cli, `Stop job ${id} and start it again?`, `job ${id} runs on`);
       const evidence = await runTest(cli, { mesh, id, attempt }, waitMs);
       const verdict = reachVerdict(evidence);
-      const document = { jobId: id, ...verdict, evidence };
-      await present(cli, options, document, (width) => describeTest(id, evidence, verdict, width));
+      const nextStep = await suggestNextStep(mesh, id, evidence, verdict);
+      const document = { jobId: id, ...verdict, ...(nextStep && { command: nextStep.command }), evidence };
+      await present(cli, options, document, (width) => describeTest(id, evidence, verdict, nextStep, width));
       return EXIT_CODES[verdict.result];
     });
+  });
+}
+
+async function suggestNextStep(
+  mesh: Mesh,
+  id: number,
+  evidence: Evidence,
+  verdict: Verdict,
+): Promise<NextStep | null> {
+  const spec = JSON.parse((await mesh.job(id)).specJson) as JobSpec;
+  if (!canRerun(spec) || spec.checkpoint === undefined) return null;
+  const { findMark } = await import("./conduct.ts");
+  return findNextStep(id, evidence, verdict, {
+    given: spec.checkpointMark,
+    suggested: await findMark({ mesh, id }, evidence),
   });
 }
 

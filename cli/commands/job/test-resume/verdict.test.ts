@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { compareOutput } from "./compare-output.ts";
+import { compareOutput, parseOutput } from "./compare-output.ts";
 import { reachVerdict, watchMsLeft, type Evidence } from "./verdict.ts";
 
-const printed = (stdout: string) => ({ stdout, stderr: "" });
+const printed = (stdout: string) => parseOutput({ stdout, stderr: "" });
 const outputOf = (next: string, before = "step 1 loss=0.9\nstep 80 loss=0.2\n") =>
-  compareOutput({ start: printed(before), end: printed(before), next: printed(next) });
+  compareOutput(printed(before), printed(next));
 
 const stop = {
   ending: "exit",
@@ -37,7 +37,7 @@ const ANEW = outputOf("step 1\nstep 2\n");
 
 it.each<[string, string, Partial<Evidence>]>([
   ["reads and counts on", "passed resumed", {}],
-  ["reads and prints nothing", "passed resumed", { output: outputOf("") }],
+  ["reads and prints nothing", "inconclusive onlyRead", { output: outputOf("") }],
   ["counts on from shared storage", "passed resumed", SHARED],
   ["dies of SIGTERM", "failed noHandler", { stop: { ...missed, ending: "sigterm" } }],
   ["ignores SIGTERM", "failed graceExceeded", { stop: { ...missed, ending: "sigkill" } }],

@@ -40,8 +40,10 @@ export function watchMsLeft(evidence: Evidence): number {
   const { next, reading, output } = evidence;
   if (next.outcome !== "") return 0;
   const hasWorked = output.hasAdvanced || next.hasSaved;
-  if (reading === "read" || checkSave(evidence) !== null) return hasWorked ? REPORT_MS : LOAD_MS;
+  if (checkSave(evidence) !== null) return hasWorked ? REPORT_MS : LOAD_MS;
   if (reading === "ignored") return REPORT_MS;
+  if (output.awaitsCounter) return Infinity;
+  if (reading === "read") return hasWorked ? REPORT_MS : LOAD_MS;
   const isShown = reading === "unseen" || output.counting === "restarts";
   return hasWorked && isShown ? REPORT_MS : Infinity;
 }
@@ -134,14 +136,14 @@ function checkFolder(evidence: Evidence): Verdict | null {
   };
 }
 
-/** A read alone proves little: the file may have held only settings. */
+/** A read alone proves nothing: a start from the weights reads the save too. */
 function weighResume({ reading, output, stop, next }: Evidence): Verdict {
   const attempt = `attempt ${next.number}`;
   if (output.counting === "restarts")
     return {
       result: "inconclusive",
       cause: "countsAgain",
-      finding: `${attempt} counts its steps from the start again`,
+      finding: `${attempt} counts from ${output.counter?.after} again, after ${output.counter?.before} before the stop`,
       advice:
         "Unless the save is that early, make the program load all its state, and pass any flag for that with --resume-args.",
     };
@@ -152,18 +154,17 @@ function weighResume({ reading, output, stop, next }: Evidence): Verdict {
       finding: `${attempt} repeats steps from before the save at SIGTERM`,
       advice: "Check that the program loads its newest save: sorted as text, step-9 comes after step-62.",
     };
-  const signs = [
-    ...(reading === "read" ? ["has read from its save"] : []),
-    ...(output.counting === "continues" ? ["continues its count of steps"] : []),
-  ];
-  if (signs.length === 0)
+  if (output.counting !== "continues")
     return {
       result: "inconclusive",
-      cause: "unseen",
-      finding: `no read can be seen, and the output of ${attempt} does not show where it began`,
-      advice: "Compare the output yourself, or make the program print lines such as step=120.",
+      cause: reading === "read" ? "onlyRead" : "unseen",
+      finding:
+        reading === "read"
+          ? `${attempt} has read from its save, but its output does not show whether it continues, or starts over with those weights`
+          : `no read can be seen, and the output of ${attempt} does not show where it began`,
+      advice: adviseOnCounter(output),
     };
-  const finding = `${attempt} ${signs.join(", and ")}`;
+  const finding = `${attempt} ${reading === "read" ? "has read from its save, and " : ""}continues its count of steps`;
   if (!stop.declared)
     return {
       result: "inconclusive",
@@ -173,8 +174,17 @@ function weighResume({ reading, output, stop, next }: Evidence): Verdict {
         "Name the last file of each save with --checkpoint-mark, or add --saves-on-notice if it saves at SIGTERM.",
     };
   const advice =
-    "The test cannot know whether the program has restored all its state: compare the output before and after.";
+    "The test cannot know whether the program has restored all its state: compare the output before and after.\n" +
+    "Many programs forget their best metric, and then replace their best model with a worse one.";
   return { result: "passed", cause: "resumed", finding, advice };
+}
+
+function adviseOnCounter({ counter }: OutputComparison): string {
+  if (counter === null)
+    return "Test again once the program has printed three steps or epochs, or make it print lines such as step=120. A progress bar of Rich, as in Lightning, is drawn only with --env TTY_COMPATIBLE=1.";
+  return counter.after === null
+    ? "If it prints its next step only later, test again with a longer --wait."
+    : "Compare the output yourself, or test again after its next save.";
 }
 
 function isUnread({ reading }: Evidence): boolean {
