@@ -1,16 +1,16 @@
 #!/bin/sh
 # Mounts folders read-only at paths that need not exist, then becomes the command. It runs as root in a mount namespace
 # that passes no mount on. Root creates files only in SCRATCH, which only root can reach.
-# usage: graft.sh SCRATCH UID GID GROUPS_OPTION HOME MAKE MARK PROJECT [SOURCE TARGET]... -- COMMAND...
+# usage: graft.sh SCRATCH UID GID GROUPS_OPTION HOME MAKE TEST PROJECT [SOURCE TARGET]... -- COMMAND...
 #
 # No write may vanish. So the job's user creates a missing path if it can, and otherwise a read-only stand-in has it.
-# MAKE is a script that creates the folders of path $1, each with the file MARK. PROJECT is the submitter's working
+# The script MAKE creates the folders of path $1, and TEST succeeds in one of them. PROJECT is the submitter's working
 # directory, or empty: if it is among those folders it is read-only, because the user means the job's copy of it.
 #
 # The job's user chooses the targets and the files, and may own folders on the way. So each mount is built in SCRATCH,
 # and is then moved onto the working directory, which no link can redirect.
 set -eu
-uid=$2 gid=$3 groups_option=$4 home=$5 make=$6 mark=$7 project=$8 cwd=$PWD
+uid=$2 gid=$3 groups_option=$4 home=$5 make=$6 is_placeholder=$7 project=$8 cwd=$PWD
 exec 8<"$(mktemp -d "$1/grafts.XXXXXX")"
 shift 8
 scratch=/proc/self/fd/8
@@ -99,9 +99,7 @@ cover() {
 
 protect_project() {
   walk "$project"
-  as_user test -e "$mark" && make_mount_point "$project" || return 0
-  walk "$project"
-  [ -z "$rest" ] || return 0
+  [ -z "$rest" ] && /bin/sh -c "$is_placeholder" || return 0
   mkdir "$scratch/project"
   mount --rbind . "$scratch/project"
   make_read_only "$scratch/project"

@@ -1,25 +1,22 @@
-import {
-  PLACEHOLDER_FILE_NAME,
-  PLACEHOLDER_TIME,
-} from "../../../scheduler/model/command-line/placeholder.ts";
-
-const EXPLANATION =
-  "gpumesh created this folder for the environment or data set of a job. No job takes it for a project until you delete this file.";
+import { PLACEHOLDER_BITS, PLACEHOLDER_TIME } from "../../../scheduler/model/command-line/placeholder.ts";
 
 /**
  * A shell function: `make_mount_point PATH` is `mkdir -p` that marks each new folder as a placeholder, and each that only its
- * date has marked. The folders stay, because rmdir would detach the mounts of other jobs (mount_namespaces(7)).
+ * date has marked. Below a folder for all users, the new ones are for all too: one may be the name of another user's own. The
+ * folders stay, because rmdir would detach the mounts of other jobs (mount_namespaces(7)).
  */
 export const MAKE_MOUNT_POINT = `make_mount_point() (
   [ -n "$1" ] || exit 0
   make_mount_point "\${1%/*}" || exit
+  # Root may run this where others can swap a name for a link, so no chmod takes a path.
   if [ -d "$1" ]; then
-    [ "$(stat -c %Y "$1")" = ${PLACEHOLDER_TIME} ] && [ -w "$1" ] || exit 0
-  elif ! fault=$(mkdir "$1" 2>&1); then
-    [ -d "$1" ] || { echo "$fault" >&2; exit 1; }
+    if cd "$1" 2>/dev/null && [ "$(stat -c %Y .)" = ${PLACEHOLDER_TIME} ]; then chmod u+s,g-s,+t . 2>/dev/null; fi
     exit 0
   fi
-  set -C
-  echo "${EXPLANATION}" 2>/dev/null >"$1/${PLACEHOLDER_FILE_NAME}" || [ -e "$1/${PLACEHOLDER_FILE_NAME}" ]
+  if [ -n "$(find "\${1%/*}/" -maxdepth 0 -perm -002)" ]; then rights=777; else rights=755; fi
+  fault=$(mkdir -m 0${PLACEHOLDER_BITS}$rights "$1" 2>&1) && exit
+  [ -d "$1" ] || { echo "$fault" >&2; exit 1; }
+  # Another command has come first, or the file system has no modes.
+  touch -chd @${PLACEHOLDER_TIME} "$1" 2>/dev/null || :
 )
 `;

@@ -5,7 +5,7 @@ import { quote } from "../../../scheduler/model/text/shell-word.ts";
 import { mountOf, readMounts } from "../../guarded-fs/mount-location.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import type { JobView } from "../job-view.ts";
-import { PLACEHOLDER_FILE_NAME } from "../../../scheduler/model/command-line/placeholder.ts";
+import { placeholderTest } from "../../../scheduler/model/command-line/placeholder.ts";
 import { MAKE_MOUNT_POINT } from "./make-mount-point.ts";
 import { needProgram, systemPath } from "./system-programs.ts";
 import { groupsOption, type User } from "../run-as.ts";
@@ -73,7 +73,7 @@ export function withGrafts(grafts: Grafts | undefined, cwd: string, user: User |
     groupsOption(user),
     home,
     `${MAKE_MOUNT_POINT}make_mount_point "$1"`,
-    PLACEHOLDER_FILE_NAME,
+    placeholderTest("."),
     grafts.project ?? "",
   ];
   return [

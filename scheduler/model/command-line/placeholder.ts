@@ -1,7 +1,10 @@
 import { OPTIONAL_DIRECTORY } from "../job/describe-command.ts";
 
-/** A file in each folder that a node has created only to mount on it, or below it. Such a folder is nobody's project. */
-export const PLACEHOLDER_FILE_NAME = ".gpumesh-mount-point";
+/**
+ * The first digit of the mode, setuid and sticky, of a folder that a node has created only to mount on it, or below it. Such a folder is nobody's project. Linux ignores
+ * setuid on a folder, and nobody sets just these two. A mode outlasts writes, and leaves the folder empty.
+ */
+export const PLACEHOLDER_BITS = 5;
 
 /** The Unix time with which format 8 marked those folders instead. */
 export const PLACEHOLDER_TIME = 2;
@@ -12,12 +15,14 @@ export const PLACEHOLDER_TIME = 2;
  * @param folder a shell word for an absolute path, or `.`
  */
 export function placeholderTest(folder: string): string {
-  const isDated = `[ "$(stat -c %Y ${folder} 2>/dev/null)" = ${PLACEHOLDER_TIME} ]`;
-  return `{ [ -e ${folder}/${PLACEHOLDER_FILE_NAME} ] || ${isDated}; }`;
+  return `case $(stat -Lc '%a %Y' ${folder} 2>/dev/null) in ${PLACEHOLDER_BITS}???' '* | *' ${PLACEHOLDER_TIME}') ;; *) false ;; esac`;
 }
 
 /** Shell text in front of a line that enters the submitter's folder if the node has it. */
 export function placeholderGuard(line: string): string {
   const folder = OPTIONAL_DIRECTORY.exec(line)?.[1];
-  return folder === undefined ? "" : `${placeholderTest(folder)} || `;
+  if (folder === undefined) return "";
+  const hasFiles = `[ -n "$(find ${folder}/ -type f 2>/dev/null | head -n 1)" ]`;
+  const warning = `gpumesh: warning: the job starts in an empty folder, because gpumesh has created %s on this node for a mount. If it holds your project, run there: chmod u-s,-t %s\\n`;
+  return `${placeholderTest(folder)} && { ! ${hasFiles} || printf '${warning}' ${folder} ${folder} >&2; } || `;
 }

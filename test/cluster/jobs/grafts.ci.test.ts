@@ -76,7 +76,7 @@ it("keeps new entries of the home, where the user makes the mount point", () => 
   expect(run(["home/project/env"], line).stderr).toBe("");
   expect(run(["home/project/env"], line).stderr).toBe("");
   expect(readFileSync(join(dir, "home/out/model"), "utf8")).toBe("source\nsource\n");
-  expect(readdirSync(join(dir, "home/project/env"))).toEqual([".gpumesh-mount-point"]);
+  expect(readdirSync(join(dir, "home/project/env"))).toEqual([]);
   expect(statSync(join(dir, "home/project")).uid).toBe(65_534);
 });
 
@@ -95,15 +95,19 @@ it("lets root create no folder outside its home and those for all users", () => 
   expect(spawnSync("unshare", ["--mount", "sh", "-c", script], { encoding: "utf8" }).stdout).toBe("source\n");
 });
 
-it.each(["home/project", "home/project/sub"])(
-  "refuses writes to the invented working directory %s",
-  (project) => {
-    const line = `cat home/project/env/file; mkdir home/out; mkdir -p ${project}/runs`;
-    const { stdout, stderr } = run(["home/project/env"], line, project);
-    expect(stdout).toBe("source\n");
-    expect(stderr).toMatch(/^mkdir.*runs.*Read-only file system\n$/);
-  },
-);
+it("refuses writes to an invented working directory, and invents none that no mount needs", () => {
+  const line = "cat home/project/env/file; mkdir home/out; mkdir -p home/project/runs";
+  const { stdout, stderr } = run(["home/project/env"], line, "home/project");
+  expect(stdout).toBe("source\n");
+  expect(stderr).toMatch(/^mkdir.*runs.*Read-only file system\n$/);
+  run(["home/project/env"], "true", "home/project/sub");
+  expect(readdirSync(join(dir, "home/project"))).toEqual(["env"]);
+});
+
+it("leaves what it creates in a folder for all users open to all", () => {
+  run(["sticky/ada/env"], "true");
+  expect(statSync(join(dir, "sticky/ada")).mode & 0o1777).toBe(0o1777);
+});
 
 it("leaves a working directory writable that the node really has, even an empty one", async () => {
   run(["home/other"], "mkdir home/project");
@@ -123,7 +127,10 @@ it.each(["new", "dated"])("never takes a %s placeholder for the user's project",
   }
   expect(run(["home/project/env"], "mkdir home/project/runs").stderr).toBe("");
   expect([findStart(), await mayStartIn(project, undefined)]).toEqual(["/\n", false]);
-  rmSync(join(project, ".gpumesh-mount-point"));
+  writeFileSync(join(project, "train.py"), "");
+  const { stderr } = spawnSync("sh", ["-c", placeholderGuard(line) + line], { encoding: "utf8" });
+  expect(stderr).toContain("starts in an empty folder");
+  spawnSync("sh", ["-c", stderr.replace(/.*: /, "")]);
   expect([findStart(), await mayStartIn(project, undefined)]).toEqual([`${project}\n`, true]);
 });
 

@@ -5,7 +5,6 @@ import { errorMessage } from "../../../../runtime/errors.ts";
 import type { JobData, JobSpec } from "../../../../scheduler/model/job/job.ts";
 import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";
-import { PLACEHOLDER_FILE_NAME } from "../../../../scheduler/model/command-line/placeholder.ts";
 import { MAKE_MOUNT_POINT } from "../../../executor/processes/make-mount-point.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import { systemPath } from "../../../executor/processes/system-programs.ts";
@@ -88,7 +87,7 @@ async function obstacleAt(data: JobData, spec: JobSpec): Promise<string | null> 
     const options = { env: { PATH: systemPath }, timeout: LOOK_MS_MAX };
     const { stdout } = await promisify(execFile)(
       "find",
-      [path, "-mindepth", "1", "!", "-name", PLACEHOLDER_FILE_NAME, "-print", "-quit"],
+      [path, "-mindepth", "1", "-print", "-quit"],
       options,
     );
     return stdout === ""
