@@ -43,6 +43,7 @@ export function launchPart(given: LaunchInput): LaunchResult {
   const layout = layoutOf(input);
   const own = [layout.jobTemp, layout.tmp, layout.mounts, layout.remote];
   if (hasEmptyFolder(input)) own.push(...PREMADE_FOLDER_NAMES.map((name) => `${layout.code}/${name}`));
+  // Job files may rely on it, even where it is not TMPDIR.
   if (tmpFolderName(input) !== TMP_FOLDER_NAME) own.push(`${input.paths.attemptDir}/${TMP_FOLDER_NAME}`);
   const shared = node.shared === null ? [] : [node.shared];
   const checkpoints = node.checkpoint?.kind === "shared" ? [node.checkpoint.path] : [];

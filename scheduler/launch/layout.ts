@@ -45,6 +45,7 @@ export const RANK_MARK_NAME = "ranks";
 export const CODE_FOLDER_NAME = "code";
 export const USAGE_FOLDER_NAME = "usage";
 export const SETUP_LINK_NAME = "setup";
+export const JOB_TEMP_NAME = "work";
 export const TMP_FOLDER_NAME = "tmp";
 
 /**
@@ -57,12 +58,20 @@ export function hasEmptyFolder({ spec, attempt }: Pick<LaunchInput, "spec" | "at
 }
 
 /** Job files may write into these folders of an empty working directory without making them. */
-export const PREMADE_FOLDER_NAMES = [LOGS_FOLDER_NAME, TMP_FOLDER_NAME, "work"] as const;
+export const PREMADE_FOLDER_NAMES = [LOGS_FOLDER_NAME, TMP_FOLDER_NAME, JOB_TEMP_NAME] as const;
 
-/** The name of TMPDIR, which is deleted when the attempt ends. In format 8 it makes way for a job's own ./tmp. */
+/**
+ * The name of TMPDIR, which is deleted when the attempt ends. A job that starts empty may put results into `tmp`, so its
+ * TMPDIR has another name, as short for sockets. Checkpoints need `tmp`, also in the Python client.
+ */
 export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "attempt">): string {
-  const isFormat8 = supports(attempt, "tmpResults") && !supports(attempt, "emptyStart");
-  return isFormat8 && startsEmpty(spec) && spec.checkpoint === undefined ? ".gm" : TMP_FOLDER_NAME;
+  const ownsTmp = startsEmpty(spec) && spec.checkpoint === undefined && supports(attempt, "tmpResults");
+  return ownsTmp ? ".gm" : TMP_FOLDER_NAME;
+}
+
+/** Whether `./work` of an empty working directory is a link to `$GPUMESH_JOB_TEMP`. A job that names the one may mean the other. */
+export function linksJobTemp(input: Pick<LaunchInput, "spec" | "attempt">): boolean {
+  return hasEmptyFolder(input) && /(?<!SHARED)_JOB_TEMP/.test(JSON.stringify(input.spec));
 }
 
 /** Whether the path is the folder or lies below it. Both are normalised. */
@@ -82,7 +91,7 @@ export function layoutOf(input: LaunchInput): Layout {
   const { attemptDir, shortAttemptDir = attemptDir } = input.paths;
   const { workspace, experiment } = input.spec;
   return {
-    jobTemp: `${attemptDir}/work`,
+    jobTemp: `${attemptDir}/${JOB_TEMP_NAME}`,
     tmp: `${shortAttemptDir}/${tmpFolderName(input)}`,
     code: `${attemptDir}/${CODE_FOLDER_NAME}`,
     mounts: `${attemptDir}/mounts`,

@@ -19,7 +19,7 @@ interface Way {
 }
 
 /** Folders of a working directory whose names the mesh also has for files of its own. */
-const NAMES = ["runs", "logs", "usage", "work", "tmp", "mounts", "rsh", "setup", "hostfile", "code", ".gm"];
+const NAMES = ["runs", "logs", "usage", "tmp", "mounts", "rsh", "setup", "hostfile", "code", ".gm"];
 
 /** The client has its own files in the folders $1 and $2, which the node has too. */
 const ON_LAPTOP = `mount -t tmpfs none "$1"; mount -t tmpfs none "$2"
@@ -94,6 +94,7 @@ describe.each([true, false])("the fate of a write; the node can mount: %s", (can
     const isProjectInvented = canMount && way.environment === "venv in project";
     const places: Record<string, readonly Fate[]> = {
       ...Object.fromEntries(NAMES.map((name) => [`./${name}`, inFolder])),
+      "./work": inFolder,
       $GPUMESH_JOB_TEMP: ["result"],
       $GPUMESH_STDOUTERR_DIR: ["result"],
       $GPUMESH_SHARED_JOB_TEMP: besideFolder,
@@ -167,6 +168,21 @@ describe.each([true, false])("the fate of a write; the node can mount: %s", (can
     expect(readdirSync(join(place.mesh.dir, `job-${id}`), { recursive: true })).toEqual(
       expect.arrayContaining(["model", "logs/last.ckpt", "logs/stdout.txt"]),
     );
+  });
+
+  it("keeps one folder of a job without code under all its names", async () => {
+    const line = `mkdir out $GPUMESH_ATTEMPT_DIR/out; mkdir -p $GPUMESH_ATTEMPT_DIR/shared
+      touch out/a $GPUMESH_ATTEMPT_DIR/out/b $GPUMESH_ATTEMPT_DIR/tmp/c $GPUMESH_ATTEMPT_DIR/shared/d $GPUMESH_JOB_TEMP/e
+      cp work/e work/f`;
+    const { files } = await place.mesh.client.jobFiles(
+      await submit(PLAIN, `${top}/home/a`, "", ["--no-upload", "--", line]),
+    );
+    expect(
+      files
+        .map(({ path }) => path)
+        .filter((path) => !/^(?:logs|usage)/.test(path))
+        .toSorted(),
+    ).toEqual(["code/out/a", "code/out/b", "code/shared/d", "code/tmp/c", "work/e", "work/f"]);
   });
 
   it("names a folder that cannot be read, in a download and in inputs", async () => {

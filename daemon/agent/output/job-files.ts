@@ -5,6 +5,8 @@ import {
   CODE_FOLDER_NAME,
   hasEmptyFolder,
   isWithin,
+  JOB_TEMP_NAME,
+  linksJobTemp,
   RANK_MARK_NAME,
   REMOTE_FOLDER_NAME,
   RESUMED_FILE_NAME,
@@ -101,7 +103,13 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   const code = { name: CODE_FOLDER_NAME, path: join(dir, CODE_FOLDER_NAME) };
   if (hasCodeFolder(entry.spec)) folders.unshift({ ...code, newerThan: unpackedMark(code.path) });
   else if (hasEmptyFolder(entry))
-    folders.unshift({ ...code, except: folders.map(({ path }) => relative(code.path, path)) });
+    folders.unshift({
+      ...code,
+      except: [
+        ...folders.map(({ path }) => relative(code.path, path)),
+        ...(linksJobTemp(entry) ? [JOB_TEMP_NAME] : []),
+      ],
+    });
   else if (workingDirectory === dir) folders.unshift({ ...code, path: dir, except: ofMesh });
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));
   return { ...written, ofMesh, inPlace: isListed ? "" : workingDirectory };

@@ -25,7 +25,7 @@ import { protectSetupCache, useSetupCache } from "./hooks/setup-cache.ts";
 import { linkCode, offerCode, reportOnCode } from "./hooks/shared-code.ts";
 import { linkFolder, offerFolder } from "./hooks/shared-folder.ts";
 import { VolumesHook } from "./hooks/volumes.ts";
-import { collectStrayResults } from "./hooks/stray-results.ts";
+import { joinAttemptFolder } from "./hooks/empty-folder.ts";
 import { resultsOf } from "./hooks/results.ts";
 import {
   beginAll,
@@ -90,7 +90,7 @@ export class Preparation {
       linkCode(plan, this.#volumes, "before setup"),
       fetching(codeOf(context, plan)),
       resultsOf(context),
-      collectStrayResults(context),
+      joinAttemptFolder(context, plan),
       fetching(inputsOf(context, plan)),
       linkProjectData(plan),
       trackTree(plan),
