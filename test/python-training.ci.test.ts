@@ -372,14 +372,22 @@ import os, sys
 from types import SimpleNamespace
 import gpumesh
 
-sys.modules["transformers"] = SimpleNamespace(TrainerCallback=object)
+library = sys.modules["transformers"] = SimpleNamespace(TrainerCallback=object, __version__="5.17.0")
 args = SimpleNamespace(
     output_dir="out", save_only_model=False, load_best_model_at_end=True, save_strategy="steps", ignore_data_skip=False,
+    gradient_accumulation_steps=3, restore_callback_states_from_checkpoint=True, deepspeed_plugin=None,
 )
 state = SimpleNamespace(
     global_step=0, max_steps=12, save_steps=4, eval_steps=4, is_hyper_param_search=False, is_world_process_zero=True,
 )
 loader = []
+
+def deepspeed(**config):
+    args.deepspeed_plugin = SimpleNamespace(deepspeed_config=config)
+
+def stop_early(version):
+    library.__version__, state.stateful_callbacks = version, {"EarlyStoppingCallback": {}}
+
 exec(os.environ["SETTING"])
 callback = gpumesh.trainer_callback()
 callback.on_train_begin(args, state, None, model=None, optimizer=None, train_dataloader=loader)
@@ -391,6 +399,24 @@ it.each([
   { setting: "state.eval_steps = 2", status: 1, message: /set save_steps=2/ },
   { setting: "loader = iter([])", status: 0, message: /has no length/ },
   { setting: "args.ignore_data_skip = True", status: 0, message: /set ignore_data_skip=False/ },
+  { setting: "stop_early('4.44.2')", status: 1, message: /upgrade to transformers 4.45/ },
+  { setting: "stop_early('4.45.0.dev0')", status: 0, message: /^$/ },
+  {
+    setting: "library.__version__, loader = '4.46.3', range(16)",
+    status: 0,
+    message: /to transformers 4.47/,
+  },
+  { setting: "library.__version__, loader = '4.46.3', range(15)", status: 0, message: /^$/ },
+  { setting: "library.__version__, loader = '4.46.3', range(2)", status: 0, message: /^$/ },
+  { setting: "library.__version__, loader = '4.47.0', range(16)", status: 0, message: /^$/ },
+  { setting: "deepspeed(checkpoint={'writer': None}, nebula={'enabled': False})", status: 0, message: /^$/ },
+  {
+    setting: "deepspeed(checkpoint={'writer': {'decoupled': True}})",
+    status: 1,
+    message: /remove checkpoint.writer.decoupled/,
+  },
+  { setting: "deepspeed(datastates_ckpt={})", status: 1, message: /remove datastates_ckpt/ },
+  { setting: "deepspeed(nebula={'enabled': True})", status: 1, message: /remove nebula/ },
 ])("after $setting, the Trainer's callback says $message at the start", ({ setting, status, message }) => {
   writeFileSync(join(cwd, "train.py"), TRAINER_START);
   const started = attempt({ SETTING: setting });

@@ -1060,8 +1060,30 @@ def _refuse_trainer_settings(args, state):
     if args.load_best_model_at_end and args.save_strategy == "steps" and state.save_steps != state.eval_steps:
         raise ValueError(f"a stop could change which model load_best_model_at_end loads: set save_steps={state.eval_steps}")
     stops_early = "EarlyStoppingCallback" in getattr(state, "stateful_callbacks", {})
+    # Before 4.45, a checkpoint holds the state that such a callback had at the start (_save_checkpoint).
+    if stops_early and _read_transformers_version() < (4, 45):
+        raise ValueError("a resume would reset early stopping: upgrade to transformers 4.45, or remove EarlyStoppingCallback")
     if stops_early and not args.restore_callback_states_from_checkpoint:
         raise ValueError("a resume would reset early stopping: set restore_callback_states_from_checkpoint=True")
+    if getattr(args, "deepspeed_plugin", None) is not None:
+        _refuse_background_saves(args.deepspeed_plugin.deepspeed_config)
+
+
+def _refuse_background_saves(config):
+    """These engines still write after the Trainer's on_save (runtime/checkpoint_engine/utils.py in DeepSpeed 0.19)."""
+    writer = (config.get("checkpoint") or {}).get("writer") or {}
+    engines = {
+        "checkpoint.writer.decoupled": writer.get("decoupled"),
+        "datastates_ckpt": config.get("datastates_ckpt", False) is not False,
+        "nebula": (config.get("nebula") or {}).get("enabled"),
+    }
+    for key, is_used in engines.items():
+        if is_used:
+            raise ValueError(f"a stop would cut off a save that DeepSpeed writes in the background: remove {key} from its config")
+
+
+def _read_transformers_version():
+    return tuple(int(number) for number in sys.modules["transformers"].__version__.split(".")[:2])
 
 
 def _warn_of_trainer_data(args, loader):
@@ -1069,11 +1091,20 @@ def _warn_of_trainer_data(args, loader):
     if args.ignore_data_skip:
         warnings.warn("a resume will repeat the epoch's first samples: set ignore_data_skip=False", stacklevel=1)
     try:
-        len(loader)
+        batches = len(loader)
     except TypeError:
         warnings.warn(
             "the data set has no length, so a resume after its first pass will repeat samples: "
             "if max_steps takes more than one pass, give the data set a __len__",
+            stacklevel=1,
+        )
+        return
+    # Before 4.47, a step can span two epochs, and a resume does not allow for that (total_batched_samples in trainer.py).
+    accumulated = args.gradient_accumulation_steps
+    if batches > accumulated and batches % accumulated and _read_transformers_version() < (4, 47):
+        warnings.warn(
+            f"gradient_accumulation_steps={accumulated} does not divide an epoch's {batches} batches, "
+            "so a resume after the first epoch will repeat or skip samples: upgrade to transformers 4.47",
             stacklevel=1,
         )
 
