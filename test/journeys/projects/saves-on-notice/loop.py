@@ -15,7 +15,7 @@ torch.manual_seed(0)
 torch.set_num_threads(1)
 dataset = TensorDataset(torch.randn(128, 8), torch.randn(128, 1))
 sampler = DistributedSampler(dataset, size, rank)
-loader = DataLoader(dataset, batch_size=8, sampler=sampler)
+loader = DataLoader(dataset, batch_size=8, sampler=sampler, num_workers=2)
 model = torch.nn.Sequential(torch.nn.Linear(8, 64), torch.nn.Dropout(0.1), torch.nn.Linear(64, 1))
 if size > 1:
     torch.distributed.init_process_group("gloo")
