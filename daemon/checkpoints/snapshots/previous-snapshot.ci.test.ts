@@ -22,12 +22,12 @@ const PATHS = ["a", "b", "c", "d"].flatMap((folder) => {
 class Twins implements Disposable {
   readonly #root = fs.mkdtempSync(join(tmpdir(), "gm-twins-"));
   readonly #soleNode = new SoleNode();
-  readonly #lasting = this.#open("lasting");
+  readonly #warm = this.#open("warm");
   #generation = 1;
 
   constructor() {
-    this.#lasting.prepare(null);
-    this.#open("new").prepare(null);
+    this.#warm.prepare(null);
+    this.#open("cold").prepare(null);
   }
 
   path(name: string): string {
@@ -43,15 +43,15 @@ class Twins implements Disposable {
   }
 
   /** @param isCommitted otherwise the next snapshot has the same generation */
-  snapshot(which: "lasting" | "new", isCommitted: boolean) {
-    const directory = which === "lasting" ? this.#lasting : this.#open(which);
+  snapshot(which: "warm" | "cold", isCommitted: boolean) {
+    const directory = which === "warm" ? this.#warm : this.#open(which);
     const request = { generation: this.#generation + 1, at: "exit", version: 0, isPinned: false } as const;
     const { id, ...capture } = directory.capture(request, [], () => undefined)!;
     const tree = new StoredTree(join(this.#root, which), `1.1.${request.generation}`);
     const merged = new StoredTree(tree.store, `merged.${request.generation}`).create();
     for (const digest of tree.root(id).manifest) merged.adopt(digest);
     const { parts, ...sums } =
-      which === "lasting"
+      which === "warm"
         ? this.#soleNode.convert(merged, directory.findSections(id)!)
         : {
             ...splitIntoParts(merged, [[...tree.entries<NodeEntry>(id)]], true)!,
@@ -113,7 +113,7 @@ it("gives the snapshots and checkpoints that a worker without a memory gives", (
           } catch (error) {
             if (!/ENOENT|EEXIST|ENOTEMPTY/.test(String(error))) throw error;
           }
-        const [seen, expected] = [twins.snapshot("lasting", false), twins.snapshot("new", isCommitted)];
+        const [seen, expected] = [twins.snapshot("warm", false), twins.snapshot("cold", isCommitted)];
         expect(seen()).toEqual({ ...expected(), isWhole: true });
       }
     }),
@@ -124,13 +124,13 @@ it("gives the snapshots and checkpoints that a worker without a memory gives", (
 it("reads and writes only the section that has changed", () => {
   using twins = new Twins();
   for (const name of PATHS) twins.write(name, name);
-  twins.snapshot("lasting", true);
+  twins.snapshot("warm", true);
   twins.write("b/f.pt", "more");
   const spies = (["readEntries", "writeEntries"] as const).map((name) =>
     vi.spyOn(StoredTree.prototype, name),
   );
   onTestFinished(() => void vi.restoreAllMocks());
-  twins.snapshot("lasting", true);
+  twins.snapshot("warm", true);
   // Once for the snapshot, and once for the checkpoint.
   expect(spies.map(({ mock }) => mock.calls.length)).toEqual([2, 2]);
 });
