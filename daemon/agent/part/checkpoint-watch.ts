@@ -35,6 +35,8 @@ export interface NamedMark {
   readonly savedAt: number;
   /** The size of its named file. */
   readonly namedBytes?: number;
+  /** The named file, relative to the directory. */
+  readonly path?: string;
   /** The entries of the directory then, without logs and status files. */
   readonly paths: ReadonlySet<string>;
   readonly statusPaths: readonly string[];

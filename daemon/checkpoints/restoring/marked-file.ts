@@ -1,4 +1,4 @@
-import { matchesGlob, normalize } from "node:path";
+import { dirname, matchesGlob, normalize } from "node:path";
 import { shownPath } from "../../../transfer/manifest.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { listChangingDirectory } from "../shared-storage/shared-changes.ts";
@@ -6,19 +6,27 @@ import { isShort } from "../watching/named-marks.ts";
 
 /** The named file of the save from which an attempt resumes, relative to its checkpoint directory; null for none. */
 export async function findMarkedFile(
-  { spec: { checkpointMark }, attempt }: Pick<AssignedEntry, "spec" | "attempt">,
+  { spec: { checkpointMark, resumeBucket }, attempt }: Pick<AssignedEntry, "spec" | "attempt">,
   directory: { readonly folder: string; readonly user: string | undefined },
   signal: AbortSignal,
 ): Promise<string | null> {
   if (checkpointMark === undefined) return null;
   const isNamed = (path: string): boolean => matchesGlob(path, normalize(checkpointMark));
-  const recorded = attempt.from?.markPath;
-  if (recorded !== undefined && isNamed(recorded)) return recorded;
+  const { from } = attempt;
+  const isShared = from?.parts.length === 0 || (from === undefined && resumeBucket === undefined);
+  const recorded = from?.markPath !== undefined && isNamed(from.markPath) ? from.markPath : undefined;
+  if (recorded !== undefined && !isShared) return recorded;
   const listing = await listChangingDirectory({ ...directory, pids: () => [] }, signal);
-  const [newest, older] = listing
-    .filter(({ kind, path }) => kind !== "folder" && isNamed(shownPath(path)))
+  // Shared storage may hold the saves of other runs. Only a job that resumes another may take one that it has not marked.
+  const sinceMs = isShared && recorded === undefined && from?.attempt !== 0 ? (from?.at ?? Infinity) : 0;
+  const matches = listing
+    .map((entry) => ({ ...entry, path: shownPath(entry.path) }))
+    .filter(({ kind, path, ctimeMs }) => kind !== "folder" && ctimeMs > sinceMs && isNamed(path))
     .toSorted((a, b) => b.mtimeMs - a.mtimeMs || b.path.localeCompare(a.path, "en", { numeric: true }));
+  if (recorded !== undefined && matches.some(({ path }) => path === recorded)) return recorded;
+  const [newest, older] = matches;
   // No mark vouches for it, and a kill may have cut it off.
-  const whole = newest && older && isShort(newest.size, older.size) ? older : newest;
-  return whole === undefined ? null : shownPath(whole.path);
+  const isCut =
+    newest && older && dirname(newest.path) === dirname(older.path) && isShort(newest.size, older.size);
+  return (isCut ? older : newest)?.path ?? null;
 }

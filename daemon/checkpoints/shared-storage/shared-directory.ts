@@ -12,7 +12,7 @@ import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
 import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
 import { listFiles } from "./list-files.ts";
 import { readStorageClock } from "./shared-changes.ts";
-import { checkSharedSave } from "./shared-save.ts";
+import { checkSharedSave, findOwnMatch } from "./shared-save.ts";
 import { listNewestWeights } from "./uploaded-save.ts";
 
 const LOOK_EVERY_MS = 30_000;
@@ -51,7 +51,7 @@ export class SharedDirectories {
         await sleep(Math.max(LOOK_EVERY_MS, tookMs / LOOK_SHARE), undefined, { signal });
         const begunAt = performance.now();
         known = await findLastWrite(place)
-          .then((at) => this.#report(place, known, at))
+          .then((at) => this.#report(place, known, at, watch.named?.path))
           .catch(() => known);
         tookMs = performance.now() - begunAt;
       }
@@ -87,6 +87,7 @@ export class SharedDirectories {
       place,
       0,
       at,
+      findOwnMatch(entry, listing, watch?.named) ?? watch?.named?.path,
       hasLabels ? { ...declared, files: listNewestWeights(listing) } : unlabelled,
     );
     if (hasLabels && unfinished !== "") await warnJob(this.#mesh, entry, "unfinishedSave", unfinished);
@@ -106,6 +107,7 @@ export class SharedDirectories {
     place: CheckpointLocation,
     known: number,
     at: number,
+    matchPath: string | undefined,
     more: Partial<CheckpointRecord> = {},
   ): Promise<number> {
     const { entry } = place;
@@ -113,7 +115,16 @@ export class SharedDirectories {
     if (at <= Math.max(known, placedAt, from?.at ?? 0)) return known;
     const hasMarked = findMarking(from && [from]) !== undefined || (await files.look(place.mark)) !== null;
     const marking = hasMarked && supports(entry.attempt, "resumeChoice") && { marking: "active" as const };
-    const step = { name: entryKey(entry), at, attempt, parts: [], ...marking, ...more };
+    const markPath = supports(entry.attempt, "resumeChoice") && (matchPath ?? from?.markPath);
+    const step = {
+      name: entryKey(entry),
+      at,
+      attempt,
+      parts: [],
+      ...marking,
+      ...(markPath && { markPath }),
+      ...more,
+    };
     await reportCheckpoint(this.#mesh, entry, { step });
     return at;
   }

@@ -58,6 +58,7 @@ export async function followNamedMarks(
       at: Math.max(match.seenAt, Date.now() - AT_MARK_MS / 2),
       unsavedFrom: match.unseenAt,
       savedAt: saved.reduce((at, { kind, ctimeMs }) => (kind === "folder" ? at : Math.max(at, ctimeMs)), 0),
+      path: shownPath(marks.match?.path ?? ""),
       namedBytes: marks.match?.size ?? 0,
       paths: new Set(saved.map(({ path }) => path)),
       statusPaths: marks.statusPaths.slice(0, STATUS_FILES_MAX).map((path) => shownPath(path)),

@@ -73,6 +73,22 @@ export function checkSharedSave(
   };
 }
 
+/** The newest whole file of the job's named mark that this attempt has written; undefined for none. */
+export function findOwnMatch(
+  entry: Entry,
+  listing: readonly ListedFile[],
+  named?: Pick<NamedMark, "namedBytes">,
+): string | undefined {
+  const { checkpointMark } = entry.spec;
+  if (checkpointMark === undefined) return undefined;
+  const [newest, older] = listing
+    .filter(
+      ({ path, ctimeMs }) => ctimeMs > entry.attempt.placedAt && matchesGlob(path, normalize(checkpointMark)),
+    )
+    .toSorted((a, b) => b.ctimeMs - a.ctimeMs);
+  return (newest && mayBeCut(entry, newest, named?.namedBytes) ? older : newest)?.path;
+}
+
 /** Whether the named file was being written when its savers failed or were ended, or a handler has left it short. */
 function mayBeCut(
   { notice, savers = "killed" }: Entry,
