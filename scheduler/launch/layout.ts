@@ -45,7 +45,7 @@ export const RANK_MARK_NAME = "ranks";
 export const CODE_FOLDER_NAME = "code";
 export const USAGE_FOLDER_NAME = "usage";
 export const SETUP_LINK_NAME = "setup";
-export const JOB_TEMP_NAME = "work";
+const JOB_TEMP_NAME = "work";
 export const TMP_FOLDER_NAME = "tmp";
 
 /**
@@ -69,8 +69,8 @@ export function tmpFolderName({ spec, attempt }: Pick<LaunchInput, "spec" | "att
   return ownsTmp ? ".gm" : TMP_FOLDER_NAME;
 }
 
-/** Whether `./work` of an empty working directory is a link to `$GPUMESH_JOB_TEMP`. A job that names the one may mean the other. */
-export function linksJobTemp(input: Pick<LaunchInput, "spec" | "attempt">): boolean {
+/** Whether `./work` of an empty working directory is `$GPUMESH_JOB_TEMP`. A job that names the one may mean the other. */
+function containsJobTemp(input: Pick<LaunchInput, "spec" | "attempt">): boolean {
   return hasEmptyFolder(input) && /(?<!SHARED)_JOB_TEMP/.test(JSON.stringify(input.spec));
 }
 
@@ -91,7 +91,7 @@ export function layoutOf(input: LaunchInput): Layout {
   const { attemptDir, shortAttemptDir = attemptDir } = input.paths;
   const { workspace, experiment } = input.spec;
   return {
-    jobTemp: `${attemptDir}/${JOB_TEMP_NAME}`,
+    jobTemp: `${attemptDir}/${containsJobTemp(input) ? `${CODE_FOLDER_NAME}/` : ""}${JOB_TEMP_NAME}`,
     tmp: `${shortAttemptDir}/${tmpFolderName(input)}`,
     code: `${attemptDir}/${CODE_FOLDER_NAME}`,
     mounts: `${attemptDir}/mounts`,

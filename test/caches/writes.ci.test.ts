@@ -173,7 +173,7 @@ describe.each([true, false])("the fate of a write; the node can mount: %s", (can
   it("keeps one folder of a job without code under all its names", async () => {
     const line = `mkdir out $GPUMESH_ATTEMPT_DIR/out; mkdir -p $GPUMESH_ATTEMPT_DIR/shared
       touch out/a $GPUMESH_ATTEMPT_DIR/out/b $GPUMESH_ATTEMPT_DIR/tmp/c $GPUMESH_ATTEMPT_DIR/shared/d $GPUMESH_JOB_TEMP/e
-      cp work/e work/f`;
+      cp work/e f; rm -r work; mkdir work; cp f work/e; mv f work/f`;
     const { files } = await place.mesh.client.jobFiles(
       await submit(PLAIN, `${top}/home/a`, "", ["--no-upload", "--", line]),
     );

@@ -5,8 +5,6 @@ import {
   CODE_FOLDER_NAME,
   hasEmptyFolder,
   isWithin,
-  JOB_TEMP_NAME,
-  linksJobTemp,
   RANK_MARK_NAME,
   REMOTE_FOLDER_NAME,
   RESUMED_FILE_NAME,
@@ -105,10 +103,7 @@ export function writtenFolders(places: JobPlaces, entry: AssignedEntry) {
   else if (hasEmptyFolder(entry))
     folders.unshift({
       ...code,
-      except: [
-        ...folders.map(({ path }) => relative(code.path, path)),
-        ...(linksJobTemp(entry) ? [JOB_TEMP_NAME] : []),
-      ],
+      except: folders.map(({ path }) => relative(code.path, path)),
     });
   else if (workingDirectory === dir) folders.unshift({ ...code, path: dir, except: ofMesh });
   const isListed = folders.some(({ path }) => isWithin(workingDirectory, path));

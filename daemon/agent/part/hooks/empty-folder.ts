@@ -5,24 +5,21 @@ import {
   CODE_FOLDER_NAME,
   hasEmptyFolder,
   isWithin,
-  JOB_TEMP_NAME,
-  linksJobTemp,
   TMP_FOLDER_NAME,
 } from "../../../../scheduler/launch/layout.ts";
 import { writtenFolders, type JobPlaces } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
-import { READY, readyUnless, type PreparationHook } from "./hook.ts";
+import { READY, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
 
-const LINK = `cd "$1/${CODE_FOLDER_NAME}" && { [ -L ${JOB_TEMP_NAME} ] || { rmdir ${JOB_TEMP_NAME} && ln -s ../${JOB_TEMP_NAME} .; }; }`;
 /** As in one folder, the later of two writes to a name wins. With these options cp makes hard links, and writes through no symbolic link. */
 const MERGE = `cd "$1" && shift && mkdir -p ${CODE_FOLDER_NAME} &&
   cp -RPl --update --remove-destination -t ${CODE_FOLDER_NAME} -- "$@" && rm -rf -- "$@"`;
 
 /**
- * A job that starts empty may take `$GPUMESH_ATTEMPT_DIR` for its working directory. So it finds `$GPUMESH_JOB_TEMP` at
- * `./work`, and the files that it leaves in the attempt's folder join its results.
+ * A job that starts empty may take `$GPUMESH_ATTEMPT_DIR` for its working directory. So the files
+ * that it leaves in the attempt's folder join its results.
  */
 export function joinAttemptFolder(
   context: JobPlaces & Pick<PartContext, "log">,
@@ -40,7 +37,7 @@ export function joinAttemptFolder(
     );
   };
   return {
-    begin: async (entry) => (linksJobTemp(entry) ? readyUnless(await runScript(LINK, [dir], user)) : READY),
+    begin: async () => READY,
     save: async (entry) => {
       if (entry.kind !== "started" || !hasEmptyFolder(entry)) return null;
       const { ofMesh } = writtenFolders(context, entry);
