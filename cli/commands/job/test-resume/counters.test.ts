@@ -116,3 +116,24 @@ it("quotes the lines of the counter, not those of a launcher's report", () => {
   );
   expect([before, after]).toEqual([["epoch 1", "epoch 2"], ["epoch 2"]]);
 });
+
+it.each<[string, (step: number, kept: number) => string]>([
+  [
+    "a count of updates beside a budget that starts over",
+    (step, kept) =>
+      `| iterations | ${step} |\n| total_timesteps | ${2_048 * step} |\n| n_updates | ${10 * kept} |\n`,
+  ],
+  ["an accuracy for each epoch", (step, kept) => `step ${step} train_acc_epoch=0.9${kept}\n`],
+  ["the length of an episode", (step, kept) => `Episode ${step} finished after ${kept * kept} steps\n`],
+  ["a score with a total", (step, kept) => `iter ${step} solved ${kept}/200\n`],
+  [
+    "the name of the loaded weights",
+    (step, kept) => (step === 1 && kept > 1 ? "Epoch 5 weights loaded\n" : "") + `Epoch ${step} loss 0.1\n`,
+  ],
+])("sees a start from the weights in spite of %s", (_, print) => {
+  const run = (kept: number): string =>
+    range(1, 6)
+      .map((step) => print(step, kept + step))
+      .join("");
+  expect(compare(run(0), run(5)).counting).toBe("restarts");
+});

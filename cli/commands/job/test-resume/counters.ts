@@ -42,11 +42,8 @@ export function chooseCounter(counters: readonly Counter[]): Counter | undefined
     (a, b) => rank(b.before) - rank(a.before) || b.before.values.length - a.before.values.length,
   );
   const restarting = best.filter(({ counting }) => counting === "restarts");
-  // A number that says nothing about itself counts only if nothing contradicts it.
   const isContradicted = ({ before }: Counter): boolean =>
-    restarting.some(
-      (other) => other.before.name === "epoch" || (rank(before) === 0 && before.values.length > 1),
-    );
+    restarting.some((other) => contradicts(other.before, before));
   return best.find((one) => one.counting === "continues" && !isContradicted(one)) ?? restarting[0] ?? best[0];
 }
 
@@ -69,6 +66,8 @@ export function readLast(series: Series): number {
 
 function compare(before: Series, after: Series | undefined): Counter["counting"] {
   const [first, last, next] = [readFirst(before), readLast(before), readFirst(after)];
+  // A program may name the step that it has loaded, and then begin at 0.
+  if (after !== undefined && readLast(after) <= first) return "restarts";
   if (before.values.length === 1) return "continues";
   if (next <= first) return "restarts";
   // With regular saves, the last lies in the second half. A clock has run on during the restart.
@@ -76,12 +75,26 @@ function compare(before: Series, after: Series | undefined): Counter["counting"]
   return next >= (first + last) / 2 && isNear ? "continues" : "unknown";
 }
 
+/** Whether a counter that has begun again speaks against one that goes on. A count within an epoch may begin again. */
+function contradicts(restarting: Series, continuing: Series): boolean {
+  if (restarting.name === "epoch") return true;
+  if (continuing.values.length === 1 || rank(continuing) === 3) return false;
+  if (rank(continuing) === 0 || continuing.shape.startsWith(toPrefix(restarting)))
+    return rank(continuing) === 0 || restarting.total === null;
+  return restarting.name !== null && restarting.total === null;
+}
+
+/** The beginning of the shapes of the later numbers in its lines. */
+function toPrefix({ shape }: Series): string {
+  return shape.replace(/ \[.*/, " #").trimStart();
+}
+
 /** How clearly the line says that the number is a count. */
 function rank(series: Series): number {
   const isFraction = series.values.slice(0, 3).some(({ value }) => !Number.isInteger(value));
   if (series.name === "step") return 4;
   if (series.name === "epoch") return isFraction ? 1 : 3;
-  return series.total === null ? 0 : 2;
+  return series.total === null && !series.isOfBar ? 0 : 2;
 }
 
 function isPlain({ name, total }: Series): boolean {
@@ -125,7 +138,7 @@ function isComplete(series: Series): boolean {
 function isFirstEpoch(series: Series, counts: readonly Series[]): boolean {
   const [only, other] = series.values;
   if (only === undefined || other !== undefined) return false;
-  const prefix = series.shape.replace(/ \[.*/, " #").trimStart();
+  const prefix = toPrefix(series);
   const hasEnded = (inner: Series): boolean => readLast(inner) + 1 >= (inner.total ?? Infinity);
   return series.name === "epoch"
     ? only.value <= 1

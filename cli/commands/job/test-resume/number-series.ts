@@ -2,6 +2,7 @@
 import { stripVTControlCharacters } from "node:util";
 
 const LINE_LENGTH_MAX = 500;
+const LABEL_LENGTH_MAX = 40;
 /** Further shapes come from text that never repeats, such as generated samples. */
 const SERIES_MAX = 20_000;
 /** From here on a number is more likely a Unix time. */
@@ -17,14 +18,14 @@ const EPOCH = /^(?:epochs?|ep)$/;
 const STEP = /^(?:steps?|it|iters?|iterations?|updates?|batch|batches)$/;
 /** A clock or a metric may rise evenly too, and goes on after a start from the weights alone. */
 const MEASURE =
-  /time|^(?:t|ts|eta|elapsed|took|secs?|seconds|acc|accuracy|correct|loss|score|top|best|reward|mem|memory|pid)$/;
+  /time(?!steps)|^(?:t|ts|eta|elapsed|took|secs?|seconds|acc|accuracy|correct|loss|score|top|best|reward|mem|memory|pid)$/;
 const UNIT = /^(?:%|s|ms|secs?|seconds|mins?|minutes|h|hours|[kmg]i?b)$/;
 
 /** The values of one number, in the lines that begin alike. */
 export interface Series {
   /** The words and numbers before it in its line, and what follows it. */
   readonly shape: string;
-  /** As the word beside it says. */
+  /** As the word before it says. */
   readonly name: "epoch" | "step" | null;
   /** The 100 of `3/100`. */
   readonly total: number | null;
@@ -74,19 +75,34 @@ function* readNumbers(line: string): Generator<Omit<Series, "values"> & { readon
     const [before, rest] = [text.slice(0, index), text.slice(index + digits.length)];
     const [label = "", next = ""] = [words[nth - 1], words[nth + 1]];
     const unit = /^ ?[\p{L}%]/u.test(rest) ? next : "";
-    const name = nameCount(label) ?? (/^ \p{L}+ ?[:=]? ?\d/u.test(rest) ? null : nameCount(unit));
+    const name = nameCount(label);
+    // Such as train_acc_epoch, which is no epoch.
+    const labels =
+      label === "#"
+        ? []
+        : (/([\p{L}_/]+)\P{L}*$/u.exec(before.slice(-LABEL_LENGTH_MAX))?.[1] ?? "")
+            .toLowerCase()
+            .split(/[_/]/);
     const isPartOfWord = /\p{L}$/u.test(before) || /^\p{L}/u.test(rest);
     const isTotal = /\d\s*(?:\/|of )\s*$/.test(before);
-    const isMeasure = MEASURE.test(label) || words[nth - 2] === "best" || UNIT.test(unit);
+    const isMeasure =
+      labels.some((word) => MEASURE.test(word)) || words[nth - 2] === "best" || UNIT.test(unit);
     const value = Number(digits.replaceAll(",", ""));
     // Some trainers count epochs in fractions.
     const isWhole = /^[\d,]+$/.test(digits) || (name === "epoch" && value >= 0);
-    if (!isWhole || isTotal || isMeasure || value >= VALUE_MAX || (isPartOfWord && name === null)) continue;
+    if (
+      !isWhole ||
+      isTotal ||
+      isMeasure ||
+      value >= VALUE_MAX ||
+      (isPartOfWord && name === null && unit !== "it")
+    )
+      continue;
     const total = TOTAL.exec(rest)?.[1]?.replaceAll(",", "");
     const isOfBar = isBar && (unit === "it" || (total !== undefined && (label === "%" || nth === 0)));
     // A bar shows 0 also before it jumps to the restored step.
     if (value === 0 && isOfBar && nth > 0) continue;
-    const shape = `${words.slice(0, nth).join(" ")} [${total ?? (name === null ? next : "")}]`;
+    const shape = `${words.slice(0, nth).join(" ")} [${total ?? next}]`;
     yield { shape, name, total: total === undefined ? null : Number(total), isOfBar, value };
   }
 }

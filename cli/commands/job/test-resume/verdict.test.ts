@@ -33,7 +33,7 @@ const RESUMED: Evidence = {
 const missed = { ...stop, savedOnNotice: false };
 const SHARED = { storage: "shared", reading: "unseen" };
 const bars = (...steps: number[]) => steps.map((step) => `\r ${step}%|#  | ${step}/100 [00:10]`).join("");
-const ANEW = outputOf("step 1\nstep 2\n");
+const ANEW = outputOf("step 1 loss=0.9\nstep 2 loss=0.8\n");
 
 it.each<[string, string, Partial<Evidence>]>([
   ["reads and counts on", "passed resumed", {}],
@@ -55,7 +55,11 @@ it.each<[string, string, Partial<Evidence>]>([
     { reading: "ignored", output: outputOf("no checkpoint in runs") },
   ],
   ["fails on its save", "failed restartFailed", { next: { ...next, outcome: "failed" } }],
-  ["loads an older save", "inconclusive repeatsSteps", { output: outputOf("step 50\nstep 51\n") }],
+  [
+    "loads an older save",
+    "inconclusive repeatsSteps",
+    { output: outputOf("step 50 loss=0.4\nstep 51 loss=0.4\n") },
+  ],
   [
     "draws its bar from the start",
     "inconclusive countsAgain",
@@ -71,7 +75,7 @@ it.each<[string, string, Partial<Evidence>]>([
   [
     "prints by the clock on shared storage",
     "inconclusive unseen",
-    { ...SHARED, savesOnNotice: false, stop: missed, output: outputOf("step 2") },
+    { ...SHARED, savesOnNotice: false, stop: missed, output: outputOf("step 2 loss=0.8") },
   ],
   [
     "declares no save",
@@ -86,7 +90,7 @@ it.each<[string, string, Partial<Evidence>]>([
 });
 
 it("waits for a program that is still starting, but not for one that trains from scratch", () => {
-  expect(watchMsLeft({ ...RESUMED, reading: "unread", output: outputOf("step 0") })).toBe(Infinity);
+  expect(watchMsLeft({ ...RESUMED, reading: "unread", output: outputOf("step 0 loss=1.0") })).toBe(Infinity);
   expect(watchMsLeft({ ...RESUMED, reading: "unread", output: ANEW })).toBeLessThan(Infinity);
 });
 
