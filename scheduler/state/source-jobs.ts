@@ -35,6 +35,10 @@ function whyNotResumable(
   const job = view.job(id);
   if (job === undefined) return `there is no job ${id}`;
   if (job.removed !== undefined) return `job ${id} was removed, with its checkpoint: submit it again`;
+  const noAttempt = `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
+  // Its user should learn this before cancelling it.
+  if (!isTerminal(job.state) && attempt !== undefined && listCandidates(job, attempt).length === 0)
+    return noAttempt;
   if (!isTerminal(job.state))
     return `job ${id} is still ${job.state.kind}: wait for it to end (gpumesh job wait ${id}), or cancel it first`;
   if (awaitsReports(view, job)) {
@@ -46,7 +50,7 @@ function whyNotResumable(
   if (listCandidates(job, attempt).length === 0)
     return attempt === undefined
       ? `job ${id} ended with no marked checkpoint (gpumesh job show ${id}); ${fromScratch}`
-      : `job ${id} has no checkpoint for attempt ${attempt}; to use its newest checkpoint: --resume-from ${id}`;
+      : noAttempt;
   if (at >= retainedUntil(view, job))
     return `the checkpoint of job ${id} expired at ${formatInstant(retainedUntil(view, job))}; ${fromScratch}`;
   return whyRunIsTaken(view, first);

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { Option, type Command } from "commander";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { RESUME_FLAG } from "../../../scheduler/model/job/rerun-line.ts";
@@ -91,12 +92,20 @@ function listSettings({ set = [], checkpoint, checkpointMark }: RerunFlags): rea
 
 /** The first try finds the faults while the job still runs. Only a resume has to wait for its end. */
 async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOptions): Promise<Submitted> {
+  const syntax = spawnSync("sh", ["-nc", `: ${request.resumeArgs ?? ""}`], { encoding: "utf8" });
+  if (syntax.status) throw new CliError(`--resume-args are shell text: ${syntax.stderr.trim()}`, EXIT.usage);
   const early = await mesh.rerun(id, request).catch((error: unknown) => {
     if (error instanceof ApiError && error.message.includes(`gpumesh job wait ${id}`)) return null;
     throw error;
   });
   if (early?.kind === "faults") return early;
-  if (!hasEnded(await mesh.job(id))) {
+  const job = await mesh.job(id);
+  if (!hasEnded(job)) {
+    if (early === null && !job.checkpoint?.savedAtMs && !job.checkpoint?.shared)
+      throw new CliError(
+        `job ${id} has no checkpoint yet, and runs on: try again after its first save`,
+        EXIT.failed,
+      );
     await mesh.cancel(id);
     note(
       cli,
