@@ -23,6 +23,6 @@ export function placeholderGuard(line: string): string {
   const folder = OPTIONAL_DIRECTORY.exec(line)?.[1];
   if (folder === undefined) return "";
   const hasFiles = `[ -n "$(find ${folder}/ -type f 2>/dev/null | head -n 1)" ]`;
-  const warning = `gpumesh: warning: the job starts in an empty folder, because gpumesh has created %s on this node for a mount. If it holds your project, run there: chmod u-s,-t %s\\n`;
+  const warning = `gpumesh: warning: the job starts in an empty folder, because gpumesh has created %s on this node for a mount. If it holds your project, have its owner run there: chmod u-s,go-w,-t %s\\n`;
   return `${placeholderTest(folder)} && { ! ${hasFiles} || printf '${warning}' ${folder} ${folder} >&2; } || `;
 }
