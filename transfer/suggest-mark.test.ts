@@ -5,13 +5,14 @@ import { suggestMark } from "./suggest-mark.ts";
 /** Each file is written a second after the one before it, and a dash stands for a minute. */
 it.each([
   ["ckpt.pt train.log", "ckpt.pt"],
-  ["run/last.pt run/best.pt run/results.csv run/plot.png", "run/last.pt"],
+  ["run/last.pt run/best.pt run/results.csv run/plot.png", "**/last.pt"],
   ["epoch=8-step=90.ckpt - epoch=9-step=100.ckpt metrics.json", "epoch=*-step=*.ckpt"],
-  ["20270104-1200/epoch_9.pth - 20270104-1200/epoch_10.pth", "*-*/epoch_*.pth"],
-  ["checkpoint-5/model.safetensors checkpoint-5/rng_state.pth", "checkpoint-*/rng_state.pth"],
-  ["step-5/random_1.pkl - step-5/model.bin step-5/random_0.pkl", "step-*/random_0.pkl"],
-  ["step-5/random_0.pkl step-5/random_1.pkl", "step-*/random_1.pkl"],
-  ["a[1]/model.h5", "a?*?/model.h5"],
+  ["20270104-1200/epoch_9.pth - 20270104-1200/epoch_10.pth", "**/epoch_*.pth"],
+  ["checkpoint-5/model.safetensors checkpoint-5/rng_state.pth", "**/checkpoint-*/rng_state.pth"],
+  ["step-5/random_1.pkl - step-5/model.bin step-5/random_0.pkl", "**/step-*/random_0.pkl"],
+  ["step-5/random_0.pkl step-5/random_1.pkl", "**/step-*/random_1.pkl"],
+  ["p3l4gs2x/checkpoints/model[a].h5", "**/model?a?.h5"],
+  ["model_4999.pth inference/predictions.pth eval/050.pth", "model_*.pth"],
   ["config.json best.pt", undefined],
 ])("after %s, suggests %s", (writes, pattern) => {
   let changedAtMs = 0;

@@ -5,6 +5,9 @@ import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "./save-n
 /** Two saves are further apart, and the ranks of one are mostly closer. */
 const SAME_SAVE_MS = 3_000;
 
+/** Programs store predictions and samples in the formats of weights too. */
+const OUTPUT = /(?:^|[/_-])(?:eval|inference|predictions?|samples?)(?:[/_.]|$)/i;
+
 interface SavedFile {
   /** Relative to the checkpoint directory. */
   readonly path: string;
@@ -23,7 +26,9 @@ export function suggestMark(files: readonly SavedFile[]): string | undefined {
       (WEIGHTS.test(path) ||
         (size >= NO_SAVE_BYTES_MAX && mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path))),
   );
-  const periodic = weights.filter(({ path }) => !RESULT.test(path));
+  const saves = weights.filter(({ path }) => !RESULT.test(path) && !OUTPUT.test(path));
+  const withEndings = saves.filter(({ path }) => WEIGHTS.test(path));
+  const periodic = withEndings.length > 0 ? withEndings : saves;
   const last = periodic.toSorted((a, b) => a.changedAtMs - b.changedAtMs || compareNames(a, b)).at(-1);
   if (last === undefined) return undefined;
   const [folder, name] = [dirname(last.path), basename(last.path)];
@@ -37,7 +42,10 @@ export function suggestMark(files: readonly SavedFile[]): string | undefined {
     (other) => other !== last && toSeries(other.path) === series && isOfSameSave(other),
   );
   const own = isFixed && /\d/.test(folder) ? withoutWildcards(name) : toSeries(withoutWildcards(name));
-  return folder === "." ? own : `${toSeries(withoutWildcards(folder))}/${own}`;
+  if (folder === ".") return own;
+  // A restart may save below a new name, such as a time or a tracker's random id. Only a step's folder keeps its form.
+  const step = /^(?:\p{L}+[-_=.])*\d+$/u.test(basename(folder)) ? `${toSeries(basename(folder))}/` : "";
+  return `**/${step}${own}`;
 }
 
 function compareNames(one: SavedFile, other: SavedFile): number {

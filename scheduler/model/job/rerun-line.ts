@@ -27,6 +27,8 @@ export function formatRerun(job: number, { from, checkpoint, checkpointMark, res
   return [
     `gpumesh job rerun ${job}${typeof from === "number" ? `@${from}` : ""} --cancel`,
     ...(from === null ? [] : ["--resume"]),
-    ...options.flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${shellWord(value)}`)),
+    ...options.flatMap(([name, value]) =>
+      value === undefined ? [] : `--${name} ${value === RESUME_FLAG ? `'${value}'` : shellWord(value)}`,
+    ),
   ].join(" ");
 }

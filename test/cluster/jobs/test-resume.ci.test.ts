@@ -14,7 +14,7 @@ const ON_NOTICE = "--upload --saves-on-notice";
 
 let mesh: TestMesh;
 beforeAll(async () => {
-  mesh = await TestMesh.start({ daemons: 1, slots: 8 });
+  mesh = await TestMesh.start({ daemons: 1, slots: 10 });
   chmodSync(mesh.dir, 0o755);
 });
 afterAll(() => mesh?.stop());
@@ -93,6 +93,20 @@ it.concurrent("the printed commands and the program's flag lead to a job that pa
   expect(Number.parseInt((await gpumesh(`job logs ${third} --attempt 1`)).stdout, 10)).toBeGreaterThan(3);
   const states = await Promise.all([first, second].map(async (id) => (await mesh.client.job(id)).state));
   expect(states).toEqual(["cancelled", "cancelled"]);
+});
+
+it.concurrent("a job on shared storage is offered a mark too", async ({ expect }) => {
+  const id = await train("--no-upload", LOAD, `${SAVE}; sleep 2`);
+  const { stdout } = await gpumesh(`job test-resume ${id} --yes -o json`);
+  const command = `gpumesh job rerun ${id} --cancel --resume --checkpoint-mark last.ckpt`;
+  expect(JSON.parse(stdout)).toMatchObject({ cause: "undeclared", command });
+});
+
+it.concurrent("a rerun that cannot work leaves its job running", async ({ expect }) => {
+  const id = await train("--upload", ":", "sleep 1");
+  for (const words of [`${id}@2`, `${id} --resume`, `${id} --resume-args="a`])
+    expect((await gpumesh(`job rerun ${words} --cancel`)).code).not.toBe(0);
+  expect((await mesh.client.job(id)).state).toBe("running");
 });
 
 /** Resolves once the job is at its third step. */

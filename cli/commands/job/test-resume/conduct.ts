@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import { suggestMark } from "../../../../transfer/suggest-mark.ts";
 import { hasEnded, type Attempt, type Job, type Mesh } from "../../../client/client.ts";
 import { pause } from "../../../client/pause.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
@@ -131,14 +130,4 @@ async function readOutput(
     );
   };
   return parseOutput({ stdout: await read("stdout"), stderr: await read("stderr") });
-}
-
-/** A value for `--checkpoint-mark`, by the job's newest snapshot; undefined if it needs none, or if none is known. */
-export async function findMark(
-  { mesh, id }: Pick<Test, "mesh" | "id">,
-  { stop, storage, savesOnNotice }: Evidence,
-): Promise<string | undefined> {
-  if (stop.declared || savesOnNotice || storage !== "replicated" || !stop.savedBytes) return undefined;
-  const { files } = await mesh.jobFiles(id, { checkpoint: true });
-  return suggestMark(files);
 }

@@ -26,7 +26,9 @@ export function findNextStep(
   if (NOT_RESUMED.has(cause)) {
     const from = storage === "replicated" && stop.savedBytes ? attempt + 1 : "newest";
     const mark = checkpointMark ?? marks.given;
-    const path = mark && (/\*[^/]*$/.test(dirname(mark)) ? "$GPUMESH_RESUME_DIR" : "$GPUMESH_RESUME_FILE");
+    const path =
+      mark &&
+      (/(?:^|\/)[^*/]*\*[^*/]*$/.test(dirname(mark)) ? "$GPUMESH_RESUME_DIR" : "$GPUMESH_RESUME_FILE");
     const withPath = path ? `, and keep ${path} only if it takes the save's path` : "";
     return {
       purpose: `To continue from the save, put the program's own flag in place of ${RESUME_FLAG}${withPath}:`,

@@ -56,12 +56,13 @@ async function suggestNextStep(
   evidence: Evidence,
   verdict: Verdict,
 ): Promise<NextStep | null> {
-  const spec = JSON.parse((await mesh.job(id)).specJson) as JobSpec;
+  const job = await mesh.job(id);
+  const spec = JSON.parse(job.specJson) as JobSpec;
   if (!canRerun(spec) || spec.checkpoint === undefined) return null;
-  const { findMark } = await import("./conduct.ts");
+  const { findMark } = await import("./find-mark.ts");
   return findNextStep(id, evidence, verdict, {
     given: spec.checkpointMark,
-    suggested: await findMark({ mesh, id }, evidence),
+    suggested: await findMark(mesh, job, evidence),
   });
 }
 
