@@ -26,6 +26,13 @@ it.each([
     { "a/1.pt": 90_000, "b/1.pt": 10 },
     "b/1.pt",
   ],
+  ["no later save than those of that job", { ...shared, attempt: 0, at: 1 }, { "a/1.pt": 10 }, null],
+  [
+    "no cut save in a step's folder",
+    { ...shared, attempt: 0 },
+    { "step-1/a.pt": 90_000, "step-2/a.pt": 10 },
+    "step-1/a.pt",
+  ],
   ["no save that a guess has cut off", replicated, { "a/1.pt": 90_000, "a/2.pt": 10 }, "a/1.pt"],
 ])("a resumed job gets %s", async (_, from, files, expected) => {
   const folder = temporaryFolder();

@@ -17,16 +17,30 @@ export async function findMarkedFile(
   const recorded = from?.markPath !== undefined && isNamed(from.markPath) ? from.markPath : undefined;
   if (recorded !== undefined && !isShared) return recorded;
   const listing = await listChangingDirectory({ ...directory, pids: () => [] }, signal);
-  // Shared storage may hold the saves of other runs. Only a job that resumes another may take one that it has not marked.
-  const sinceMs = isShared && recorded === undefined && from?.attempt !== 0 ? (from?.at ?? Infinity) : 0;
+  const isOwn = (changedAtMs: number): boolean => {
+    if (!isShared || recorded !== undefined) return true;
+    // Other runs may save there too. An attempt reports late, and a job that is resumed has written nothing after its end.
+    return from?.attempt === 0 ? changedAtMs <= from.at : changedAtMs > (from?.at ?? Infinity);
+  };
   const matches = listing
     .map((entry) => ({ ...entry, path: shownPath(entry.path) }))
-    .filter(({ kind, path, ctimeMs }) => kind !== "folder" && ctimeMs > sinceMs && isNamed(path))
+    .filter(({ kind, path, mtimeMs }) => kind !== "folder" && isOwn(Math.floor(mtimeMs)) && isNamed(path))
     .toSorted((a, b) => b.mtimeMs - a.mtimeMs || b.path.localeCompare(a.path, "en", { numeric: true }));
   if (recorded !== undefined && matches.some(({ path }) => path === recorded)) return recorded;
   const [newest, older] = matches;
   // No mark vouches for it, and a kill may have cut it off.
   const isCut =
-    newest && older && dirname(newest.path) === dirname(older.path) && isShort(newest.size, older.size);
+    newest &&
+    older &&
+    findRunFolder(newest.path) === findRunFolder(older.path) &&
+    isShort(newest.size, older.size);
   return (isCut ? older : newest)?.path ?? null;
+}
+
+/** The folder with all saves of a run. Another run may have a larger model. */
+function findRunFolder(path: string): string {
+  return dirname(path).replace(
+    /(?:^|\/)(?:[^/]*(?:step|epoch|iter|checkpoint|ckpt|save)[^/]*)?\d+(?:\/.*)?$/i,
+    "",
+  );
 }

@@ -87,7 +87,7 @@ export class SharedDirectories {
       place,
       0,
       at,
-      findOwnMatch(entry, listing, watch?.named) ?? watch?.named?.path,
+      findOwnMatch(entry, listing, watch?.named),
       hasLabels ? { ...declared, files: listNewestWeights(listing) } : unlabelled,
     );
     if (hasLabels && unfinished !== "") await warnJob(this.#mesh, entry, "unfinishedSave", unfinished);

@@ -73,11 +73,11 @@ export function checkSharedSave(
   };
 }
 
-/** The newest whole file of the job's named mark that this attempt has written; undefined for none. */
+/** The named file of the attempt's newest save, unless a stop or a crash may have cut it off: then that of the one before. */
 export function findOwnMatch(
   entry: Entry,
   listing: readonly ListedFile[],
-  named?: Pick<NamedMark, "namedBytes">,
+  named?: Pick<NamedMark, "namedBytes" | "path">,
 ): string | undefined {
   const { checkpointMark } = entry.spec;
   if (checkpointMark === undefined) return undefined;
@@ -86,7 +86,9 @@ export function findOwnMatch(
       ({ path, ctimeMs }) => ctimeMs > entry.attempt.placedAt && matchesGlob(path, normalize(checkpointMark)),
     )
     .toSorted((a, b) => b.ctimeMs - a.ctimeMs);
-  return (newest && mayBeCut(entry, newest, named?.namedBytes) ? older : newest)?.path;
+  const bytesBefore = older?.size ?? named?.namedBytes;
+  const isWhole = newest && !mayBeCut(entry, newest, bytesBefore) && !isShort(newest.size, bytesBefore);
+  return isWhole ? newest.path : (older ?? named)?.path;
 }
 
 /** Whether the named file was being written when its savers failed or were ended, or a handler has left it short. */
