@@ -137,3 +137,12 @@ it.each<[string, (step: number, kept: number) => string]>([
       .join("");
   expect(compare(run(0), run(5)).counting).toBe("restarts");
 });
+
+it("lets a lower count begin again beside the steps, but not a higher one", () => {
+  const print = (process: number, total: number): string =>
+    range(1, 6)
+      .map((nth) => `iterations ${process + nth}\ntotal_timesteps ${(total + nth) ** 2 * 99}\n`)
+      .join("");
+  expect(compare(print(0, 0), print(0, 5)).counting).toBe("continues");
+  expect(compare(print(0, 0), print(5, 0)).counting).toBe("restarts");
+});
