@@ -6,7 +6,10 @@ import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "./save-n
 const SAME_SAVE_MS = 3_000;
 
 /** Programs store predictions and samples in the formats of weights too. */
-const OUTPUT = /(?:^|[/_-])(?:eval|inference|predictions?|samples?)(?:[/_.]|$)/i;
+const OUTPUT = /(?:^|\/)(?:eval|evaluations|inference|predictions?|samples?)[/.]/i;
+/** Archives hold the saves of some frameworks, however small. */
+const ARCHIVE = /\.(?:zip|msgpack)$/;
+const SHARE_OF_LARGEST_MIN = 0.1;
 
 interface SavedFile {
   /** Relative to the checkpoint directory. */
@@ -16,7 +19,7 @@ interface SavedFile {
 }
 
 /**
- * A value for `--checkpoint-mark`: the pattern of the weights that were written last; undefined without any. A small file
+ * A value for `--checkpoint-mark`: the pattern of the large file of weights that was written last; undefined without any. A small file
  * after them would do too, but programs also write those without a save.
  */
 export function suggestMark(files: readonly SavedFile[]): string | undefined {
@@ -24,11 +27,13 @@ export function suggestMark(files: readonly SavedFile[]): string | undefined {
     ({ path, size }) =>
       size > 0 &&
       (WEIGHTS.test(path) ||
+        ARCHIVE.test(path) ||
         (size >= NO_SAVE_BYTES_MAX && mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path))),
   );
   const saves = weights.filter(({ path }) => !RESULT.test(path) && !OUTPUT.test(path));
-  const withEndings = saves.filter(({ path }) => WEIGHTS.test(path));
-  const periodic = withEndings.length > 0 ? withEndings : saves;
+  // Settings and statistics have such endings too, and may be written only once.
+  const bytesMin = SHARE_OF_LARGEST_MIN * saves.reduce((most, { size }) => Math.max(most, size), 0);
+  const periodic = saves.filter(({ size }) => size >= bytesMin);
   const last = periodic.toSorted((a, b) => a.changedAtMs - b.changedAtMs || compareNames(a, b)).at(-1);
   if (last === undefined) return undefined;
   const [folder, name] = [dirname(last.path), basename(last.path)];
@@ -44,8 +49,11 @@ export function suggestMark(files: readonly SavedFile[]): string | undefined {
   const own = isFixed && /\d/.test(folder) ? withoutWildcards(name) : toSeries(withoutWildcards(name));
   if (folder === ".") return own;
   // A restart may save below a new name, such as a time or a tracker's random id. Only a step's folder keeps its form.
-  const step = /^(?:\p{L}+[-_=.])*\d+$/u.test(basename(folder)) ? `${toSeries(basename(folder))}/` : "";
-  return `**/${step}${own}`;
+  const isStep = /^(?:\p{L}+[-_=.])*\d+$/u.test(basename(folder));
+  const parent = toSeries(withoutWildcards(basename(folder)));
+  // No wildcard matches a hidden folder.
+  if (/(?:^|\/)\./.test(folder)) return `${toSeries(withoutWildcards(folder))}/${own}`;
+  return isStep || own.startsWith("*.") ? `**/${parent}/${own}` : `**/${own}`;
 }
 
 function compareNames(one: SavedFile, other: SavedFile): number {

@@ -55,8 +55,8 @@ const UNLISTED = `epoch=0
 while :; do
   epoch=$((epoch + 1)); echo "$epoch/900 loss 0.$((9000 - epoch))"; sleep 5
   mkdir -p runs/save-$epoch
-  head -c 2000000 /dev/zero >runs/save-$epoch/model.pt
   echo $epoch >runs/save-$epoch/state.pt
+  head -c 2000000 /dev/zero >runs/save-$epoch/model.pt
 done`;
 
 it.concurrent("the printed commands and the program's flag lead to a job that passes", async ({ expect }) => {
