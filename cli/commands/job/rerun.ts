@@ -101,9 +101,9 @@ async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOption
   if (early?.kind === "faults") return early;
   const job = await mesh.job(id);
   if (!hasEnded(job)) {
-    if (early === null && !job.checkpoint?.savedAtMs && !job.checkpoint?.shared)
+    if (early === null && !job.checkpoint?.savedAtMs)
       throw new CliError(
-        `job ${id} has no checkpoint yet, and runs on: try again after its first save`,
+        `job ${id} has no checkpoint yet, and runs on: try again once gpumesh job show ${id} names one`,
         EXIT.failed,
       );
     await mesh.cancel(id);
