@@ -138,11 +138,12 @@ it.each<[string, (step: number, kept: number) => string]>([
   expect(compare(run(0), run(5)).counting).toBe("restarts");
 });
 
-it("lets a lower count begin again beside the steps, but not a higher one", () => {
+it("trusts neither of two counts of steps if one begins again", () => {
   const print = (process: number, total: number): string =>
     range(1, 6)
       .map((nth) => `iterations ${process + nth}\ntotal_timesteps ${(total + nth) ** 2 * 99}\n`)
       .join("");
-  expect(compare(print(0, 0), print(0, 5)).counting).toBe("continues");
+  expect(compare(print(0, 0), print(0, 5)).counting).toBe("restarts");
+  expect(compare(print(0, 0), print(5, 5)).counting).toBe("continues");
   expect(compare(print(0, 0), print(5, 0)).counting).toBe("restarts");
 });

@@ -79,10 +79,9 @@ function compare(before: Series, after: Series | undefined): Counter["counting"]
 function contradicts(restarting: Series, continuing: Series): boolean {
   if (restarting.name === "epoch") return true;
   if (continuing.values.length === 1 || rank(continuing) === 3) return false;
-  if (rank(continuing) === 0) return true;
+  if (rank(continuing) === 0 || restarting.name !== null) return true;
   if (continuing.shape.startsWith(toPrefix(restarting))) return restarting.total === null;
-  // The higher count measures the training. A lower one may count within a process, or within an evaluation.
-  return isPlain(restarting) && readLast(restarting) >= readLast(continuing);
+  return restarting.total !== null && readLast(restarting) >= readLast(continuing);
 }
 
 /** The beginning of the shapes of the later numbers in its lines. */

@@ -15,7 +15,7 @@ const TOKEN = /(\d{1,3}(?:,\d{3})+(?!\d)|\d+(?:\.\d+)?(?:e[-+]?\d+)?|\b(?:nan|in
 const BAR = /%\s*\||[\u2500-\u259F]{3}|\[[=>.# -]{5,}\]|\dit \[/;
 const TOTAL = /^\s*(?:\/|of )\s*(\d{1,3}(?:,\d{3})+|\d+)/;
 const EPOCH = /^(?:epochs?|ep)$/;
-const STEP = /^(?:(?:time)?steps?|it|iters?|iterations?|batch|batches)$/;
+const STEP = /^(?:(?:time)?steps?|it|iters?|iterations?|update|batch|batches)$/;
 /** A clock or a metric may rise evenly too, and goes on after a start from the weights alone. */
 const MEASURE =
   /time(?!steps)|^(?:t|ts|eta|elapsed|took|secs?|seconds|acc|accuracy|correct|loss|score|top|best|reward|mem|memory|pid)$/;
