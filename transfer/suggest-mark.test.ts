@@ -15,6 +15,7 @@ it.each([
   ["model_4999.pth inference/predictions.pth eval/050.pth", "model_*.pth"],
   ["sample_run/.ckpt/last.pt", "sample_run/.ckpt/last.pt"],
   ["checkpoints/0010000.pt", "**/checkpoints/*.pt"],
+  ["args.pkl train_cache.pt step-5.msgpack val_predictions.npy", "step-*.msgpack"],
   ["config.json best.pt", undefined],
 ])("after %s, suggests %s", (writes, pattern) => {
   let changedAtMs = 0;
@@ -22,14 +23,6 @@ it.each([
     .split(" ")
     .map((path) => ({ path, size: 10, changedAtMs: (changedAtMs += path === "-" ? 60_000 : 1_000) }));
   expect(suggestMark(files)).toBe(pattern);
-});
-
-it("suggests no small file beside a large save", () => {
-  const files = [
-    { path: "step-5.msgpack", size: 5e5, changedAtMs: 1 },
-    { path: "args.pkl", size: 300, changedAtMs: 2 },
-  ];
-  expect(suggestMark(files)).toBe("step-*.msgpack");
 });
 
 it("takes rows in a folder of logs for no save, unlike other files there", () => {

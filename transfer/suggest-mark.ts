@@ -6,10 +6,9 @@ import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "./save-n
 const SAME_SAVE_MS = 3_000;
 
 /** Programs store predictions and samples in the formats of weights too. */
-const OUTPUT = /(?:^|\/)(?:eval|evaluations|inference|predictions?|samples?)[/.]/i;
+const OUTPUT = /(?:^|\/)(?:eval|inference|predictions?|samples?)\/|(?:evaluation|prediction|sample)[^/]*$/i;
 /** Archives hold the saves of some frameworks, however small. */
 const ARCHIVE = /\.(?:zip|msgpack)$/;
-const SHARE_OF_LARGEST_MIN = 0.1;
 
 interface SavedFile {
   /** Relative to the checkpoint directory. */
@@ -19,7 +18,7 @@ interface SavedFile {
 }
 
 /**
- * A value for `--checkpoint-mark`: the pattern of the large file of weights that was written last; undefined without any. A small file
+ * A value for `--checkpoint-mark`: the pattern of the weights that were written last; undefined without any. A small file
  * after them would do too, but programs also write those without a save.
  */
 export function suggestMark(files: readonly SavedFile[]): string | undefined {
@@ -30,10 +29,7 @@ export function suggestMark(files: readonly SavedFile[]): string | undefined {
         ARCHIVE.test(path) ||
         (size >= NO_SAVE_BYTES_MAX && mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path))),
   );
-  const saves = weights.filter(({ path }) => !RESULT.test(path) && !OUTPUT.test(path));
-  // Settings and statistics have such endings too, and may be written only once.
-  const bytesMin = SHARE_OF_LARGEST_MIN * saves.reduce((most, { size }) => Math.max(most, size), 0);
-  const periodic = saves.filter(({ size }) => size >= bytesMin);
+  const periodic = weights.filter(({ path }) => !RESULT.test(path) && !OUTPUT.test(path));
   const last = periodic.toSorted((a, b) => a.changedAtMs - b.changedAtMs || compareNames(a, b)).at(-1);
   if (last === undefined) return undefined;
   const [folder, name] = [dirname(last.path), basename(last.path)];
