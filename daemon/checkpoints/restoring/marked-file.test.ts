@@ -26,7 +26,14 @@ it.each([
     { "a/1.pt": 90_000, "b/1.pt": 10 },
     "b/1.pt",
   ],
-  ["no later save than those of that job", { ...shared, attempt: 0, at: 1 }, { "a/1.pt": 10 }, null],
+  [
+    "no later save than that job's",
+    { ...shared, attempt: 0, at: 100_000 },
+    { "a/1.pt": 10, "b/1.pt": 10 },
+    "a/1.pt",
+  ],
+  ["that save after it was overwritten", { ...shared, attempt: 0, at: 1 }, { "a/1.pt": 10 }, "a/1.pt"],
+  ["no larger save of another numbered run", replicated, { "1/a.pt": 90_000, "2/a.pt": 10 }, "2/a.pt"],
   [
     "no cut save in a step's folder",
     { ...shared, attempt: 0 },

@@ -1,8 +1,9 @@
-import { dirname, matchesGlob, normalize } from "node:path";
+import { matchesGlob, normalize } from "node:path";
+import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { listChangingDirectory } from "../shared-storage/shared-changes.ts";
-import { isShort } from "../watching/named-marks.ts";
+import { looksCutOff } from "../shared-storage/shared-save.ts";
 
 /** The named file of the save from which an attempt resumes, relative to its checkpoint directory; null for none. */
 export async function findMarkedFile(
@@ -17,30 +18,24 @@ export async function findMarkedFile(
   const recorded = from?.markPath !== undefined && isNamed(from.markPath) ? from.markPath : undefined;
   if (recorded !== undefined && !isShared) return recorded;
   const listing = await listChangingDirectory({ ...directory, pids: () => [] }, signal);
-  const isOwn = (changedAtMs: number): boolean => {
-    if (!isShared || recorded !== undefined) return true;
-    // Other runs may save there too. An attempt reports late, and a job that is resumed has written nothing after its end.
-    return from?.attempt === 0 ? changedAtMs <= from.at : changedAtMs > (from?.at ?? Infinity);
-  };
   const matches = listing
     .map((entry) => ({ ...entry, path: shownPath(entry.path) }))
-    .filter(({ kind, path, mtimeMs }) => kind !== "folder" && isOwn(Math.floor(mtimeMs)) && isNamed(path))
+    .filter(({ kind, path }) => kind !== "folder" && isNamed(path))
     .toSorted((a, b) => b.mtimeMs - a.mtimeMs || b.path.localeCompare(a.path, "en", { numeric: true }));
   if (recorded !== undefined && matches.some(({ path }) => path === recorded)) return recorded;
-  const [newest, older] = matches;
-  // No mark vouches for it, and a kill may have cut it off.
-  const isCut =
-    newest &&
-    older &&
-    findRunFolder(newest.path) === findRunFolder(older.path) &&
-    isShort(newest.size, older.size);
-  return (isCut ? older : newest)?.path ?? null;
+  const own = isShared && recorded === undefined ? selectOwn(matches, from) : matches;
+  return own.find((file, nth) => nth > 0 || !looksCutOff(file, own[1]))?.path ?? null;
 }
 
-/** The folder with all saves of a run. Another run may have a larger model. */
-function findRunFolder(path: string): string {
-  return dirname(path).replace(
-    /(?:^|\/)(?:[^/]*(?:step|epoch|iter|checkpoint|ckpt|save)[^/]*)?\d+(?:\/.*)?$/i,
-    "",
+/** Other runs may have saved on shared storage too, so its files count only by the last write that the job has reported. */
+function selectOwn<File extends { readonly mtimeMs: number }>(
+  files: readonly File[],
+  from: CheckpointRecord | undefined,
+): readonly File[] {
+  if (from === undefined) return [];
+  const { earlier = [], later = [] } = Object.groupBy(files, ({ mtimeMs }) =>
+    Math.floor(mtimeMs) <= from.at ? "earlier" : "later",
   );
+  // A job that is resumed has written nothing after its end, unless a successor has overwritten its save. An attempt reports late.
+  return from.attempt === 0 && earlier.length > 0 ? earlier : later;
 }

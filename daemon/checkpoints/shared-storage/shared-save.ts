@@ -1,4 +1,4 @@
-import { basename, matchesGlob, normalize } from "node:path";
+import { basename, dirname, matchesGlob, normalize } from "node:path";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
@@ -12,6 +12,7 @@ import type { ListedFile } from "./list-files.ts";
 import { mayHaveSaved } from "../../../scheduler/model/job/savers.ts";
 
 const FILES_NAMED_MAX = 5;
+const STEP_FOLDER = /\/[^/]*(?:step|epoch|iter|checkpoint|ckpt|save)[^/]*\d(?:\/.*)?$/i;
 
 type Entry = Pick<AssignedEntry, "spec" | "attempt" | "exits" | "notice" | "savers">;
 
@@ -86,9 +87,21 @@ export function findOwnMatch(
       ({ path, ctimeMs }) => ctimeMs > entry.attempt.placedAt && matchesGlob(path, normalize(checkpointMark)),
     )
     .toSorted((a, b) => b.ctimeMs - a.ctimeMs);
-  const bytesBefore = older?.size ?? named?.namedBytes;
-  const isWhole = newest && !mayBeCut(entry, newest, bytesBefore) && !isShort(newest.size, bytesBefore);
-  return isWhole ? newest.path : (older ?? named)?.path;
+  if (newest === undefined) return named?.path;
+  const hasSettled = newest.path === named?.path && newest.size === named.namedBytes;
+  const isCut = !hasSettled && (mayBeCut(entry, newest, named?.namedBytes) || looksCutOff(newest, older));
+  return (isCut ? (named ?? older) : newest)?.path;
+}
+
+/** Whether a named file without a mark is shorter than the one before it in its run. Another run may have a larger model. */
+export function looksCutOff(
+  file: Pick<ListedFile, "path" | "size">,
+  before: typeof file | undefined,
+): boolean {
+  const findRun = (path: string): string => dirname(`./${path}`).replace(STEP_FOLDER, "");
+  return (
+    before !== undefined && findRun(file.path) === findRun(before.path) && isShort(file.size, before.size)
+  );
 }
 
 /** Whether the named file was being written when its savers failed or were ended, or a handler has left it short. */
