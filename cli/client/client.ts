@@ -42,7 +42,8 @@ import { sweepCalls, type SweepCalls } from "./calls/sweep-calls.ts";
 import { jobPages, type JobList, type JobsOptions } from "./job-pages.ts";
 import type { LogPiece } from "./log-piece.ts";
 import { StreamedCommand, type CommandOptions, type ExecOptions, type UserCommand } from "./user-command.ts";
-import { hasEnded, watchJob } from "./watch-job.ts";
+import { hasEnded } from "./has-ended.ts";
+import { watchJob } from "./watch-job.ts";
 
 export { ApiError, type ApiErrorCode } from "./api-error.ts";
 export {
@@ -67,7 +68,7 @@ export type { RerunOptions, SubmitOptions, Submitted, SubmittedTogether } from "
 export type { SubmittedSweep, SweepList, SweepOptions } from "./calls/sweep-calls.ts";
 export { MeshUnreachable, type TriedAddress } from "./mesh-unreachable.ts";
 export type { CommandOptions, ExecOptions, UserCommand } from "./user-command.ts";
-export { hasEnded } from "./watch-job.ts";
+export { hasEnded } from "./has-ended.ts";
 export type { Fault };
 export type { Attempt__Output as Attempt } from "../../proto/gen/gpumesh/v1/Attempt.ts";
 export type { AttemptPart__Output as AttemptPart } from "../../proto/gen/gpumesh/v1/AttemptPart.ts";

@@ -8,7 +8,8 @@ import type { Connection } from "./connection.ts";
 import type { LogPiece, LogStreamName } from "./log-piece.ts";
 import { merge } from "./merge.ts";
 import { isOver, readLog, type LogSource, type LogTarget } from "./read-log.ts";
-import { hasEnded, watchJob } from "./watch-job.ts";
+import { hasEnded } from "./has-ended.ts";
+import { watchJob } from "./watch-job.ts";
 
 export interface LogsOptions {
   /** Continue until the job has ended, through all its attempts. Default: end with the output that exists now. */

@@ -5,7 +5,7 @@ import { BrokenCall } from "./broken-call.ts";
 import type { LogPiece, LogStreamName } from "./log-piece.ts";
 import { retryDelayMs, pause } from "./pause.ts";
 import { tailStart } from "./tail-start.ts";
-import { hasEnded } from "./watch-job.ts";
+import { hasEnded } from "./has-ended.ts";
 
 /** One stream of one command of one attempt. */
 export interface LogTarget {

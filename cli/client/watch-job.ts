@@ -1,14 +1,8 @@
 import type { Job__Output as Job } from "../../proto/gen/gpumesh/v1/Job.ts";
 import { BrokenCall } from "./broken-call.ts";
 import type { Connection } from "./connection.ts";
+import { hasEnded } from "./has-ended.ts";
 import { Retrying } from "./retrying.ts";
-
-const TERMINAL_STATES: ReadonlySet<string> = new Set(["succeeded", "failed", "cancelled"]);
-
-/** True for a job that can never run again. */
-export function hasEnded(job: Pick<Job, "state">): boolean {
-  return TERMINAL_STATES.has(job.state);
-}
 
 /**
  * Yields the job now and after each change until it has ended, however many streams break. A new stream does not repeat
