@@ -99,6 +99,7 @@ const refusals: readonly (readonly [RegExp, RegExp])[] = [
   [/shell .*--gpus/, /no node of pool default has any/],
   [/shell --gpu /, /pool research has no node yet/],
   [/simulate queue/, /has no job that ran on GPUs/],
+  [/RESUME_FLAG/, /replace RESUME_FLAG/],
   [/job rerun .*--resume/, /submitted without --checkpoint/],
   [/job test-resume/, /has no checkpoint directory/],
   [/--resume-from s3/, /cannot resume from s3/],

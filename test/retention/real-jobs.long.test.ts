@@ -66,7 +66,7 @@ it("keeps a real daemon's disk below its limit, and the daemon at its size", asy
   const models = ids.filter((_, n) => (n < JOBS / 5 ? n : n - JOBS / 5) % MODEL_EVERY === 0);
   expect(models).toHaveLength(JOBS / MODEL_EVERY);
   for (const id of models)
-    expect(existsSync(join(daemon.folder, `jobs/${id}.1/work/model.pt`)), `the model of job ${id}`).toBe(
+    expect(existsSync(join(daemon.folder, `jobs/${id}.1/code/work/model.pt`)), `the model of job ${id}`).toBe(
       true,
     );
   await expect(mesh.log(first[0] ?? 0)).rejects.toThrow(

@@ -90,7 +90,7 @@ async function train(keep: number) {
   await mesh.until(async () => (await mesh.client.jobFileDigests(id, file)).length > 0, "the digests");
   const daemon = mesh.daemon(file.node);
   const get = () => gpumesh("job", "files", "get", String(id), "model", "--to", join(mesh.dir, `got${id}`));
-  return { id, daemon, get, model: join(daemon.folder, `jobs/${id}.${attempt}/model`) };
+  return { id, daemon, get, model: join(daemon.folder, `jobs/${id}.${attempt}/code/model`) };
 }
 
 it("a damaged result comes from its other holder, and is repaired after a read or by the audit", async () => {
