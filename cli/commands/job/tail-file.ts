@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiError } from "../../client/api-error.ts";
 import type { Job, JobFile, Mesh } from "../../client/client.ts";
-import { hasEnded } from "../../client/has-ended.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { note, print, type Cli } from "../../cli.ts";
 
 const FIRST_LOOK_BYTES = 65_536;
 const LOOK_EVERY_MS = 1_000;
 const LINE_FEED = 10;
+const ENDED: ReadonlySet<string> = new Set(["succeeded", "failed", "cancelled"]);
 
 export interface TailOptions {
   readonly lines: number;
@@ -50,7 +50,7 @@ export async function tailFile(
   while (!signal.aborted) {
     // Asked first: what the job wrote before its end is then still printed.
     const job = await mesh.job(id);
-    const isOver = hasEnded(job);
+    const hasEnded = ENDED.has(job.state);
     if (!isOver) {
       isOver = crossesAttempts && hasLeft(job, position.attempt);
       await printRest().catch((error: unknown) => {
@@ -58,7 +58,7 @@ export async function tailFile(
         if (isOver) {
           note(cli, `cannot read the rest of attempt ${position.attempt}: ${error.message}`);
           incomplete.push(position.attempt);
-        } else if (isOver || error.code !== "UNAVAILABLE") throw error;
+        } else if (hasEnded || error.code !== "UNAVAILABLE") throw error;
       });
     }
     const next = isOver ? await findSuccessor(mesh, job, position) : null;
@@ -66,7 +66,7 @@ export async function tailFile(
       note(cli, `attempt ${next.attempt} begins; its ${file.path} follows from the start`);
       position = next;
       isOver = false;
-    } else if (isOver) break;
+    } else if (hasEnded) break;
     else await sleep(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined);
   }
   if (incomplete.length > 0 && !signal.aborted)
