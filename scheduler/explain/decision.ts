@@ -3,7 +3,7 @@ import type { Command, PlannedPart } from "../model/command.ts";
 import type { ScalingPlan } from "../model/pool/scaling-plan.ts";
 import type { JobId, NodeId, PoolId } from "../model/ids.ts";
 import type { JobRecord, JobSpec } from "../model/job/job.ts";
-import { openDependencies } from "../state/dependencies.ts";
+import { findWaits } from "../state/dependencies.ts";
 import { newJob, submissionOf } from "../state/new-job.ts";
 import type { StateView } from "../state/state-view.ts";
 import { overlay, type PlanView, type WhatIf } from "../state/planning/what-if.ts";
@@ -73,9 +73,8 @@ export class Forecast {
 
 /** The job as it would enter the queue if it were submitted now. */
 export function asSubmitted(view: StateView, spec: JobSpec, submittedBy: string, now: number): JobRecord {
-  const waitsFor = openDependencies(view, spec.after);
   const submission = submissionOf(view, { at: now, requestId: "", submittedBy, spec });
-  return newJob(submission, waitsFor === undefined ? {} : { waitsFor });
+  return newJob(submission, findWaits(view, submission));
 }
 
 /** The queued job with another spec, without the place that may be kept for it. */

@@ -35,7 +35,7 @@ const KINDS_LISTED_MAX = 20;
  * is enough.
  */
 export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): Fault[] {
-  const broken = brokenDependency(view, spec.after);
+  const broken = brokenDependency(view, spec);
   if (broken !== null) return [{ path: "after", found: broken, allowed: "jobs that can still end that way" }];
   const pools = new Set((spec.alternatives ?? [spec]).map(({ pool }) => pool));
   const plans = [...pools].flatMap((pool) => view.cloud.plans.get(pool) ?? []);

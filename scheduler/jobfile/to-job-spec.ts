@@ -49,6 +49,7 @@ function specOf(job: NormalisedJob): JobSpec {
     nodeLabels: labelsOf(job),
     nodeNames: job.nodeNames && defined(job.nodeNames),
     hold: job.hold || undefined,
+    singleton: job.singleton || undefined,
     // A job with whole nodes shares them with no other job.
     spread: job.wholeNodes ? undefined : job.spread,
     limits: given(job.resources, limitsOf),

@@ -123,8 +123,11 @@ const FEATURES = {
   diskShortages: 9,
   emptyStart: 9,
   lapsedReservations: 9,
+  poolEdits: 9,
   resumeChoice: 9,
+  singletons: 9,
   submittedFrom: 9,
+  taskDependencies: 9,
   vainPreemptions: 9,
 } as const;
 

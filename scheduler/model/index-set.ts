@@ -50,6 +50,12 @@ export function without(set: IndexSet, index: number): IndexSet {
   });
 }
 
+/** The indexes of `set` that none of `others` has, ascending. */
+export function* indexesOutside(set: IndexSet, others: readonly IndexSet[]): Generator<number> {
+  const excluded = new Set(others.flatMap((other) => [...indexesOf(other)]));
+  for (const index of indexesOf(set)) if (!excluded.has(index)) yield index;
+}
+
 /** As users write it, e.g. `0-9,20,30-90:10`. */
 export function formatIndexes(set: IndexSet): string {
   return set

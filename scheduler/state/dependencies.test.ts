@@ -6,7 +6,7 @@ import { TestCluster, testSpec } from "./testing/cluster.fixture.ts";
 
 type Rule = Dependency["rule"];
 
-const END_RULES = DEPENDENCY_RULES.filter((rule) => rule !== "afterstart");
+const END_RULES = DEPENDENCY_RULES.filter((rule) => rule !== "afterstart" && rule !== "aftercorr");
 
 /** How a job ends, and which rules let jobs start that wait for it. */
 interface Case {

@@ -1,9 +1,18 @@
 import { supports } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
-import { indexesOf } from "../model/index-set.ts";
-import { memberId, type JobArray } from "../model/job/job-array.ts";
-import { isTerminal, isYetToStart, type Dependency, type JobRecord } from "../model/job/job.ts";
+import { contains, indexesOf, indexSet, without } from "../model/index-set.ts";
+import { memberId, memberOf, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
+import {
+  isTerminal,
+  isYetToStart,
+  type Dependency,
+  type JobRecord,
+  type JobSpec,
+  type Submission,
+  type Wait,
+} from "../model/job/job.ts";
 import type { Sweep } from "../model/job/sweep.ts";
+import { findNamesake } from "./singleton.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";
 import { isOver, isSkipped, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
@@ -47,18 +56,49 @@ function isUndecided({ rule }: Dependency, progress: Progress | undefined): bool
   return progress === "open" || (progress === "started" && rule !== "afterstart");
 }
 
-/** The dependencies that are not decided yet; undefined if there are none. */
-export function openDependencies(
+/** The dependencies that are not decided yet. */
+export function openDependencies(view: StateView, spec: JobSpec): readonly Dependency[] {
+  return listDependencies(view, spec).filter((one) => isUndecided(one, progressOf(view, one.job)));
+}
+
+/** The field `waitsFor` of a job that enters the queue, or of a new array, which then needs `followTasks`. */
+export function findWaits(
   view: StateView,
-  after: readonly Dependency[] | undefined,
-): readonly Dependency[] | undefined {
-  const open = after?.filter((one) => isUndecided(one, progressOf(view, one.job))) ?? [];
-  return open.length === 0 ? undefined : open;
+  one: Submission & Partial<Pick<JobArray, "indexes">>,
+): { readonly waitsFor?: readonly Wait[] } {
+  const { spec, indexes } = one;
+  const ofTasks = indexes ? (spec.after ?? []).filter(({ rule }) => rule === "aftercorr") : [];
+  return withWaits([
+    ...openDependencies(view, spec).filter((other) => !ofTasks.includes(other)),
+    ...ofTasks.flatMap(({ job }) => {
+      const ruleOf = (index: number) => chooseTaskRule(view, job, index);
+      const byRule = Map.groupBy(indexesOf(indexes ?? []), ruleOf);
+      return [...byRule].map(([rule, tasks]) => ({ rule, job, indexes: indexSet(tasks) }));
+    }),
+    ...findNamesake(view, one),
+  ]);
+}
+
+function withWaits(waitsFor: readonly Wait[]): { readonly waitsFor?: readonly Wait[] } {
+  return waitsFor.length === 0 ? {} : { waitsFor };
+}
+
+/** As in Slurm, a task without a counterpart waits for the whole. */
+function chooseTaskRule(view: StateView, source: JobId, index: number): Dependency["rule"] {
+  return contains(view.array(source)?.indexes ?? [], index) ? "aftercorr" : "afterok";
+}
+
+function listDependencies(view: StateView, { after = [], member }: JobSpec): readonly Dependency[] {
+  return after.map((one) =>
+    member !== undefined && one.rule === "aftercorr"
+      ? toTaskDependency({ ...one, rule: chooseTaskRule(view, one.job, member.index) }, member.index)
+      : one,
+  );
 }
 
 /** Why the job could never run; null if it could. */
-export function brokenDependency(view: StateView, after: readonly Dependency[] = []): string | null {
-  for (const dependency of after) {
+export function brokenDependency(view: StateView, spec: JobSpec): string | null {
+  for (const dependency of listDependencies(view, spec)) {
     const { array, index } = dependency.member ?? {};
     if (array !== undefined && view.job(dependency.job)?.spec.member?.array !== array)
       return `array ${array} has no task ${index}`;
@@ -68,6 +108,8 @@ export function brokenDependency(view: StateView, after: readonly Dependency[] =
       return `afterstart takes a job or an array, but ${dependency.job} is a sweep`;
     const end = endOf(view, dependency.job);
     if (end === undefined) return `there is no job ${dependency.job}`;
+    // It is decided for each task.
+    if (dependency.rule === "aftercorr") continue;
     if (end !== "open" && !holds(dependency, end)) return neverHolds(view, dependency, end);
   }
   return null;
@@ -81,22 +123,64 @@ export function letFollow(state: State, first: JobRecord | JobArray | Sweep, at:
   const ended = [first.id];
   /** Arrays that this call cancels. Their remaining members end with them. */
   const isWhole = new Set<JobId>("together" in first ? [first.id] : []);
+  const follow = (source: JobId, only?: number): void => {
+    for (const dependent of sortDependents(state, source))
+      for (const task of followTasks(state, dependent, at, only)) ended.push(task);
+  };
   // The loop adds to this list while it runs, because a chain of jobs may be long.
   for (const id of ended) {
-    if (isWhole.has(id)) ended.push(...followedMembers(state, id));
-    isWhole.delete(id);
     const progress = progressOf(state, id);
+    if (isWhole.has(id)) ended.push(...followedMembers(state, id));
+    if (isWhole.delete(id) || (progress !== "open" && progress !== "started")) follow(id);
     if (progress === "open" || progress === undefined) continue;
     const { member, trial } = state.job(id)?.spec ?? {};
+    if (member !== undefined && progress !== "started") follow(member.array, member.index);
     if (member !== undefined) ended.push(member.array);
     if (trial !== undefined) ended.push(trial.sweep);
-    // Sorted, so that all replicas use the same order, whatever the order of their records.
-    for (const dependent of [...state.dependentsOf(id)].toSorted((a, b) => a - b)) {
+    for (const dependent of sortDependents(state, id)) {
       if (!goOn(state, { dependent, target: id, progress, at })) continue;
       ended.push(dependent);
       if (state.array(dependent) !== undefined) isWhole.add(dependent);
     }
   }
+}
+
+/** All replicas use the same order, whatever the order of their records. */
+function sortDependents(view: StateView, id: JobId): readonly JobId[] {
+  return [...view.dependentsOf(id)].toSorted((a, b) => a - b);
+}
+
+/**
+ * Decides the dependencies that only some tasks of an array have, and returns the tasks that this has cancelled.
+ *
+ * @param only the index of the only task whose counterpart may have ended
+ */
+export function followTasks(state: State, id: JobId, at: number, only?: number): readonly JobId[] {
+  const array = state.array(id);
+  if (array?.cancelled !== null || !array.waitsFor?.some(({ indexes }) => indexes)) return [];
+  const { waitsFor: before, ...others } = array;
+  const broken = new Map<number, string>();
+  const waitsFor = before.flatMap((wait) => {
+    if (wait.indexes === undefined) return wait;
+    const isOpen = (index: number): boolean => {
+      const dependency = toTaskDependency(wait, index);
+      const end = endOf(state, dependency.job) ?? "open";
+      if (end !== "open" && !holds(dependency, end)) broken.set(index, neverHolds(state, dependency, end));
+      return end === "open";
+    };
+    let { indexes } = wait;
+    if (only === undefined) indexes = indexSet(indexesOf(indexes).filter(isOpen));
+    else if (contains(indexes, only) && !isOpen(only)) indexes = without(indexes, only);
+    return indexes.length === 0 ? [] : { ...wait, indexes };
+  });
+  state.putArray({ ...others, ...withWaits(waitsFor) });
+  return [...broken].flatMap(([index, reason]) => {
+    // A task with a record of its own has taken its dependencies along.
+    const task = memberOf(array, memberId(id, index));
+    if (task === null) return [];
+    state.putJob({ ...task, state: { kind: "cancelled", endedAt: at, reason, skipped: true } });
+    return task.id;
+  });
 }
 
 /** The members without a record of their own that other jobs wait for. They end with their array. */
@@ -121,16 +205,17 @@ function goOn(state: State, { dependent, target, progress, at }: TargetProgress)
   const queued = job?.state.kind === "queued" ? job.state : null;
   if (array !== undefined && array.cancelled !== null) return false;
   const waitsFor = array?.waitsFor ?? queued?.waitsFor ?? [];
-  const isDecided = (one: Dependency): boolean => one.job === target && !isUndecided(one, progress);
+  const isDecided = (one: Wait): boolean => one.job === target && !isUndecided(one, progress);
   const own = waitsFor.filter(isDecided);
-  const asked = (array ?? job)?.spec;
-  if (asked === undefined || own.length === 0) return false;
+  const waiting = array ?? job;
+  if (waiting === undefined || own.length === 0) return false;
+  const asked = waiting.spec;
   const [broken] =
     progress === "started"
       ? []
       : own.filter((one) => !holds(one, progress)).map((one) => neverHolds(state, one, progress));
-  const left = waitsFor.filter((one) => !isDecided(one));
-  const rest = left.length === 0 ? {} : { waitsFor: left };
+  const next = own.some(({ singleton }) => singleton) ? findNamesake(state, waiting) : [];
+  const rest = withWaits([...waitsFor.filter((one) => !isDecided(one)), ...next]);
   const outcome = broken ?? pinBestTrials(state, asked);
   const isCancelled = typeof outcome === "string";
   const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
@@ -145,14 +230,16 @@ function goOn(state: State, { dependent, target, progress, at }: TargetProgress)
     });
   } else if (job !== undefined && queued !== null) {
     const { waitsFor: _, ...others } = queued;
-    const next = isCancelled ? ({ kind: "cancelled", endedAt: at, ...why } as const) : { ...others, ...rest };
-    state.putJob({ ...job, spec, state: next });
+    const moved = isCancelled
+      ? ({ kind: "cancelled", endedAt: at, ...why } as const)
+      : { ...others, ...rest };
+    state.putJob({ ...job, spec, state: moved });
   }
   return isCancelled;
 }
 
-function holds({ rule }: Dependency, end: End): boolean {
-  if (rule === "afterstart") return true;
+function holds({ rule, singleton }: Wait, end: End): boolean {
+  if (rule === "afterstart" || singleton === true) return true;
   if (end === "skipped") return false;
   return rule === "after" || (rule === "afterok") === (end === "succeeded");
 }

@@ -1,7 +1,7 @@
 import type { SubmitJob } from "../model/command.ts";
 import { supports } from "../model/format.ts";
 import { onFileServers } from "../model/data/file-server.ts";
-import { UNTRIED, type Dependency, type JobRecord, type JobSpec, type Submission } from "../model/job/job.ts";
+import { UNTRIED, type JobRecord, type JobSpec, type Submission, type Wait } from "../model/job/job.ts";
 import { findDataSet } from "../model/data/data-set.ts";
 import { confineByName } from "../model/users/legacy-confinement.ts";
 import { nextJob } from "./numbering.ts";
@@ -41,7 +41,7 @@ export function withVersions({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): 
 /** The job as it enters the queue. */
 export function newJob(
   submission: Submission,
-  waits: { readonly waitsFor?: readonly Dependency[] } = {},
+  waits: { readonly waitsFor?: readonly Wait[] } = {},
 ): JobRecord {
   const { submittedAt: since } = submission;
   return {

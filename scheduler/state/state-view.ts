@@ -180,6 +180,8 @@ export interface StateView {
   indexedQueue(): IndexedQueue;
   /** Jobs and arrays that were submitted to wait for this job or array. */
   dependentsOf(id: JobId): Iterable<JobId>;
+  /** The jobs that have not ended, and the arrays with waiting tasks, that have the user and the name of this one. */
+  namesakesOf(one: Submission): Iterable<JobId>;
   /** Queued jobs with a time before which they must not be placed. That time may have come. */
   jobsInBackoff(): Iterable<JobRecord>;
   /** Jobs whose attempt holds resources: starting, running or terminating. In no particular order. */

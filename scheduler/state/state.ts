@@ -27,6 +27,7 @@ import { DueIndex } from "./indexes/due-index.ts";
 import { DurationIndex } from "./indexes/duration-index.ts";
 import { ResourceRecords } from "./resources/resource-records.ts";
 import { JobIndex, type JobClass } from "./indexes/job-index.ts";
+import { NameIndex } from "./indexes/name-index.ts";
 import { OrderIndex, type IndexedQueue } from "./indexes/order-index.ts";
 import type { PreemptionCost } from "./planning/preemption-cost.ts";
 import { NodeIndex } from "./indexes/node-index.ts";
@@ -69,6 +70,7 @@ export class State implements StateView {
   readonly #beginTimes = new DueIndex();
   readonly #sweeps = new Map<JobId, Sweep>();
   readonly #trials = new TrialIndex();
+  readonly #names = new NameIndex();
   readonly #quotas = new Map<string, Quota>();
   readonly #usage = new UsageIndex();
   readonly durations: DurationIndex = new DurationIndex((kind) => this.#order.reestimate(kind));
@@ -199,6 +201,9 @@ export class State implements StateView {
   }
   dependentsOf(id: JobId): Iterable<JobId> {
     return this.#dependents.get(id) ?? [];
+  }
+  namesakesOf(one: Submission): Iterable<JobId> {
+    return this.#names.find(one);
   }
   jobsInBackoff(): Iterable<JobRecord> {
     return this.#jobIndex.inBackoff();
@@ -360,9 +365,11 @@ export class State implements StateView {
   }
 
   putArray(array: JobArray): void {
+    const isWaiting = array.cancelled === null && array.together.length > 0;
+    this.#names.put(this.#arrayIndex.get(array.id), array, isWaiting);
     this.#arrayIndex.put(array);
     this.#jobNumbers.add(array.id);
-    this.#noteTimes(array, array.cancelled === null && array.together.length > 0);
+    this.#noteTimes(array, isWaiting);
     this.#noteDependencies(array.id, array.waitsFor);
     this.#requests.set(array.requestId, array.id);
     this.#noteNewest(lastMemberId(array), array.queuedFrom);
@@ -400,6 +407,7 @@ export class State implements StateView {
     this.#arrayIndex.move(before, job);
     // A job leaves these indexes when it ends, and is still whole then.
     if (isWholeJob(job)) this.#noteTimes(job, job.state.kind === "queued");
+    this.#names.put(before, job, isLive(job));
     this.#trials.move(before, job);
     this.#usage.move(before, job);
     this.durations.move(before, job);

@@ -49,7 +49,7 @@ describe("directives", () => {
     ["--time=2h", /D-H:M:S/],
     ["--gres=fpga:1", /no other generic resources/],
     ["-d afterok:1?afterok:2", /give singleton/],
-    ["-d aftercorr:1", /give singleton/],
+    ["-d afterburstbuffer:1", /give singleton/],
     ["--export=s3://models", /gpumesh job submit --export/],
     ["--uid=7", /--uid is not supported/],
     ["-m plane=2", /block or cyclic/],

@@ -74,7 +74,8 @@ export function queueProperties(options: Options, now: number) {
   const [preferred, ...others] = shapes(options, only).flatMap((shape) =>
     pools.map((pool) => defined({ pool, ...shape })),
   );
-  const after = readDependencies(options).filter((one) => one !== SINGLETON);
+  const dependencies = readDependencies(options);
+  const after = dependencies.filter((one) => one !== SINGLETON);
   return defined({
     name: nativeName(options.text("job-name") ?? ""),
     ...preferred,
@@ -85,6 +86,7 @@ export function queueProperties(options: Options, now: number) {
     begin,
     deadline,
     after: after.length === 0 ? undefined : after,
+    singleton: dependencies.includes(SINGLETON) || undefined,
   });
 }
 
@@ -125,26 +127,27 @@ function shapes(options: Options, listed: readonly string[] | undefined) {
   );
 }
 
-export const SINGLETON = "singleton";
+const SINGLETON = "singleton";
 /** Slurm's `after` waits for a start, and gpumesh's for an end. */
 const NATIVE_RULES: Readonly<Record<string, string>> = {
   after: "afterstart",
   afterany: "after",
   afterok: "afterok",
   afternotok: "afternotok",
+  aftercorr: "aftercorr",
 };
 
 /** The entries of a native `after`, and `SINGLETON`. Throws a SlurmError. */
-export function readDependencies(options: Options): readonly string[] {
+function readDependencies(options: Options): readonly string[] {
   let rule = "afterany";
   return (options.text("dependency")?.match(/[^,]+/g) ?? []).flatMap((item) => {
     if (item === SINGLETON) return item;
     const [, own = rule, jobs] =
-      /^(?:(after(?:any|ok|notok)?):)?(\d+(?:_\d+)?(?::\d+(?:_\d+)?)*)$/.exec(item) ?? [];
+      /^(?:(after(?:any|ok|notok|corr)?):)?(\d+(?:_\d+)?(?::\d+(?:_\d+)?)*)$/.exec(item) ?? [];
     if (jobs === undefined)
       throw options.error(
         "dependency",
-        "give singleton, or TYPE:JOB such as afterok:12:13, where TYPE is after, afterany, afterok or afternotok",
+        "give singleton, or TYPE:JOB such as afterok:12:13, where TYPE is after, afterany, afterok, afternotok or aftercorr",
       );
     rule = own;
     return jobs.split(":").map((job) => `${NATIVE_RULES[own]}:${job}`);
@@ -159,7 +162,7 @@ const SOURCES: readonly (readonly [path: RegExp, options: string])[] = [
   [/slots/, "cpus-per-task cpus-per-gpu ntasks-per-node ntasks mincpus"],
   [/gpu/, "gpus-per-node gres gpus-per-task gpus"],
   [/memory/, "mem mem-per-cpu mem-per-gpu"],
-  [/^after/, "dependency"],
+  [/^after|^singleton/, "dependency"],
   [/^array/, "array"],
   [/^time|^constraints/, "time"],
   [/^deadline/, "deadline"],

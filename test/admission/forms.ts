@@ -97,6 +97,7 @@ export const FORMS: Readonly<Record<Exclude<keyof JobSpec, Derived | NeedsNode>,
   ],
   moveUpAfterSeconds: [{ file: { alternatives: [{ pool: "other" }], moveUpAfter: "1h" } }],
   hold: [{ file: { hold: true }, options: "--set hold=yes", sbatch: "--hold" }],
+  singleton: [{ file: { singleton: true }, options: "--set singleton=yes", sbatch: "-d singleton" }],
   begin: [
     {
       file: { begin: INSTANT },

@@ -49,7 +49,7 @@ async function readScript(cli: Cli, words: readonly string[]): Promise<BatchScri
 
 export async function testOnly(cli: Cli, mesh: Mesh, script: BatchScript): Promise<number> {
   const { jobFile } = await prepareScript(cli, mesh, script, { upload: false });
-  const { faults } = await sendToAnyFormat(cli, jobFile, (file) => mesh.plan(file));
+  const { faults } = await sendToAnyFormat(cli, mesh, jobFile, (file) => mesh.plan(file));
   if (faults.length > 0) throw errorOfFaults(faults, script.options);
   note(cli, `The job would be accepted in partition ${script.options.text("partition")}.`);
   return EXIT.ok;

@@ -5,13 +5,7 @@ import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import type { JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
-import {
-  errorOfFaults,
-  nativeJob,
-  overrideDefaults,
-  readDependencies,
-  SINGLETON,
-} from "../../../slurm/model/native-job.ts";
+import { errorOfFaults, nativeJob, overrideDefaults } from "../../../slurm/model/native-job.ts";
 import type { Options } from "../../../slurm/model/options.ts";
 import { callsModule, moduleHomes } from "../../../slurm/model/modules.ts";
 import { withOwnSettings } from "../../../slurm/model/own-settings.ts";
@@ -53,7 +47,9 @@ export async function submitScript(
   flags: SubmitFlags = {},
 ): Promise<{ readonly jobId: number; readonly isInPlace: boolean }> {
   const { jobFile, isInPlace, ...attached } = await prepareScript(cli, mesh, script, flags);
-  const submitted = await sendToAnyFormat(cli, jobFile, (file) => uploadAndSubmit(mesh, file, attached));
+  const submitted = await sendToAnyFormat(cli, mesh, jobFile, (file) =>
+    uploadAndSubmit(mesh, file, attached),
+  );
   noteWarnings(cli, submitted);
   if (submitted.kind === "faults") throw errorOfFaults(submitted.faults, script.options);
   return { jobId: submitted.jobId, isInPlace };
@@ -75,7 +71,7 @@ export async function prepareScript(
   for (const warning of warnings) note(cli, `warning: ${warning}`);
   if (container === undefined) await warnOfMissingModules(cli, mesh, nodes, script.text);
   const planned = { ...script, container };
-  const { name, image, after = [] } = nativeJob(planned, Date.now());
+  const { image } = nativeJob(planned, Date.now());
   const variables = packSubmitted(planned, cli.environment);
   const withImage = { ...flags, ...(image !== undefined && { image }) };
   const request = await requestFolder(cli, mesh, script, withImage, nodes);
@@ -107,9 +103,6 @@ export async function prepareScript(
     ...(!isInPlace && {
       sharedWorkingDirectory: true,
       ...(!options.has("no-requeue") && { checkpoint: "." }),
-    }),
-    ...(readDependencies(options).includes(SINGLETON) && {
-      after: [...after, ...(await afterNamesakes(mesh, name))],
     }),
     secrets,
   };
@@ -166,17 +159,6 @@ function withUploadOptions({ options }: BatchScript, flags: SubmitFlags): Submit
     ...((options.has("upload") || flags.workdir !== undefined) && { upload: true }),
     ...flags,
   };
-}
-
-/** The dependencies for `singleton`: on the caller's jobs of that name that have not ended. */
-async function afterNamesakes(mesh: Mesh, name: string): Promise<readonly string[]> {
-  const { jobs } = await mesh.jobs({
-    states: ["queued", "starting", "running", "terminating"],
-    filter: { names: [name] },
-  });
-  return jobs
-    .filter((job) => job.name === name && job.submittedBy === mesh.user)
-    .map(({ id }) => `after:${id}`);
 }
 
 /** For a job that does not run in the submitter's folder. */

@@ -178,7 +178,7 @@ async function submitAll(
       sourcesFirst.map(async (job) => {
         const final = admitted.get(job);
         if (final === undefined) return;
-        if (context.isDryRun) await checkSources(context, final.spec);
+        if (context.isDryRun) await checkSources(context, final);
         else ids.set(job, await queue(context, final, user, resource));
       }),
     );
@@ -191,10 +191,11 @@ async function submitAll(
 }
 
 /** Throws what the state machine would answer about the jobs that this one waits for or starts from. */
-async function checkSources(context: ApiContext, spec: JobSpec): Promise<void> {
+async function checkSources(context: ApiContext, { spec, array }: ParsedJob): Promise<void> {
   const view = (await freshStore(context)).view();
   const pinned = pinBestTrials(view, spec);
-  const refusal = typeof pinned === "string" ? pinned : whySourceIsBroken(view, pinned, context.now());
+  const refusal =
+    typeof pinned === "string" ? pinned : whySourceIsBroken(view, pinned, context.now(), array ?? undefined);
   if (refusal !== null) throw new CallError(status.FAILED_PRECONDITION, refusal);
 }
 

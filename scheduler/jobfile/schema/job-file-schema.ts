@@ -228,6 +228,10 @@ const nativeOnlyShape = {
     .boolean("true or false")
     .describe("The job waits for `gpumesh job release`. Default: false.")
     .optional(),
+  singleton: z
+    .boolean("true or false")
+    .describe("The job waits until your earlier jobs of the same name have ended. Default: false.")
+    .optional(),
   sameLabel: z
     .string(LABEL_KEY)
     .regex(LABEL_PATTERN, LABEL_KEY)
@@ -313,7 +317,7 @@ const nativeOnlyShape = {
     .optional(),
   after: list(z.string(DEPENDENCY_ALLOWED).regex(DEPENDENCY_PATTERN, DEPENDENCY_ALLOWED))
     .describe(
-      "Jobs that must end first: `afterok:12` (or just `12`) with success, `afternotok:12` without, `after:13_7` in any way. `afterstart:12` waits only for a start.",
+      "Jobs that must end first: `afterok:12` (or just `12`) with success, `afternotok:12` without, `after:13_7` in any way. `afterstart:12` waits only for a start. With `aftercorr:13`, each task of an array waits for the task of array 13 with its index.",
     )
     .optional(),
   array: text('indexes such as "0-999%50"', ARRAY_TEXT_LENGTH_MAX)

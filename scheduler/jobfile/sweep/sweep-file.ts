@@ -414,6 +414,8 @@ function faultsOfSweep({
       "resumeFrom in a sweep",
       "omit this field; several trials cannot resume one run",
     );
+  if ("singleton" in job)
+    report("job.singleton", "a singleton", "omit this field; use after to wait for another sweep");
   if ("hold" in job) report("job.hold", "a hold", "omit this field; hold the sweep with gpumesh job hold");
   if ("array" in job) report("job.array", "an array", "omit this field; each trial is one job");
   if (search === "random" && trials === undefined)

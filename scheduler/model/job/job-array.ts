@@ -1,6 +1,21 @@
 import { jobId, type JobId } from "../ids.ts";
-import { contains, countIndexes, indexesOf, lastOf, without, type IndexSet } from "../index-set.ts";
-import { UNTRIED, type ArrayShape, type Dependency, type JobRecord, type Submission } from "./job.ts";
+import {
+  contains,
+  countIndexes,
+  indexesOf,
+  indexesOutside,
+  lastOf,
+  without,
+  type IndexSet,
+} from "../index-set.ts";
+import {
+  UNTRIED,
+  type ArrayShape,
+  type Dependency,
+  type JobRecord,
+  type Submission,
+  type Wait,
+} from "./job.ts";
 import type { JobHold } from "./job-change.ts";
 import type { ItemTally } from "./items.ts";
 import type { ResolvedImage } from "./resolved-image.ts";
@@ -20,7 +35,7 @@ export interface JobArray extends Submission, ArrayShape {
   /** Only for a map, once a task has ended. */
   readonly tally?: ItemTally;
   /** As in a queued job. */
-  readonly waitsFor?: readonly Dependency[];
+  readonly waitsFor?: readonly Wait[];
   /** Set once the members in `together` will never run. `skipped` is as in a cancelled job. */
   readonly cancelled: { readonly at: number; readonly reason: string; readonly skipped?: true } | null;
   /** The images that its jobs use, one for each name. Format 6. */
@@ -50,15 +65,37 @@ export function memberOf(array: JobArray, id: JobId): JobRecord | null {
   return contains(array.together, index) ? memberAt(array, index) : null;
 }
 
-/** The members without a record of their own that are not held, by ascending number. */
+/** The members without a record of their own that are not held and wait for no counterpart, by ascending number. */
 export function* membersTogether(array: JobArray): Generator<JobRecord> {
-  for (const index of indexesOf(array.together))
+  for (const index of listReleased(array))
     if (holdOfTask(array, index) === undefined) yield memberAt(array, index);
 }
 
-/** The length of `membersTogether`. */
-export function countUnheld({ together, holds = [] }: JobArray): number {
-  return holds.reduce((left, { indexes }) => left - countIndexes(indexes), countIndexes(together));
+/** Whether the queue may have tasks of the array that have no record of their own. */
+export function mayBegin({ cancelled, waitsFor = [], spec, together, holds = [] }: JobArray): boolean {
+  const unheld = holds.reduce((left, { indexes }) => left - countIndexes(indexes), countIndexes(together));
+  return (
+    cancelled === null && spec.begin === undefined && unheld > 0 && waitsFor.every(({ indexes }) => indexes)
+  );
+}
+
+/** Every scheduling cycle asks, and a record never changes. */
+const released = new WeakMap<JobArray, readonly number[]>();
+
+function listReleased(array: JobArray): Iterable<number> {
+  const waiting = array.waitsFor?.flatMap(({ indexes }) => (indexes ? [indexes] : [])) ?? [];
+  if (waiting.length === 0) return indexesOf(array.together);
+  const indexes = released.get(array) ?? [...indexesOutside(array.together, waiting)];
+  released.set(array, indexes);
+  return indexes;
+}
+
+/** What a dependency of an array means for one of its tasks. */
+export function toTaskDependency({ indexes: _, ...wait }: Wait, index: number): Dependency {
+  const { rule, job: array } = wait;
+  return rule === "aftercorr"
+    ? { rule: "afterok", job: memberId(array, index), member: { array, index } }
+    : wait;
 }
 
 export function withHolds(before: JobArray, all: readonly HeldTasks[]): JobArray {
@@ -79,7 +116,10 @@ function cancelledBy({ at, ...why }: NonNullable<JobArray["cancelled"]>): JobRec
   return { kind: "cancelled", endedAt: at, ...why };
 }
 
-function memberAt({ id, requestId, spec, cancelled, waitsFor, ...rest }: JobArray, index: number): JobRecord {
+function memberAt({ id, requestId, spec, cancelled, ...rest }: JobArray, index: number): JobRecord {
+  const waitsFor = (rest.waitsFor ?? [])
+    .filter(({ indexes }) => indexes === undefined || contains(indexes, index))
+    .map((wait) => toTaskDependency(wait, index));
   const { submittedAt, queuedFrom, submittedBy, vainPreemptions } = rest;
   const held = holdOfTask(rest, index);
   return {
@@ -96,7 +136,7 @@ function memberAt({ id, requestId, spec, cancelled, waitsFor, ...rest }: JobArra
             since: submittedAt,
             notBefore: null,
             because: null,
-            ...(waitsFor === undefined ? {} : { waitsFor }),
+            ...(waitsFor.length > 0 && { waitsFor }),
           }
         : cancelledBy(cancelled),
     ...UNTRIED,

@@ -98,8 +98,14 @@ export const JOB_PROPERTIES = {
         what: "afterstart",
         when: ({ after = [] }) => after.some(({ rule }) => rule === "afterstart"),
       },
+      {
+        feature: "taskDependencies",
+        what: "aftercorr",
+        when: ({ after = [] }) => after.some(({ rule }) => rule === "aftercorr"),
+      },
     ],
   },
+  singleton: { shown: "as it is", needs: [{ feature: "singletons", what: "a singleton" }] },
 
   // Its software and its account. Nodes ask which uploads of ended jobs they must still keep.
   code: { shown: { leftOut: "code" }, kept: "until removal" },

@@ -369,6 +369,8 @@ export const jobSpec = z.object({
   /** The defaults of its pool that the job has taken, as the pool file writes them. Format 5. */
   fromPool: z.record(name, z.unknown()).exactOptional(),
   after: listOf(dependency).exactOptional(),
+  /** The job also waits for its user's earlier jobs of the same name. Format 9. */
+  singleton: z.literal(true).exactOptional(),
   /** The items of a map, as `Items` in submit.proto describes them; absent for all other jobs. Format 3. */
   items: z
     .object({

@@ -28,7 +28,13 @@ export function listInputs<Source>(
   return sources;
 }
 
-const NEEDS = { after: "end", afterok: "succeed", afternotok: "fail", afterstart: "start" } as const;
+const NEEDS = {
+  after: "end",
+  afterok: "succeed",
+  afternotok: "fail",
+  afterstart: "start",
+  aftercorr: "succeed, task by task",
+} as const;
 
 /** Completes "needs ...", as in `job 12 to succeed`. */
 export function describeNeed(source: string, rule: Dependency["rule"]): string {

@@ -14,7 +14,7 @@ import { confineByName } from "../../model/users/legacy-confinement.ts";
 import { awaitsReports } from "../artifacts/awaited-reports.ts";
 import { describeExpiredUpload, retainedUntil } from "../artifacts/retention.ts";
 import { holdBy, type Target } from "../change-target.ts";
-import { brokenDependency, openDependencies } from "../dependencies.ts";
+import { brokenDependency, findWaits } from "../dependencies.ts";
 import { neededInputs } from "../files/results.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
 import { untallyItems } from "../item-tally.ts";
@@ -81,11 +81,10 @@ function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
       `job ${id} has ended, and requeueing would run it as ${submittedBy}; to run it as yourself: gpumesh job rerun ${id}`,
     );
   const refuse = (why: string): ApplyResult => refused("impossible", `job ${id} cannot be requeued: ${why}`);
-  const spec = brokenDependency(state, job.spec.after) ?? pinBestTrials(state, job.spec);
+  const spec = brokenDependency(state, job.spec) ?? pinBestTrials(state, job.spec);
   if (typeof spec === "string") return refuse(spec);
   const why = whyClosed(state, { ...job, spec }, at) ?? whyInUse(state, job);
   if (why !== null) return refuse(why);
-  const waitsFor = openDependencies(state, spec.after);
   const mustWait = spec.checkpoint !== undefined && awaitsReports(state, job);
   reopenJob(state, {
     ...(mustWait && { held: REPORT_HOLD }),
@@ -96,7 +95,7 @@ function reopen(state: State, command: ChangeJob, job: JobRecord): ApplyResult {
       since: at,
       notBefore: null,
       because: `requeued by ${by}`,
-      ...(waitsFor && { waitsFor }),
+      ...findWaits(state, { ...job, spec }),
     },
     failures: 0,
     refusals: 0,

@@ -1,7 +1,7 @@
 import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
-import { indexesOf } from "../../model/index-set.ts";
+import { countIndexes, indexesOf } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { specBy, wayFromSpot } from "../../model/job/alternatives.ts";
 import { memberId, type JobArray } from "../../model/job/job-array.ts";
@@ -9,6 +9,7 @@ import { dropReservation } from "../../model/job/job-reservation.ts";
 import {
   isLive,
   isTerminal,
+  type ArrayShape,
   type JobRecord,
   type JobSpec,
   type JobSummary,
@@ -17,7 +18,7 @@ import {
 } from "../../model/job/job.ts";
 import { withLinks, type Link } from "../../model/job/link.ts";
 import { startsBefore } from "../../model/job/time-limits.ts";
-import { brokenDependency, letFollow, openDependencies } from "../dependencies.ts";
+import { brokenDependency, findWaits, followTasks, letFollow } from "../dependencies.ts";
 import { settle, terminating } from "../finish.ts";
 import { newJob, submissionOf } from "../new-job.ts";
 import { once } from "../once.ts";
@@ -28,6 +29,9 @@ import type { State } from "../state.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 import { enterJob, moveJob } from "../transition.ts";
 import { nameJob, whyNotNew } from "./resources.ts";
+
+/** One command may cancel them all, each with a record of its own. */
+const AFTERCORR_TASKS_MAX = 10_000;
 
 /** The same request id always names the same job or array, even long after that has ended. */
 export function submitJob(state: State, command: SubmitJob): ApplyResult {
@@ -47,11 +51,10 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
   const { array, resource } = command;
   const taken = resource === undefined ? null : whyNotNew(state, resource);
   if (taken !== null) return taken;
-  const broken = whySourceIsBroken(state, spec, command.at);
+  const broken = whySourceIsBroken(state, spec, command.at, array);
   if (broken !== null) return refused("impossible", broken);
   const submission = submissionOf(state, { ...command, spec });
-  const waitsFor = openDependencies(state, spec.after);
-  const waits = waitsFor === undefined ? {} : { waitsFor };
+  const waits = findWaits(state, { ...submission, ...array });
   if (array === undefined)
     enterJob(state, {
       ...newJob(submission, waits),
@@ -67,13 +70,24 @@ export function submitJob(state: State, command: SubmitJob): ApplyResult {
       cancelled: null,
       ...(held && { holds: [{ held, indexes: array.indexes }] }),
     });
+  followTasks(state, submission.id, command.at);
   if (resource !== undefined) nameJob(state, resource, submission.id, command.at);
   return { kind: "job", job: submission.id };
 }
 
 /** Null unless a job that this one waits for, or starts from, is unknown, has failed or was removed. */
-export function whySourceIsBroken(view: StateView, spec: JobSpec, now: number): string | null {
-  return brokenDependency(view, spec.after) ?? missingSource(view, spec, now);
+export function whySourceIsBroken(
+  view: StateView,
+  spec: JobSpec,
+  now: number,
+  array?: ArrayShape,
+): string | null {
+  const ofTasks = spec.after?.find(({ rule }) => rule === "aftercorr");
+  if (ofTasks !== undefined && array === undefined)
+    return `aftercorr is for the tasks of an array; to wait for all of job ${ofTasks.job}, use afterok:${ofTasks.job}`;
+  if (ofTasks !== undefined && countIndexes(array?.indexes ?? []) > AFTERCORR_TASKS_MAX)
+    return `an array with aftercorr has at most ${AFTERCORR_TASKS_MAX} tasks; submit it in parts`;
+  return brokenDependency(view, spec) ?? missingSource(view, spec, now);
 }
 
 /** A queued job is cancelled at once, and an active job once its attempt is proven gone. */

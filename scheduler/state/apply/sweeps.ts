@@ -8,16 +8,16 @@ import { defined } from "../../model/defined.ts";
 import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { cancel } from "./jobs.ts";
-import { brokenDependency, letFollow, openDependencies } from "../dependencies.ts";
+import { findWaits, letFollow } from "../dependencies.ts";
 import { newJob, withVersions } from "../new-job.ts";
 import { nextJob } from "../numbering.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
+import { whySourceIsBroken } from "./jobs.ts";
 import { updatedSpec } from "../../model/job/job-change.ts";
 import { confinementByName } from "../../model/users/legacy-confinement.ts";
-import { missingSource } from "../source-jobs.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 
 /** The same request id always names the same sweep. */
@@ -70,7 +70,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
   const submission = { id: nextJob(state), ...asked, spec: whole };
   // A trial enters each rung once, however often it is submitted.
   enterJob(state, {
-    ...newJob(submission, defined({ waitsFor: openDependencies(state, whole.after) })),
+    ...newJob(submission, findWaits(state, submission)),
     ...defined({ vainPreemptions: sweep.vainPreemptions }),
     ...(earlier?.reading && { reading: { rungs: earlier.reading.rungs } }),
   });
@@ -87,7 +87,7 @@ export function submitTrial(state: State, { at, spec }: SubmitTrial): ApplyResul
 function withSources(state: State, asked: JobSpec, { inputsFrom }: Sweep, at: number): JobSpec | string {
   const spec = pinBestTrials(state, { ...asked, ...defined({ inputsFrom }) });
   if (typeof spec === "string") return spec;
-  return brokenDependency(state, spec.after) ?? missingSource(state, spec, at) ?? spec;
+  return whySourceIsBroken(state, spec, at) ?? spec;
 }
 
 /** Trials that read different versions of a data set could not be compared. */

@@ -1,7 +1,7 @@
 import sortedBTree from "sorted-btree";
 import { countIndexes } from "../../model/index-set.ts";
 import type { JobId } from "../../model/ids.ts";
-import { countUnheld, memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
+import { mayBegin, memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
 import {
   isTerminal,
   isYetToStart,
@@ -37,9 +37,7 @@ export class ArrayIndex {
 
   put(array: JobArray): void {
     this.#arrays.set(array.id, array);
-    const mayBegin =
-      array.cancelled === null && array.waitsFor === undefined && array.spec.begin === undefined;
-    if (mayBegin && countUnheld(array) > 0) this.#open.set(array.id, array);
+    if (mayBegin(array)) this.#open.set(array.id, array);
     else this.#open.delete(array.id);
   }
 
@@ -90,7 +88,7 @@ export class ArrayIndex {
     const lines: JobClass[] = [];
     for (const array of this.#open.values()) {
       const places = this.placesLeft(array);
-      if (places <= 0) continue;
+      if (places <= 0 || (array.waitsFor && membersTogether(array).next().done)) continue;
       lines.push({
         priority: array.spec.priority,
         request: requestOfJob(array),

@@ -107,12 +107,12 @@ function checkNodes(view: StateView): void {
 
 /** A job waits for others exactly as long as one of its dependencies is undecided. */
 function checkDependencies(view: StateView, { id, spec, state, attempts, reopened }: JobRecord): void {
-  const waits = state.kind === "queued" ? (state.waitsFor ?? []) : [];
+  const waits = state.kind === "queued" ? (state.waitsFor ?? []).filter(({ singleton }) => !singleton) : [];
   // A resubmitted sweep or a requeued job is open again, and the jobs that it has released stay released.
   const mayBeReopened = (job: JobRecord["id"]): boolean =>
     view.sweeps.has(job) ||
     view.jobs.values().some((one) => one.reopened && (one.id === job || one.spec.member?.array === job));
-  const open = (openDependencies(view, spec.after) ?? []).filter(
+  const open = openDependencies(view, spec).filter(
     ({ job }) => !mayBeReopened(job) || waits.some((other) => other.job === job),
   );
   const hasBegun = reopened ? "attempt" in state : attempts > 0;
@@ -391,11 +391,11 @@ function checkQueue(view: StateView, jobs: readonly JobRecord[]): void {
     `${jobs.length} jobs`,
   );
   const places = [...view.arrays()].map((array) => {
-    const mayBegin =
-      array.cancelled === null && array.waitsFor === undefined && array.spec.begin === undefined;
-    const unheld = indexesOf(array.together).filter((index) => !view.job(memberId(array.id, index))?.held);
-    const waiting = mayBegin ? [...unheld].length : 0;
-    return Math.min(waiting, view.placesLeft(array));
+    const ready = indexesOf(array.together).filter((index) => {
+      const { state, held } = view.liveJob(memberId(array.id, index)) ?? {};
+      return state?.kind === "queued" && !(state.waitsFor ?? held ?? array.spec.begin);
+    });
+    return Math.min([...ready].length, view.placesLeft(array));
   });
   const expected = places.reduce((sum, count) => sum + count, 0);
   ensure(

@@ -118,8 +118,9 @@ function resources({ shape, nodeCount }: JobSpec, attempt: Job["attempts"][numbe
 
 const SLURM_RULES: Readonly<Record<string, string>> = { after: "afterany", afterstart: "after" };
 
-function describeDependencies({ after = [] }: JobSpec): string {
-  return after.map(({ rule, job }) => `${SLURM_RULES[rule] ?? rule}:${job}`).join(",");
+function describeDependencies({ after = [], singleton }: JobSpec): string {
+  const jobs = after.map(({ rule, job }) => `${SLURM_RULES[rule] ?? rule}:${job}`);
+  return [...jobs, ...(singleton ? ["singleton"] : [])].join(",");
 }
 
 /** Reads back the command line that sbatch has written with `shellWord`; null for a native job. */

@@ -107,10 +107,14 @@ export const JOB_GENERATORS = {
 
 /** A new job may wait for others, read their output, or resume from them. */
 function drawTies({ state, b, d }: Draw): Partial<JobSpec> {
+  const rules = DEPENDENCY_RULES.filter((rule) => rule !== "aftercorr");
   if (d % 5 === 1)
+    return { after: [b, d].map((pick) => ({ rule: pickFrom(rules, pick), job: someJob(state, pick) })) };
+  if (d % 20 === 4 && supports(state, "taskDependencies"))
     return {
-      after: [b, d].map((pick) => ({ rule: pickFrom(DEPENDENCY_RULES, pick), job: someJob(state, pick) })),
+      after: [b, d].map((pick) => ({ rule: "aftercorr", job: someJob(state, pick, state.arrays()) })),
     };
+  if (d % 20 === 5 && supports(state, "singletons")) return { singleton: true };
   const job = someJob(state, b);
   if (d % 20 === 2 && supports(state, "pipelines"))
     return { after: [{ rule: "afterok", job }], inputsFrom: [job] };
