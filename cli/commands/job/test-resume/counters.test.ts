@@ -147,3 +147,20 @@ it("trusts neither of two counts of steps if one begins again", () => {
   expect(compare(print(0, 0), print(5, 5)).counting).toBe("continues");
   expect(compare(print(0, 0), print(5, 0)).counting).toBe("restarts");
 });
+
+it.each(["Round %", "[%/1000]"])("trusts no kept count beside %s, which begins again", (shape) => {
+  const print = (kept: number): string =>
+    range(1, 6)
+      .map((nth) => `${shape.replace("%", `${nth}`)} loss 0.1\nema update ${(kept + nth) ** 2 * 99}\n`)
+      .join("");
+  expect(compare(print(0), print(5)).counting).toBe("restarts");
+});
+
+it("passes over a loop that ends at each start", () => {
+  const print = (from: number): string =>
+    [
+      ...range(1, 6).map((nth) => `eval batch ${nth}/5\n`),
+      ...range(from, from + 6).map((nth) => `step ${nth}\n`),
+    ].join("");
+  expect(compare(print(1), print(5)).counting).toBe("continues");
+});

@@ -25,8 +25,8 @@ export function findCounters(
     .reduce((line, { values }) => Math.max(line, values[0]?.firstLine ?? 0), 0);
   // A program also counts while it starts: layers, shards, files.
   const isOver = (series: Series): boolean =>
-    series.name === null &&
-    (isComplete(series) || (!isPlain(series) && (series.values.at(-1)?.lastLine ?? 0) < lastBegunAt));
+    (isComplete(series) && series.name !== "epoch") ||
+    (!isPlain(series) && (series.values.at(-1)?.lastLine ?? 0) < lastBegunAt);
   const firstEpochs = all.filter(
     (series) => isFirstEpoch(series, counts) && readFirst(after.get(series.shape)) === readLast(series) + 1,
   );
@@ -80,8 +80,7 @@ function contradicts(restarting: Series, continuing: Series): boolean {
   if (restarting.name === "epoch") return true;
   if (continuing.values.length === 1 || rank(continuing) === 3) return false;
   if (rank(continuing) === 0 || restarting.name !== null) return true;
-  if (continuing.shape.startsWith(toPrefix(restarting))) return restarting.total === null;
-  return restarting.total !== null && readLast(restarting) >= readLast(continuing);
+  return restarting.total === null || !continuing.shape.startsWith(toPrefix(restarting));
 }
 
 /** The beginning of the shapes of the later numbers in its lines. */
