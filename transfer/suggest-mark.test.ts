@@ -16,6 +16,8 @@ it.each([
   ["sample_run/.ckpt/last.pt", "sample_run/.ckpt/last.pt"],
   ["checkpoints/0010000.pt", "**/checkpoints/*.pt"],
   ["args.pkl train_cache.pt step-5.msgpack val_predictions.npy", "step-*.msgpack"],
+  ["args.pkl upsampler_100.pt", "upsampler_*.pt"],
+  ["link_prediction_epoch3.pt", "link_prediction_epoch*.pt"],
   ["config.json best.pt", undefined],
 ])("after %s, suggests %s", (writes, pattern) => {
   let changedAtMs = 0;
@@ -23,6 +25,12 @@ it.each([
     .split(" ")
     .map((path) => ({ path, size: 10, changedAtMs: (changedAtMs += path === "-" ? 60_000 : 1_000) }));
   expect(suggestMark(files)).toBe(pattern);
+});
+
+it("suggests no file of settings beside a save, even a small one", () => {
+  const sizes = { "cache.pt": 1e9, "step-5.pt": 1e5, "args.pkl": 300 };
+  const files = Object.entries(sizes).map(([path, size], nth) => ({ path, size, changedAtMs: nth }));
+  expect(suggestMark(files)).toBe("step-*.pt");
 });
 
 it("takes rows in a folder of logs for no save, unlike other files there", () => {

@@ -6,9 +6,12 @@ import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "./save-n
 const SAME_SAVE_MS = 3_000;
 
 /** Programs store predictions and samples in the formats of weights too. */
-const OUTPUT = /(?:^|\/)(?:eval|inference|predictions?|samples?)\/|(?:evaluation|prediction|sample)[^/]*$/i;
+const OUTPUT =
+  /(?:^|\/)(?:eval|inference|predictions?|samples?)\/|(?:^|[/_-])(?:evaluation|prediction|sample)s?[-_\d]*\.\w+$/i;
 /** Archives hold the saves of some frameworks, however small. */
 const ARCHIVE = /\.(?:zip|msgpack)$/;
+/** Settings and statistics have the endings of weights too. */
+const SETTINGS_BYTES_MAX = 16_000;
 
 interface SavedFile {
   /** Relative to the checkpoint directory. */
@@ -29,7 +32,9 @@ export function suggestMark(files: readonly SavedFile[]): string | undefined {
         ARCHIVE.test(path) ||
         (size >= NO_SAVE_BYTES_MAX && mayBeSave(path) && !BYPRODUCT.test(path) && !TABLE.test(path))),
   );
-  const periodic = weights.filter(({ path }) => !RESULT.test(path) && !OUTPUT.test(path));
+  const saves = weights.filter(({ path }) => !RESULT.test(path) && !OUTPUT.test(path));
+  const large = saves.filter(({ size }) => size > SETTINGS_BYTES_MAX);
+  const periodic = large.length > 0 ? large : saves;
   const last = periodic.toSorted((a, b) => a.changedAtMs - b.changedAtMs || compareNames(a, b)).at(-1);
   if (last === undefined) return undefined;
   const [folder, name] = [dirname(last.path), basename(last.path)];
