@@ -32,7 +32,13 @@ it.each([
     { "a/1.pt": 10, "b/1.pt": 10 },
     "a/1.pt",
   ],
-  ["that save after it was overwritten", { ...shared, attempt: 0, at: 1 }, { "a/1.pt": 10 }, "a/1.pt"],
+  [
+    "that save after it was overwritten, and none of an older run",
+    { ...shared, attempt: 0, at: 100_000, files: [["b/1.pt", 10]] },
+    { "a/1.pt": 10, "b/1.pt": 10 },
+    "b/1.pt",
+  ],
+  ["no later save if that job had none", { ...shared, attempt: 0, at: 1, files: [] }, { "a/1.pt": 10 }, null],
   ["no larger save of another numbered run", replicated, { "1/a.pt": 90_000, "2/a.pt": 10 }, "2/a.pt"],
   [
     "no cut save in a step's folder",

@@ -27,15 +27,15 @@ export async function findMarkedFile(
   return own.find((file, nth) => nth > 0 || !looksCutOff(file, own[1]))?.path ?? null;
 }
 
-/** Other runs may have saved on shared storage too, so its files count only by the last write that the job has reported. */
-function selectOwn<File extends { readonly mtimeMs: number }>(
+/** Other runs may have saved on shared storage too, so its files count only by what the job has reported. */
+function selectOwn<File extends { readonly path: string; readonly mtimeMs: number }>(
   files: readonly File[],
   from: CheckpointRecord | undefined,
 ): readonly File[] {
   if (from === undefined) return [];
-  const { earlier = [], later = [] } = Object.groupBy(files, ({ mtimeMs }) =>
-    Math.floor(mtimeMs) <= from.at ? "earlier" : "later",
-  );
-  // A job that is resumed has written nothing after its end, unless a successor has overwritten its save. An attempt reports late.
-  return from.attempt === 0 && earlier.length > 0 ? earlier : later;
+  // An attempt reports late.
+  if (from.attempt > 0) return files.filter(({ mtimeMs }) => Math.floor(mtimeMs) > from.at);
+  // A job that is resumed has written nothing after its end, but a successor may have overwritten its weights.
+  const weights = new Set(from.files?.map(([path]) => path));
+  return files.filter(({ path, mtimeMs }) => weights.has(path) || Math.floor(mtimeMs) <= from.at);
 }

@@ -89,8 +89,10 @@ export function findOwnMatch(
     .toSorted((a, b) => b.ctimeMs - a.ctimeMs);
   if (newest === undefined) return named?.path;
   const hasSettled = newest.path === named?.path && newest.size === named.namedBytes;
-  const isCut = !hasSettled && (mayBeCut(entry, newest, named?.namedBytes) || looksCutOff(newest, older));
-  return (isCut ? (named ?? older) : newest)?.path;
+  if (hasSettled) return (looksCutOff(newest, older) ? older : newest)?.path;
+  const bytesBefore = older?.size ?? named?.namedBytes;
+  const isCut = mayBeCut(entry, newest, bytesBefore) || isShort(newest.size, bytesBefore);
+  return (isCut ? (older ?? named) : newest)?.path;
 }
 
 /** Whether a named file without a mark is shorter than the one before it in its run. Another run may have a larger model. */
