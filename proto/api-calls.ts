@@ -128,6 +128,9 @@ const API_CALLS = {
   ClearNodes: { role: "operator", scope: "mesh" },
   ConfirmDead: { role: "operator", scope: "mesh" },
   SetPool: { role: "operator", scope: "mesh" },
+  EditPoolFile: { role: "operator", scope: "mesh" },
+  // It shows scripts and variables, which may contain a password.
+  GetPoolFile: { role: "operator", scope: "mesh", audit: false },
   SetFileServer: { role: "operator", scope: "mesh" },
   // It shows programs, which may contain a password.
   ListProviders: { role: "operator", scope: "mesh" },

@@ -3,7 +3,7 @@ import { count } from "../../scheduler/explain/demand.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
-import { hasNodes } from "./pool/pool.ts";
+import { hasNodes } from "./pool/set.ts";
 
 interface SetFlags {
   readonly pool: string;

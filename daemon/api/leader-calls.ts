@@ -40,6 +40,7 @@ import * as voterCalls from "./nodes/voter-calls.ts";
 import { checkProvider } from "./pools/check-provider.ts";
 import * as planCalls from "./pools/plan-calls.ts";
 import * as poolCalls from "./pools/pool-calls.ts";
+import * as poolFileCalls from "./pools/pool-file-calls.ts";
 import * as providerCalls from "./pools/provider-calls.ts";
 import * as caRotationCalls from "./secrets/ca-rotation-calls.ts";
 import * as secretCalls from "./secrets/secret-calls.ts";
@@ -92,6 +93,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...voterCalls,
     ...planCalls,
     ...poolCalls,
+    ...poolFileCalls,
     ...providerCalls,
     ...caRotationCalls,
     ...secretCalls,

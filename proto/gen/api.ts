@@ -57,6 +57,7 @@ import type { Drain as _gpumesh_v1_Drain, Drain__Output as _gpumesh_v1_Drain__Ou
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from './gpumesh/v1/DrainNodesRequest.ts';
 import type { DryRunRequest as _gpumesh_v1_DryRunRequest, DryRunRequest__Output as _gpumesh_v1_DryRunRequest__Output } from './gpumesh/v1/DryRunRequest.ts';
 import type { EarlyStopping as _gpumesh_v1_EarlyStopping, EarlyStopping__Output as _gpumesh_v1_EarlyStopping__Output } from './gpumesh/v1/EarlyStopping.ts';
+import type { EditPoolFileRequest as _gpumesh_v1_EditPoolFileRequest, EditPoolFileRequest__Output as _gpumesh_v1_EditPoolFileRequest__Output } from './gpumesh/v1/EditPoolFileRequest.ts';
 import type { EnvironmentFolder as _gpumesh_v1_EnvironmentFolder, EnvironmentFolder__Output as _gpumesh_v1_EnvironmentFolder__Output } from './gpumesh/v1/EnvironmentFolder.ts';
 import type { Event as _gpumesh_v1_Event, Event__Output as _gpumesh_v1_Event__Output } from './gpumesh/v1/Event.ts';
 import type { Eviction as _gpumesh_v1_Eviction, Eviction__Output as _gpumesh_v1_Eviction__Output } from './gpumesh/v1/Eviction.ts';
@@ -82,6 +83,8 @@ import type { GetGpuHistoryRequest as _gpumesh_v1_GetGpuHistoryRequest, GetGpuHi
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from './gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from './gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from './gpumesh/v1/GetMeshRequest.ts';
+import type { GetPoolFileReply as _gpumesh_v1_GetPoolFileReply, GetPoolFileReply__Output as _gpumesh_v1_GetPoolFileReply__Output } from './gpumesh/v1/GetPoolFileReply.ts';
+import type { GetPoolFileRequest as _gpumesh_v1_GetPoolFileRequest, GetPoolFileRequest__Output as _gpumesh_v1_GetPoolFileRequest__Output } from './gpumesh/v1/GetPoolFileRequest.ts';
 import type { GetPoolHistoryRequest as _gpumesh_v1_GetPoolHistoryRequest, GetPoolHistoryRequest__Output as _gpumesh_v1_GetPoolHistoryRequest__Output } from './gpumesh/v1/GetPoolHistoryRequest.ts';
 import type { GetStorageRequest as _gpumesh_v1_GetStorageRequest, GetStorageRequest__Output as _gpumesh_v1_GetStorageRequest__Output } from './gpumesh/v1/GetStorageRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from './gpumesh/v1/GetSweepRequest.ts';
@@ -197,6 +200,8 @@ import type { PlannedMachine as _gpumesh_v1_PlannedMachine, PlannedMachine__Outp
 import type { Pool as _gpumesh_v1_Pool, Pool__Output as _gpumesh_v1_Pool__Output } from './gpumesh/v1/Pool.ts';
 import type { PoolChoice as _gpumesh_v1_PoolChoice, PoolChoice__Output as _gpumesh_v1_PoolChoice__Output } from './gpumesh/v1/PoolChoice.ts';
 import type { PoolChoices as _gpumesh_v1_PoolChoices, PoolChoices__Output as _gpumesh_v1_PoolChoices__Output } from './gpumesh/v1/PoolChoices.ts';
+import type { PoolFileChange as _gpumesh_v1_PoolFileChange, PoolFileChange__Output as _gpumesh_v1_PoolFileChange__Output } from './gpumesh/v1/PoolFileChange.ts';
+import type { PoolFileChanges as _gpumesh_v1_PoolFileChanges, PoolFileChanges__Output as _gpumesh_v1_PoolFileChanges__Output } from './gpumesh/v1/PoolFileChanges.ts';
 import type { PoolHistory as _gpumesh_v1_PoolHistory, PoolHistory__Output as _gpumesh_v1_PoolHistory__Output } from './gpumesh/v1/PoolHistory.ts';
 import type { PoolMachine as _gpumesh_v1_PoolMachine, PoolMachine__Output as _gpumesh_v1_PoolMachine__Output } from './gpumesh/v1/PoolMachine.ts';
 import type { PoolPlan as _gpumesh_v1_PoolPlan, PoolPlan__Output as _gpumesh_v1_PoolPlan__Output } from './gpumesh/v1/PoolPlan.ts';
@@ -373,6 +378,7 @@ export interface ProtoGrpcType {
       DrainNodesRequest: MessageTypeDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_DrainNodesRequest__Output>
       DryRunRequest: MessageTypeDefinition<_gpumesh_v1_DryRunRequest, _gpumesh_v1_DryRunRequest__Output>
       EarlyStopping: MessageTypeDefinition<_gpumesh_v1_EarlyStopping, _gpumesh_v1_EarlyStopping__Output>
+      EditPoolFileRequest: MessageTypeDefinition<_gpumesh_v1_EditPoolFileRequest, _gpumesh_v1_EditPoolFileRequest__Output>
       EnvironmentFolder: MessageTypeDefinition<_gpumesh_v1_EnvironmentFolder, _gpumesh_v1_EnvironmentFolder__Output>
       Event: MessageTypeDefinition<_gpumesh_v1_Event, _gpumesh_v1_Event__Output>
       Eviction: MessageTypeDefinition<_gpumesh_v1_Eviction, _gpumesh_v1_Eviction__Output>
@@ -398,6 +404,8 @@ export interface ProtoGrpcType {
       GetJobRequest: MessageTypeDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_GetJobRequest__Output>
       GetJobSchemaRequest: MessageTypeDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_GetJobSchemaRequest__Output>
       GetMeshRequest: MessageTypeDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_GetMeshRequest__Output>
+      GetPoolFileReply: MessageTypeDefinition<_gpumesh_v1_GetPoolFileReply, _gpumesh_v1_GetPoolFileReply__Output>
+      GetPoolFileRequest: MessageTypeDefinition<_gpumesh_v1_GetPoolFileRequest, _gpumesh_v1_GetPoolFileRequest__Output>
       GetPoolHistoryRequest: MessageTypeDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_GetPoolHistoryRequest__Output>
       GetStorageRequest: MessageTypeDefinition<_gpumesh_v1_GetStorageRequest, _gpumesh_v1_GetStorageRequest__Output>
       GetSweepRequest: MessageTypeDefinition<_gpumesh_v1_GetSweepRequest, _gpumesh_v1_GetSweepRequest__Output>
@@ -514,6 +522,8 @@ export interface ProtoGrpcType {
       Pool: MessageTypeDefinition<_gpumesh_v1_Pool, _gpumesh_v1_Pool__Output>
       PoolChoice: MessageTypeDefinition<_gpumesh_v1_PoolChoice, _gpumesh_v1_PoolChoice__Output>
       PoolChoices: MessageTypeDefinition<_gpumesh_v1_PoolChoices, _gpumesh_v1_PoolChoices__Output>
+      PoolFileChange: MessageTypeDefinition<_gpumesh_v1_PoolFileChange, _gpumesh_v1_PoolFileChange__Output>
+      PoolFileChanges: MessageTypeDefinition<_gpumesh_v1_PoolFileChanges, _gpumesh_v1_PoolFileChanges__Output>
       PoolHistory: MessageTypeDefinition<_gpumesh_v1_PoolHistory, _gpumesh_v1_PoolHistory__Output>
       PoolMachine: MessageTypeDefinition<_gpumesh_v1_PoolMachine, _gpumesh_v1_PoolMachine__Output>
       PoolPlan: MessageTypeDefinition<_gpumesh_v1_PoolPlan, _gpumesh_v1_PoolPlan__Output>

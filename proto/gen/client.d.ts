@@ -3166,15 +3166,26 @@ interface HistoryCalls {
     readonly sinceMs?: number;
   }): Promise<PoolHistory__Output>;
 }
+/** One setting that differs between two versions of a record. A side that lacks it is undefined. */
+interface SettingChange {
+  readonly path: readonly string[];
+  readonly before: unknown;
+  readonly after: unknown;
+}
+interface PoolFileOptions {
+  readonly requestId?: string;
+  /** Hears of defaults that the pool's nodes cannot meet. */
+  readonly onWarning?: (warning: string) => void;
+  /** Hears which settings have changed. It is not called if the leader does not say, as before 0.8.0. */
+  readonly onChanges?: (changes: readonly SettingChange[]) => void;
+}
 interface PoolCalls {
-  /**
-   * Sets how the nodes of a pool are made ready for jobs. Returns all faults of the file. If there are any, nothing
-   * changes. `onWarning` hears of defaults that the pool's nodes cannot meet.
-   */
-  setPool(pool: string, poolFile: string, options?: {
-    readonly requestId?: string;
-    readonly onWarning?: (warning: string) => void;
-  }): Promise<readonly Fault[]>;
+  /** Replaces all settings of a pool. Returns all faults of the file. If there are any, nothing changes. */
+  setPool(pool: string, poolFile: string, options?: PoolFileOptions): Promise<readonly Fault[]>;
+  /** The same for single settings, such as `limits.time=72h`; `limits.time=null` removes one. The others stay. */
+  editPoolFile(pool: string, settings: readonly string[], options?: PoolFileOptions): Promise<readonly Fault[]>;
+  /** The present settings of a pool, as YAML that `setPool` takes. */
+  poolFile(pool: string): Promise<string>;
   pools(): Promise<readonly Pool__Output[]>;
   /** Has the mesh make machines for the pool when jobs need them. */
   createPool(pool: string, plan: PoolPlan, options?: {
@@ -3545,7 +3556,9 @@ export declare class MeshUnreachable extends Error {
   constructor(meshId: string, tried: readonly TriedAddress[], forMs: number);
 }
 /** True for a job that can never run again. */
-export declare function hasEnded(job: Pick<Job__Output, "state">): boolean;
+export declare function hasEnded(job: {
+  readonly state: string;
+}): boolean;
 /** The API's messages, as `api.proto` describes them; times are Unix milliseconds. */
 export type Job = Job__Output;
 export type Explanation = Explanation__Output;

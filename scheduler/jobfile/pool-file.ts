@@ -148,11 +148,13 @@ export const poolFile = record({
     .optional(),
 });
 
+export type PoolFileSettings = Pick<
+  SetPool,
+  "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings" | "rules"
+>;
+
 export type ParsedPool =
-  | ({ readonly kind: "pool"; readonly warning?: string } & Pick<
-      SetPool,
-      "setupTask" | "healthChecks" | "volumes" | "order" | "jobSettings" | "rules"
-    >)
+  | ({ readonly kind: "pool"; readonly warning?: string } & PoolFileSettings)
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
 /** Any text gives a pool's settings, or all its faults. A part that the file leaves out is empty. */

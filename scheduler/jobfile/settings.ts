@@ -9,10 +9,14 @@ const SHORT_FORMS = [
 /** The property by which the items of a list are known. Other lists have indexes. */
 const ITEM_KEYS = new Map([
   ["environmentVariables", "name"],
+  ["env", "name"],
   ["secrets", "name"],
   ["inputDirectories", "id"],
   ["outputDirectories", "id"],
+  ["healthChecks", "name"],
 ]);
+/** These lists may also be written as maps. A variable has one source, so its new one replaces the old. */
+const VARIABLES = new Set(["environmentVariables", "env", "secrets"]);
 
 /** A setting that is malformed, or that does not fit the job. The message is for the user. */
 export class SettingError extends Error {}
@@ -29,7 +33,10 @@ export function mergeSettings<Job extends object>(job: Job, set: readonly string
     if (path === undefined)
       throw new SettingError(`--set ${JSON.stringify(pair)}: give PROPERTY=VALUE, such as outputs.keep=2`);
     const keys = path.split(".");
-    const value = keys.at(-2) === "environmentVariables" && /^\s*[[{]/.test(text) ? text : parseValue(text);
+    const value =
+      /^env(?:ironmentVariables)?$/.test(keys.at(-2) ?? "") && /^\s*[[{]/.test(text)
+        ? text
+        : parseValue(text);
     return merge(
       changed,
       keys.reduceRight((inner, key) => ({ [key]: inner }), value),
@@ -53,8 +60,8 @@ function merge(value: unknown, patch: unknown, path: readonly string[]): unknown
   if (!isObject(patch)) return patch;
   if (path.length > DEPTH_MAX) throw refusal(path, `it is nested more than ${DEPTH_MAX} levels deep`);
   if (Array.isArray(value)) return mergeList(value, patch, path);
-  // Unlike variables, directories have no form as a map.
-  if (value === undefined && ITEM_KEYS.get(path.join(".")) === "id") return mergeList([], patch, path);
+  const list = path.join(".");
+  if (value === undefined && ITEM_KEYS.has(list) && !VARIABLES.has(list)) return mergeList([], patch, path);
   const properties = new Map(Object.entries(longForm(value, path)));
   for (const [name, change] of Object.entries(patch)) {
     if (change === null) properties.delete(name);
@@ -79,8 +86,7 @@ function mergeList(list: readonly unknown[], patch: Entries, path: readonly stri
       throw refusal(path, `it is a list: give an index from 0 to ${items.length}, or the whole list as JSON`);
     else {
       const found = items.findIndex((item) => isObject(item) && item[key] === name);
-      // A variable has one source, so its new one replaces the old.
-      const old = (key === "id" && items[found]) || { [key]: name };
+      const old = (!VARIABLES.has(path.at(-1) ?? "") && items[found]) || { [key]: name };
       items[found < 0 ? items.length : found] =
         change === null ? null : merge(old, isObject(change) ? change : { value: change }, [...path, name]);
     }

@@ -13,7 +13,7 @@ import {
   storeOfMesh,
   until,
 } from "../../daemon/api/api.fixture.ts";
-import { setPool } from "../../daemon/api/pools/pool-calls.ts";
+import { setPool } from "../../daemon/api/pools/pool-file-calls.ts";
 import wire from "../../proto/gen/wire.json" with { type: "json" };
 import type { ApiContext } from "../../daemon/api/api-context.ts";
 import { apiService, type ApiOptions } from "../../daemon/api/api-service.ts";

@@ -59,7 +59,7 @@ export function renderJobFilePage(): string {
 
 export function renderPoolFilePage(): string {
   return page("Pool file reference", "scheduler/jobfile/pool-file.ts", [
-    "A pool file is YAML or JSON. `gpumesh pool set POOL -f FILE` replaces the pool's previous file, so `{}` removes the\nsetup task, all checks and all volumes. [Node setup](../operating/node-setup.md) has an example.",
+    "A pool file is YAML or JSON. `gpumesh pool set POOL -f FILE` replaces the pool's previous file, so `{}` removes\nall settings but `order`. [Changing settings](../operating/node-setup.md#changing-settings) shows how to print the file or change one setting.",
     "## Properties",
     ...fileProperties(poolFile).flatMap(propertySection),
   ]);

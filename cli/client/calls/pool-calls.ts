@@ -7,21 +7,32 @@ import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { Provider, Provider__Output } from "../../../proto/gen/gpumesh/v1/Provider.ts";
 import type { ProviderCheck__Output } from "../../../proto/gen/gpumesh/v1/ProviderCheck.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
+import type { SetPoolReply__Output } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
+import type { SettingChange } from "../../../scheduler/model/text/setting-changes.ts";
 import type { Connection } from "../connection.ts";
 import { BrokenCall } from "../broken-call.ts";
 import { Retrying } from "../retrying.ts";
 import type { DrainOptions } from "./node-calls.ts";
 
+interface PoolFileOptions {
+  readonly requestId?: string;
+  /** Hears of defaults that the pool's nodes cannot meet. */
+  readonly onWarning?: (warning: string) => void;
+  /** Hears which settings have changed. It is not called if the leader does not say, as before 0.8.0. */
+  readonly onChanges?: (changes: readonly SettingChange[]) => void;
+}
+
 export interface PoolCalls {
-  /**
-   * Sets how the nodes of a pool are made ready for jobs. Returns all faults of the file. If there are any, nothing
-   * changes. `onWarning` hears of defaults that the pool's nodes cannot meet.
-   */
-  setPool(
+  /** Replaces all settings of a pool. Returns all faults of the file. If there are any, nothing changes. */
+  setPool(pool: string, poolFile: string, options?: PoolFileOptions): Promise<readonly Fault[]>;
+  /** The same for single settings, such as `limits.time=72h`; `limits.time=null` removes one. The others stay. */
+  editPoolFile(
     pool: string,
-    poolFile: string,
-    options?: { readonly requestId?: string; readonly onWarning?: (warning: string) => void },
+    settings: readonly string[],
+    options?: PoolFileOptions,
   ): Promise<readonly Fault[]>;
+  /** The present settings of a pool, as YAML that `setPool` takes. */
+  poolFile(pool: string): Promise<string>;
   pools(): Promise<readonly Pool__Output[]>;
   /** Has the mesh make machines for the pool when jobs need them. */
   createPool(pool: string, plan: PoolPlan, options?: { readonly requestId?: string }): Promise<void>;
@@ -65,11 +76,14 @@ export interface PoolCalls {
 
 export function poolCalls(connection: Connection): PoolCalls {
   return {
-    async setPool(pool, poolFile, { onWarning, requestId = randomUUID() } = {}) {
-      const reply = await connection.unary("setPool", { requestId, pool, poolFile });
-      if (reply.warning) onWarning?.(reply.warning);
-      return reply.faults;
+    async setPool(pool, poolFile, { requestId = randomUUID(), ...listeners } = {}) {
+      return readReply(await connection.unary("setPool", { requestId, pool, poolFile }), listeners);
     },
+    async editPoolFile(pool, settings, { requestId = randomUUID(), ...listeners } = {}) {
+      const request = { requestId, pool, settings: [...settings] };
+      return readReply(await connection.unary("editPoolFile", request), listeners);
+    },
+    poolFile: async (pool) => (await connection.unary("getPoolFile", { pool })).poolFile,
     async pools() {
       const reply = await connection.unary("listPools", {});
       return reply.pools;
@@ -129,4 +143,21 @@ export function poolCalls(connection: Connection): PoolCalls {
       return reply.providers;
     },
   };
+}
+
+function readReply(
+  { faults, warning, changes }: SetPoolReply__Output,
+  { onWarning, onChanges }: PoolFileOptions,
+): readonly Fault[] {
+  const parse = (json: string | undefined): unknown => (json === undefined ? json : JSON.parse(json));
+  if (warning) onWarning?.(warning);
+  if (changes)
+    onChanges?.(
+      changes.list.map(({ path, beforeJson, afterJson }) => ({
+        path,
+        before: parse(beforeJson),
+        after: parse(afterJson),
+      })),
+    );
+  return faults;
 }

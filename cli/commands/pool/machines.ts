@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { parse } from "yaml";
 import type { PoolChoice } from "../../../proto/gen/gpumesh/v1/PoolChoice.ts";
 import { count } from "../../../scheduler/explain/demand.ts";
 import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
@@ -100,10 +101,17 @@ export function addMachineCommands(group: Command, bind: Bind): void {
       return changePool(cli, options, pool, parsePoolSize(options), ifEmpty);
     });
 
-  bind(
-    named("show", "a pool and the machines that the mesh makes for it"),
-    async (cli, options, [pool = ""]) =>
-      withMesh(cli, options, async (mesh) => shown(cli, options, mesh, pool)),
+  const show = named("show", "a pool and the machines that the mesh makes for it").option(
+    "--file",
+    "print its settings as a pool file, which `pool set -f` takes; for operators",
+  );
+  bind<{ readonly file?: true }>(show, async (cli, options, [pool = ""]) =>
+    withMesh(cli, options, async (mesh) => {
+      if (options.file !== true) return shown(cli, options, mesh, pool);
+      const text = await mesh.poolFile(pool);
+      await present(cli, options, parse(text), () => text);
+      return EXIT.ok;
+    }),
   );
 
   addDeleteCommand(group, bind);

@@ -22,9 +22,14 @@ it("gpumesh pool set sends the file, and prints its faults", async () => {
   const file = join(bench.folder, "pool.yaml");
   await writeFile(file, "setupTask: {commandLine: apt-get update}\n");
   expect(await bench.run(["pool", "set", "a100", "-f", file])).toMatchObject({ exitCode: 0, stdout: "" });
-  expect((await bench.run(["pool", "set", "a10", "-f", file])).stderr).toBe(
-    "Note: pool a10 has no node yet; pools with nodes: a100\n",
-  );
+  const { stderr } = await bench.run(["pool", "set", "a10", "-f", file]);
+  expect(stderr).toContain("Note: pool a10 has no node yet; pools with nodes: a100\n");
+  // As a leader of 0.7.0, this one neither lists the changes nor takes single settings.
+  expect(stderr).toContain("It replaces all earlier settings");
+  expect(await bench.run(["pool", "set", "a100", "--set", "limits.time=1h"])).toMatchObject({
+    exitCode: 1,
+    stderr: expect.stringContaining("gpumesh mesh upgrade"),
+  });
   await writeFile(file, "healthChecks: [{name: disk}]\nsetupTsk: {}\n");
   const refused = await bench.run(["pool", "set", "a100", "-f", file]);
   expect(refused.exitCode).toBe(2);

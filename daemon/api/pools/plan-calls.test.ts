@@ -8,7 +8,8 @@ import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fi
 import { planPoolBy } from "./scaling-plan-calls.ts";
 import { changePool, createPool, deletePool, presentPlan } from "./plan-calls.ts";
 import { drainNodes, resumeNodes } from "../nodes/drain-calls.ts";
-import { listPools, setPool } from "./pool-calls.ts";
+import { listPools } from "./pool-calls.ts";
+import { setPool } from "./pool-file-calls.ts";
 import { setProvider } from "./provider-calls.ts";
 
 let store: MemoryStore;

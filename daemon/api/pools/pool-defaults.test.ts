@@ -3,7 +3,7 @@ import { FORMAT } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import { caller, contextOf, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { submitJob } from "../jobs/submit-calls.ts";
-import { setPool } from "./pool-calls.ts";
+import { setPool } from "./pool-file-calls.ts";
 
 async function submitWith(defaults: string, job = "", others = "") {
   const store = await storeOfMesh();
@@ -36,7 +36,7 @@ it.each([
 
 it("a job's own value is not blamed on the pool", async () => {
   const { set, submitted } = await submitWith("slotsPerNode: 1", "slotsPerNode: 64");
-  expect(set).toEqual({ faults: [] });
+  expect(set).toEqual({ faults: [], changes: expect.anything() });
   expect(submitted.faults).toMatchObject([{ path: "slotsPerNode" }]);
 });
 

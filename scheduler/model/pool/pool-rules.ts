@@ -100,13 +100,19 @@ export function withLongestTime(mesh: Pools, spec: JobSpec): JobSpec {
 }
 
 /** As the pool file writes them. */
-export function describeLimits({ timeSeconds, priority, idleSeconds }: PoolLimits): string {
-  return describeProperties(
-    defined({ time: given(timeSeconds, exactSpan), priority, idle: given(idleSeconds, exactSpan) }),
-  );
+export function writeLimits({
+  timeSeconds,
+  priority,
+  idleSeconds,
+}: PoolLimits): Readonly<Record<string, unknown>> {
+  return defined({ time: given(timeSeconds, exactSpan), priority, idle: given(idleSeconds, exactSpan) });
 }
 
-function exactSpan(seconds: number): string {
+export function describeLimits(limits: PoolLimits): string {
+  return describeProperties(writeLimits(limits));
+}
+
+export function exactSpan(seconds: number): string {
   const short = span(seconds * 1_000);
   return durationSeconds(short) === seconds ? short : `${seconds}s`;
 }

@@ -5,7 +5,7 @@ import type { NodeRecord } from "../../model/node/node.ts";
 import type { PoolsSettings, SetupTask } from "../../model/pool/pool.ts";
 import { kindOf, whyNotMounted } from "../nodes/node-kind.ts";
 import { once } from "../once.ts";
-import { APPLIED, refused } from "../refusal.ts";
+import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { Mesh } from "../state-view.ts";
 import { forgetFailures } from "../cloud/probation.ts";
@@ -15,7 +15,9 @@ export function setPool(state: State, command: SetPool, index: number): ApplyRes
   return once(state, command.requestId, () => {
     const { mesh } = state;
     if (mesh === null) return refused("not-found", "this mesh is not initialised yet");
-    const { pool, healthChecks, volumes, order, jobSettings, rules } = command;
+    const { pool, healthChecks, volumes, order, jobSettings, rules, replaces } = command;
+    if (replaces !== undefined && replaces !== (mesh.pools?.[pool]?.version ?? 0))
+      return stale(`the settings of pool ${pool} keep changing: try again`);
     const kept = new Set(mesh.secrets?.map(({ name }) => name));
     const missing = secretsOfPool(command).find((name) => !kept.has(name));
     if (missing !== undefined)

@@ -30,6 +30,7 @@ import type { DeletePoolReply as _gpumesh_v1_DeletePoolReply, DeletePoolReply__O
 import type { DeletePoolRequest as _gpumesh_v1_DeletePoolRequest, DeletePoolRequest__Output as _gpumesh_v1_DeletePoolRequest__Output } from '../../gpumesh/v1/DeletePoolRequest.ts';
 import type { DrainNodesRequest as _gpumesh_v1_DrainNodesRequest, DrainNodesRequest__Output as _gpumesh_v1_DrainNodesRequest__Output } from '../../gpumesh/v1/DrainNodesRequest.ts';
 import type { DryRunRequest as _gpumesh_v1_DryRunRequest, DryRunRequest__Output as _gpumesh_v1_DryRunRequest__Output } from '../../gpumesh/v1/DryRunRequest.ts';
+import type { EditPoolFileRequest as _gpumesh_v1_EditPoolFileRequest, EditPoolFileRequest__Output as _gpumesh_v1_EditPoolFileRequest__Output } from '../../gpumesh/v1/EditPoolFileRequest.ts';
 import type { Explanation as _gpumesh_v1_Explanation, Explanation__Output as _gpumesh_v1_Explanation__Output } from '../../gpumesh/v1/Explanation.ts';
 import type { ExportJobReply as _gpumesh_v1_ExportJobReply, ExportJobReply__Output as _gpumesh_v1_ExportJobReply__Output } from '../../gpumesh/v1/ExportJobReply.ts';
 import type { ExportJobRequest as _gpumesh_v1_ExportJobRequest, ExportJobRequest__Output as _gpumesh_v1_ExportJobRequest__Output } from '../../gpumesh/v1/ExportJobRequest.ts';
@@ -45,6 +46,8 @@ import type { GetGpuHistoryRequest as _gpumesh_v1_GetGpuHistoryRequest, GetGpuHi
 import type { GetJobRequest as _gpumesh_v1_GetJobRequest, GetJobRequest__Output as _gpumesh_v1_GetJobRequest__Output } from '../../gpumesh/v1/GetJobRequest.ts';
 import type { GetJobSchemaRequest as _gpumesh_v1_GetJobSchemaRequest, GetJobSchemaRequest__Output as _gpumesh_v1_GetJobSchemaRequest__Output } from '../../gpumesh/v1/GetJobSchemaRequest.ts';
 import type { GetMeshRequest as _gpumesh_v1_GetMeshRequest, GetMeshRequest__Output as _gpumesh_v1_GetMeshRequest__Output } from '../../gpumesh/v1/GetMeshRequest.ts';
+import type { GetPoolFileReply as _gpumesh_v1_GetPoolFileReply, GetPoolFileReply__Output as _gpumesh_v1_GetPoolFileReply__Output } from '../../gpumesh/v1/GetPoolFileReply.ts';
+import type { GetPoolFileRequest as _gpumesh_v1_GetPoolFileRequest, GetPoolFileRequest__Output as _gpumesh_v1_GetPoolFileRequest__Output } from '../../gpumesh/v1/GetPoolFileRequest.ts';
 import type { GetPoolHistoryRequest as _gpumesh_v1_GetPoolHistoryRequest, GetPoolHistoryRequest__Output as _gpumesh_v1_GetPoolHistoryRequest__Output } from '../../gpumesh/v1/GetPoolHistoryRequest.ts';
 import type { GetStorageRequest as _gpumesh_v1_GetStorageRequest, GetStorageRequest__Output as _gpumesh_v1_GetStorageRequest__Output } from '../../gpumesh/v1/GetStorageRequest.ts';
 import type { GetSweepRequest as _gpumesh_v1_GetSweepRequest, GetSweepRequest__Output as _gpumesh_v1_GetSweepRequest__Output } from '../../gpumesh/v1/GetSweepRequest.ts';
@@ -417,6 +420,21 @@ export interface ApiClient extends grpc.Client {
   dryRun(argument: _gpumesh_v1_DryRunRequest, callback: grpc.requestCallback<_gpumesh_v1_SubmitJobsReply__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Changes single settings of a pool's file, and keeps the others, even those that are set at the same time.
+   */
+  EditPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  EditPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  EditPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  EditPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Changes single settings of a pool's file, and keeps the others, even those that are set at the same time.
+   */
+  editPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  editPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  editPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  editPoolFile(argument: _gpumesh_v1_EditPoolFileRequest, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Why a job waits, and which single changes would start it now. Each change was tried with the scheduler itself.
    */
   ExplainJob(argument: _gpumesh_v1_GetJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Explanation__Output>): grpc.ClientUnaryCall;
@@ -595,6 +613,21 @@ export interface ApiClient extends grpc.Client {
   getMesh(argument: _gpumesh_v1_GetMeshRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
   getMesh(argument: _gpumesh_v1_GetMeshRequest, callback: grpc.requestCallback<_gpumesh_v1_Mesh__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Returns the present settings of a pool as a pool file.
+   */
+  GetPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  GetPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  GetPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  GetPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Returns the present settings of a pool as a pool file.
+   */
+  getPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  getPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  getPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
+  getPoolFile(argument: _gpumesh_v1_GetPoolFileRequest, callback: grpc.requestCallback<_gpumesh_v1_GetPoolFileReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * The machines of a pool over time, with evictions and cost.
@@ -1378,14 +1411,14 @@ export interface ApiClient extends grpc.Client {
   setPerson(argument: _gpumesh_v1_SetPersonRequest, callback: grpc.requestCallback<_gpumesh_v1_SetPersonReply__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Sets the set-up task and the health checks for the nodes of a pool.
+   * Replaces all settings of a pool by those of a pool file.
    */
   SetPool(argument: _gpumesh_v1_SetPoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
   SetPool(argument: _gpumesh_v1_SetPoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
   SetPool(argument: _gpumesh_v1_SetPoolRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
   SetPool(argument: _gpumesh_v1_SetPoolRequest, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
   /**
-   * Sets the set-up task and the health checks for the nodes of a pool.
+   * Replaces all settings of a pool by those of a pool file.
    */
   setPool(argument: _gpumesh_v1_SetPoolRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
   setPool(argument: _gpumesh_v1_SetPoolRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_SetPoolReply__Output>): grpc.ClientUnaryCall;
@@ -1713,6 +1746,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   DryRun: grpc.handleUnaryCall<_gpumesh_v1_DryRunRequest__Output, _gpumesh_v1_SubmitJobsReply>;
   
   /**
+   * Changes single settings of a pool's file, and keeps the others, even those that are set at the same time.
+   */
+  EditPoolFile: grpc.handleUnaryCall<_gpumesh_v1_EditPoolFileRequest__Output, _gpumesh_v1_SetPoolReply>;
+  
+  /**
    * Why a job waits, and which single changes would start it now. Each change was tried with the scheduler itself.
    */
   ExplainJob: grpc.handleUnaryCall<_gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Explanation>;
@@ -1771,6 +1809,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
    * An overview of the mesh.
    */
   GetMesh: grpc.handleUnaryCall<_gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh>;
+  
+  /**
+   * Returns the present settings of a pool as a pool file.
+   */
+  GetPoolFile: grpc.handleUnaryCall<_gpumesh_v1_GetPoolFileRequest__Output, _gpumesh_v1_GetPoolFileReply>;
   
   /**
    * The machines of a pool over time, with evictions and cost.
@@ -2043,7 +2086,7 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   SetPerson: grpc.handleUnaryCall<_gpumesh_v1_SetPersonRequest__Output, _gpumesh_v1_SetPersonReply>;
   
   /**
-   * Sets the set-up task and the health checks for the nodes of a pool.
+   * Replaces all settings of a pool by those of a pool file.
    */
   SetPool: grpc.handleUnaryCall<_gpumesh_v1_SetPoolRequest__Output, _gpumesh_v1_SetPoolReply>;
   
@@ -2149,6 +2192,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   DeletePool: MethodDefinition<_gpumesh_v1_DeletePoolRequest, _gpumesh_v1_DeletePoolReply, _gpumesh_v1_DeletePoolRequest__Output, _gpumesh_v1_DeletePoolReply__Output>
   DrainNodes: MethodDefinition<_gpumesh_v1_DrainNodesRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_DrainNodesRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   DryRun: MethodDefinition<_gpumesh_v1_DryRunRequest, _gpumesh_v1_SubmitJobsReply, _gpumesh_v1_DryRunRequest__Output, _gpumesh_v1_SubmitJobsReply__Output>
+  EditPoolFile: MethodDefinition<_gpumesh_v1_EditPoolFileRequest, _gpumesh_v1_SetPoolReply, _gpumesh_v1_EditPoolFileRequest__Output, _gpumesh_v1_SetPoolReply__Output>
   ExplainJob: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_Explanation__Output>
   ExportJob: MethodDefinition<_gpumesh_v1_ExportJobRequest, _gpumesh_v1_ExportJobReply, _gpumesh_v1_ExportJobRequest__Output, _gpumesh_v1_ExportJobReply__Output>
   FindEndedJobs: MethodDefinition<_gpumesh_v1_FindEndedJobsRequest, _gpumesh_v1_FindEndedJobsReply, _gpumesh_v1_FindEndedJobsRequest__Output, _gpumesh_v1_FindEndedJobsReply__Output>
@@ -2161,6 +2205,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   GetJobSchema: MethodDefinition<_gpumesh_v1_GetJobSchemaRequest, _gpumesh_v1_JobSchema, _gpumesh_v1_GetJobSchemaRequest__Output, _gpumesh_v1_JobSchema__Output>
   GetLeftovers: MethodDefinition<_gpumesh_v1_LeftoversRequest, _gpumesh_v1_Leftovers, _gpumesh_v1_LeftoversRequest__Output, _gpumesh_v1_Leftovers__Output>
   GetMesh: MethodDefinition<_gpumesh_v1_GetMeshRequest, _gpumesh_v1_Mesh, _gpumesh_v1_GetMeshRequest__Output, _gpumesh_v1_Mesh__Output>
+  GetPoolFile: MethodDefinition<_gpumesh_v1_GetPoolFileRequest, _gpumesh_v1_GetPoolFileReply, _gpumesh_v1_GetPoolFileRequest__Output, _gpumesh_v1_GetPoolFileReply__Output>
   GetPoolHistory: MethodDefinition<_gpumesh_v1_GetPoolHistoryRequest, _gpumesh_v1_PoolHistory, _gpumesh_v1_GetPoolHistoryRequest__Output, _gpumesh_v1_PoolHistory__Output>
   GetResumeTest: MethodDefinition<_gpumesh_v1_GetJobRequest, _gpumesh_v1_ResumeTest, _gpumesh_v1_GetJobRequest__Output, _gpumesh_v1_ResumeTest__Output>
   GetStorage: MethodDefinition<_gpumesh_v1_GetStorageRequest, _gpumesh_v1_Storage, _gpumesh_v1_GetStorageRequest__Output, _gpumesh_v1_Storage__Output>

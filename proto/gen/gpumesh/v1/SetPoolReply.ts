@@ -1,6 +1,7 @@
 // Original file: proto/gpumesh/v1/pools.proto
 
 import type { Fault as _gpumesh_v1_Fault, Fault__Output as _gpumesh_v1_Fault__Output } from '../../gpumesh/v1/Fault.ts';
+import type { PoolFileChanges as _gpumesh_v1_PoolFileChanges, PoolFileChanges__Output as _gpumesh_v1_PoolFileChanges__Output } from '../../gpumesh/v1/PoolFileChanges.ts';
 
 export interface SetPoolReply {
   /**
@@ -11,7 +12,12 @@ export interface SetPoolReply {
    * Names the defaults that the pool's nodes cannot meet today. The file is set all the same.
    */
   'warning'?: (string);
+  /**
+   * Absent after faults, for a repeated request, and before 0.8.0.
+   */
+  'changes'?: (_gpumesh_v1_PoolFileChanges | null);
   '_warning'?: "warning";
+  '_changes'?: "changes";
 }
 
 export interface SetPoolReply__Output {
@@ -23,5 +29,10 @@ export interface SetPoolReply__Output {
    * Names the defaults that the pool's nodes cannot meet today. The file is set all the same.
    */
   'warning'?: (string);
+  /**
+   * Absent after faults, for a repeated request, and before 0.8.0.
+   */
+  'changes'?: (_gpumesh_v1_PoolFileChanges__Output | null);
   '_warning'?: "warning";
+  '_changes'?: "changes";
 }
