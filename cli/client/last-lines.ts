@@ -16,7 +16,8 @@ export async function readLastLines(
   for await (const { data } of connection.stream((api, options) => api.readLog(request, options), signal))
     pieces.push(data);
   const text = Buffer.concat(pieces);
-  const lines = text.toString().trimEnd().split("\n");
-  // The first line may lack its beginning.
-  return (text.length < BYTES_MAX ? lines : lines.slice(1)).slice(-count);
+  // The first line may lack its beginning. Of a progress bar, only the last drawing counts.
+  const whole = text.toString().replace(text.length < BYTES_MAX ? /^/ : /^[^\r\n]*[\r\n]?/, "");
+  const lines = whole.trimEnd() === "" ? [] : whole.trimEnd().split(/\r*\n/);
+  return lines.slice(-count).map((line) => line.slice(line.lastIndexOf("\r") + 1));
 }

@@ -1,9 +1,9 @@
 import { ApiError } from "../../client/api-error.ts";
-import type { Job, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
+import type { Job, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, write, type Cli, type GlobalOptions } from "../../cli.ts";
 import { jsonLine } from "../../output/json.ts";
-import { LinePrefixer, LineBudget } from "../../output/line-prefixer.ts";
-import { writePieces, type CopiedLogs } from "./copy-logs.ts";
+import { LineMixer } from "../../output/line-mixer.ts";
+import { writePieces, type CopiedLogs, type PieceWriter } from "./copy-logs.ts";
 import { jobName } from "./describe-job.ts";
 
 const MEMBERS_AT_ONCE = 64;
@@ -20,9 +20,9 @@ export async function copyArrayLogs(
   options: LogsOptions,
 ): Promise<CopiedLogs> {
   let lost = 0;
-  const budget = new LineBudget();
+  const lines = new LineMixer(cli);
   const copy = async (member: Job): Promise<void> => {
-    const writer = output === "json" ? jsonLines(cli, member) : prefixedLines(cli, member, budget);
+    const writer = output === "json" ? jsonLines(cli, member) : prefixedLines(lines, member);
     const report = (text: string): void => note(cli, `${jobName(member)}: ${text}`);
     const newest = member.attempts.at(-1)?.number ?? 0;
     if (options.attempt === undefined && newest > 1)
@@ -73,11 +73,6 @@ async function startedMembers(mesh: Mesh, id: number): Promise<readonly Job[]> {
   return jobs.filter(({ startedAtMs }) => startedAtMs > 0).toSorted((a, b) => a.id - b.id);
 }
 
-interface PieceWriter {
-  add(piece: LogPiece): Promise<void>;
-  end(): Promise<void>;
-}
-
 function jsonLines(cli: Cli, member: Job): PieceWriter {
   return {
     add: (piece) => {
@@ -89,21 +84,17 @@ function jsonLines(cli: Cli, member: Job): PieceWriter {
   };
 }
 
-function prefixedLines(cli: Cli, member: Job, budget: LineBudget): PieceWriter {
+function prefixedLines(lines: LineMixer, member: Job): PieceWriter {
   const commands = new Set(member.attempts.at(-1)?.parts.flatMap((part) => part.commands));
-  const prefixers = new Map<string, { readonly stream: "stdout" | "stderr"; readonly lines: LinePrefixer }>();
+  const prefixes = new Set<string>();
   return {
     async add(piece) {
       if (piece.kind === "lost") return;
       const { stream, command, data } = piece;
       const prefix = commands.size > 1 ? `[${jobName(member)} ${command}] ` : `[${jobName(member)}] `;
-      const key = `${stream} ${command}`;
-      const known = prefixers.get(key) ?? { stream, lines: new LinePrefixer(prefix, budget) };
-      prefixers.set(key, known);
-      await write(cli[stream], known.lines.add(data));
+      prefixes.add(prefix);
+      await lines.add(stream, prefix, data);
     },
-    async end() {
-      for (const { stream, lines } of prefixers.values()) await write(cli[stream], lines.end());
-    },
+    end: () => lines.end(prefixes),
   };
 }

@@ -1,7 +1,7 @@
 import type { Attempt, LogPiece, LogsOptions, Mesh } from "../../client/client.ts";
 import { note, write, type Cli, type GlobalOptions } from "../../cli.ts";
 import { jsonLine } from "../../output/json.ts";
-import { LinePrefixer, LineBudget } from "../../output/line-prefixer.ts";
+import { LineMixer } from "../../output/line-mixer.ts";
 
 /** The result of `copyLogs`. */
 export interface CopiedLogs {
@@ -46,7 +46,7 @@ export async function writePieces(
   return { lost };
 }
 
-interface PieceWriter {
+export interface PieceWriter {
   add(piece: LogPiece): Promise<void>;
   end(): Promise<void>;
 }
@@ -67,15 +67,9 @@ function jsonWriter(cli: Cli): PieceWriter {
 function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): PieceWriter {
   let attempt = 0;
   let several = false;
-  const budget = new LineBudget();
-  const prefixers = new Map<string, { readonly stream: "stdout" | "stderr"; readonly lines: LinePrefixer }>();
-
-  const endLines = async (): Promise<void> => {
-    for (const { stream, lines } of prefixers.values()) await write(cli[stream], lines.end());
-    prefixers.clear();
-  };
+  const lines = new LineMixer(cli);
   const begin = async (number: number): Promise<void> => {
-    await endLines();
+    await lines.end();
     const { attempts } = await mesh.job(jobId);
     const why = attempts.findLast((one) => one.number < number)?.reason ?? "";
     if (attempt > 0)
@@ -88,13 +82,9 @@ function textWriter(cli: Cli, mesh: Mesh, jobId: number, options: LogsOptions): 
       if (piece.kind === "lost") return;
       if (piece.attempt !== attempt) await begin(piece.attempt);
       const { stream, command, data } = piece;
-      if (!several) return write(cli[stream], data);
-      const key = `${stream} ${command}`;
-      const known = prefixers.get(key) ?? { stream, lines: new LinePrefixer(`[${command}] `, budget) };
-      prefixers.set(key, known);
-      return write(cli[stream], known.lines.add(data));
+      return several ? lines.add(stream, `[${command}] `, data) : write(cli[stream], data);
     },
-    end: endLines,
+    end: () => lines.end(),
   };
 }
 

@@ -2,7 +2,7 @@ import { IDLE_MS_MAX } from "../../../cli/agent/server.ts";
 import { BURST } from "../../../cli/agent/start.ts";
 import { IDLE_DEFAULT } from "../../../cli/commands/job/shell-job.ts";
 import { spanOf } from "../../../cli/commands/time-flags.ts";
-import { HELD_BYTES_MAX } from "../../../cli/output/line-prefixer.ts";
+import { HELD_BYTES_MAX } from "../../../cli/output/line-mixer.ts";
 import { SEARCH_MS_MAX } from "../../../daemon/agent/network/find-network.ts";
 import { RDMA_SHARE_MIN, TCP_BYTES_MIN } from "../../../daemon/agent/network/tcp-watch.ts";
 import { LOG_BYTES_MAX } from "../../../daemon/agent/output/log-limit.ts";
