@@ -10,6 +10,7 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { instant, span } from "../output/times.ts";
 import { visibleLines } from "../output/visible.ts";
 import { writeToStdout } from "../output/write-result.ts";
+import { replaceRecord } from "./replace-record.ts";
 import { spanOf } from "./time-flags.ts";
 import { wholeNumber } from "./whole-number.ts";
 
@@ -87,7 +88,13 @@ function addScheduleCommand(group: Command, bind: Bind): void {
     const wanted =
       folder === "" ? null : { folder, everyMs, keep, passphrase: await askPassphrase(cli, options) };
     return withMesh(cli, options, async (mesh) => {
-      if (wanted !== null || options.off === true) await mesh.scheduleBackups(wanted);
+      const read = async (): Promise<object | undefined> => {
+        const stored = await mesh.backupSchedule();
+        if (stored.folder === "") return undefined;
+        return { folder: stored.folder, every: span(stored.everyMs), keep: stored.keep };
+      };
+      if (wanted !== null || options.off === true)
+        await replaceRecord(cli, "the whole schedule", read, () => mesh.scheduleBackups(wanted));
       const schedule = await (wanted === null ? mesh.backupSchedule() : firstResult(mesh));
       await present(cli, options, schedule, () => `${visibleLines(describeSchedule(schedule))}\n`);
       return schedule.failure === "" ? EXIT.ok : EXIT.failed;

@@ -4,6 +4,7 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
 import { quoteWord } from "../../scheduler/launch/shell.ts";
+import { replaceRecord } from "./replace-record.ts";
 
 /** `gpumesh fileserver create|list|remove` */
 export function addFileServerCommands(program: Command, bind: Bind): void {
@@ -20,7 +21,13 @@ export function addFileServerCommands(program: Command, bind: Bind): void {
   bind<{ readonly node: string; readonly path: string }>(create, async (cli, options, [name = ""]) =>
     withMesh(cli, options, async (mesh) => {
       const { node, path } = options;
-      await mesh.setFileServer(name, { node, path });
+      const read = async (): Promise<object | undefined> => {
+        const stored = (await mesh.fileServers()).find((one) => one.name === name);
+        return stored && { node: stored.node, path: stored.path };
+      };
+      await replaceRecord(cli, `file server ${name}, whose files stay where they are`, read, () =>
+        mesh.setFileServer(name, { node, path }),
+      );
       const folder = quoteWord(path);
       let said = "";
       const { exit } = mesh.execOnNode(node, {

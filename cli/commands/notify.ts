@@ -1,12 +1,14 @@
 import type { Command } from "commander";
 import { warnOfScript } from "../../scheduler/jobfile/script-warning.ts";
 import { FAILURE_EVENTS, OWN_JOB_EVENTS } from "../../scheduler/model/events/subscription.ts";
+import { personalName } from "../../scheduler/model/users/user.ts";
 import type { SubscriptionWish } from "../client/calls/subscription-calls.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
+import { replaceRecord } from "./replace-record.ts";
 import { readText } from "./submit/read-job-file.ts";
 
 interface AddFlags {
@@ -58,7 +60,8 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
         place,
         ...(user === undefined ? {} : { user }),
       };
-      await mesh.subscribe(name, wish);
+      const read = (): Promise<object> => readSubscriptions(mesh, name);
+      await replaceRecord(cli, "the notification of that name", read, () => mesh.subscribe(name, wish));
       if (way === "command")
         for (const warning of warnOfScript("--command", place)) note(cli, `warning: ${warning}`);
       if (user !== undefined && on.every((kind) => /^(?:node|pool)\b/.test(kind)))
@@ -94,6 +97,19 @@ export function addNotifyCommands(program: Command, bind: Bind): void {
       );
       return EXIT.ok;
     }),
+  );
+}
+
+/** Those that the user may mean by this name, by the names under which the mesh keeps them. */
+async function readSubscriptions(mesh: Mesh, name: string): Promise<object> {
+  const meant = (await mesh.subscriptions()).filter((one) =>
+    [name, personalName(mesh.user, name)].includes(one.name),
+  );
+  return Object.fromEntries(
+    meant.map((one) => [
+      one.name,
+      { on: one.on, user: one.user || undefined, to: `${one.way} ${one.shown}`.trim() },
+    ]),
   );
 }
 

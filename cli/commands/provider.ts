@@ -3,11 +3,13 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { collect } from "../../runtime/repeated-options.ts";
+import type { Provider } from "../../proto/gen/gpumesh/v1/Provider.ts";
 import { AZURE_SECRET, PROVIDER_TASKS } from "../../scheduler/model/pool/provider.ts";
-import { present, withMesh, type Bind } from "../cli.ts";
+import { present, withMesh, type Bind, type Cli } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
+import { replaceRecord } from "./replace-record.ts";
 import { wholeNumber } from "./whole-number.ts";
 
 /** `gpumesh provider set|azure|check|list|remove` */
@@ -36,7 +38,7 @@ export function addProviderCommands(program: Command, bind: Bind): void {
     return withMesh(cli, options, async (mesh) => {
       const programs = { create, delete: remove, list };
       if (given === undefined) await checkReplacement(mesh, name, programs, folder);
-      await mesh.setProvider(name, { ...programs, secrets });
+      await setProvider(cli, mesh, name, { ...programs, secrets });
       await present(cli, options, { name }, () => "");
       return EXIT.ok;
     });
@@ -64,6 +66,16 @@ export function addProviderCommands(program: Command, bind: Bind): void {
       return EXIT.ok;
     }),
   );
+}
+
+function setProvider(cli: Cli, mesh: Mesh, name: string, provider: Provider): Promise<void> {
+  // Programs may contain a password. An empty field has its default.
+  const read = async (): Promise<object | undefined> => {
+    const stored = (await mesh.providers()).find((one) => one.name === name);
+    const azure = Object.entries(stored?.azure ?? {}).filter(([key, value]) => value && !key.startsWith("_"));
+    return stored && { ...Object.fromEntries(azure), secrets: stored.secrets };
+  };
+  return replaceRecord(cli, `all settings of provider ${name}`, read, () => mesh.setProvider(name, provider));
 }
 
 /** An edited copy may keep its machines where the shipped programs do not look, such as in another region. */
@@ -153,7 +165,7 @@ function addAzureCommand(group: Command, bind: Bind): void {
     const diskGib = wholeNumber("--disk", options.disk) ?? 0;
     return withMesh(cli, options, async (mesh) => {
       const secrets = secret === undefined ? {} : { [AZURE_SECRET]: secret };
-      await mesh.setProvider(name, { azure: { ...options, sshKey, diskGib }, secrets });
+      await setProvider(cli, mesh, name, { azure: { ...options, sshKey, diskGib }, secrets });
       await present(cli, options, { name }, () => "");
       return EXIT.ok;
     });
