@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { Option, type Command } from "commander";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { FETCHED_MARK } from "../submit/code/file-names.ts";
@@ -16,6 +17,7 @@ import type { MapFiles } from "../map/map-files.ts";
 import { describeOtherAttempts, findElsewhere } from "./other-attempts.ts";
 import { describe, placeFiles } from "./place-files.ts";
 import { tailFile } from "./tail-file.ts";
+import type { TaskFiles } from "./task-files.ts";
 
 interface FilesFlags {
   readonly attempt?: string;
@@ -41,7 +43,11 @@ type Listing = {
   /** The listed attempt, from which all files are read even if the job restarts; 0 for the newest. */
   readonly attempt: number;
   readonly startedEmpty?: boolean | undefined;
-} & (MapFiles | { readonly kind: "job"; readonly list: readonly JobFile[]; readonly isWhole: boolean });
+} & (
+  | MapFiles
+  | TaskFiles
+  | { readonly kind: "job"; readonly list: readonly JobFile[]; readonly isWhole: boolean }
+);
 
 const LINES_DEFAULT = 10;
 
@@ -53,15 +59,17 @@ export function addFilesCommand(group: Command, bind: Bind): void {
     .argument("<id>", "the job's number or name");
   bind<FilesFlags>(withChoice(files), async (cli, options, [word]) =>
     withMesh(cli, options, async (mesh) => {
-      const { id, list, isWhole } = await listed(cli, mesh, word, options, []);
+      const { kind, id, list, isWhole } = await listed(cli, mesh, word, options, []);
       const now = Date.now();
-      const rows = list.map(({ node, path, size, changedAtMs, link }) => [
+      const headings = [...(kind === "tasks" ? ["job"] : []), "node", "size", "changed", "file"];
+      const rows = list.map(({ node, path, size, changedAtMs, link, ...rest }) => [
+        ...("job" in rest ? [rest.job] : []),
         node || "-",
         formatBytes(size),
         `${span(Math.max(0, now - changedAtMs))} ago`,
         link === "" ? path : `${path} -> ${link}`,
       ]);
-      await present(cli, options, list, (width) => table(["node", "size", "changed", "file"], rows, width));
+      await present(cli, options, list, (width) => table(headings, rows, width));
       if (list.length > 0 && options.output === "table")
         note(cli, `To fetch them: gpumesh job files get ${id}${repeatChoice(options)}`);
       return isWhole || list.length > 0 ? EXIT.ok : EXIT.failed;
@@ -70,7 +78,9 @@ export function addFilesCommand(group: Command, bind: Bind): void {
 
   const get = files
     .command("get")
-    .description("fetch the files, into a folder for each node if there are several")
+    .description(
+      "fetch the files, into a folder for each array task or trial, and for each node if there are several",
+    )
     .argument("<id>", "the job's number or name")
     .argument("[path...]", "only these files and folders, such as model.pt; may hold * and ?")
     .option("--to <folder>", "where they go (default: job-ID, or job-ID-checkpoint)")
@@ -137,23 +147,24 @@ export function addFilesCommand(group: Command, bind: Bind): void {
 async function save(
   cli: Cli,
   mesh: Mesh,
-  { kind, id, attempt, list, startedEmpty }: Listing,
+  listing: Listing,
   paths: readonly string[],
   flags: GetFlags & { readonly to: string },
 ) {
+  const { kind, id, attempt, list, startedEmpty } = listing;
   const options = { to: flags.to, force: flags.force === true, attempt };
+  const merge = flags.merge === true;
   if (kind === "map") {
     const { saveMapFiles } = await import("../map/map-files.ts");
     return saveMapFiles(cli, mesh, id, chosen(list, paths, id), options);
   }
   const { saveFiles } = await import("./save-files.ts");
-  return saveFiles(
-    cli,
-    mesh,
-    id,
-    placeFiles(chosen(list, paths, id), flags.to, { merge: flags.merge === true, startedEmpty }),
-    options,
-  );
+  const { placeTaskFiles } = await import("./task-files.ts");
+  const placed =
+    kind === "tasks"
+      ? placeTaskFiles(chosen(list, paths, id), flags.to, { merge, emptyStarts: listing.emptyStarts })
+      : placeFiles(chosen(list, paths, id), flags.to, { merge, startedEmpty });
+  return saveFiles(cli, mesh, id, placed, options);
 }
 
 /** The file that the word names; for a link, the file to which it leads. */
@@ -161,6 +172,11 @@ function oneFile({ kind, id, list }: Listing, path: string): { readonly id: numb
   if (kind === "map")
     throw new CliError(
       `job ${id} is a map: name a task, such as ${id}_0, or type: gpumesh job files get ${id}`,
+      EXIT.usage,
+    );
+  if (kind === "tasks")
+    throw new CliError(
+      `${id} has several jobs: name one, such as ${list[0]?.job ?? `${id}_0`}, or type: gpumesh job files get ${id} ${shellWord(path)}`,
       EXIT.usage,
     );
   const [file, other] = chosen(list, [path], id);
@@ -228,13 +244,17 @@ async function listed(
       ...defined({ checkpointName: options.checkpointName }),
     })
     .catch(async (error: unknown) => {
-      // The mesh refuses to list an array, so other jobs need no further call.
-      const isPlain = !checkpoint && (node ?? options.attempt) === undefined;
-      if (!isPlain || !hasErrorCode(error, "FAILED_PRECONDITION")) throw error;
+      // The mesh refuses to list an array or a sweep, so other jobs need no further call.
+      const isPlain = (node ?? options.attempt ?? options.checkpointName) === undefined;
+      if (!isPlain || !hasErrorCode(error, "FAILED_PRECONDITION", "NOT_FOUND")) throw error;
       const { listMapFiles } = await import("../map/map-files.ts");
-      const ofMap = await listMapFiles(cli, mesh, id);
-      if (ofMap === null) throw error;
-      return ofMap;
+      const { listTaskFiles } = await import("./task-files.ts");
+      const mayBeMap = !checkpoint && hasErrorCode(error, "FAILED_PRECONDITION");
+      const whole =
+        (mayBeMap ? await listMapFiles(cli, mesh, id) : null) ??
+        (await listTaskFiles(cli, mesh, id, checkpoint));
+      if (whole === null) throw error;
+      return whole;
     });
   if ("kind" in found) return { id, attempt: 0, ...found };
   const { attempt = attemptOf(options), files, faults, inPlace, rebooted = [], edited = [] } = found;

@@ -5,7 +5,7 @@ import { CliError, EXIT } from "../../exit-code.ts";
 
 export interface PlacedFile {
   readonly file: JobFile;
-  /** The task that wrote it, if the job is a map. */
+  /** The task that wrote it, if the job is an array or a sweep. */
   readonly jobId?: number;
   /** Absolute path on this machine. */
   readonly path: string;

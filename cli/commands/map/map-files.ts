@@ -4,11 +4,10 @@ import { extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME, LEFT_ITEMS_NAME } from "../../../scheduler/model/job/items.ts";
 import { note, requireOwnProcess, type Cli } from "../../cli.ts";
-import { ApiError } from "../../client/api-error.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
-import { jobName } from "../job/describe-job.ts";
 import { pathBelow, type PlacedFile } from "../job/place-files.ts";
-import { describeFault, saveFiles, someAtOnce, type Saved, type SaveOptions } from "../job/save-files.ts";
+import { describeFault, saveFiles, type Saved, type SaveOptions } from "../job/save-files.ts";
+import { listEach } from "../job/task-files.ts";
 import { describeItems } from "./describe-items.ts";
 
 /** All tasks' files of these names are joined into one. */
@@ -46,34 +45,17 @@ export async function listMapFiles(cli: Cli, mesh: Mesh, id: number): Promise<Ma
       ({ state, attempts }) => state === "succeeded" || attempts.some(({ startedAtMs }) => startedAtMs > 0),
     )
     .toReversed();
-  const lists: (readonly TaskFile[])[] = [];
-  let isWhole = state === "succeeded";
-  await someAtOnce(tasks.entries(), async ([nth, task]) => {
-    const listing = await mesh.jobFiles(task.id).catch((error: unknown) => {
-      if (!(error instanceof ApiError) || error.code === "UNAVAILABLE") throw error;
-      note(cli, `cannot list the files of ${jobName(task)}: ${error.message}`);
-      isWhole = false;
-      return null;
-    });
-    if (listing === null) return;
-    const { files, faults, rebooted = [] } = listing;
-    for (const name of rebooted)
-      note(
-        cli,
-        `job ${task.id}: node ${name} rebooted during the attempt, so its newest files may be truncated or missing`,
-      );
-    for (const { node, reason } of faults)
-      note(cli, `cannot list the files of ${jobName(task)} on ${node}: ${reason}`);
-    isWhole &&= faults.length === 0;
+  const { listings, isWhole } = await listEach(cli, mesh, tasks);
+  const list = listings.flatMap(({ task, listing: { files } }) => {
     const origin = { jobId: task.id, firstItem: (task.member?.index ?? 0) * items.batch };
-    lists[nth] = files
+    return files
       .filter(
         (file) =>
           (ITEM_LISTS.has(file.path) && file.size > 0) || (task.state === "succeeded" && isOutput(file)),
       )
       .map((file) => ({ ...file, ...origin }));
   });
-  return { kind: "map", list: lists.flat(), isWhole };
+  return { kind: "map", list, isWhole: isWhole && state === "succeeded" };
 }
 
 function isOutput({ path, size }: JobFile): boolean {
