@@ -69,7 +69,7 @@ export function addRerunCommand(group: Command, bind: Bind): void {
     const env = variablesOfOptions(withCallerValues(cli, options));
     return withMesh(cli, options, async (mesh) => {
       const id = await jobNamed(mesh, word);
-      const newCommand = words.length > 0 && { command: await joinCommand(mesh, id, options, words) };
+      const newCommand = words.length > 0 && { command: await joinCommand(mesh, id, words) };
       const request = {
         ...options,
         env,
@@ -118,12 +118,7 @@ async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOption
   return mesh.rerun(id, request);
 }
 
-async function joinCommand(
-  mesh: Mesh,
-  id: number,
-  { failed }: RerunFlags,
-  words: readonly string[],
-): Promise<string> {
-  const isMap = failed && "items" in JSON.parse((await mesh.job(id)).specJson);
+async function joinCommand(mesh: Mesh, id: number, words: readonly string[]): Promise<string> {
+  const isMap = "items" in JSON.parse((await mesh.job(id)).specJson);
   return isMap ? fillPlaceholders(words) : commandLineOf(words);
 }

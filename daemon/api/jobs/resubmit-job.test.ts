@@ -51,11 +51,18 @@ it("shows a job of which 0.4.0 has stored only the summary, but neither reruns n
   );
 });
 
-it("refuses an array and its members", async () => {
+it("repeats an array, or one of its tasks, as a new array", async () => {
   const context = contextOf(await storeOfMesh());
-  await submitJob(context, { ...jobRequest("request-1", JOB_FILE), array: "0-3" }, caller("ann"));
-  for (const id of [1, 2])
-    await expect(resubmitJob(context, { requestId: "request-2", jobId: id }, caller("ann"))).rejects.toThrow(
-      id === 1 ? "gpumesh job rerun 1 --failed" : "job 2 belongs to an array or a sweep",
+  await submitJob(context, { ...jobRequest("request-1", JOB_FILE), array: "0-3%2" }, caller("ann"));
+  for (const [id, indexes] of [
+    [1, "0-3"],
+    [4, "2"],
+  ] as const) {
+    const { jobId } = await resubmitJob(
+      context,
+      { requestId: `again-${id}-request`, jobId: id },
+      caller("ann"),
     );
+    expect(await getJob(context, { jobId: Number(jobId) })).toMatchObject({ array: { indexes, atOnce: 2 } });
+  }
 });

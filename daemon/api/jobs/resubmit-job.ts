@@ -12,7 +12,7 @@ import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
-import { memberId } from "../../../scheduler/model/job/job-array.ts";
+import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
 import type { ArrayShape, JobRecord, JobSpec, JobSummary } from "../../../scheduler/model/job/job.ts";
 import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
@@ -28,6 +28,7 @@ import { inTurns } from "./in-turns.ts";
 import { checkTakesItems } from "./map-items.ts";
 import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { ExportCheck } from "./export-check.ts";
 import { findAddedExport } from "../../../scheduler/model/job/export.ts";
 
@@ -129,7 +130,12 @@ async function rerun(
   const store = await freshStore(context);
   const known = store.view().madeByRequest(requestId);
   if (known !== null) return { jobId: known, faults: [] };
-  const { earlier, array } = failed ? failedTasks(store, jobId) : await singleJob(store, jobId);
+  const { earlier, array } = await findOriginal(store, jobId, failed === true);
+  if (resume && array !== null)
+    throw refusal(
+      jobId,
+      `is an array or its task, which cannot resume as a new job; to continue one task: gpumesh job requeue TASK`,
+    );
   const hasNewArgs = resumeArgs !== "" && resumeArgs !== earlier.spec.resumeArgs;
   const isChanged = change !== undefined || hasNewArgs;
   const why = whyPrivate(store, earlier, user) ?? (isChanged ? whyUnchangeable(store, earlier, user) : null);
@@ -176,42 +182,42 @@ interface Original {
   readonly array: ArrayShape | null;
 }
 
-async function singleJob(store: Store, id: number): Promise<Original> {
+async function findOriginal(store: Store, id: number, onlyFailed: boolean): Promise<Original> {
+  const view = store.view();
   const found = findAny(store, id);
-  if ("together" in found)
-    throw new CallError(
-      status.FAILED_PRECONDITION,
-      `job ${id} is an array; to repeat its failed tasks: gpumesh job rerun ${id} --failed`,
-    );
-  if (found.spec.member !== undefined || found.spec.trial !== undefined)
-    throw refusal(id, "belongs to an array or a sweep");
   if (found.removed !== undefined) throw refusal(id, "was removed");
-  return { earlier: await loadToRunAgain(store, found), array: null };
+  if ("together" in found) {
+    const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
+    return toArray(view, found, onlyFailed ? selectFailed(found, tasks) : tasks);
+  }
+  if (onlyFailed)
+    throw new CallError(status.FAILED_PRECONDITION, `job ${id} is not an array; leave out --failed`);
+  const { member, trial } = found.spec;
+  if (trial !== undefined)
+    throw refusal(id, `is a trial; to repeat the failed ones: gpumesh sweep resubmit-failed ${trial.sweep}`);
+  const array = member && view.array(member.array);
+  if (array?.removed !== undefined) throw refusal(id, "was removed");
+  return array ? toArray(view, array, [found]) : { earlier: await loadToRunAgain(store, found), array: null };
 }
 
-/** The array stands as a job that ended with its last failed task, because its retention counts from then. */
-function failedTasks(store: Store, id: number): Original {
-  const found = findAny(store, id);
-  if (!("together" in found))
-    throw new CallError(status.FAILED_PRECONDITION, `job ${id} is not an array; leave out --failed`);
-  if (found.removed !== undefined) throw refusal(id, "was removed");
-  const view = store.view();
-  const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
+function selectFailed(array: JobArray, tasks: readonly JobSummary[]): readonly JobSummary[] {
   const failed = tasks.filter(({ state }) => state.kind === "failed");
-  const isHalted = Math.max(failed.length, found.tally?.failed ?? 0) > (found.maxFailures ?? Infinity);
-  const takesCancelled = isHalted || found.spec.items !== undefined;
-  const again = tasks.filter(
+  const isHalted = Math.max(failed.length, array.tally?.failed ?? 0) > (array.maxFailures ?? Infinity);
+  const takesCancelled = isHalted || array.spec.items !== undefined;
+  return tasks.filter(
     ({ state, failedItems = 0 }) =>
       state.kind === "failed" || failedItems > 0 || (takesCancelled && state.kind === "cancelled"),
   );
-  const [last] = again.toSorted((a, b) => retainedUntil(view, b) - retainedUntil(view, a) || 0);
+}
+
+/** The array stands as a job that ended with the last of these tasks, because its retention counts from then. */
+function toArray(view: StateView, array: JobArray, tasks: readonly JobSummary[]): Original {
+  const { id, spec, atOnce, maxFailures } = array;
+  const [last] = tasks.toSorted((a, b) => retainedUntil(view, b) - retainedUntil(view, a) || 0);
   if (last === undefined)
     throw new CallError(status.FAILED_PRECONDITION, `no task of array ${id} has failed`);
-  const indexes = indexSet(again.flatMap(({ spec }) => spec.member?.index ?? []));
-  return {
-    earlier: { ...last, id: found.id, spec: found.spec },
-    array: defined({ indexes, atOnce: found.atOnce, maxFailures: found.maxFailures }),
-  };
+  const indexes = indexSet(tasks.flatMap((task) => task.spec.member?.index ?? []));
+  return { earlier: { ...last, id, spec }, array: defined({ indexes, atOnce, maxFailures }) };
 }
 
 /** Why a rerun would hand this user something of the job's submitter; null if it would not. */
