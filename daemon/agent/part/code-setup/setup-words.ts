@@ -18,14 +18,15 @@ export function setupWords(
     imageId = "",
     setup = "",
     environment,
+    secrets = [],
     data = [],
-  }: Pick<JobSpec, "setup" | "environment" | "data"> & { readonly imageId?: string | undefined },
+  }: Pick<JobSpec, "setup" | "environment" | "secrets" | "data"> & { readonly imageId?: string | undefined },
   results: string,
   attempt: string,
   own: readonly string[],
   request = "",
 ): readonly string[] {
-  const variables = environment.map(({ name }) => name).join(" ");
+  const variables = [...environment, ...secrets].map(({ name }) => name).join(" ");
   const { opaque, words } = parseSetup(setup);
   const versions = data.map(({ name, content, path = "" }) => `${dataVariable(name)} ${content?.id} ${path}`);
   const inputs = [imageId, setup, words.join("\n"), opaque ?? "", variables, versions.join("\n")];

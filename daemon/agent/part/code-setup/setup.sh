@@ -173,7 +173,7 @@ note_inputs() {
   printf '%s\n' pyproject.toml setup.py setup.cfg uv.lock poetry.lock pdm.lock Pipfile Pipfile.lock environment.yml | note . ""
   # These install the project itself as an editable package.
   case $text in *'uv sync'* | *'poetry install'*) note_folder stamp . ;; esac
-  # Secrets and the pool set such variables too. CONDA_PREFIX and its like only say which environment is active.
+  # The pool sets such variables too. CONDA_PREFIX and its like only say which environment is active.
   names=$(env | cut -d= -f1 | grep -vE '^(CONDA|MAMBA)_'; printf '%s\n' $variables)
   for name in $(echo "$names" | grep -xE "$BUILD_VARIABLES"); do note_variable key "$name"; done
   for name in $variables; do note_variable stamp "$name"; done
