@@ -29,11 +29,20 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
   const program = emptyProgram(cli);
   await addVerbs(program, bind, argv[0] ?? "");
   warnOfRepeatedOptions(program, (message) => note(cli, message));
+  const advise = async (error?: CommanderError): Promise<void> => {
+    const { adviseOnUsage } = await import("./usage-advice.ts");
+    for (const line of await adviseOnUsage(program, error)) note(cli, line);
+  };
   try {
     await program.parseAsync(argv, { from: "user" });
+    if (exitCode === EXIT.usage) await advise();
     return exitCode;
   } catch (error) {
     if (error instanceof NeedsOwnProcess) throw error;
+    if (error instanceof CommanderError && error.exitCode !== 0 && error.code !== "commander.help") {
+      await advise(error);
+      note(cli, "(--help says more)");
+    }
     // The client for laptops sets this variable.
     const update = cli.environment["GPUMESH_CLIENT_UPDATE"];
     if (
@@ -46,6 +55,7 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
     const message = errorMessage(error);
     const isRefusal = error instanceof Error && error.name === "ApiError";
     note(cli, `gpumesh: ${isRefusal ? refusalAsTyped(message, typed) : message}`);
+    if (exitCodeOfError(error) === EXIT.usage) await advise();
     return exitCodeOfError(error);
   }
 }
@@ -59,7 +69,7 @@ function emptyProgram(cli: Cli): Command {
     .description("run batch jobs on your own GPU VMs")
     .version(version(), "--version", "print the version")
     .enablePositionalOptions()
-    .showHelpAfterError("(--help says more)")
+    .showSuggestionAfterError(false)
     .exitOverride()
     .configureOutput({
       getOutHelpWidth: () => cli.stdout.columns ?? HELP_COLUMNS,

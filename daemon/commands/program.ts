@@ -10,6 +10,7 @@ import { shellWord } from "../../scheduler/model/text/shell-word.ts";
 import { ChannelError } from "../mesh/tls/channels.ts";
 import { listenAddress } from "../setup/listen-address.ts";
 import { formatExamples } from "./examples.ts";
+import { dropFarSuggestions } from "./suggestions.ts";
 import { setExitDeadline } from "./exit-deadline.ts";
 import { holdOn } from "../node/hold-on.ts";
 import { loadLateModules } from "./late-modules.ts";
@@ -258,6 +259,7 @@ if (process.argv[2] === "mount-folder")
 if (process.argv[2] === "service")
   program.addCommand((await import("./service-command.ts")).serviceCommand());
 
+dropFarSuggestions(program);
 warnOfRepeatedOptions(program, (message) => void process.stderr.write(`${message}\n`));
 program.parseAsync().catch((error: unknown) => {
   // The message of a system error, such as EACCES, already names the operation and the file.

@@ -12,9 +12,10 @@ import { differs, isBatchScript, listConflicts, listFixed, needsSubmit } from ".
 import { gpuPattern, parseGpus } from "./gpu-syntax.ts";
 import { patched, type Entries } from "./merge-patch.ts";
 import { parseJobFileInSteps } from "./parse-job-file.ts";
-import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
+import { listReplaced, SIZE } from "./replaced-properties.ts";
+import { toLongSetting } from "./run-names.ts";
 import { listRemovedVariables, mergeSettings, nameProperty, SettingError } from "./settings.ts";
-import { commandLine, expandShorthands } from "./shorthands.ts";
+import { commandLine, expandShorthands, START_NAMES } from "./shorthands.ts";
 import type { Pausable } from "./text/pausable.ts";
 import { toJobSpec } from "./to-job-spec.ts";
 
@@ -30,34 +31,12 @@ export type ChangedSpec =
   | { readonly kind: "job"; readonly spec: JobSpec; readonly warning?: string | undefined }
   | { readonly kind: "faults"; readonly faults: readonly Fault[] };
 
-const TOOLKITS: readonly string[] = [...TOOLKIT_NAMES, "launch"];
-const SIZE = ["gpusPerNode", "wholeNodes"];
-
-/** For a property that is set, the paths at which a stored job has made the same choice. */
-const REPLACED = new Map<string, readonly string[]>([
-  ["nodes", ["nodeCount"]],
-  ["gpus", SIZE],
-  ["gpusPerNode", SIZE],
-  ["totalGpus", [...SIZE, "nodeCount"]],
-  ["slotsPerNode", ["wholeNodes"]],
-  ["wholeNodes", ["slotsPerNode"]],
-  ["time", ["constraints"]],
-  ["priority", ["schedulingPriority"]],
-  ["schedulingPriority", ["priority"]],
-  ["cluster", ["pool"]],
-  ["retryOnExitCodes", ["failOnExitCodes"]],
-  ["failOnExitCodes", ["retryOnExitCodes"]],
-  ["image", ["containerSettings.imageSourceRegistry"]],
-  ["pull", ["containerSettings.pull"]],
-  ["entrypoint", ["containerSettings.entrypoint"]],
-  ...["command", ...TOOLKITS].map((name) => [name, TOOLKITS.filter((other) => other !== name)] as const),
-]);
-
 /**
  * A stored job with a user's changes, which hold for each of its alternatives. The job is written as a job file, changed and
  * parsed, so all rules of job files apply. It takes no further defaults from its pool. Throws a SettingError.
  */
-export function* changeSpec(spec: JobSpec, change: SpecChange): Pausable<ChangedSpec> {
+export function* changeSpec(spec: JobSpec, typed: SpecChange): Pausable<ChangedSpec> {
+  const change = { ...typed, set: typed.set.map(toLongSetting) };
   const names = change.set.map(nameProperty);
   const fixed = listFixed(names);
   if (fixed.length > 0) return refuse(...fixed);
@@ -113,9 +92,13 @@ function listSettings({ set, command }: SpecChange): readonly string[] {
 
 /** The line to start in the stored job's way. The parser starts one by a new launcher, and reports one of a wrong type. */
 function findNewCommand(change: SpecChange): string | undefined {
-  if (change.set.map(nameProperty).includes("launcher")) return undefined;
+  if (findStartName(change) !== undefined) return undefined;
   const { command } = mergeSettings<Entries>({}, listSettings(change));
   return typeof command === "string" || Array.isArray(command) ? commandLine(command) : undefined;
+}
+
+function findStartName({ set }: SpecChange): string | undefined {
+  return START_NAMES.find((name) => set.map(nameProperty).includes(name));
 }
 
 /** `gpu` sets the size if it has a count, or if the job has asked for no GPUs. */
@@ -128,12 +111,13 @@ function writeChanged(spec: JobSpec, change: SpecChange): Entries {
   const { set, env } = change;
   const settings = listSettings(change);
   const names = settings.map(nameProperty);
-  if (names.includes("launcher") && !names.includes("command"))
-    throw new SettingError("--set launcher needs the command too: type it again after --");
+  const startName = findStartName(change);
+  if (startName !== undefined && !names.includes("command"))
+    throw new SettingError(`--set ${startName} needs the command too: type it again after --`);
   const { gpu } = mergeSettings<Entries>({}, settings);
   const variables = new Map([...spec.environment, ...env].map((variable) => [variable.name, variable]));
   const file = writeLongForm({ ...spec, environment: [...variables.values()] });
-  const replaced = names.flatMap((name) => REPLACED.get(name) ?? []);
+  const replaced = names.flatMap(listReplaced);
   if (isSizedBy(gpu, file)) replaced.push(...SIZE);
   if (set.includes("image=null")) replaced.push("containerSettings");
   const cleared = mergeSettings(

@@ -226,11 +226,8 @@ describe("faults", () => {
       "colour: red",
       "colour: found an unknown property; allowed: one of the properties in docs/reference/job-file.md",
     ],
-    [
-      "deepspeed: {script: a}",
-      "deepspeed: found an unknown property; did you mean launch: { deepspeed: ... }?",
-    ],
-    ["nnodes: 2", "nnodes: found an unknown property; did you mean nodeCount?"],
+    ["deepspeed: {script: a}", "deepspeed: found an unknown property; did you mean launch.deepspeed?"],
+    ["nnodes: 2", "nnodes: found an unknown property; did you mean nodes, as in nodes: 2?"],
     [
       "launch: {torchrun: {script: a, args: b}}",
       "launch.torchrun.args: found an unknown property; did you mean arguments?",

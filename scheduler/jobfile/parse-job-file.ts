@@ -146,7 +146,9 @@ function check<Schema extends z.ZodType>(
   { prefix, toNative, defaults }: Reading<z.infer<Schema>>,
 ): ParsedJob {
   const checked = schema.safeParse(document);
-  const schemaFaults = checked.success ? [] : faultsOfIssues(checked.error.issues, document);
+  const schemaFaults = checked.success
+    ? []
+    : faultsOfIssues(checked.error.issues, document, { kind: "job", schema });
   if (!checked.success || ruleFaults.length > 0) return refused([...schemaFaults, ...ruleFaults]);
   const file = toNative(checked.data);
   const job = applyDefaults(file, defaults);

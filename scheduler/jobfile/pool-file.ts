@@ -165,7 +165,8 @@ export function parsePoolFile(text: string): ParsedPool {
   if (other !== null) return refused([other]);
   const document = asMeant(read.value, poolFile);
   const checked = poolFile.safeParse(document);
-  if (!checked.success) return refused(faultsOfIssues(checked.error.issues, document));
+  if (!checked.success)
+    return refused(faultsOfIssues(checked.error.issues, document, { kind: "pool", schema: poolFile }));
   const { order, setupTask, healthChecks = [] } = checked.data;
   const ofVolumes = faultsOfVolumes(checked.data);
   if (ofVolumes.length > 0) return refused(ofVolumes);

@@ -29,7 +29,7 @@ export function nameProperty(pair: string): string {
 /** The job with the properties of `--set` merged into it; null removes a property. */
 export function mergeSettings<Job extends object>(job: Job, set: readonly string[]): Job {
   return set.reduce((changed, pair) => {
-    const [, path, text = ""] = /^(\w+(?:\.[\w-]+)*)=(.*)$/s.exec(pair) ?? [];
+    const [, path, text = ""] = /^(\w[\w-]*(?:\.[\w-]+)*)=(.*)$/s.exec(pair) ?? [];
     if (path === undefined)
       throw new SettingError(`--set ${JSON.stringify(pair)}: give PROPERTY=VALUE, such as outputs.keep=2`);
     const keys = path.split(".");
@@ -100,5 +100,5 @@ function refusal(path: readonly string[], why: string): SettingError {
 
 /** The names of the variables that these settings remove. */
 export function listRemovedVariables(pairs: readonly string[]): readonly string[] {
-  return pairs.flatMap((pair) => /^environmentVariables\.(\w+)=null$/.exec(pair)?.[1] ?? []);
+  return pairs.flatMap((pair) => /^env(?:ironmentVariables)?\.(\w+)=null$/.exec(pair)?.[1] ?? []);
 }

@@ -1,14 +1,15 @@
+import { defined } from "../model/defined.ts";
 import type { Fault } from "../model/fault.ts";
-import type { CommandLauncher } from "../model/job/toolkit.ts";
 import { shellWord } from "../model/text/shell-word.ts";
-import { launchOf, launchWith } from "./command/launch-of.ts";
+import { everyNode, launchOf, launchWith } from "./command/launch-of.ts";
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "./command/node-range.ts";
-import { isObject, patched, type Entries } from "./merge-patch.ts";
+import { isObject, type Entries } from "./merge-patch.ts";
+import { RUN_NAMES, toLongValue, withProperty, type RunName } from "./run-names.ts";
 import { shorthandShape } from "./schema/job-file-schema.ts";
 import { TOOLKIT_NAMES } from "./schema/toolkit-schema.ts";
 import { shownText } from "./text/odd-character.ts";
 
-/** A native job file with the longer properties in place of `command`, `nodes`, `gpus`, `time` and `image`. */
+/** A native job file with the longer properties in place of shorthands such as `command`, `nodes` and `env`. */
 export interface LongForm {
   readonly document: unknown;
   readonly faults: readonly Fault[];
@@ -26,24 +27,52 @@ export function expandShorthands(document: unknown): LongForm {
   file.replace("image", (image) => ({ "containerSettings.imageSourceRegistry.image": image }));
   file.replace("pull", (pull) => ({ "containerSettings.pull": pull }));
   file.replace("entrypoint", (entrypoint) => ({ "containerSettings.entrypoint": entrypoint }));
-  const launcher = shorthandShape.launcher.safeParse(document["launcher"]).data;
-  file.replace("launcher", () => ({}));
-  if (launcher !== undefined && !("command" in document))
-    file.faults.push({
-      path: "launcher",
-      found: "no command",
-      allowed: `launcher beside command, or gpumesh run --launcher ${launcher}`,
-    });
+  for (const [name, path] of Object.entries(RUN_NAMES))
+    file.replace(name as RunName, (value) => ({ [path]: toLongValue(name, value) }));
+  const start = readStart(document);
+  for (const name of START_NAMES) file.replace(name, () => ({}));
+  file.faults.push(...faultsOfStart(start, "command" in document));
   // The rule that a job has one toolkit reports a command beside another one.
   if (![...TOOLKIT_NAMES, "launch"].some((name) => name in document))
-    file.replace("command", (command) => expandCommand(commandLine(command), launcher, file));
+    file.replace("command", (command) => expandCommand(commandLine(command), start, file));
   return file;
 }
 
-/** Whether the job or one of its alternatives has one. */
-export function hasShorthands(job: Entries): boolean {
+/** Whether the job or one of its alternatives has one of them. */
+export function hasShorthands(job: Entries, shape: object = shorthandShape): boolean {
   const names = [job, job["alternatives"]].flat().filter(isObject).flatMap(Object.keys);
-  return names.some((name) => Object.hasOwn(shorthandShape, name));
+  return names.some((name) => Object.hasOwn(shape, name));
+}
+
+/** The shorthands that say how `command` starts. */
+export const START_NAMES = ["launcher", "everyNode", "mpi", "processes"] as const;
+
+type Start = ReturnType<typeof readStart>;
+
+/** Leaves out wrong values, which the schema reports. */
+function readStart(document: Entries) {
+  return {
+    launcher: shorthandShape.launcher.safeParse(document["launcher"]).data,
+    everyNode: document["everyNode"] === true,
+    mpi: document["mpi"] === true,
+    processes: shorthandShape.processes.safeParse(document["processes"]).data,
+  };
+}
+
+function* faultsOfStart(start: Start, hasCommand: boolean): Generator<Fault> {
+  const [way, other] = (["launcher", "everyNode", "mpi"] as const).filter((name) => start[name]);
+  if (way !== undefined && !hasCommand) {
+    const option = { launcher: `--launcher ${start.launcher}`, everyNode: "--every-node", mpi: "--mpi" }[way];
+    yield { path: way, found: "no command", allowed: `${way} beside command, or gpumesh run ${option}` };
+  }
+  if (other !== undefined)
+    yield { path: other, found: `both ${way} and ${other}`, allowed: "one of the two" };
+  if (start.processes !== undefined && !start.mpi && start.launcher !== "horovod")
+    yield {
+      path: "processes",
+      found: "no mpi",
+      allowed: "processes beside mpi: true; the limit is resources.processes",
+    };
 }
 
 class Expansion implements LongForm {
@@ -64,19 +93,20 @@ class Expansion implements LongForm {
     if (properties === null) return;
     this.document = others;
     for (const [path, inner] of Object.entries(properties)) {
-      const keys = path.split(".");
-      const written = keys.reduce<unknown>((outer, key) => (isObject(outer) ? outer[key] : outer), others);
-      if (written === undefined) {
-        const patch = keys.reduceRight((nested, key) => ({ [key]: nested }), inner);
-        this.document = patched(this.document, patch) as Entries;
+      const expanded = withProperty(this.document, path.split("."), inner);
+      if (expanded !== null) {
+        this.document = expanded;
         this.#origins.set(path, name);
       } else this.faults.push({ path: name, found: `both ${name} and ${path}`, allowed: "one of the two" });
     }
   }
 
   readonly asWritten = (fault: Fault): Fault => {
-    const origin = [...this.#origins].find(([path]) => `${fault.path}.`.startsWith(`${path}.`));
-    return origin === undefined ? fault : { ...fault, path: origin[1] };
+    const [path, name] =
+      [...this.#origins].find(([one]) => `${fault.path}.`.replaceAll("[", ".").startsWith(`${one}.`)) ?? [];
+    if (path === undefined || name === undefined) return fault;
+    // Another name for a property has the same inner places.
+    return { ...fault, path: name in RUN_NAMES ? name + fault.path.slice(path.length) : name };
   };
 }
 
@@ -89,14 +119,16 @@ export function commandLine(command: unknown): string {
 /** The toolkit block, and the number of nodes if only the launcher's options name it. */
 function expandCommand(
   line: string,
-  launcher: CommandLauncher | undefined,
+  { launcher, processes, ...start }: Start,
   { document, faults }: Expansion,
 ): Entries | null {
+  if (start.everyNode) return everyNode(line);
+  if (start.mpi) return { customMpiSettings: defined({ commandLine: line, processCount: processes }) };
   const refuse = (found: string, allowed: string): null => {
     faults.push({ path: "command", found, allowed });
     return null;
   };
-  const launch = launcher === undefined ? launchOf(line) : launchWith(launcher, line, document);
+  const launch = launcher === undefined ? launchOf(line) : launchWith(launcher, line, document, processes);
   if ("refused" in launch) return refuse(launch.refused, launch.cure);
   const { block, nodes, gpus = 0 } = launch;
   const { gpusPerNode, nodeCount, minNodeCount } = document;

@@ -125,6 +125,7 @@ const FEATURES = {
   lapsedReservations: 9,
   poolEdits: 9,
   resumeChoice: 9,
+  runOptionNames: 9,
   singletons: 9,
   submittedFrom: 9,
   taskDependencies: 9,

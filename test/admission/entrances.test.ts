@@ -1,6 +1,7 @@
 import { afterAll, assert, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { RUN_OPTIONS } from "../../cli/commands/submit/run-options.ts";
 import { patched, type Entries } from "../../scheduler/jobfile/merge-patch.ts";
+import { START_NAMES } from "../../scheduler/jobfile/shorthands.ts";
 import { nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
 import { PROPERTY_ROWS } from "../../scheduler/model/job/job-properties.ts";
 import type { JobSpec } from "../../scheduler/model/job/job.ts";
@@ -47,9 +48,11 @@ async function* submitEverywhere(form: Form): AsyncGenerator<readonly [entrance:
   const ownToolkit = command === null && { customToolkitSettings: null };
   yield ["job file", await submit([], text)];
   yield ["job submit --set", await submit(toSettings(form.file))];
-  if (!("launcher" in properties))
+  if (!START_NAMES.some((name) => name in properties))
     yield ["run --set", await run(toSettings({ ...ownToolkit, ...properties }), command ?? "train")];
-  yield ["Python's run", await entrances.python(`mesh.run(**json.loads(${JSON.stringify(keywords)}))`)];
+  // Python's run has these two with meanings of its own.
+  if (!("workdir" in properties || "env" in properties))
+    yield ["Python's run", await entrances.python(`mesh.run(**json.loads(${JSON.stringify(keywords)}))`)];
   yield ["Python's submit", await entrances.python(`mesh.submit(${JSON.stringify(text)})`)];
   if (form.python) yield ["Python's own form", await python(form.python)];
   if (form.update) yield ["job update", await entrances.update(PLAIN, form.update.split(" "))];
@@ -58,7 +61,7 @@ async function* submitEverywhere(form: Form): AsyncGenerator<readonly [entrance:
   // The --workdir of job submit names a folder to upload.
   if ("workingDirectory" in properties) return;
   const outcome = await submit(form.options.split(" "));
-  const namesWay = typeof outcome === "string" && /unknown option.*use --set/s.test(outcome);
+  const namesWay = typeof outcome === "string" && /unknown option.*use --set/is.test(outcome);
   if (!namesWay) yield ["job submit", outcome];
 }
 
@@ -99,7 +102,7 @@ describe("an entrance that lacks a form names the way", () => {
     ["--begin 2h", () => entrances.javaScript({ ...PLAIN, begin: "2h" })],
     ["gpumesh job submit looks names up", () => entrances.javaScript({ ...PLAIN, after: ["second"] })],
     ["--launcher ray", () => run(["--set=launcher=ray"])],
-    ["use --set", () => run(["--hold"])],
+    ["Use --set hold=true", () => run(["--hold"])],
     ["a job's number", () => submit(["--checkpoint=out", "--resume-from=first"])],
     ["--upload", () => submit(["--set=workingDirectory=/on/nodes", "--export=s3://bucket/runs"])],
     ["job rerun JOB --set", () => entrances.update(PLAIN, ["--gpus=2"])],

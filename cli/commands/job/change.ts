@@ -3,7 +3,6 @@ import { defined } from "../../../scheduler/model/defined.ts";
 import { note, type Bind } from "../../cli.ts";
 import type { JobUpdate } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { adviseOnUnknownOption } from "../submit/declare-options.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 
 /** `gpumesh job update|requeue` */
@@ -21,10 +20,6 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     .option("--name <name>", "the new name")
     .option("--pool <name>", "move queued jobs to this pool")
     .option("--begin <time>", "when queued jobs may start: now, 2h or 2026-12-24T18:00Z");
-  adviseOnUnknownOption(
-    command,
-    "Other properties need a new job: gpumesh job rerun JOB --set PROPERTY=VALUE",
-  );
   bind<ChoiceFlags & JobUpdate>(addChoice(command), async (cli, options, words) => {
     const { priority, time, name, pool, begin } = options;
     const update = defined({ priority, time, name, pool, begin });

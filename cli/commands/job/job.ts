@@ -2,17 +2,15 @@ import type { Command } from "commander";
 import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind } from "../../cli.ts";
-import { EXIT, exitCodeOfJob } from "../../exit-code.ts";
+import { EXIT } from "../../exit-code.ts";
 import { span } from "../../output/times.ts";
-import { noteLeftOut } from "../submit/code/left-out.ts";
+import { awaitEnd } from "./await-end.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
-import { describeWarnings } from "./warnings.ts";
 import { describeEnd, describeJob } from "./describe-job.ts";
 import { describeNetwork } from "./describe-network.ts";
 import { addExecCommand } from "./exec.ts";
 import { addExplainCommands, addWhyCommand } from "./explain-job.ts";
-import { awaitExport, exitCodeOfExport } from "./export-status.ts";
 import { addFilesCommand } from "./files.ts";
 import { addForwardCommand } from "./forward.ts";
 import { addJobFileCommands } from "../submit/job-file.ts";
@@ -109,14 +107,8 @@ function addWaitCommand(group: Command, bind: Bind): void {
   bind<ChoiceFlags>(addChoice(command), (cli, options, words) =>
     answerForJobs(cli, options, words, {
       ask: async (mesh, id) => {
-        const job = await awaitExport(cli, await mesh.wait(id), () => mesh.job(id));
-        for (const warning of describeWarnings(job)) note(cli, warning);
-        await noteLeftOut(cli, job);
-        return {
-          document: job,
-          text: () => `${describeEnd(job)}\n`,
-          exitCode: exitCodeOfJob(job) || exitCodeOfExport(job),
-        };
+        const { job, exitCode } = await awaitEnd(cli, mesh, id);
+        return { document: job, text: () => `${describeEnd(job)}\n`, exitCode };
       },
     }),
   );

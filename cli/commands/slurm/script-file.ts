@@ -5,11 +5,23 @@ import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { errorOfFaults, nativeJob } from "../../../slurm/model/native-job.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import { awaitSubmitted } from "../job/await-end.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { withSettings } from "../submit/settings.ts";
 import { validate, type Validated } from "../submit/validate.ts";
 import { submitScript, whereOutputIs } from "./submit-script.ts";
+
+/** Options of `job submit` that a script takes only in Slurm's form. */
+const SBATCH_OPTIONS = [
+  ["nodes", "--nodes=N"],
+  ["gpus", "--gpus-per-node=N"],
+  ["gpu", "--gres=gpu:MODEL:N"],
+  ["slots", "--cpus-per-task=N"],
+  ["memory", "--mem=SIZE"],
+  ["image", "--container-image=IMAGE"],
+  ["secret", "--export=ALL"],
+] as const;
 
 /** `gpumesh job submit train.sbatch` */
 export function submitScriptFile(
@@ -18,15 +30,22 @@ export function submitScriptFile(
   path: string,
   text: string,
 ): Promise<number> {
+  for (const [name, ofSbatch] of SBATCH_OPTIONS)
+    if (flags[name] !== undefined)
+      throw new CliError(
+        `--${name} would not reach the script's steps and SLURM_* variables: use gpumesh slurm sbatch ${ofSbatch} ${path}`,
+        EXIT.usage,
+      );
   return withScript(cli, path, text, (script) => {
     if (flags.array !== undefined) script.options.set("array", flags.array);
     if (flags.name !== undefined) script.options.set("job-name", flags.name);
-    const { pool } = withSettings<Entries>({}, flags);
+    const { pool = flags.pool } = withSettings<Entries>({}, flags);
     if (typeof pool === "string") script.options.set("partition", pool);
     return withMesh(cli, flags, async (mesh) => {
       const { jobId, isInPlace } = await submitScript(cli, mesh, script, flags);
       if (!isInPlace) note(cli, whereOutputIs(jobId, script).join("\n"));
-      return leaveRunning(cli, flags, mesh, jobId);
+      await leaveRunning(cli, flags, mesh, jobId);
+      return flags.wait ? awaitSubmitted(cli, mesh, [jobId]) : EXIT.ok;
     });
   });
 }

@@ -24,26 +24,16 @@ export interface JobOption {
   readonly conflicts?: readonly string[];
 }
 
-const SET_ADVICE =
-  "For a property without an option, use --set, such as --set maxRetries=2. docs/reference/job-file.md lists them.";
-
-/** Commands share the mesh's advice but not all options, so the refusal of an option names the way that this command has. */
-export function adviseOnUnknownOption(command: Command, advice = SET_ADVICE): Command {
-  return command.configureOutput({
-    outputError: (text, write) => write(text.includes("unknown option") ? `${text}${advice}\n` : text),
-  });
-}
-
 export function addOptions(command: Command, options: readonly JobOption[]): Command {
   for (const declared of options) command.addOption(toOption(declared));
-  return adviseOnUnknownOption(command);
+  return command;
 }
 
 export function addOptionsUnderHeadings(command: Command, options: readonly JobOption[]): Command {
   for (const heading of HEADINGS)
     for (const declared of options.filter((one) => one.heading === heading))
       command.addOption(toOption(declared).helpGroup(`${heading}:`));
-  return adviseOnUnknownOption(command);
+  return command;
 }
 
 export function toOption({ flags, help, choices, parse, conflicts = [] }: JobOption): Option {

@@ -7,13 +7,16 @@ import {
   type CommonFlags,
   type ResumeFlags,
 } from "./common-options.ts";
-import { addOptions } from "./declare-options.ts";
+import { addOptions, toOption } from "./declare-options.ts";
+import { JOB_OPTIONS, NODES_OPTION, RETRIES_OPTION } from "./job-options.ts";
 import type { UploadFlags } from "./prepare-files.ts";
+import { REQUEST_NAMES, type RequestFlags } from "./request-options.ts";
 
 export const ARRAY_HELP = "one job for each index, e.g. 0-999%50 to run at most 50 at one time";
 
-export interface SubmitFlags extends CommonFlags, ResumeFlags, UploadFlags {
+export interface SubmitFlags extends CommonFlags, ResumeFlags, RequestFlags, UploadFlags {
   readonly array?: string;
+  readonly wait?: true;
 }
 
 /** The options that go before what a job file or a sweep file says. */
@@ -27,5 +30,9 @@ export function addSubmitOptions(command: Command): Command {
     )
     .option("--upload-env", UPLOAD_ENV_HELP)
     .option("--follow-links", FOLLOW_LINKS_HELP);
-  return addOptions(command, [...COMMON_OPTIONS, ...RESUME_OPTIONS]);
+  const names: readonly string[] = [...REQUEST_NAMES, "secret"];
+  const ofRequest = [NODES_OPTION, ...JOB_OPTIONS, RETRIES_OPTION].filter((one) =>
+    names.includes(toOption(one).attributeName()),
+  );
+  return addOptions(command, [...COMMON_OPTIONS, ...ofRequest, ...RESUME_OPTIONS]);
 }

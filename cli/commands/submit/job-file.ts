@@ -3,10 +3,12 @@ import type { Command } from "commander";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { visibleLines } from "../../output/visible.ts";
+import { awaitSubmitted } from "../job/await-end.ts";
 import { noteEnvironment } from "./environment/python-environment.ts";
 import { withCallerValues } from "./common-options.ts";
 import { addSubmitOptions, ARRAY_HELP, type SubmitFlags } from "./file-options.ts";
 import { leaveRunning } from "./leave-running.ts";
+import { withLocalFolder, type FileWithFolder } from "./local-folder.ts";
 import { withOptions } from "./over-file.ts";
 import { readPipeline } from "./pipeline-files.ts";
 import { filePreparer, type Submission } from "./prepare-files.ts";
@@ -20,6 +22,7 @@ import {
   noteOddLetter,
   readJobFile,
   readJobFiles,
+  readSubmittedFile,
   type FileOption,
 } from "./read-job-file.ts";
 import { uploadAndSubmit, uploadAndSubmitAll } from "./upload-last.ts";
@@ -54,6 +57,7 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     )
     .argument("[files...]", FILES_HELP)
     .option("--array <indexes>", ARRAY_HELP)
+    .option("--wait", "wait as job wait does, and exit with its exit code; Ctrl-C leaves the jobs running")
     .option("-f, --file <file>", FILE_HELP);
   bind<FileOption & SubmitFlags>(addSubmitOptions(submit), async (cli, options, words) => {
     const paths = filesOf(options, words);
@@ -93,14 +97,17 @@ function isBatchScript(path: string, text: string): boolean {
   return /^#SBATCH/m.test(text) || /^\s*#!.*[/ ](?:ba|da|z)?sh\b/.test(text);
 }
 
-async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: string): Promise<number> {
-  const text = await readJobFile(cli, path);
+async function submitOne(cli: Cli, typed: GlobalOptions & SubmitFlags, path: string): Promise<number> {
+  const file = await readSubmittedFile(cli, path);
+  const [{ text }, options] = [file, withLocalFolder(typed, file)];
   if (isBatchScript(path, text))
     return (await import("../slurm/script-file.ts")).submitScriptFile(cli, options, path, text);
   // Most files are no sweeps, so they need not be parsed here.
   const sweeps = /\bparameters\b/.test(text) ? await import("../sweep/submit-file.ts") : null;
   if (sweeps?.isSweepFile(text)) {
     if (options.array !== undefined) throw new CliError("--array is for a job file, not a sweep", EXIT.usage);
+    if (options.wait)
+      throw new CliError("--wait is for jobs: submit the sweep, then use gpumesh sweep wait", EXIT.usage);
     return sweeps.submitSweepFile(cli, { ...options, again: true }, path, text);
   }
   const asked = await withOptions(text, withCallerValues(cli, options));
@@ -108,8 +115,8 @@ async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: s
     const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
     const { array } = options;
     const choice = { ...prepared, ...(array === undefined ? {} : { array }) };
-    const submitted = await submitWithRegionFallback(cli, jobFile, (file) =>
-      uploadAndSubmit(mesh, file, choice),
+    const submitted = await submitWithRegionFallback(cli, jobFile, (one) =>
+      uploadAndSubmit(mesh, one, choice),
     );
     noteWarnings(cli, submitted);
     if (submitted.kind === "faults") {
@@ -117,7 +124,8 @@ async function submitOne(cli: Cli, options: GlobalOptions & SubmitFlags, path: s
     }
     noteOddLetter(cli, path, text);
     await noteEnvironment(cli, mesh, submitted.jobId, prepared.pythonEnvironment);
-    return leaveRunning(cli, options, mesh, submitted.jobId);
+    await leaveRunning(cli, options, mesh, submitted.jobId);
+    return options.wait ? awaitSubmitted(cli, mesh, [submitted.jobId]) : EXIT.ok;
   });
 }
 
@@ -127,14 +135,22 @@ async function submitSeveral(
   options: GlobalOptions & SubmitFlags,
   paths: readonly string[],
 ): Promise<number> {
-  const texts = await readJobFiles(cli, paths);
+  const files: FileWithFolder[] = [];
+  for (const path of paths) files.push(await readSubmittedFile(cli, path));
+  const texts = files.map(({ text }) => text);
   const asked = await Promise.all(texts.map((text) => withOptions(text, withCallerValues(cli, options))));
   const pipeline = await readPipeline(asked);
   if (pipeline.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, pipeline);
   return withMesh(cli, options, async (mesh) => {
-    const prepare = filePreparer(cli, mesh, options);
+    // Files with the same folder share one upload.
+    const preparers = new Map(
+      files.map((file) => [file.workdir, filePreparer(cli, mesh, withLocalFolder(options, file))]),
+    );
     const jobs: Submission[] = [];
-    for (const [nth, one] of asked.entries()) jobs.push(await prepare(one, pipeline[nth]));
+    for (const [nth, one] of asked.entries()) {
+      const prepare = preparers.get(files[nth]?.workdir) ?? filePreparer(cli, mesh, options);
+      jobs.push(await prepare(one, pipeline[nth]));
+    }
     const submitted = await uploadAndSubmitAll(mesh, jobs);
     noteWarnings(cli, ...submitted);
     const results = submitted.map((one, nth) => ({
@@ -147,7 +163,8 @@ async function submitSeveral(
     for (const [nth, text] of texts.entries()) noteOddLetter(cli, paths[nth] ?? "", text);
     const first = jobs.findIndex((job) => job.pythonEnvironment !== undefined);
     await noteEnvironment(cli, mesh, results[first]?.jobId ?? 0, jobs[first]?.pythonEnvironment);
-    return EXIT.ok;
+    const ids = results.map(({ jobId }) => jobId);
+    return options.wait ? awaitSubmitted(cli, mesh, ids) : EXIT.ok;
   });
 }
 

@@ -1,3 +1,6 @@
+import { defined } from "../../../scheduler/model/defined.ts";
+import { SlurmError } from "../../../slurm/model/getopt.ts";
+import { expandHostlist } from "../../../slurm/model/hostlist.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { parseSpan } from "../../output/times.ts";
 import {
@@ -24,6 +27,8 @@ export interface JobFlags extends CommonFlags {
   readonly data?: readonly string[];
   readonly volume?: readonly string[];
   readonly pool?: string;
+  readonly nodelist?: readonly string[];
+  readonly excludeNodes?: readonly string[];
   readonly image?: string;
   readonly pull?: string;
   /** As typed; `jobProperties` needs a path from `filePath`. */
@@ -48,7 +53,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     flags: "--gpus <number>",
     help: "GPUs on each node: 0.5 for half a GPU, 0 for a CPU slot (default: whole nodes)",
     heading: "Common options",
-    sets: ["gpusPerNode"],
+    sets: ["gpus", "gpusPerNode"],
   },
   {
     flags: "--gpu-ids <kind>",
@@ -60,7 +65,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     flags: "--slots <number>",
     help: "CPU slots on each node, such as 4 or 0.5 (default: whole nodes)",
     heading: "Resources and queueing",
-    sets: ["slotsPerNode"],
+    sets: ["slots", "slotsPerNode"],
   },
   {
     flags: "--memory <size>",
@@ -89,10 +94,24 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     sets: ["pool"],
   },
   {
+    flags: "--nodelist <names>",
+    help: "run on no other nodes: gpu-1,gpu-2 or 'gpu-[1-4]'; may be repeated",
+    heading: "Resources and queueing",
+    sets: ["nodelist", "nodeNames"],
+    parse: addNodes,
+  },
+  {
+    flags: "--exclude-nodes <names>",
+    help: "never run on these nodes; may be repeated",
+    heading: "Resources and queueing",
+    sets: ["excludeNodes", "nodeNames.except"],
+    parse: addNodes,
+  },
+  {
     flags: "--image <name>",
     help: "run in a container of this image",
     heading: "Code and environment",
-    sets: ["containerSettings"],
+    sets: ["image", "containerSettings"],
   },
   {
     flags: "--pull <when>",
@@ -141,6 +160,20 @@ export const JOB_OPTIONS: readonly JobOption[] = [
   },
 ];
 
+export const NODES_OPTION: JobOption = {
+  flags: "--nodes <number>",
+  help: "number of nodes, which start together, or a range such as 2:4 (default: 1)",
+  heading: "Common options",
+  sets: ["nodes", "minNodeCount", "nodeCount"],
+};
+
+export const RETRIES_OPTION: JobOption = {
+  flags: "--retries <number>",
+  help: "how often to try again after a failure; a lost node does not count (default: 0)",
+  heading: "Restarts",
+  sets: ["retries", "maxRetries"],
+};
+
 /** Only `map` has it. */
 export const KEEP_OPTION: JobOption = {
   flags: "--keep <number>",
@@ -163,6 +196,8 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     data: parseData(flags.data),
     volumes: parseVolumes(flags.volume),
     pool: flags.pool,
+    nodeNames:
+      (flags.nodelist ?? flags.excludeNodes) && defined({ only: flags.nodelist, except: flags.excludeNodes }),
     containerSettings:
       flags.image === undefined
         ? undefined
@@ -176,6 +211,14 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     secrets: flags.secret?.map((name) => ({ name })),
   };
   return Object.fromEntries(Object.entries(properties).filter(([, value]) => value !== undefined));
+}
+
+function addNodes(list: string, earlier: readonly string[] = []): readonly string[] {
+  try {
+    return [...earlier, ...expandHostlist(list)];
+  } catch (error) {
+    throw error instanceof SlurmError ? new CliError(error.message, EXIT.usage) : error;
+  }
 }
 
 function numberOf(flag: string, text: string | undefined): number | undefined {

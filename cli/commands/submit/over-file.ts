@@ -1,4 +1,5 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { NamedValue } from "../../../scheduler/model/job/job.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
@@ -9,16 +10,25 @@ import {
   type CommonFlags,
   type ResumeFlags,
 } from "./common-options.ts";
+import { hasRequest, withRequest, type RequestFlags } from "./request-options.ts";
 import { withSettings } from "./settings.ts";
 
 /**
  * The job file with the options in place of what it says. A file that cannot be read stays as it is: the mesh says what
  * is wrong with it.
  */
-export async function withOptions(jobFile: string, flags: CommonFlags & ResumeFlags): Promise<string> {
+export async function withOptions(
+  jobFile: string,
+  flags: CommonFlags & ResumeFlags & RequestFlags,
+): Promise<string> {
   const properties = defined(commonProperties(flags));
   const variables = variablesOfOptions(flags);
-  if (Object.keys(properties).length === 0 && variables.length === 0 && flags.set === undefined)
+  if (
+    Object.keys(properties).length === 0 &&
+    variables.length === 0 &&
+    flags.set === undefined &&
+    !hasRequest(flags)
+  )
     return jobFile;
   const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
   const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
@@ -26,7 +36,9 @@ export async function withOptions(jobFile: string, flags: CommonFlags & ResumeFl
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
   const request = batchAiDocument(read.value);
   if (request === null)
-    return JSON.stringify(withSettings(changed(read.value, properties, variables), flags));
+    return JSON.stringify(
+      withSettings(await withRequest(changed(read.value, properties, variables), flags), flags),
+    );
   const { properties: inner } = request;
   if (!isObject(inner)) return jobFile;
   // In Batch AI's form, the name stands beside the properties.
@@ -34,7 +46,7 @@ export async function withOptions(jobFile: string, flags: CommonFlags & ResumeFl
   return JSON.stringify({
     ...request,
     name,
-    properties: withSettings(changed(inner, others, variables), flags),
+    properties: withSettings(await withRequest(changed(inner, others, variables), flags), flags),
   });
 }
 
@@ -47,7 +59,9 @@ export async function withDefaultVariables(
   const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
-  const taken = [read.value["environmentVariables"], read.value["secrets"]].flatMap(listVariableNames);
+  const taken = [withLongNames(read.value)["environmentVariables"], read.value["secrets"]].flatMap(
+    listVariableNames,
+  );
   const env = Object.entries(defaults).flatMap(([name, value]) =>
     taken.includes(name) ? [] : { name, value, literal: true as const },
   );
@@ -63,7 +77,8 @@ export function listVariableNames(given: unknown): readonly unknown[] {
     .map(({ name }) => name);
 }
 
-function changed(job: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {
+function changed(written: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {
+  const job = withLongNames(written);
   const setsPriority = "priority" in properties || "schedulingPriority" in properties;
   return {
     ...job,
@@ -85,7 +100,7 @@ export function withPlace(job: Entries, place: WorkingDirectory): Entries {
   if (place.kind !== "there") return placed;
   const { workdir, hasInputs } = place;
   const inputs = hasInputs && { inputsFrom: undefined, after: [...listed("after"), ...listed("inputsFrom")] };
-  if ("workingDirectory" in job) return { ...placed, ...inputs };
+  if ("workingDirectory" in withLongNames(job)) return { ...placed, ...inputs };
   const mount = ("image" in job || "containerSettings" in job) && {
     inputDirectories: [...listed("inputDirectories"), { id: "WORKDIR", path: workdir }],
   };

@@ -55,15 +55,12 @@ export function filePreparer(
     const numbered = await withJobNumbers(mesh, text, pipeline?.links);
     // Loading the parser takes longer than the rest of a submit, so only files that need it are parsed here.
     const needsParser =
-      /\b(?:command|setup|checkpoint|data|inputsFrom|shared|workingDirectory)\b/.test(text) ||
+      /\b(?:command|setup|checkpoint|data|inputsFrom|shared|workingDirectory|workdir)\b/.test(text) ||
       (flags.upload ?? flags.workdir !== undefined) ||
       activeEnvironment(cli) !== null;
     const file = needsParser ? await parseNative(numbered) : null;
     if (file !== null && "command" in file.written && leavesNodesIdle(file.job))
-      note(
-        cli,
-        "the job's command runs only on the first node; to run it on each node, write launch: {everyNode: {commandLine: ...}}",
-      );
+      note(cli, "the job's command runs only on the first node; to run it on each node, add everyNode: true");
     const request = forPipeline(placeRequest(cli, file, flags), pipeline);
     const { place, attached } = await prepare({
       folder: sweepJob ? preferCopy(cli, request) : request,

@@ -8,6 +8,7 @@ import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
 import { ACCOUNT_PLACEHOLDER } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
 import { oddLetter } from "../../../scheduler/jobfile/text/odd-character.ts";
 import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
+import { splitLocalFolder, type FileWithFolder } from "./local-folder.ts";
 
 export interface FileOption {
   readonly file?: string;
@@ -48,8 +49,17 @@ export async function readJobFiles(cli: Cli, paths: readonly string[]): Promise<
   return texts;
 }
 
-/** The text of a file, or of stdin for `-`. Throws a usage error that names the file and what is wrong with it. */
+/** For a command that uploads nothing. */
 export async function readJobFile(cli: Cli, path: string): Promise<string> {
+  return (await readSubmittedFile(cli, path)).text;
+}
+
+export async function readSubmittedFile(cli: Cli, path: string): Promise<FileWithFolder> {
+  return splitLocalFolder(cli, await readFileText(cli, path));
+}
+
+/** The text of a file, or of stdin for `-`. Throws a usage error that names the file and what is wrong with it. */
+async function readFileText(cli: Cli, path: string): Promise<string> {
   try {
     const file = callerPath(cli, path);
     // A pipe can be read only once, and may block.

@@ -2,17 +2,12 @@ import { COMMAND_LAUNCHERS } from "../../../scheduler/model/job/toolkit.ts";
 import { RESUME_OPTIONS } from "./common-options.ts";
 import type { JobOption } from "./declare-options.ts";
 import { ARRAY_HELP } from "./file-options.ts";
-import { JOB_OPTIONS } from "./job-options.ts";
+import { JOB_OPTIONS, NODES_OPTION, RETRIES_OPTION } from "./job-options.ts";
 
 /** All options of `gpumesh run` for a single job or an array. */
 export const RUN_OPTIONS: readonly JobOption[] = [
   ...JOB_OPTIONS,
-  {
-    flags: "--nodes <number>",
-    help: "number of nodes, which start together, or a range such as 2:4 (default: 1)",
-    heading: "Common options",
-    sets: ["minNodeCount", "nodeCount"],
-  },
+  NODES_OPTION,
   {
     flags: "--launcher <framework>",
     help: "run the command in a cluster of this framework",
@@ -45,12 +40,7 @@ export const RUN_OPTIONS: readonly JobOption[] = [
     heading: "Restarts",
     sets: ["nodeTimeout"],
   },
-  {
-    flags: "--retries <number>",
-    help: "how often to try again after a failure; a lost node does not count (default: 0)",
-    heading: "Restarts",
-    sets: ["maxRetries"],
-  },
+  RETRIES_OPTION,
   { flags: "--array <indexes>", help: ARRAY_HELP, heading: "Arrays and sweeps", sets: ["array"] },
   {
     flags: "--pty",

@@ -1,3 +1,4 @@
+import { toLongSetting, withLongNames } from "../../../scheduler/jobfile/run-names.ts";
 import { mergeSettings, nameProperty, SettingError } from "../../../scheduler/jobfile/settings.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -7,7 +8,7 @@ export function withSettings<Job extends object>(
   { set = [] }: { readonly set?: readonly string[] },
 ): Job {
   try {
-    return mergeSettings(job, set);
+    return set.length === 0 ? job : mergeSettings(withLongNames(job), set.map(toLongSetting));
   } catch (error) {
     throw error instanceof SettingError ? new CliError(error.message, EXIT.usage) : error;
   }
@@ -19,5 +20,5 @@ export function placeInSettings(
   { set = [] }: { readonly set?: readonly string[] },
 ): string | undefined {
   const [property] = path.split(/[.[]/);
-  return set.some((pair) => nameProperty(pair) === property) ? `--set ${path}` : undefined;
+  return set.some((pair) => nameProperty(toLongSetting(pair)) === property) ? `--set ${path}` : undefined;
 }

@@ -1,5 +1,5 @@
-import { nearestName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
+import { findMisspelt } from "../../../scheduler/model/text/spelling.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
@@ -39,7 +39,7 @@ function mayContainPairs(field: string, value: string): boolean {
   if (/=https?:/.test(value)) return false;
   const beginsWithPair = /^[^,]*=[^,/]*,/.test(value);
   const names = value.matchAll(/,\s*([\w-]+)=/g).map(([, name = ""]) => name);
-  const resemblesField = names.some((name) => nearestName(name, Object.values(FIELDS).flat()) !== null);
+  const resemblesField = names.some((name) => findMisspelt(name, Object.values(FIELDS).flat()) !== undefined);
   return value.endsWith("/") || (beginsWithPair && !resemblesField);
 }
 

@@ -5,7 +5,8 @@ import { EXIT } from "../../exit-code.ts";
 import { table } from "../../output/table.ts";
 import { instant } from "../../output/times.ts";
 import { jobsShown, LIMIT_OPTION, noteMore } from "../job/jobs-shown.ts";
-import { addFile, fileOf, readJobFile, type FileOption } from "../submit/read-job-file.ts";
+import { withLocalFolder } from "../submit/local-folder.ts";
+import { addFile, fileOf, readSubmittedFile, type FileOption } from "../submit/read-job-file.ts";
 import { addSubmitOptions } from "../submit/file-options.ts";
 import { addBestCommand } from "./best.ts";
 import { describeProgress, describeSweep } from "./describe-sweep.ts";
@@ -41,7 +42,8 @@ function addCreateCommand(group: Command, bind: Bind): void {
   bind<FileOption>(command, async (cli, options, words) => {
     const path = fileOf(options, words);
     const { submitSweepFile } = await import("./submit-file.ts");
-    return submitSweepFile(cli, options, path, await readJobFile(cli, path));
+    const file = await readSubmittedFile(cli, path);
+    return submitSweepFile(cli, withLocalFolder(options, file), path, file.text);
   });
 }
 

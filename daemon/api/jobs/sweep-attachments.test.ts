@@ -10,12 +10,12 @@ const code = { id: "1".repeat(64), bytes: 1, nodes: ["one"] };
 const sweepFile =
   "{name: s, parameters: {X: {values: [1]}}, job: {customToolkitSettings: {commandLine: ls}}}";
 
-async function storeWithSweep(format: number) {
+async function storeWithSweep(format: number, file = sweepFile) {
   const store = await storeOfMesh();
   await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format } });
   await createSweep(
     contextOf(store),
-    { requestId: "request-1", secrets: {}, sweepFile, code },
+    { requestId: "request-1", secrets: {}, sweepFile: file, code },
     caller("ann"),
   );
   return store;
@@ -23,6 +23,12 @@ async function storeWithSweep(format: number) {
 
 it("refuses code while an older leader would submit trials without it", async () => {
   await expect(storeWithSweep(2)).rejects.toThrow("cannot upload a folder with a sweep");
+});
+
+it("refuses the names of run's options while an older leader could not read them", async () => {
+  const file = sweepFile.replace("job: {", "job: {retries: 1, ");
+  await expect(storeWithSweep(8, file)).rejects.toThrow("env, retries");
+  expect((await storeWithSweep(9, file)).view().sweeps.size).toBe(1);
 });
 
 it("keeps the code while trials are left, and continues no sweep without it", async () => {

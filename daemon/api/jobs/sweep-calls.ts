@@ -123,6 +123,8 @@ async function checkSample(
   // Each later leader reads the sweep's file again.
   if (file.hasShorthands)
     needSupport(context, "sweepRules", "read command, nodes, gpus, time or image in a sweep");
+  if (file.hasRunOptions)
+    needSupport(context, "runOptionNames", "read env, retries, slots, memory or the like in a sweep");
   const admitter = new Admitter(context, user);
   const store = storeOf(context);
   const sample = file.trial(0, lookUpDefaults(store.view().mesh));

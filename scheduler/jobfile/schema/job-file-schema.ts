@@ -33,6 +33,7 @@ import {
   nativeContainerSettings,
   pullPolicy,
   nativeEnvironmentList,
+  nativeVariable,
   nativeSecrets,
   outputDirectories,
   secretList,
@@ -43,6 +44,7 @@ import {
   duration,
   filledText,
   list,
+  processCount,
   readable,
   record,
   resourceName,
@@ -141,6 +143,8 @@ const CHANGEABLE = [
   "command",
   "nodes",
   "gpus",
+  "slots",
+  "memory",
   "pool",
   "cluster",
   "nodeCount",
@@ -406,6 +410,56 @@ const nativeOnlyShape = {
 
 const COMMAND = "a command line, or a list of its words";
 
+const VARIABLE = "NAME=VALUE; for a value from your environment, use secrets or --env NAME";
+const WORKDIR =
+  "an absolute path, or one that starts with a $VARIABLE; only gpumesh job submit and gpumesh sweep create upload a relative folder";
+const { only, except } = nativeOnlyShape.nodeNames.unwrap().shape;
+
+/** Shorthands that daemons before format 9 cannot read. */
+export const runOptionShape = {
+  everyNode: z
+    .boolean("true or false")
+    .describe("Run command on each node, not only on the first. Default: false.")
+    .optional(),
+  mpi: z
+    .boolean("true or false")
+    .describe("Start command as the ranks of an MPI job. Default: false.")
+    .optional(),
+  processes: processCount
+    .describe(
+      "With mpi or `launcher: horovod`, the total number of ranks. Default: one on each node with mpi, one for each GPU with Horovod.",
+    )
+    .optional(),
+  slots: nativeOnlyShape.slotsPerNode.describe("Short for slotsPerNode."),
+  memory: resources.shape.memory.describe("Short for resources.memory."),
+  nodelist: only.describe("The job runs on no other nodes. Short for nodeNames.only."),
+  excludeNodes: except.describe("The job never runs on these nodes. Short for nodeNames.except."),
+  retries: nativeOnlyShape.maxRetries.describe("Short for maxRetries."),
+  env: z
+    .union(
+      [
+        environmentMap,
+        list(
+          z.union(
+            [z.string(VARIABLE).regex(/^[^=]+=/, { error: VARIABLE, abort: true }), nativeVariable],
+            VARIABLE,
+          ),
+        ),
+      ],
+      "a map of names to values, or a list of NAME=VALUE",
+    )
+    .describe("Short for environmentVariables. It also takes a list of `NAME=VALUE`.")
+    .optional(),
+  workdir: z
+    .string(WORKDIR)
+    // The JSON Schema leaves a refinement out, so editors accept a relative folder.
+    .refine((path) => /^[/$]/.test(path), WORKDIR)
+    .describe(
+      "An absolute path is short for workingDirectory. A path such as `.` or `~/project` names a folder of your machine, which `gpumesh job submit` uploads as with --workdir.",
+    )
+    .optional(),
+};
+
 /** Short for longer properties, see `shorthands.ts`. */
 export const shorthandShape = {
   command: z
@@ -439,6 +493,7 @@ export const shorthandShape = {
     .boolean("true or false; a command line belongs in command")
     .describe("Short for containerSettings.entrypoint.")
     .optional(),
+  ...runOptionShape,
 };
 
 const schemaReference = { $schema: text("a URL").optional() };

@@ -34,7 +34,8 @@ const value = text('the variable\'s value, "" for an empty one,');
 
 export const environmentList = list(record({ name: environmentName, value }));
 const literal = z.boolean("true or false").describe("`$NAME` in the value stays as it is.").optional();
-export const nativeEnvironmentList = list(record({ name: environmentName, value, literal }));
+export const nativeVariable = record({ name: environmentName, value, literal });
+export const nativeEnvironmentList = list(nativeVariable);
 export const environmentMap = z.record(environmentName, value, "a map of variable names to values");
 
 const SECRET_URL = "the URL of a secret in a key vault, such as https://VAULT.vault.azure.net/secrets/NAME";

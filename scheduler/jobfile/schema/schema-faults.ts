@@ -2,10 +2,9 @@ import type { z } from "zod";
 import { UNKNOWN_PROPERTY, type Fault } from "../../model/fault.ts";
 import { pathText } from "../text/document-path.ts";
 import type { Path } from "../text/document-path.ts";
-import { familiarName } from "../familiar-names.ts";
+import { adviseOnField, type FileForm } from "../advice/unknown-field.ts";
 import { NATIVE_ONLY_NAMES } from "./job-file-schema.ts";
 import { FAULTS_MAX } from "../limits.ts";
-import { nearestName } from "../nearest-name.ts";
 import { oddIn, shownText } from "../text/odd-character.ts";
 import { listedNames } from "./schema-parts.ts";
 
@@ -23,9 +22,13 @@ export function refused(faults: readonly Fault[]): {
  * The schema's issues as faults, each with the value that stands in the document at that place. Each place has one
  * fault.
  */
-export function faultsOfIssues(issues: readonly z.core.$ZodIssue[], document: unknown): readonly Fault[] {
+export function faultsOfIssues(
+  issues: readonly z.core.$ZodIssue[],
+  document: unknown,
+  form: FileForm,
+): readonly Fault[] {
   const faults = new Map<string, Fault>();
-  for (const fault of issues.flatMap((issue) => faultsOf(issue, [], document))) {
+  for (const fault of issues.flatMap((issue) => faultsOf(issue, [], document, form))) {
     if (!faults.has(fault.path)) faults.set(fault.path, fault);
   }
   return [...faults.values()];
@@ -41,17 +44,17 @@ function describeFound(value: unknown, path: Path): string {
   return typeof value === "number" || typeof value === "boolean" ? String(value) : `a ${typeof value}`;
 }
 
-function faultsOf(issue: z.core.$ZodIssue, base: Path, document: unknown): readonly Fault[] {
+function faultsOf(issue: z.core.$ZodIssue, base: Path, document: unknown, form: FileForm): readonly Fault[] {
   const path = [...base, ...issue.path];
   const place = pathText(path);
   switch (issue.code) {
     case "unrecognized_keys":
-      // The search for a similar name is costly, and later faults are only counted.
+      // The search for advice is costly, and later faults are only counted.
       return issue.keys.map((name, nth) =>
-        unknownProperty(name, path, nth < FAULTS_MAX ? issue.message : ""),
+        unknownProperty(name, path, issue.message, nth < FAULTS_MAX ? form : undefined),
       );
     case "invalid_union":
-      return faultsOfUnion(issue, path, document);
+      return faultsOfUnion(issue, path, document, form);
     case "invalid_key":
       return [{ path: place, found: "this name", allowed: issue.issues[0]?.message ?? issue.message }];
     default: {
@@ -64,19 +67,23 @@ function faultsOf(issue: z.core.$ZodIssue, base: Path, document: unknown): reado
 }
 
 /** The faults of the choice whose outer type fits. If none fits, the fault says so. */
-function faultsOfUnion(issue: z.core.$ZodIssueInvalidUnion, path: Path, document: unknown): readonly Fault[] {
+function faultsOfUnion(
+  issue: z.core.$ZodIssueInvalidUnion,
+  path: Path,
+  document: unknown,
+  form: FileForm,
+): readonly Fault[] {
   const meant = issue.errors.find((issues) =>
     issues.every((inner) => inner.path.length > 0 || inner.code === "unrecognized_keys"),
   );
-  if (meant !== undefined) return meant.flatMap((inner) => faultsOf(inner, path, document));
+  if (meant !== undefined) return meant.flatMap((inner) => faultsOf(inner, path, document, form));
   const found = describeFound(valueAt(document, path), path);
   return [{ path: pathText(path), found, allowed: issue.message }];
 }
 
 /** @param known the property names of that place, separated by commas: the message of `record` */
-function unknownProperty(name: string, path: Path, known: string): Fault {
+function unknownProperty(name: string, path: Path, known: string, form?: FileForm): Fault {
   const names = known.split(", ");
-  const nearest = familiarName(name, names) ?? nearestName(name, names);
   const found = UNKNOWN_PROPERTY + oddIn(name);
   const place = pathText([...path, name]);
   if (/^\/[/*]/.test(name))
@@ -84,8 +91,8 @@ function unknownProperty(name: string, path: Path, known: string): Fault {
   if (NATIVE_ONLY_NAMES.includes(name) && path[0] === "properties") {
     return { path: place, found, allowed: `${name} only in a job file without the "properties" wrapper` };
   }
-  if (nearest !== null) return { path: place, found, allowed: `did you mean ${nearest}?` };
-  return { path: place, found, allowed: `one of ${listedNames(names)}` };
+  const advice = form && adviseOnField(name, path, names, form);
+  return { path: place, found, allowed: advice ?? `one of ${listedNames(names)}` };
 }
 
 function valueAt(document: unknown, path: Path): unknown {

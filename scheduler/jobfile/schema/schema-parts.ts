@@ -6,7 +6,7 @@ import { LIST_ENTRIES_MAX, PATH_LENGTH_MAX, PROCESS_COUNT_MAX, TEXT_LENGTH_MAX }
 
 /**
  * The basic types of job file schemas. The message of each type tells the user what is allowed. The message of an
- * object lists its property names, from which `schema-faults.ts` picks the nearest.
+ * object lists its property names, from which `schema-faults.ts` gives advice.
  */
 
 /** Any text without NUL, empty included. */

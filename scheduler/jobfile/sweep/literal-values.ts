@@ -24,7 +24,7 @@ export function withLiteralsByVariable(job: Entries, isLiteral: (key: string) =>
     return value.replace(PLACEHOLDER, (written, key: string, offset: number) => {
       if (!isLiteral(key)) return written;
       const variable = `PARAM_${key.toUpperCase()}`;
-      if (path[0] === "environmentVariables") return `\${${variable}}`;
+      if (path[0] === "environmentVariables" || path[0] === "env") return `\${${variable}}`;
       return SHELL_PROPERTIES.has(path.at(-1) ?? "")
         ? expandAfter(value.slice(0, offset), variable)
         : written;

@@ -13,6 +13,7 @@ import { LIST_ENTRIES_MAX, NAME_LENGTH_MAX } from "../limits.ts";
 import { faultOfUnsupported } from "../batch-ai/not-supported.ts";
 import { meantByJobFile, parseJobDocument, type ParsedJob } from "../parse-job-file.ts";
 import { readDocument, type ReadDocument } from "../text/read-document.ts";
+import { runOptionShape } from "../schema/job-file-schema.ts";
 import { faultsOfIssues, refused } from "../schema/schema-faults.ts";
 import { record, resourceName, text, wholeNumber } from "../schema/schema-parts.ts";
 import { PLACEHOLDER, withLiteralsByVariable } from "./literal-values.ts";
@@ -170,6 +171,8 @@ export interface ParsedSweep {
   readonly warnings: readonly string[];
   /** Its job has a property that daemons before format 3 cannot read. */
   readonly hasShorthands: boolean;
+  /** The same for format 9. */
+  readonly hasRunOptions: boolean;
   /** It has a parameter that is literal or named in lower case, which daemons before format 4 cannot read. */
   readonly hasLiterals: boolean;
   /** A selection of the trials. It contains each value of each parameter at least once, up to a limit. */
@@ -252,7 +255,10 @@ export function parseSweepFile(
   const read = readDocument(file, "kept");
   if (read.kind === "faults") return refused(read.faults);
   const checked = sweepFile.safeParse(read.value);
-  if (!checked.success) return refused(faultsOfIssues(checked.error.issues, read.value));
+  if (!checked.success)
+    return refused(
+      faultsOfIssues(checked.error.issues, read.value, { kind: "sweep", schema: meantBySweepFile }),
+    );
   const found = checked.data;
   const faults = faultsOfSweep(found);
   if (faults.length > 0) return refused(faults);
@@ -284,6 +290,7 @@ export function parseSweepFile(
     rules: rulesOf(found),
     warnings: [...warnOfSweep(found)],
     hasShorthands: hasShorthands(found.job),
+    hasRunOptions: hasShorthands(found.job, runOptionShape),
     trialsToCheck: () =>
       trialsToCheck(
         trials,

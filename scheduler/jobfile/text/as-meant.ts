@@ -12,7 +12,7 @@ export function asMeant(value: unknown, schema: z.core.$ZodType): unknown {
 type Form = z.core.$ZodTypes["_zod"]["def"];
 
 /** The forms that may stand at a place, one for each choice. */
-function formsOf(schema: z.core.$ZodType): readonly Form[] {
+export function formsOf(schema: z.core.$ZodType): readonly Form[] {
   const def = (schema as z.ZodType).def as Form;
   if (def.type === "optional") return formsOf(def.innerType);
   return def.type === "union" ? def.options.flatMap(formsOf) : [def];

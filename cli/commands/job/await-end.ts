@@ -1,0 +1,30 @@
+import type { Job, Mesh } from "../../client/client.ts";
+import { note, type Cli } from "../../cli.ts";
+import { exitCodeOfJob } from "../../exit-code.ts";
+import { noteLeftOut } from "../submit/code/left-out.ts";
+import { describeEnd } from "./describe-job.ts";
+import { awaitExport, exitCodeOfExport } from "./export-status.ts";
+import { describeWarnings } from "./warnings.ts";
+
+/** Waits for the job and its export, and notes its warnings. Ctrl-C leaves the job running. */
+export async function awaitEnd(
+  cli: Cli,
+  mesh: Mesh,
+  id: number,
+): Promise<{ readonly job: Job; readonly exitCode: number }> {
+  const job = await awaitExport(cli, await mesh.wait(id), () => mesh.job(id));
+  for (const warning of describeWarnings(job)) note(cli, warning);
+  await noteLeftOut(cli, job);
+  return { job, exitCode: exitCodeOfJob(job) || exitCodeOfExport(job) };
+}
+
+/** For `job submit --wait`. Returns the exit code of the first job that did not succeed. */
+export async function awaitSubmitted(cli: Cli, mesh: Mesh, ids: readonly number[]): Promise<number> {
+  let first = 0;
+  for (const id of ids) {
+    const { job, exitCode } = await awaitEnd(cli, mesh, id);
+    note(cli, describeEnd(job));
+    first ||= exitCode;
+  }
+  return first;
+}
