@@ -146,7 +146,10 @@ function reasonView(job: Job): ComponentChild {
 function shortReason({ reason, wait }: Job): string {
   return wait === null
     ? reason
-    : reason.replace(/(?<= fits? now)(?:[:;] [\w.-]+: [^;]*)+(?:; and \d+ more)?/, "");
+    : reason.replace(
+        /(?<= fits? now)(?:[:;] [\w.-]+(?:, [\w.-]+)*(?: and \d+ more)?: [^;]*)+(?:; and \d+ more)?/,
+        "",
+      );
 }
 
 function describeRun({ state, array, attempts, startedAtMs, endedAtMs, pause }: Job): string {

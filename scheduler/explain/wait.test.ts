@@ -106,8 +106,12 @@ describe("a queued job", () => {
     c.run(c.submit({ shape: { kind: "share", gpus: 2, slots: 1 }, maxRunSeconds: 3_600 }), "dev2");
     const { state } = c.job(2);
     const until = new Date((state.kind === "running" ? state.startedAt : 0) + 3_600_000).toISOString();
-    expect(explain(c, eight).summary).toContain(
-      `fit now: dev2: 2 of 8 GPUs are held by job 2 (alice, normal, until ${until.slice(0, 19)}Z at the latest); dev1: 6 of`,
+    const { summary, nodes } = explain(c, eight);
+    expect(summary).toContain(
+      "fit now: dev2, dev1: too few free GPUs, in use by job 2 (alice, normal), job 1 ",
+    );
+    expect(nodes[0]?.reason).toBe(
+      `2 of 8 GPUs are held by job 2 (alice, normal, until ${until.slice(0, 19)}Z at the latest)`,
     );
   });
 
@@ -178,10 +182,9 @@ describe("a queued job", () => {
     for (const name of names) c.register(name, { gpus: 0 });
     const reason = explain(c, eight);
     expect(reason.nodes.map((node) => node.node)).toEqual(names.slice(0, NODES_LISTED_MAX));
-    expect(reason.summary).toMatch(
-      /^needs 1 node with 8 free GPUs; 0 of 32 nodes fit now: dev00: has no GPU; /,
+    expect(reason.summary).toBe(
+      "needs 1 node with 8 free GPUs; 0 of 32 nodes fit now: dev00, dev01, dev02 and 29 more: has no GPU",
     );
-    expect(reason.summary).toMatch(/dev02: has no GPU; and 29 more$/);
   });
 });
 
@@ -234,4 +237,26 @@ describe("a job in another state", () => {
       summary: "waits for its processes to exit on dev1, dev2: cancelled by alice",
     });
   });
+});
+
+it("the summary names each cause once, with its nodes", () => {
+  const mesh = new TestCluster();
+  const shape = { kind: "share", gpus: 8, slots: 0 } as const;
+  const names = ["a", "b", "c", "d", "e"];
+  for (const name of [...names, "off1", "off2"]) mesh.register(name);
+  for (let number = 10; number < 40; number++) mesh.register(`cpu${number}`, { gpus: 0 });
+  mesh.run(mesh.submit({ shape, nodeCount: 2, maxRunSeconds: 60 }), "a", "b");
+  for (const name of names.slice(2)) mesh.run(mesh.submit({ shape: { ...shape, gpus: 1 } }), name);
+  for (const name of ["off1", "off2"]) {
+    mesh.skip(5_000);
+    mesh.drain([name], { reason: "new fan" });
+  }
+  const { summary = "" } = explainWait(mesh.state, mesh.submit({ shape }), mesh.now) ?? {};
+  expect(summary.split("fit now: ")[1]?.split("; ")).toEqual([
+    expect.stringMatching(
+      /^c, d, e and 2 more: too few free GPUs, in use by job 2 \(alice, normal\), .* and others$/,
+    ),
+    "cpu10, cpu11, cpu12 and 27 more: has no GPU",
+    "off1, off2: drained: new fan",
+  ]);
 });

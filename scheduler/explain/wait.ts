@@ -39,6 +39,7 @@ import type { StateView } from "../state/state-view.ts";
 import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
 import { Visibility } from "../state/visibility.ts";
 import { count, describeDemand } from "./demand.ts";
+import { describeObstacles } from "./obstacles.ts";
 import { describeSupply } from "./supply.ts";
 import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
@@ -47,8 +48,6 @@ import { preemptionBackoffUntil } from "../model/job/vain-preemptions.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;
-/** Its summary names at most this many nodes. */
-const NODES_SUMMED_UP_MAX = 3;
 
 /**
  * Says what the job waits for, by the filters that also place it. So the next cycle places a queued job with
@@ -313,7 +312,12 @@ function waitsForResources(
     .toArray();
   return {
     kind: "resources",
-    summary: summarise(spec, { inPool: countNodes(inPool), available, known }, nodes, domain),
+    summary: summarise(
+      spec,
+      { inPool: countNodes(inPool), available, known },
+      describeObstacles(view, job, inPool),
+      domain,
+    ),
     needed: demandOf(spec),
     available,
     nodes,
@@ -379,7 +383,7 @@ function fittingOf(groups: readonly FilteredGroup[]): number {
 function summarise(
   spec: JobSpec,
   { inPool, available, known }: Readonly<Record<"inPool" | "available" | "known", number>>,
-  nodes: readonly NodeFit[],
+  obstacles: string,
   domain = "",
 ): string {
   const needs = `needs ${describeDemand(spec)}`;
@@ -394,15 +398,7 @@ function summarise(
   const fit = `${available} of ${count(inPool, "node")}${where} ${available === 1 ? "fits" : "fit"} now`;
   if (available >= spec.nodeCount)
     return `${needs}; ${fit}: it starts next, unless an earlier job in the queue takes the nodes`;
-
-  const blockers = inPool - available;
-  const reasons = nodes
-    .filter(({ fits }) => !fits)
-    .slice(0, Math.min(blockers, NODES_SUMMED_UP_MAX))
-    .map(({ node, reason }) => `${node}: ${reason}`);
-  if (reasons.length === 0) return `${needs}; ${fit}`;
-  const more = blockers - reasons.length;
-  return `${needs}; ${fit}: ${reasons.join("; ")}${more > 0 ? `; and ${more} more` : ""}`;
+  return `${needs}; ${fit}${obstacles && `: ${obstacles}`}`;
 }
 
 function demandOf({ nodeCount, shape }: JobSpec): Demand {

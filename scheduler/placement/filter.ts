@@ -11,4 +11,8 @@ export interface Filter {
   check(node: Traits, job: Applicant): boolean;
   /** Why `check` returned false, as the end of a sentence that begins with the node's name. */
   explain(node: FreeCapacity, job: Applicant, view: StateView): string;
+  /** The same without the times and jobs of this one node, so that nodes with one cause share it. Default: `explain`. */
+  cause?(node: FreeCapacity, job: Applicant): string;
+  /** Nodes with equal traits may have different causes. */
+  readonly isPerNode?: true;
 }

@@ -140,7 +140,7 @@ const OUTCOMES = new Map([
 
 /** The table says why each node does not fit. */
 function withoutNodes(summary: string, wait: Explanation["wait"]): string {
-  const [short] = /^.*? fits? now(?=: \S+: )/.exec(wait?.summary ?? "") ?? [];
+  const [short] = /^.*? fits? now(?=: (?!it starts))/.exec(wait?.summary ?? "") ?? [];
   return wait?.nodes.length && short ? summary.replace(wait.summary, () => short) : summary;
 }
 

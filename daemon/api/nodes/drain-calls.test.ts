@@ -52,7 +52,7 @@ it("drains several nodes in one call and returns their new state; resuming them 
   await submitJob(contextOf(store), jobRequest("submit-1", JOB_FILE), caller("alice"));
   expect(await getJob(contextOf(store), { jobId: 1 })).toMatchObject({
     state: "queued",
-    reason: expect.stringMatching(/one: drained since 2023-.* by alice: new fan; two: drained/) as string,
+    reason: expect.stringMatching(/one, two: drained since 2023-.* by alice: new fan$/) as string,
   });
   const resumed = await resumeNodes(contextOf(store), {
     requestId: "request-2",

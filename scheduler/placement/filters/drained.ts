@@ -9,4 +9,6 @@ export const drained: Filter = {
     drain === null
       ? "not drained"
       : `drained since ${formatInstant(drain.since)} by ${drain.by}${drain.reason === "" ? "" : `: ${drain.reason}`}`,
+  cause: ({ record: { drain } }) => (drain?.reason ? `drained: ${drain.reason}` : "drained"),
+  isPerNode: true,
 };

@@ -11,4 +11,5 @@ export const reserved: Filter = {
     reservation === undefined
       ? "is not reserved"
       : `is reserved ${describeReservation(new Visibility(view, spec.workspace).maskReservation(reservation))}`,
+  isPerNode: true,
 };

@@ -1,3 +1,4 @@
+import type { JobId } from "../../model/ids.ts";
 import { describeGpuPart, gpuPartOf, type GpuPart } from "../../model/job/gpu-part.ts";
 import { describeMemory, isOffered, type Gpu } from "../../model/node/inventory.ts";
 import { memoryForJobs } from "../../model/node/node.ts";
@@ -22,7 +23,25 @@ export const shape: Filter = {
     );
   },
   explain: (node, { spec }, view) => lacks(node, spec, view).join("; "),
+  cause: ({ traits }, { spec: { shape: wanted } }) => {
+    const part = gpuPartOf(wanted);
+    const isWhole = wanted.kind === "wholeNode";
+    const isIdle = traits.use === "idle";
+    const free = isIdle ? "usable" : "free";
+    if (freeFor(traits, part) < (isWhole ? wanted.gpusAtLeast : wanted.gpus))
+      return traits.kind?.gpus.names.length === 0 ? "has no GPU" : `too few ${free} GPUs`;
+    if (isWhole && !traits.canBeTakenWhole) return isIdle ? "some GPUs are not usable" : "not empty";
+    if (!isWhole && traits.freeSlots < wanted.slots) return `too few ${free} CPU slots`;
+    return traits.use === "whole" ? "not empty" : `too little ${free} memory`;
+  },
 };
+
+/** Names the first few jobs on these nodes, each once. `isAll` is false if there are further nodes. */
+export function describeUse(nodes: readonly FreeCapacity[], isAll: boolean, view: StateView): string {
+  const jobs = [...new Set(nodes.flatMap((node) => node.holders.map(({ job }) => job)))];
+  const named = jobs.slice(0, HOLDERS_LISTED_MAX).map((id) => describeHolder(id, view, false));
+  return `in use by ${named.join(", ")}${isAll && jobs.length === named.length ? "" : " and others"}`;
+}
 
 function lacks(node: FreeCapacity, { shape: wanted }: ResourceRequest, view: StateView): string[] {
   const whole = node.holders.filter((holder) => holder.wholeNode);
@@ -121,17 +140,19 @@ function memoryLack(node: FreeCapacity, view: StateView): string {
 }
 
 function holders(allocations: readonly Allocation[], view: StateView): string {
-  const names = allocations.slice(0, HOLDERS_LISTED_MAX).map(({ job: id }) => {
-    const job = view.liveJob(id);
-    if (job === undefined) throw new Error(`job ${id} holds something and does not exist`);
-    const until = runsUntil(job);
-    const notes = [job.submittedBy, String(job.spec.priority)];
-    if (until !== null) notes.push(`until ${formatInstant(until)} at the latest`);
-    if (job.state.kind === "queued") notes.push("queued with a reservation");
-    return `job ${id} (${notes.join(", ")})`;
-  });
+  const names = allocations.slice(0, HOLDERS_LISTED_MAX).map(({ job }) => describeHolder(job, view, true));
   const more = allocations.length - names.length;
   return more > 0 ? `${names.join(", ")} and ${more} more` : names.join(", ");
+}
+
+function describeHolder(id: JobId, view: StateView, hasTime: boolean): string {
+  const job = view.liveJob(id);
+  if (job === undefined) throw new Error(`job ${id} holds something and does not exist`);
+  const until = hasTime ? runsUntil(job) : null;
+  const notes = [job.submittedBy, String(job.spec.priority)];
+  if (until !== null) notes.push(`until ${formatInstant(until)} at the latest`);
+  if (job.state.kind === "queued") notes.push("queued with a reservation");
+  return `job ${id} (${notes.join(", ")})`;
 }
 
 function gpus(count: number): string {
