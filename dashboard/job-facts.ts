@@ -4,7 +4,7 @@ import type { Invocation__Output as Invocation } from "../proto/gen/gpumesh/v1/I
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import { OPTIONAL_DIRECTORY } from "../scheduler/model/job/describe-command.ts";
 import type { JobSpec } from "../scheduler/model/job/job.ts";
-import { describeGoodput } from "../scheduler/model/metrics/goodput.ts";
+import { describeGoodput, measureLostWork } from "../scheduler/model/metrics/goodput.ts";
 import { describeProperties } from "../scheduler/model/text/properties.ts";
 import { ago } from "./amounts.ts";
 import { linksTo, linkTo, userLink } from "./links.ts";
@@ -35,7 +35,10 @@ export function jobFacts(job: Job): ComponentChild {
     ["Started", ago(job.startedAtMs) || null],
     ["Ended", ago(job.endedAtMs) || null],
     ["Exit code", state === "failed" && array === null ? job.exitCode : ""],
-    ["Evictions", job.evictions === 0 ? "" : `${job.evictions}, ${span(job.lostMs)} of work lost`],
+    [
+      "Interruptions",
+      job.evictions === 0 ? "" : `${job.evictions}, ${span(measureLostWork(job))} of work lost`,
+    ],
     ["Goodput", job.goodput ? describeGoodput(job.goodput, span) : ""],
     ["Task of", member && linkTo("job", member.arrayId, `array ${member.arrayId}`)],
     ["Trial of", trial && linkTo("sweep", trial.sweepId, `sweep ${trial.sweepId}`)],

@@ -1,14 +1,15 @@
 import { expect, it } from "vitest";
+import { NO_GOODPUT } from "../../../scheduler/model/metrics/goodput.ts";
 import { attempt, job } from "../../client/test-mesh.fixture.ts";
 import { describeJob } from "./describe-job.ts";
 
 const HOUR = 3_600_000;
 
 it("a job that loses its nodes is told how often to save its work", () => {
-  expect(describeJob(job({}))).not.toContain("evictions");
+  expect(describeJob(job({}))).not.toContain("interruptions");
   const evicted = job({ evictions: 3, lostMs: (4 / 3) * HOUR, ranMs: 6 * HOUR, saveGapMs: HOUR });
   const text = describeJob(evicted);
-  expect(text).toMatch(/^evictions +3, one every 2h; 1h20m of work lost$/m);
+  expect(text).toMatch(/^interruptions +3, one every 2h; 1h20m of work lost$/m);
   expect(text).toMatch(
     /^best to save +every 15m if a save takes 1m, every 33m if a save takes 5m; now it saves every 1h$/m,
   );
@@ -16,8 +17,14 @@ it("a job that loses its nodes is told how often to save its work", () => {
 
 it("a job that has lost no work with its nodes is not told to save more often", () => {
   const text = describeJob(job({ evictions: 3, lostMs: 0, ranMs: 6 * HOUR }));
-  expect(text).toMatch(/^evictions +3, one every 2h; no work lost$/m);
+  expect(text).toMatch(/^interruptions +3, one every 2h; no work lost$/m);
   expect(text).not.toContain("best to save");
+});
+
+it("the time for which a job was paused is not lost work", () => {
+  const goodput = { ...NO_GOODPUT, pausedMs: HOUR, repeatedMs: HOUR / 6, usefulMs: HOUR };
+  const text = describeJob(job({ evictions: 1, lostMs: (7 / 6) * HOUR, ranMs: 3 * HOUR, goodput }));
+  expect(text).toContain("; 10m of work lost");
 });
 
 it("the advice is for the time that the job's save has taken", () => {
@@ -41,7 +48,7 @@ it.each([
   ],
 ])("the advice goes by the pool %s", (_, own, evictions, every) => {
   const text = describeJob(job({ ...own, saveMs: 60_000, poolEvictions: 50, poolRanMs: 100 * HOUR }));
-  expect(text).toContain(`  ${evictions}; pool average: one every 2h\n`);
+  expect(text).toContain(`  ${evictions}; pool average without preemptions: one every 2h\n`);
   expect(text).toContain(`  every ${every}, since a save takes 1m\n`);
 });
 

@@ -1,4 +1,4 @@
-import { describeGoodput } from "../../../scheduler/model/metrics/goodput.ts";
+import { describeGoodput, measureLostWork } from "../../../scheduler/model/metrics/goodput.ts";
 import type { Attempt, Job } from "../../client/client.ts";
 import { bestSaveIntervalMs } from "../../../scheduler/model/job/save-interval.ts";
 import { facts, table } from "../../output/table.ts";
@@ -36,7 +36,7 @@ export function describeJob(job: Job, failedMembers: readonly Job[] = [], width 
     ...factRows(exportFacts(job)),
     ...factRows({ lost: job.lostFiles ?? "", warning: listWarnings(job).join("\n") }),
     ...factRows({ goodput: job.goodput ? describeGoodput(job.goodput, span) : "" }),
-    ...describeEvictions(job),
+    ...describeInterruptions(job),
     ["workspace", `${job.workspace}/${job.experiment}`],
     ["submitted", `${instant(job.submittedAtMs)} by ${job.submittedBy}`],
     ...(array === null
@@ -95,16 +95,20 @@ function factRows(values: Readonly<Record<string, string>>): readonly (readonly 
 
 const MINUTE_MS = 60_000;
 
-/** What it costs the job that it loses its nodes, and how often it should save its work. */
-function describeEvictions(job: Job): readonly (readonly [string, string])[] {
-  const { evictions, ranMs, lostMs, poolEvictions, poolRanMs } = job;
+/** What preemptions, drains and lost nodes have cost the job, and how often it should save its work. */
+function describeInterruptions(job: Job): readonly (readonly [string, string])[] {
+  const { evictions, ranMs, poolEvictions, poolRanMs } = job;
+  const lostMs = measureLostWork(job);
   if (evictions + poolEvictions === 0) return [];
   const lost = lostMs === 0 ? "no work lost" : `${span(lostMs)} of work lost`;
   const own = evictions === 0 ? "none yet" : `${evictions}, one every ${span(ranMs / evictions)}; ${lost}`;
-  const pool = poolEvictions === 0 ? "" : `; pool average: one every ${span(poolRanMs / poolEvictions)}`;
+  const pool =
+    poolEvictions === 0
+      ? ""
+      : `; pool average without preemptions: one every ${span(poolRanMs / poolEvictions)}`;
   // A job that has lost no work with its nodes saves on notice, so more saves would only cost time.
   const advice = evictions > 0 && lostMs === 0 ? [] : [["best to save", adviceFor(job)] as const];
-  return [["evictions", own + pool], ...advice];
+  return [["interruptions", own + pool], ...advice];
 }
 
 /** By the job's own evictions or by those of its pool, whichever come more often. Others may have had safer machines. */

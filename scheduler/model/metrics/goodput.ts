@@ -58,3 +58,8 @@ export function describeGoodput(goodput: Goodput, span: (ms: number) => string):
   const parts = [held, list({ queued: queueMs }), cost > 0 && `cost ${cost.toFixed(2)}`].filter(Boolean);
   return held === "" ? "" : `about ${Math.floor(100 * usefulShare(goodput))}%: ${parts.join("; ")}`;
 }
+
+/** The work that a job has lost in its interruptions. Its `lostMs` also has the time for which it was paused. */
+export function measureLostWork(job: { readonly lostMs: number; readonly goodput?: Goodput | null }): number {
+  return Math.min(job.lostMs, job.goodput?.repeatedMs ?? Infinity);
+}
