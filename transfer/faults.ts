@@ -12,7 +12,10 @@ export function toFault(error: unknown): Fault {
   if (code !== "ENOSPC" && code !== "EDQUOT") return { name, message };
   return {
     name: "DiskFull",
-    message: "the disk is full: free some space, for example with gpumesh job remove",
+    message:
+      code === "EDQUOT"
+        ? "a disk quota is used up: raise it, or delete files, for example with gpumesh job remove"
+        : "the disk is full, or out of inodes: delete files, for example with gpumesh job remove",
   };
 }
 

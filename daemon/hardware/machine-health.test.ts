@@ -74,6 +74,12 @@ describe("checkMachineHealth", () => {
     ]);
   });
 
+  it("names a disk's present cause, not its first one", () => {
+    const full = checkMachineHealth({ ...well, disk: { ...disk, freeMiB: 0 } }, [], now);
+    const [fault] = checkMachineHealth({ ...well, disk: { ...disk, freeFiles: 0 } }, full, now);
+    expect(fault?.reason).toContain("inodes");
+  });
+
   it("calls a disk full until it has clearly more space, with an unchanged text", () => {
     const faultsAt = (freeMiB: number, known: readonly NodeFault[]): readonly NodeFault[] =>
       checkMachineHealth({ ...well, disk: { ...disk, freeMiB } }, known, now + freeMiB);

@@ -1,6 +1,7 @@
 import { access, constants, readdir, readFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { hasErrorCode } from "../../runtime/errors.ts";
+import { DISK_FAULT, findDiskCause } from "../../scheduler/model/node/disk-fault.ts";
 import { SCRATCH_FAULT, type NodeFault } from "../../scheduler/model/node/node.ts";
 
 /** The readings that show whether a machine as a whole can run jobs. */
@@ -65,7 +66,7 @@ export function checkMachineHealth(
   known: readonly NodeFault[],
   now: number,
 ): readonly NodeFault[] {
-  const wasFull = known.some(({ kind }) => kind === "disk");
+  const wasFull = known.some(({ kind }) => kind === DISK_FAULT);
   const found: Omit<NodeFault, "since">[] = [...deviceFaults];
   const diskProblem = disk === null ? null : problemOf(disk, wasFull, diskFilledBy);
   if (folderProblem !== null) found.push({ kind: "folder", stopsJobs: true, reason: folderProblem });
@@ -75,7 +76,7 @@ export function checkMachineHealth(
     const reason = "it has an NVIDIA GPU but no nvidia-smi, so jobs get no GPU: install the driver";
     found.push({ kind: "driver", stopsJobs: false, reason });
   }
-  if (diskProblem !== null) found.push({ kind: "disk", stopsJobs: true, reason: diskProblem });
+  if (diskProblem !== null) found.push({ kind: DISK_FAULT, stopsJobs: true, reason: diskProblem });
   if (Math.abs(clockAheadMs) > CLOCK_OFF_MAX_MS) {
     const off = `${Math.round(Math.abs(clockAheadMs) / 1_000)} s ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
     const reason = `its clock is ${off} the mesh's: sync it and the leader's with chronyd or systemd-timesyncd`;
@@ -87,7 +88,13 @@ export function checkMachineHealth(
     const reason = `the file system on ${mount} does not answer: check its server, or unmount it with umount -f -l`;
     found.push({ kind: `hangs ${mount}`.slice(0, KIND_LENGTH_MAX), stopsJobs: false, reason });
   }
-  return found.map((fault) => known.find(({ kind }) => kind === fault.kind) ?? { ...fault, since: now });
+  return found.map(
+    (fault) =>
+      known.find((old) => old.kind === fault.kind && findDiskCause(old) === findDiskCause(fault)) ?? {
+        ...fault,
+        since: now,
+      },
+  );
 }
 
 function problemOf(disk: Disk, wasFull: boolean, filledBy: string | null): string | null {

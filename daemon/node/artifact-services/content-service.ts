@@ -162,6 +162,9 @@ function faultOf(error: unknown): CallError {
   if (error instanceof Interrupted) return new CallError(status.UNAVAILABLE, error.message);
   const isFull = hasErrorCode(error, "ENOSPC");
   return isFull || isDiskFull(error)
-    ? new CallError(status.RESOURCE_EXHAUSTED, "the disk of this node is full")
+    ? new CallError(
+        status.RESOURCE_EXHAUSTED,
+        "the disk of this node is full, out of inodes, or over its quota",
+      )
     : callErrorOf(error);
 }

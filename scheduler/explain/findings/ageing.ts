@@ -3,6 +3,7 @@ import { jobId, type NodeId } from "../../model/ids.ts";
 import { isTerminal } from "../../model/job/job.ts";
 import { holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
 import type { StateView } from "../../state/state-view.ts";
+import { findDiskCause, type DiskCause } from "../../model/node/disk-fault.ts";
 import type { Finding } from "../../model/node/finding.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { durationText } from "../turn.ts";
@@ -14,13 +15,17 @@ const TOKEN_WARNING_MS = 14 * DAY_MS;
 
 /** The nodes whose disks are full, or have refused a copy that is still due. */
 export function findFullNodes(view: StateView, artifacts: Iterable<Artifact>): readonly NodeId[] {
-  const full = view.nodes.values().filter(({ facts }) => facts?.faults?.some(({ kind }) => kind === "disk"));
+  const full = view.nodes.values().filter(({ id }) => lacks(view, id, "space") || lacks(view, id, "inodes"));
   const refusing = [...artifacts].flatMap(({ encoding }) =>
     encoding.kind === "folders" ? (encoding.part.noSpaceOn ?? []) : [],
   );
   return [...new Set([...refusing, ...full.map(({ id }) => id)])].filter(
     (id) => view.nodes.get(id)?.state.kind === "ready",
   );
+}
+
+function lacks({ nodes }: StateView, node: NodeId, cause: DiskCause): boolean {
+  return nodes.get(node)?.facts?.faults?.some((fault) => findDiskCause(fault) === cause) === true;
 }
 
 /** As the node has measured it. */
@@ -36,6 +41,14 @@ export function fullDiskFinding(
   node: NodeId,
   { folder, freeBytes, largest = {} }: DiskReport,
 ): Finding {
+  // The largest owners need not have the most files.
+  if (lacks(view, node, "inodes"))
+    return {
+      grade: "error",
+      what: `node ${node} has too few free inodes`,
+      why: "nothing can create files there, however much space is free",
+      cure: `delete or pack folders with many small files; to find them: gpumesh node exec ${node} -- du --inodes -xd 3 ${folder || "/"}`,
+    };
   const owners = new Map<number | string, number>(
     Object.entries(largest).map(([job, bytes]) => [Number(job), Number(bytes)]),
   );
