@@ -1,4 +1,4 @@
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec, ReportedExit } from "../../../scheduler/model/job/job.ts";
 import type { LaunchResult, PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
 import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
@@ -9,6 +9,7 @@ import type { PartContext } from "./part-context.ts";
 import { PartExits } from "./part-exits.ts";
 import { isUserCommand, outputFilesOf, type OutputFiles, type PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";
+import { withAdvice } from "./exit-advice.ts";
 import { countFailedItems } from "./map/item-list.ts";
 import { classifySavers, type SaversEnd } from "../../../scheduler/model/job/savers.ts";
 import { ON_PREEMPT } from "./on-preempt.ts";
@@ -31,7 +32,7 @@ export class PartCommands {
   readonly #plan: PartPlan;
   readonly #secrets: PartSecrets;
   readonly #onExit: PartCommandsOptions["onExit"];
-  readonly #hasItems: boolean;
+  readonly #spec: JobSpec;
   #launch: LaunchResult;
   /** Commands that this daemon or an earlier one has started. */
   readonly #started = new Set<string>();
@@ -46,7 +47,7 @@ export class PartCommands {
     this.#launch = plan.jobLaunch;
     this.#secrets = secrets;
     this.#onExit = onExit;
-    this.#hasItems = entry.spec.items !== undefined;
+    this.#spec = entry.spec;
     this.exits = new PartExits(entry, this.#tasks);
   }
 
@@ -180,8 +181,10 @@ export class PartCommands {
     this.#recorded.set(name, exit);
     const log = { ...this.#outputFiles(name), owner: this.#plan.owner };
     const isTask = this.task(name) !== undefined;
-    const reported = await reportedExit(name, exit, log, isTask);
-    if (!isTask || !this.#hasItems) return reported;
+    const plain = await reportedExit(name, exit, log, isTask);
+    if (!isTask) return plain;
+    const reported = withAdvice(plain, this.#spec, this.#plan.setup.user);
+    if (this.#spec.items === undefined) return reported;
     return countFailedItems(this.#handle.dir, log.owner).then(
       (failedItems) => ({ ...reported, failedItems }),
       (error: unknown) => ({

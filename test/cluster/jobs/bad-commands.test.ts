@@ -12,7 +12,7 @@ const asRoot = whyNot("root");
 describe("a command that cannot run", () => {
   it("does not exist", async () => {
     const { firstLine, stderr } = await failed("train-modle --epochs 3");
-    expect(firstLine).toMatch(/ failed with exit code 127: .*train-modle.* not found$/);
+    expect(firstLine).toMatch(/ failed with exit code 127: .*train-modle.* not found; .*PATH/);
     expect(stderr).toMatch(/train-modle.* not found\n$/);
   });
 
@@ -32,7 +32,7 @@ describe("a command that cannot run", () => {
     const script = join(mesh.dir, "train.sh");
     writeFileSync(script, "echo never\n", { mode: 0o644 });
     const { firstLine, stderr } = await failed(script);
-    expect(firstLine).toMatch(/ failed with exit code 126: .*train\.sh: Permission denied$/);
+    expect(firstLine).toMatch(/ failed with exit code 126: .*train\.sh: Permission denied; .*chmod \+x$/);
     expect(stderr).toMatch(/train\.sh: Permission denied\n$/);
   });
 

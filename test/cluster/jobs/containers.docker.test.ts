@@ -198,7 +198,9 @@ describe("a job in containers", () => {
     expect(await firstLine(greedy, containerSettings, { resources: { memory: "32 MiB" } })).toMatch(
       / failed with exit code 137: .*out of memory: the job's limit is 32 MiB per node$/,
     );
-    expect(await firstLine("train-modle")).toMatch(/ failed with exit code 127: .*train-modle: not found$/);
+    expect(await firstLine("train-modle")).toMatch(
+      / failed with exit code 127: .*train-modle: not found; .*PATH/,
+    );
   });
 
   it("says what it waits for, and runs once that is back", async () => {
