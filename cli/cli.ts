@@ -27,6 +27,8 @@ export interface Cli {
    * Calls `handler` at each Ctrl-C or SIGTERM, which then has no other effect, until the returned function is called.
    */
   onInterrupt(handler: () => void): () => void;
+  /** The files of `--env-file` by their resolved paths, which no upload has, and their values for secrets. */
+  readonly envFiles?: { readonly paths: readonly string[]; readonly values: ReadonlyMap<string, string> };
   /** Present while the command runs in the agent. */
   readonly agent?: {
     readContext(folder: string): Promise<ClientContext>;

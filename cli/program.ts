@@ -4,6 +4,8 @@ import { warnOfRepeatedOptions } from "../runtime/repeated-options.ts";
 import { errorMessage, hasErrorCode } from "../runtime/errors.ts";
 import { shellWord } from "../scheduler/model/text/shell-word.ts";
 import { NeedsOwnProcess, note, withMesh, type Action, type Cli, type GlobalOptions } from "./cli.ts";
+import { checkCommandStart } from "./command-start.ts";
+import type { EnvFileFlags } from "./commands/submit/environment/env-files.ts";
 import { daemonArguments, runDaemonProgram } from "./commands/daemon-program.ts";
 import { EXIT, exitCodeOfError } from "./exit-code.ts";
 import { refusalAsTyped } from "./output/refusal.ts";
@@ -20,10 +22,18 @@ export async function runCli(cli: Cli, argv: readonly string[]): Promise<number>
   const bind = <Options>(command: Command, action: Action<Options>): void => {
     addGlobalOptions(command).action(async () => {
       refuseUrlsAsPaths(command);
+      const warning = checkCommandStart(command, argv);
+      if (warning !== null) note(cli, warning);
       const options = { ...DEFAULTS, ...command.optsWithGlobals<Options & GlobalOptions>() };
       for (const option of command.options)
         typed.set(option.name(), command.getOptionValue(option.attributeName()));
-      exitCode = await action(cli, options, command.args);
+      const [caller, flags] =
+        "envFile" in options
+          ? await (
+              await import("./commands/submit/environment/env-files.ts")
+            ).readEnvFiles(cli, options as typeof options & EnvFileFlags)
+          : [cli, options];
+      exitCode = await action(caller, flags, command.args);
     });
   };
   const program = emptyProgram(cli);

@@ -31,7 +31,10 @@ export function submitScriptFile(
   text: string,
 ): Promise<number> {
   for (const [name, ofSbatch] of SBATCH_OPTIONS)
-    if (flags[name] !== undefined)
+    if (
+      flags[name] !== undefined &&
+      (name !== "secret" || flags.secret?.some((one) => !cli.envFiles?.values.has(one)))
+    )
       throw new CliError(
         `--${name} would not reach the script's steps and SLURM_* variables: use gpumesh slurm sbatch ${ofSbatch} ${path}`,
         EXIT.usage,

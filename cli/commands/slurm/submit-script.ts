@@ -63,7 +63,7 @@ export async function prepareScript(
   typed: SubmitFlags,
 ): Promise<ScriptSubmission> {
   const { options } = script;
-  const { env = [], ...flags } = withCallerValues(cli, withUploadOptions(script, typed));
+  const { env = [], secret: _, ...flags } = withCallerValues(cli, withUploadOptions(script, typed));
   const { pools, defaults } = await choosePools(mesh, options);
   const nodes = { pools, runAs: "" };
   // Before anything is uploaded, this finds the faults of the options.
@@ -78,7 +78,8 @@ export async function prepareScript(
   const { place, attached } = await prepareSubmission(cli, mesh, withImage, request, commandsOf(script));
   const isInPlace = place.kind === "there";
   if (!isInPlace && nodeCounts(readResources(options))[0] !== 1) await warnOfOwnCopies(cli, mesh, nodes);
-  const ofOptions = variablesOfOptions({ env });
+  const ofFiles = [...(cli.envFiles?.values ?? [])].map(([name, value]) => ({ name, value }));
+  const ofOptions = variablesOfOptions({ env: [...ofFiles, ...env] });
   const ofSettings = withSettings<Entries>({}, flags)["environmentVariables"];
   const replaced = [
     ...ofOptions.flatMap((one) => listReplacedSecrets(one.name)),

@@ -161,6 +161,13 @@ export const COMMON_OPTIONS: readonly JobOption[] = [
     parse: another,
   },
   {
+    flags: "--env-file <file>",
+    help: "variables from lines of NAME=VALUE, as secrets; no upload has the file; may be repeated",
+    heading: "Code and environment",
+    sets: ["secrets"],
+    parse: another,
+  },
+  {
     flags: "--set <property=value>",
     help: "any property of a job file, as text or JSON: outputs.keep=2; may be repeated",
     heading: "Code and environment",

@@ -2,9 +2,9 @@ import type { Cli } from "../../cli.ts";
 import { withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 
-/** Values from the caller's environment for the secrets that have no value in the job file. */
+/** Values from the caller's env files or environment for the secrets that have no value in the job file. */
 export async function ownSecrets(
-  { environment }: Pick<Cli, "environment">,
+  { environment, envFiles }: Pick<Cli, "environment" | "envFiles">,
   jobFile: string,
 ): Promise<Readonly<Record<string, string>>> {
   // Most files have no secrets, so they need not be parsed here.
@@ -18,7 +18,7 @@ export async function ownSecrets(
   const job = runnablePartOf(withoutReferences(parsed.job));
   const open = secretsIn(toJobSpec(job)).filter(({ name }) => !parsed.secretValues.has(name));
   const own = open.flatMap((secret) => {
-    const value = "kept" in secret && environment[secret.kept];
+    const value = "kept" in secret && (envFiles?.values.get(secret.kept) ?? environment[secret.kept]);
     return value ? [[secret.kept, value] as const] : [];
   });
   return Object.fromEntries(own);

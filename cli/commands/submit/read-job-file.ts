@@ -59,7 +59,7 @@ export async function readSubmittedFile(cli: Cli, path: string): Promise<FileWit
 }
 
 /** The text of a file, or of stdin for `-`. Throws a usage error that names the file and what is wrong with it. */
-async function readFileText(cli: Cli, path: string): Promise<string> {
+export async function readFileText(cli: Cli, path: string): Promise<string> {
   try {
     const file = callerPath(cli, path);
     // A pipe can be read only once, and may block.

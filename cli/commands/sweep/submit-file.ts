@@ -33,7 +33,9 @@ export async function submitSweepFile(
   const expanded = await expandFileParameters(text, resolve(cli.cwd, dirname(path)));
   return withMesh(cli, options, async (mesh) => {
     const { file, ...attached } = await prepare(cli, mesh, options, expanded);
-    const makeRequestId = options.again ? undefined : (stored: SweepOptions) => fingerprint(file, stored);
+    const makeRequestId = options.again
+      ? undefined
+      : (stored: SweepOptions) => fingerprint(file + [...(cli.envFiles?.values ?? [])].join("\n"), stored);
     const submitted = await submitWithRegionFallback(cli, file, (sweep) =>
       uploadAndCreateSweep(mesh, sweep, attached, makeRequestId),
     );

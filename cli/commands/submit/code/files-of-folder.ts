@@ -52,6 +52,8 @@ export interface ListOptions {
   readonly except?: string | undefined;
   /** Files that are left out, relative to the folder. */
   readonly without?: ReadonlySet<string> | undefined;
+  /** Resolved paths of files with secrets. They are left out, as are links to them. */
+  readonly envFiles?: readonly string[] | undefined;
   /** Folders that are left out, but that the job has all the same. Relative to the folder. */
   readonly dataFolders?: readonly string[];
   /** The listing stops once it has more than this. */
@@ -154,6 +156,8 @@ class FolderWalk {
       if (this.#isIgnored(rules, entry.isDirectory() ? `${path}/` : path)) continue;
       if (entry.isDirectory() && this.#isFetched(path)) continue;
       if (mayBeSecret(name) && this.#isSecret(path)) continue;
+      if (this.#options.envFiles?.includes(entry.isSymbolicLink() ? resolveLinks(path) : path) === true)
+        continue;
       if (invalidNames.has(entry.name))
         throw new CliError(
           `the name of ${this.#shown(path)} is not valid UTF-8: rename the file`,

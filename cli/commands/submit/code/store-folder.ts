@@ -22,7 +22,7 @@ export function listWithProgress(cli: Cli, folder: string, options: ListOptions)
   const line = new StatusLine(cli);
   const onProgress = (files: number): void => line.update(() => `listing ${folder}: ${files} files so far`);
   try {
-    return filesOfFolder(folder, { ...options, onProgress });
+    return filesOfFolder(folder, { ...options, onProgress, envFiles: cli.envFiles?.paths });
   } finally {
     line.end();
   }
