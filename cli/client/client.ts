@@ -190,6 +190,8 @@ export interface Mesh
     id: number,
     options?: {
       readonly now?: boolean;
+      /** Refuses a job that has started meanwhile. Of an array, it cancels only the queued tasks. */
+      readonly onlyQueued?: boolean;
       readonly requestId?: string;
       /** Learns the user and the unsaved work of another user's job. */
       readonly onRemark?: (remark: string) => void;
@@ -341,8 +343,11 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
       }
       return { jobs, more };
     },
-    async cancel(id, { now = false, requestId = randomUUID(), onRemark, onTooLate } = {}) {
-      const request = { jobId: id, requestId, ...(now ? { now } : {}) };
+    async cancel(
+      id,
+      { now = false, onlyQueued = false, requestId = randomUUID(), onRemark, onTooLate } = {},
+    ) {
+      const request = { jobId: id, requestId, ...(now && { now }), ...(onlyQueued && { onlyQueued }) };
       const { remark, tooLate } = await connection.unary("cancelJob", request);
       if (tooLate) onTooLate?.(tooLate);
       if (remark) onRemark?.(remark);

@@ -11,7 +11,7 @@ export type Admitted<Value> = Value & { readonly [admitted]: true };
 
 export type AdmittedChange =
   | { readonly kind: "hold" | "release" }
-  | { readonly kind: "update"; readonly update: Admitted<JobUpdate> }
+  | { readonly kind: "update"; readonly update: Admitted<JobUpdate>; readonly atOnce?: number | null }
   | (Requeue & { readonly ended?: { readonly spec: Admitted<JobSpec> } });
 
 /** A command that a daemon may propose: one that makes or changes a job has passed admission. */

@@ -12,7 +12,7 @@ export function findNamesake(view: StateView, one: Submission): readonly Wait[] 
   let newest: JobId | undefined;
   for (const id of view.namesakesOf(one)) {
     if (id < (newest ?? 0)) continue;
-    const job = view.jobs.get(id);
+    const job = view.liveJob(id);
     const whole = job?.spec.member?.array ?? id;
     const waitsFor = job?.state.kind === "queued" ? job.state.waitsFor : view.array(id)?.waitsFor;
     const hasTurn = (job ?? view.array(id))?.spec.singleton === true && waitsFor === undefined;

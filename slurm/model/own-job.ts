@@ -43,7 +43,10 @@ function ownCluster(own: OwnJob): Cluster {
     jobs: unreachable,
     nodes: unreachable,
     pools: unreachable,
-    change: (_, action) => (action === "hold" || action === "release" ? unchangeable() : own.change(action)),
+    change: (_, action) =>
+      action === "hold" || action === "release" || action === "cancelQueued"
+        ? unchangeable()
+        : own.change(action),
     update: unchangeable,
     signal: (_, name, target) => own.signal(name, target),
   };

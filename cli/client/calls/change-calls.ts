@@ -12,6 +12,8 @@ export interface JobUpdate {
   readonly pool?: string;
   /** A time with its zone, a duration from now, or `now`. */
   readonly begin?: string;
+  /** How many tasks of an array, or trials of a sweep, may run at one time; `none` lifts the limit of an array. */
+  readonly atOnce?: string | number;
 }
 
 /** Each takes the number of a job, an array or a sweep. */
@@ -60,10 +62,11 @@ export function changeCalls(connection: Connection): ChangeCalls {
   return {
     holdJob: (id, options) => change("hold", id, options),
     releaseJob: (id, options) => change("release", id, options),
-    updateJob: (id, { priority, ...others }, options) =>
+    updateJob: (id, { priority, atOnce, ...others }, options) =>
       change("update", id, options, {
         ...others,
         ...(priority !== undefined && { priority: String(priority) }),
+        ...(atOnce !== undefined && { atOnce: String(atOnce) }),
       }),
     exportJob: (jobId, to = {}, { requestId = randomUUID(), secrets = {} } = {}) =>
       connection.unary("exportJob", { jobId, requestId, export: to, secrets }),

@@ -19,12 +19,19 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     .option("--time <duration>", "the time limit, also of a running job: 12h, +2h to extend it, or none")
     .option("--name <name>", "the new name")
     .option("--pool <name>", "move queued jobs to this pool")
-    .option("--begin <time>", "when queued jobs may start: now, 2h or 2026-12-24T18:00Z");
+    .option("--begin <time>", "when queued jobs may start: now, 2h or 2026-12-24T18:00Z")
+    .option(
+      "--at-once <number>",
+      "how many array tasks or trials may run at one time; none for an array without a limit",
+    );
   bind<ChoiceFlags & JobUpdate>(addChoice(command), async (cli, options, words) => {
-    const { priority, time, name, pool, begin } = options;
-    const update = defined({ priority, time, name, pool, begin });
+    const { priority, time, name, pool, begin, atOnce } = options;
+    const update = defined({ priority, time, name, pool, begin, atOnce });
     if (Object.keys(update).length === 0)
-      throw new CliError("nothing to update: give --priority, --time, --name, --pool or --begin", EXIT.usage);
+      throw new CliError(
+        "nothing to update: give --priority, --time, --name, --pool, --begin or --at-once",
+        EXIT.usage,
+      );
     return answerForJobs(cli, options, words, {
       changes: true,
       ask: async (mesh, id, typed) => {

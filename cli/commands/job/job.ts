@@ -145,6 +145,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
         let progress = "is being cancelled";
         await mesh.cancel(id, {
           ...options,
+          onlyQueued: options.state?.join() === "queued",
           onRemark: (text) => note(cli, text),
           onTooLate: (text) => void (progress = text),
         });

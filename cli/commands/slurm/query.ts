@@ -48,7 +48,8 @@ function meshCluster(cli: Cli, connect: () => Promise<Mesh>): Cluster {
     pools: () => call((mesh) => mesh.pools()),
     change: (id, action) =>
       call<unknown>((mesh) => {
-        if (action === "cancel") return mesh.cancel(id).catch(ignore("FAILED_PRECONDITION"));
+        if (action === "cancel" || action === "cancelQueued")
+          return mesh.cancel(id, { onlyQueued: action !== "cancel" }).catch(ignore("FAILED_PRECONDITION"));
         if (action === "hold") return mesh.holdJob(id);
         return action === "release"
           ? mesh.releaseJob(id)

@@ -32,7 +32,7 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { loadToRunAgain } from "./resubmit-job.ts";
-import { parseUpdate } from "./parse-update.ts";
+import { parseAtOnce, parseUpdate } from "./parse-update.ts";
 import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
 import { withUploadedData } from "../../../scheduler/model/data/project-data.ts";
 
@@ -75,9 +75,9 @@ function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "
 }
 
 async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
-  const { action, priority, time, name, pool, begin } = request;
+  const { action, priority, time, name, pool, begin, atOnce } = request;
   if (action === "update") return admitUpdate(context, request, by);
-  if ((priority ?? time ?? name ?? pool ?? begin) !== undefined)
+  if ((priority ?? time ?? name ?? pool ?? begin ?? atOnce) !== undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,
       "to set priority, time, name, pool or begin, action must be update",
@@ -112,7 +112,9 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     update = unwrap(outcome, `job ${request.jobId} was not updated`);
   }
   if (update === undefined) throw new CallError(status.FAILED_PRECONDITION, `job ${request.jobId} has ended`);
-  return { kind: "update", update };
+  if (request.atOnce === undefined) return { kind: "update", update };
+  needSupport(context, "atOnceUpdates", "change how many tasks run at one time");
+  return { kind: "update", update, atOnce: parseAtOnce(request.atOnce) };
 }
 
 /** A job that has not ended keeps its admission, as it does for a retry. */

@@ -31,6 +31,7 @@ import { seenBy, type Principal } from "../../../scheduler/model/users/principal
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
+import { whyNotQueued } from "../../../scheduler/state/apply/jobs.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { idleJobs } from "./idle-jobs.ts";
@@ -75,7 +76,12 @@ export async function cancelJob(
       `job ${job} cannot be cancelled: it ${ending.text}; to wait for its end: gpumesh job wait ${job}`,
     );
   const reply = remarkOnLoss(store.view(), user, job, command.at);
-  await resultOf(store.propose(request.now === true ? { ...command, now: true } : command));
+  const { now, onlyQueued } = request;
+  // An older mesh can check only here, and not at the commit.
+  const started = onlyQueued && whyNotQueued(store.view(), job);
+  if (started) throw new CallError(status.FAILED_PRECONDITION, started);
+  const guard = onlyQueued && supports(store.view(), "queuedCancels") && { onlyQueued };
+  await resultOf(store.propose({ ...command, ...(now && { now }), ...guard }));
   const late = ending ?? explainEnding(store.view().job(job));
   return { ...reply, ...defined({ tooLate: late?.text }) };
 }

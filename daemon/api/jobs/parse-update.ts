@@ -41,8 +41,16 @@ export function parseUpdate(
     pool: given(field("pool", parseName), poolId),
     begin: field("begin", (text, refuse) => parseBeginTime(text, now) ?? refuse(beginTimeAllowed(text))),
   });
-  if (Object.keys(update).length > 0) return update;
+  if (Object.keys(update).length > 0 || request.atOnce !== undefined) return update;
   throw new CallError(status.INVALID_ARGUMENT, "nothing to update: give priority, time, name, pool or begin");
+}
+
+/** Null for no limit. */
+export function parseAtOnce(text: string): number | null {
+  if (text === "none") return null;
+  if (/^[1-9]\d{0,4}$/.test(text)) return Number(text);
+  const found = JSON.stringify(text.slice(0, VALUE_LENGTH_MAX));
+  throw new CallError(status.INVALID_ARGUMENT, `at-once ${found}: give a number from 1 to 99999, or none`);
 }
 
 type Refuse = (allowed: string) => never;

@@ -81,7 +81,8 @@ export function withDetails(summary: JobSummary, ended: EndedDetails | undefined
 export type JobChange =
   | { readonly kind: "hold" }
   | { readonly kind: "release" }
-  | { readonly kind: "update"; readonly update: JobUpdate }
+  /** `atOnce` is the new limit of an array or a sweep; null for none. Format 9. */
+  | { readonly kind: "update"; readonly update: JobUpdate; readonly atOnce?: number | null }
   | Requeue;
 
 /** Changes a job, or everything of an array or a sweep that has not ended. Only from format 3 on. */

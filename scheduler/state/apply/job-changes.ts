@@ -24,7 +24,7 @@ export function changeJob(state: State, command: ChangeJob): ApplyResult {
       return refused("impossible", `job ${command.job} has ended`);
     switch (change.kind) {
       case "update":
-        return updateJobs(state, command, target, change.update);
+        return updateJobs(state, command, target, change);
       case "hold":
         return hold(state, command, target);
       case "release":

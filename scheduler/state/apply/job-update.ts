@@ -1,9 +1,16 @@
 import type { ApplyResult } from "../../model/command.ts";
+import { defined } from "../../model/defined.ts";
 import { supports } from "../../model/format.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
-import { isByOperator, updatedSpec, type ChangeJob, type JobUpdate } from "../../model/job/job-change.ts";
+import {
+  isByOperator,
+  updatedSpec,
+  type ChangeJob,
+  type JobChange,
+  type JobUpdate,
+} from "../../model/job/job-change.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { findReservation } from "../../model/job/job-reservation.ts";
 import { findReturnTime, isReturning } from "../../model/job/short-job.ts";
@@ -17,7 +24,12 @@ import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
 
 /** The caller has checked that a new pool could run the jobs. */
-export function updateJobs(state: State, command: ChangeJob, target: Target, update: JobUpdate): ApplyResult {
+export function updateJobs(
+  state: State,
+  command: ChangeJob,
+  target: Target,
+  { update, atOnce }: Extract<JobChange, { kind: "update" }>,
+): ApplyResult {
   const { job: id, at, by } = command;
   const obstacle = whyFixed(state, id, target, update);
   if (obstacle !== null) return refused("impossible", obstacle);
@@ -27,7 +39,14 @@ export function updateJobs(state: State, command: ChangeJob, target: Target, upd
   const { name, ...ofTrials } = update;
   const jobs = target.jobs.map((job) => updatedJob(job, sweep ? ofTrials : update));
   const stored = state.array(id);
-  const array = stored && { ...stored, spec: updatedSpec(stored.spec, update) };
+  if (atOnce !== undefined && stored === undefined && (sweep === undefined || atOnce === null))
+    return refused(
+      "impossible",
+      sweep
+        ? `sweep ${id} needs a limit: give --at-once a number`
+        : `job ${id} is no array or sweep, so --at-once does not apply`,
+    );
+  const array = stored && { ...stored, ...defined({ atOnce }), spec: updatedSpec(stored.spec, update) };
   if (update.maxRunSeconds !== undefined || update.begin !== undefined) {
     const [late] = [...jobs, ...(array && target.array ? [array] : [])].flatMap(
       (one) => whyOutOfTime(one, at) ?? [],
@@ -47,6 +66,7 @@ export function updateJobs(state: State, command: ChangeJob, target: Target, upd
       ...sweep,
       ...origin,
       name: name ?? sweep.name,
+      atOnce: atOnce ?? sweep.atOnce,
       update: { ...sweep.update, ...ofTrials },
     });
   }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { jobId } from "../../model/ids.ts";
+import { jobId, type JobId } from "../../model/ids.ts";
+import { memberId } from "../../model/job/job-array.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 function clusterOfOne(): TestCluster {
@@ -95,4 +96,18 @@ it("a job is killed on request, even in its grace period, but only once", () => 
   }
   const ends = [running, ending, failed].map((job) => cluster.job(job).state.kind);
   expect(ends).toEqual(["cancelled", "cancelled", "failed"]);
+});
+
+it("spares what has started when only queued jobs are to be cancelled", () => {
+  const on = new TestCluster();
+  on.register("n1");
+  const [single, array] = [on.submit(), on.submitArray(2)];
+  const cancel = (job: JobId) =>
+    on.apply({ kind: "cancelJob", at: on.now, requestId: `c${job}`, job, by: "alice", onlyQueued: true });
+  const tasks = [memberId(array, 0), memberId(array, 1)];
+  on.run(single, "n1");
+  on.run(tasks[0]!, "n1");
+  expect(JSON.stringify(cancel(single))).toContain("is running by now");
+  cancel(array);
+  expect([single, ...tasks].map((id) => on.job(id).state.kind)).toEqual(["running", "running", "cancelled"]);
 });

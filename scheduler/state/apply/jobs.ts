@@ -94,8 +94,18 @@ export function whySourceIsBroken(
 export function cancelJob(state: State, command: CancelJob): ApplyResult {
   return once(state, command.requestId, () => {
     const array = state.array(command.job);
-    return array === undefined ? cancel(state, command, command.job) : cancelArray(state, command, array);
+    if (array !== undefined) return cancelArray(state, command, array);
+    const started = command.onlyQueued && whyNotQueued(state, command.job);
+    return started ? refused("impossible", started) : cancel(state, command, command.job);
   });
+}
+
+/** Null unless the job has nodes. */
+export function whyNotQueued(view: StateView, id: JobId): string | null {
+  const kind = view.liveJob(id)?.state.kind ?? "queued";
+  return kind === "queued"
+    ? null
+    : `job ${id} is ${kind} by now, and was not cancelled; to cancel it: gpumesh job cancel ${id}`;
 }
 
 /** Ends all members that have not ended yet. */
@@ -104,9 +114,12 @@ function cancelArray(state: State, command: CancelJob, array: JobArray): ApplyRe
   const isWaiting = array.together.length > 0 && array.cancelled === null;
   const apart = [...indexesOf(array.indexes)]
     .flatMap((index) => state.jobs.get(memberId(array.id, index)) ?? [])
-    .filter((job) => !isTerminal(job.state));
+    .filter((job) => (command.onlyQueued ? job.state.kind === "queued" : !isTerminal(job.state)));
   if (!isWaiting && apart.length === 0)
-    return refused("impossible", `job ${array.id} cannot be cancelled: all of its array tasks have ended`);
+    return refused(
+      "impossible",
+      `job ${array.id} cannot be cancelled: all of its array tasks have ${command.onlyQueued ? "started" : "ended"}`,
+    );
   if (isWaiting) cancelRest(state, array, at, `cancelled by ${by}`);
   // A member that is already ending keeps its outcome.
   for (const job of apart) cancel(state, command, job.id);

@@ -6,7 +6,7 @@ export const CLUSTER_NAME = "gpumesh";
 export type SignalTarget = "steps" | "batch" | "full";
 
 /** As in `ChangeJobRequest`. */
-export type JobUpdate = Partial<Record<"time" | "name" | "pool" | "begin", string>>;
+export type JobUpdate = Partial<Record<"time" | "name" | "pool" | "begin" | "atOnce", string>>;
 
 /** The mesh as a command's caller sees it: all of it from the CLI, and one job from inside that job. */
 export interface Cluster {
@@ -28,7 +28,10 @@ export interface Cluster {
   nodes(): Promise<readonly Node[]>;
   pools(): Promise<readonly { readonly name: string }[]>;
   /** It is no error to cancel a job that has ended. */
-  change(id: number, action: "cancel" | "hold" | "release" | "requeue" | "requeueHold"): Promise<unknown>;
+  change(
+    id: number,
+    action: "cancel" | "cancelQueued" | "hold" | "release" | "requeue" | "requeueHold",
+  ): Promise<unknown>;
   update(id: number, update: JobUpdate): Promise<void>;
   signal(id: number, signal: string, target: SignalTarget): Promise<void> | void;
 }

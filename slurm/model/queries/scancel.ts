@@ -27,8 +27,9 @@ export async function scancel(words: readonly string[], cluster: Cluster): Promi
   const given = new Arguments(SYNTAX, words, cluster.environment);
   const signal = parseSignal(given.text("signal") ?? "KILL");
   if (signal === null) throw new SlurmError(`Unknown job signal: ${given.text("signal")}`);
+  const action = /^(?:PD|PENDING)$/i.test(given.text("state") ?? "") ? "cancelQueued" : "cancel";
   if (signal === "KILL")
-    await actOnJobs(matchedNumbers(await select(given, cluster)), (id) => cluster.change(id, "cancel"));
+    await actOnJobs(matchedNumbers(await select(given, cluster)), (id) => cluster.change(id, action));
   else await sendSignal(given, cluster, signal);
   return "";
 }

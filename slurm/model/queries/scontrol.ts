@@ -74,7 +74,9 @@ function parseSetting(word: string, now: number): readonly [keyof JobUpdate, str
   }
   if (/^(?:job)?name$/i.test(key)) return ["name", nativeName(value)];
   if (/^partition$/i.test(key)) return ["pool", value];
-  if (!/^starttime$/i.test(key)) refuse("JobId, and TimeLimit, JobName, Partition or StartTime");
+  if (/^arraytaskthrottle$/i.test(key)) return ["atOnce", value === "0" ? "none" : value];
+  if (!/^starttime$/i.test(key))
+    refuse("JobId, and TimeLimit, JobName, Partition, StartTime or ArrayTaskThrottle");
   const at = parseSlurmInstant(value, now) ?? refuse(INSTANT_FORMATS);
   return ["begin", at <= now ? "now" : new Date(at).toISOString()];
 }

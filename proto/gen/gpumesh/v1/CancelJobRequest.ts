@@ -13,7 +13,12 @@ export interface CancelJobRequest {
    * dropped.
    */
   'now'?: (boolean);
+  /**
+   * Refuses a job that is not queued. Of an array, it cancels only the queued tasks.
+   */
+  'onlyQueued'?: (boolean);
   '_now'?: "now";
+  '_onlyQueued'?: "onlyQueued";
 }
 
 export interface CancelJobRequest__Output {
@@ -27,5 +32,10 @@ export interface CancelJobRequest__Output {
    * dropped.
    */
   'now'?: (boolean);
+  /**
+   * Refuses a job that is not queued. Of an array, it cancels only the queued tasks.
+   */
+  'onlyQueued'?: (boolean);
   '_now'?: "now";
+  '_onlyQueued'?: "onlyQueued";
 }

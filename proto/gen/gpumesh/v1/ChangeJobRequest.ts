@@ -35,11 +35,16 @@ export interface ChangeJobRequest {
    * When queued jobs may start: a time such as `2026-12-24T18:00:00Z`, a duration from now, or `now`.
    */
   'begin'?: (string);
+  /**
+   * How many tasks of an array, or trials of a sweep, may run at one time. `none` lifts the limit of an array.
+   */
+  'atOnce'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
   '_pool'?: "pool";
   '_begin'?: "begin";
+  '_atOnce'?: "atOnce";
 }
 
 export interface ChangeJobRequest__Output {
@@ -75,9 +80,14 @@ export interface ChangeJobRequest__Output {
    * When queued jobs may start: a time such as `2026-12-24T18:00:00Z`, a duration from now, or `now`.
    */
   'begin'?: (string);
+  /**
+   * How many tasks of an array, or trials of a sweep, may run at one time. `none` lifts the limit of an array.
+   */
+  'atOnce'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
   '_pool'?: "pool";
   '_begin'?: "begin";
+  '_atOnce'?: "atOnce";
 }

@@ -1,0 +1,88 @@
+import { execFile } from "node:child_process";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { cliProgram } from "../../../package/programs.fixture.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+let mesh: TestMesh;
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 2, slots: 4 });
+});
+afterAll(() => mesh?.stop());
+
+/** Runs a script in a new project, and returns its stdout. It ends at the first command that fails. */
+function type(lines: string): Promise<string> {
+  const script = `set -e; gpumesh() { '${process.execPath}' -- '${cliProgram}' "$@"; }\n${lines}`;
+  const env = {
+    PATH: process.env["PATH"],
+    HOME: mesh.dir,
+    GPUMESH_CONTEXT: mesh.contextDir,
+    GPUMESH_AGENT: "off",
+  };
+  const cwd = mkdtempSync(join(mesh.dir, "project-"));
+  return new Promise((done, fail) =>
+    execFile("sh", ["-c", script], { cwd, env }, (error, stdout) => (error ? fail(error) : done(stdout))),
+  );
+}
+
+it("an env file reaches a job, a job file and a sweep, but neither their records nor their uploads", async () => {
+  const said = await type(String.raw`
+    printf 'TOKEN=hf#1\r\nNONE=\r\nRATE=1\r\n' >.env; ln -s .env link
+    echo 'echo "$TOKEN [$NONE] $RATE" $(ls -A)' >t.sh
+    gpumesh run --slots 1 --upload --env-file .env --env RATE=2 -- sh t.sh
+    echo '{command: sh t.sh, slots: 1, env: {TOKEN: old}}' >../job.yaml
+    job=$(gpumesh job submit ../job.yaml --upload --env-file .env); gpumesh job wait $job >&2; gpumesh job logs $job
+    sweep=$(gpumesh run -d --slots 1 --env-file .env --param x=1 -- sh t.sh {x}); gpumesh sweep wait $sweep >&2
+    gpumesh job logs $((sweep + 1))
+    gpumesh job show $job -o json >../shown; gpumesh sweep show $sweep -o json >>../shown; grep -c 'hf#1' ../shown || true`);
+  expect(said).toBe("hf#1 [] 2 t.sh\nhf#1 [] 1 t.sh\nhf#1 [] 1 t.sh\n0\n");
+});
+
+it("a changed value in an env file runs a cached setup again", async () => {
+  const said = await type(String.raw`
+    echo 'echo $KIND >"$VIRTUAL_ENV/kind"' >setup.sh
+    for kind in a b; do
+      echo KIND=$kind >.env
+      gpumesh run --slots 1 --nodelist n1 --env-file .env --setup 'sh setup.sh' -- 'cat "$VIRTUAL_ENV/kind"'
+    done`);
+  expect(said).toBe("a\nb\n");
+});
+
+it("the results of an array and of a sweep come with one command, each in its own folder", async () => {
+  const said = await type(String.raw`
+    echo 'echo $1 >score; test $1 != 3' >t.sh
+    array=$(gpumesh run -d --slots 1 --upload --array 1-3 -- 'sh t.sh $GPUMESH_ARRAY_INDEX'); gpumesh job wait $array >&2 || true
+    gpumesh job files get $array score --to ../array 2>&1 | grep -o '_3 (failed)'
+    cat ../array/$array'_1/score' ../array/$array'_3/score'
+    sweep=$(gpumesh run -d --slots 1 --param x=4,5 -- sh t.sh {x}); gpumesh sweep wait $sweep >&2
+    gpumesh job files get $sweep; cat job-$sweep/*/score`);
+  expect(said).toBe("_3 (failed)\n1\n3\n4\n5\n");
+});
+
+it("a task starts after its counterpart, once the limit of the first array lets that run", async () => {
+  const said = await type(String.raw`
+    first=$(gpumesh run -d --slots 1 --no-upload --array 0-1%1 -- 'until [ -e b1 ] || [ $GPUMESH_ARRAY_INDEX = 1 ]; do sleep 0.1; done; touch a$GPUMESH_ARRAY_INDEX')
+    second=$(gpumesh slurm sbatch --no-upload --parsable -a 0-1 -d aftercorr:$first --wrap 'cp a$SLURM_ARRAY_TASK_ID b$SLURM_ARRAY_TASK_ID')
+    gpumesh slurm scontrol update JobId=$first ArrayTaskThrottle=2
+    gpumesh job wait $second >&2; ls b?`);
+  expect(said).toBe("b0\nb1\n");
+});
+
+it("singletons that are submitted together run one after the other", async () => {
+  const said = await type(String.raw`
+    for i in 1 2 3; do gpumesh slurm sbatch --no-upload --parsable -J link -d singleton --wrap 'echo + >>log; sleep 2; echo - >>log' >>ids & done; wait
+    gpumesh job wait $(cat ids) >&2; tr -d '\n' <log`);
+  expect(said).toBe("+-+-+-");
+});
+
+it("the progress bar of a rank shows while it moves", async () => {
+  const said = await type(String.raw`
+    gpumesh run --slots 1 --no-upload --nodes 2 --every-node -- 'printf "\r1/2" >&2; until grep -q "] 1/2" shown; do sleep 0.1; done' 2>shown
+    cat shown`);
+  expect(said).toContain("] 1/2");
+});
+
+it("a value for a switch does not become the command", async () => {
+  await expect(type("gpumesh run --upload true -- sh t.sh")).rejects.toThrow("--upload takes no value");
+});
