@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { parse } from "yaml";
 import type { PoolChoice } from "../../../proto/gen/gpumesh/v1/PoolChoice.ts";
 import { count } from "../../../scheduler/explain/demand.ts";
 import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
@@ -109,6 +108,7 @@ export function addMachineCommands(group: Command, bind: Bind): void {
     withMesh(cli, options, async (mesh) => {
       if (options.file !== true) return shown(cli, options, mesh, pool);
       const text = await mesh.poolFile(pool);
+      const { parse } = await import("yaml");
       await present(cli, options, parse(text), () => text);
       return EXIT.ok;
     }),
