@@ -25,6 +25,7 @@ it.each([
   ["A=1\nhf secret\nB=2", 2, "give NAME=VALUE"],
   ['A="secret\nB=2', 1, "give NAME=VALUE"],
   ["\nA='secret'x", 2, "give NAME=VALUE"],
+  [`A=secret\n${"A=${A}${A}\n".repeat(40)}`, expect.any(Number), "the limit"],
   ["A: secret", 1, "give NAME=VALUE"],
   ["secret", 1, "set neither above nor in your environment"],
   ["A=$HOME/secret", 1, "write ${HOME}"],

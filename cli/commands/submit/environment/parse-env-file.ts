@@ -1,17 +1,17 @@
 // Node's `util.parseEnv` cuts a value at any #, and takes a line without = for a part of the next name (seen in 24.24).
+import { VARIABLES_LENGTH_MAX } from "../../../../scheduler/model/text/environment-limits.ts";
 
 export type EnvFile =
   | { readonly kind: "variables"; readonly values: ReadonlyMap<string, string> }
   /** The reason quotes no value. */
   | { readonly kind: "fault"; readonly line: number; readonly reason: string };
 
-const ENTRY = new RegExp(
-  String.raw`[^\S\n]*(?:(?:export[^\S\n]+)?(?<name>[A-Za-z_]\w*)[^\S\n]*` +
-    String.raw`(?:=(?:[^\S\n]*'(?<single>[^']*)'|[^\S\n]*"(?<double>(?:[^"\\]|\\[^])*)"|(?![^\S\n]*["'])(?<plain>(?:[^\s]|[^\S\n]+(?=[^\s#]))*)))?)?` +
-    String.raw`[^\S\n]*(?:#.*)?(?:\n|$)`,
-  "y",
-);
-const ESCAPE_OR_REFERENCE = /\\([^])|\$\{([^}]*)\}|\$([A-Za-z_]\w*)/g;
+const SPACE = String.raw`[^\S\n]`;
+const QUOTED = String.raw`'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"`;
+const PLAIN = String.raw`(?!${SPACE}*["'])(?=(?<plain>(?:\S|${SPACE}+(?=[^\s#]))*))\k<plain>`;
+const VARIABLE = String.raw`(?:export${SPACE}+)?(?<name>[A-Za-z_]\w*)(?:${SPACE}*=(?:${SPACE}*(?:${QUOTED})|${PLAIN}))?`;
+const ENTRY = new RegExp(String.raw`${SPACE}*(?:${VARIABLE}${SPACE}*)?(?:#.*)?(?:\n|$)`, "y");
+const ESCAPE_OR_REFERENCE = /\\([^])|\$\{([^{}]*)\}|\$([A-Za-z_]\w*)/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
 
 /**
@@ -22,7 +22,12 @@ const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '
 export function parseEnvFile(file: string, outer: (name: string) => string | undefined): EnvFile {
   const text = file.replace(/^\uFEFF/, "").replaceAll(/\r+\n?/g, "\n");
   const values = new Map<string, string>();
-  const lookUp = (name: string): string | undefined => values.get(name) ?? outer(name);
+  let inserted = 0;
+  const lookUp = (name: string): string | undefined => {
+    const value = values.get(name) ?? outer(name);
+    inserted += value?.length ?? 0;
+    return inserted > VARIABLES_LENGTH_MAX ? "" : value;
+  };
   for (let at = 0; at < text.length; at = ENTRY.lastIndex) {
     const refuse = (reason: string): EnvFile => ({
       kind: "fault",
@@ -39,6 +44,8 @@ export function parseEnvFile(file: string, outer: (name: string) => string | und
     if (name === undefined) continue;
     const written = double ?? plain?.trimStart() ?? `\${${name}}`;
     const value = single === undefined ? expand(written, double !== undefined, lookUp) : single;
+    if (inserted > VARIABLES_LENGTH_MAX)
+      return refuse(`references insert more than ${VARIABLES_LENGTH_MAX} characters, the limit`);
     if (typeof value !== "string") return refuse(value.reason);
     values.set(name, value);
   }
