@@ -39,7 +39,7 @@ import { joinMesh } from "../setup/join.ts";
 import { daemonOf } from "../setup/lock.ts";
 import { newJoinToken } from "../setup/new-token.ts";
 import { Installation } from "../setup/service/installation.ts";
-import { startInBackground } from "../setup/start.ts";
+import { awaitWelcome, startInBackground } from "../setup/start.ts";
 import { leaveSurroundings } from "../node/surroundings.ts";
 import { VERSION } from "../setup/version.ts";
 import { systemPath, withVendorFolders } from "../executor/processes/system-programs.ts";
@@ -65,7 +65,10 @@ interface Started extends NodeOptions {
 async function started(options: Started, folder: DataFolder): Promise<void> {
   await loadLateModules();
   if (options.start) {
+    const mayBeClone = folder.readWelcomedBoot() !== null;
     const pid = await startInBackground(PROGRAM, folder);
+    if (mayBeClone && !(await awaitWelcome(folder)))
+      process.stderr.write("Note: no leader has accepted this daemon yet: see gpumesh status\n");
     process.stdout.write(`The daemon is running (pid ${pid}); its log is ${folder.logFile}.\n`);
     warnIfUnreachable(folder);
   } else {

@@ -85,7 +85,7 @@ function holderOf(path: string): number | null {
   return isRunning ? Number(pid) : null;
 }
 
-function readBootId(): string {
+export function readBootId(): string {
   return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 }
 

@@ -3,10 +3,11 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DataFolder } from "./data-folder.ts";
 import { SetupError } from "./data-folder.ts";
-import { daemonOf } from "./lock.ts";
+import { daemonOf, readBootId } from "./lock.ts";
 
 /** If all processors of the machine are busy, loading the program alone takes half a minute. */
 const START_TIMEOUT_MS = 120_000;
+const WELCOME_MS_MAX = 60_000;
 const LOOK_INTERVAL_MS = 25;
 const LOG_TAIL_LINES = 5;
 
@@ -27,6 +28,25 @@ export async function startInBackground(program: string, folder: DataFolder): Pr
   throw new SetupError(
     `the daemon is still not ready after ${START_TIMEOUT_MS / 1_000} s; its log is ${folder.logFile}\n${logTail(folder)}`,
   );
+}
+
+/**
+ * Whether a leader accepts the running daemon within a minute. Only this boot counts: the folder may be a copy of one
+ * that a leader has accepted on another machine. Rejects with a SetupError if the daemon ends, as a refused one does.
+ */
+export async function awaitWelcome(
+  folder: DataFolder,
+  endOfLog = (): Promise<string> => Promise.resolve(logTail(folder)),
+): Promise<boolean> {
+  for (let waited = 0; waited < WELCOME_MS_MAX; waited += LOOK_INTERVAL_MS) {
+    if (folder.readWelcomedBoot() === readBootId()) return true;
+    if (daemonOf(folder) === null)
+      throw new SetupError(
+        `the daemon ended before a leader had accepted it. The end of its log:\n${await endOfLog()}`,
+      );
+    await sleep(LOOK_INTERVAL_MS);
+  }
+  return false;
 }
 
 /** Starts the process. Returns a function that says why it has ended; null while it runs. */

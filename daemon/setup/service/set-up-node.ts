@@ -1,6 +1,5 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { spkiDigestOf } from "../../security/ca.ts";
 import { readDaemonCredentials } from "../../security/credentials-store.ts";
 import { parseJoinToken } from "../../security/join-token.ts";
@@ -13,6 +12,7 @@ import { joinMesh } from "../join.ts";
 import { listenAddress } from "../listen-address.ts";
 import { daemonOf } from "../lock.ts";
 import { newCredentials } from "../new-credentials.ts";
+import { awaitWelcome } from "../start.ts";
 import { bringUp, type BringUpOptions, type BroughtUp } from "./bring-up.ts";
 import {
   checkContext,
@@ -21,9 +21,6 @@ import {
   pendingContext,
   type ContextOwner,
 } from "./context-owner.ts";
-
-const WELCOME_MS_MAX = 60_000;
-const LOOK_INTERVAL_MS = 20;
 
 export interface NodeSetUp extends BringUpOptions {
   readonly config: NodeSettings;
@@ -86,12 +83,9 @@ async function authorityOf(folder: DataFolder): Promise<string | null> {
 }
 
 async function untilWelcomed({ folder, service }: NodeSetUp): Promise<void> {
-  for (let waited = 0; folder.readWelcomedBoot() === null; waited += LOOK_INTERVAL_MS) {
-    if (waited >= WELCOME_MS_MAX)
-      throw new SetupError(
-        "the daemon is running, but no leader has accepted it yet. Check that more than half of the voters are up and can reach " +
-          `this machine. For details, see gpumesh status and the daemon's log: ${service.logCommand}`,
-      );
-    await sleep(LOOK_INTERVAL_MS);
-  }
+  if (await awaitWelcome(folder, () => service.endOfLog())) return;
+  throw new SetupError(
+    "the daemon is running, but no leader has accepted it yet. Check that more than half of the voters are up and can reach " +
+      `this machine. For details, see gpumesh status and the daemon's log: ${service.logCommand}`,
+  );
 }
