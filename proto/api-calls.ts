@@ -126,6 +126,7 @@ const API_CALLS = {
   ReleaseNodes: { role: "operator", scope: "mesh" },
   ResetGpus: { role: "operator", scope: "mesh" },
   ClearNodes: { role: "operator", scope: "mesh" },
+  MoveNode: { role: "operator", scope: "mesh" },
   ConfirmDead: { role: "operator", scope: "mesh" },
   SetPool: { role: "operator", scope: "mesh" },
   EditPoolFile: { role: "operator", scope: "mesh" },

@@ -291,7 +291,11 @@ function hasCapacity(view: StateView, job: JobRecord): boolean {
 }
 
 /** Whether the node has capacity for one part of the job, computed from the records alone. */
-function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: JobRecord): boolean {
+function couldTake(
+  view: StateView,
+  node: NodeRecord,
+  { spec, submittedBy, diskShortages = [] }: JobRecord,
+): boolean {
   const { pool, shape, gpu, nodeLabels = [], workspace } = spec;
   const { reservation, awaitsSetup, suspicions = [] } = node;
   const isNamed = [submittedBy, `workspace:${workspace}`].some((name) => reservation?.forWhom.includes(name));
@@ -304,6 +308,8 @@ function couldTake(view: StateView, node: NodeRecord, { spec, submittedBy }: Job
   );
   const here = attempts.filter(({ part }) => part.node === node.id && part.releasedAt === undefined);
   if (here.some(({ job }) => job.spec.shape.kind === "wholeNode")) return false;
+  const shortage = diskShortages.find((one) => one.node === node.id);
+  if (shortage !== undefined && (shortage.isCrowded !== true || here.length > 0)) return false;
   const { inventory, labels = [] } = node.facts;
   if (gpu?.kind === "name" && !inventory.gpus.every(({ name }) => name.includes(gpu.name))) return false;
   if (!nodeLabels.every((label) => labels.includes(label))) return false;

@@ -33,6 +33,7 @@ import * as confirmDead from "./nodes/confirm-dead.ts";
 import * as drainCalls from "./nodes/drain-calls.ts";
 import * as joinTokenCalls from "./nodes/join-token-calls.ts";
 import * as meshCalls from "./nodes/mesh-calls.ts";
+import { moveNode } from "./nodes/move-node.ts";
 import * as removeNode from "./nodes/remove-node.ts";
 import * as reservationCalls from "./nodes/reservation-calls.ts";
 import * as resetGpus from "./nodes/reset-gpus.ts";
@@ -87,6 +88,7 @@ export const leaderCalls = (decide: Decide, planScaling: PlanScaling, events: Pi
     ...drainCalls,
     ...joinTokenCalls,
     ...meshCalls,
+    moveNode,
     ...removeNode,
     ...reservationCalls,
     ...resetGpus,

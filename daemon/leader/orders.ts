@@ -15,6 +15,7 @@ import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { secretsOfJob, settingsForNodes } from "../orders/open-secrets.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 import { withPoolEnvironment } from "../../scheduler/model/pool/job-settings.ts";
+import { findNodeSettings } from "../../scheduler/model/pool/node-settings.ts";
 import { locatedSpec } from "../../scheduler/state/artifacts/holders.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
@@ -49,8 +50,8 @@ export function ordersFor(
   context: OrderContext,
 ): readonly KeyedOrder[] {
   const orders: KeyedOrder[] = [];
-  const pool = view.nodes.get(node)?.facts?.pool;
-  const settings = pool === undefined ? undefined : view.mesh?.pools?.[pool];
+  const record = view.nodes.get(node);
+  const settings = record && findNodeSettings(view.mesh?.pools, record);
   if (settings !== undefined) {
     const message = (): FromLeader => ({
       pool: { settingsJson: JSON.stringify(settingsForNodes(view, settings)) },

@@ -98,11 +98,16 @@ interface ChangeJobRequest__Output {
    * When queued jobs may start: a time such as `2026-12-24T18:00:00Z`, a duration from now, or `now`.
    */
   'begin'?: (string);
+  /**
+   * How many tasks of an array, or trials of a sweep, may run at one time. `none` lifts the limit of an array.
+   */
+  'atOnce'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
   '_pool'?: "pool";
   '_begin'?: "begin";
+  '_atOnce'?: "atOnce";
 }
 /**
  * One change that by itself would start a waiting job now.
@@ -2741,6 +2746,8 @@ interface JobUpdate {
   readonly pool?: string;
   /** A time with its zone, a duration from now, or `now`. */
   readonly begin?: string;
+  /** How many tasks of an array, or trials of a sweep, may run at one time; `none` lifts the limit of an array. */
+  readonly atOnce?: string | number;
 }
 /** Each takes the number of a job, an array or a sweep. */
 interface ChangeCalls {
@@ -3075,6 +3082,11 @@ interface NodeCalls {
   /** Lets reserved nodes take everybody's jobs again. */
   release(nodes: readonly string[], options?: {
     readonly requestId?: string;
+  }): Promise<readonly Node__Output[]>;
+  /** Moves a node without jobs to another pool, and returns it. `onRemark` hears what that means for the pools. */
+  moveNode(node: string, pool: string, options?: {
+    readonly requestId?: string;
+    readonly onRemark?: (remark: string) => void;
   }): Promise<readonly Node__Output[]>;
   /**
    * Says that somebody has repaired or checked the nodes, and what was done. Jobs that failed there, and GPUs that the
@@ -3652,6 +3664,8 @@ export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, Content
    */
   cancel(id: number, options?: {
     readonly now?: boolean;
+    /** Refuses a job that has started meanwhile. Of an array, it cancels only the queued tasks. */
+    readonly onlyQueued?: boolean;
     readonly requestId?: string;
     /** Learns the user and the unsaved work of another user's job. */
     readonly onRemark?: (remark: string) => void;

@@ -18,7 +18,7 @@ describe("any history", () => {
         }
         for (const job of cluster.state.jobs.values()) seen.add(job.state.kind);
       }),
-      { numRuns: 300 },
+      { numRuns: 1_200 },
     );
     // The property is only worth something if the histories reach every state and every command.
     const commands = [

@@ -23,6 +23,7 @@ import { configureMesh, recoverMesh, setVote } from "./apply/voting.ts";
 import { placeGang, startGang } from "./apply/placement.ts";
 import { preempt } from "./apply/preemption.ts";
 import { logIn, removePerson, setPerson } from "./apply/users.ts";
+import { moveNode } from "./apply/node-move.ts";
 import { setPool } from "./apply/pool.ts";
 import { setQuota } from "./apply/quota.ts";
 import { setDataSet } from "./apply/data-set.ts";
@@ -134,6 +135,8 @@ function dispatch(state: State, command: Command, index: number): ApplyResult {
       return setQuota(state, command);
     case "clearNodes":
       return clearNodes(state, command);
+    case "moveNode":
+      return moveNode(state, command, index);
     case "setPool":
       return setPool(state, command, index);
     case "setSecret":

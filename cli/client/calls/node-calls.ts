@@ -52,6 +52,12 @@ export interface NodeCalls {
     nodes: readonly string[],
     options?: { readonly requestId?: string },
   ): Promise<readonly Node__Output[]>;
+  /** Moves a node without jobs to another pool, and returns it. `onRemark` hears what that means for the pools. */
+  moveNode(
+    node: string,
+    pool: string,
+    options?: { readonly requestId?: string; readonly onRemark?: (remark: string) => void },
+  ): Promise<readonly Node__Output[]>;
   /**
    * Says that somebody has repaired or checked the nodes, and what was done. Jobs that failed there, and GPUs that the
    * nodes have lost, no longer count against them. Returns the changed nodes.
@@ -111,6 +117,11 @@ export function nodeCalls(connection: Connection): NodeCalls {
     release(nodes, { requestId = randomUUID() } = {}) {
       const request = { requestId, nodes: [...nodes] };
       return nodesOf("releaseNodes", request);
+    },
+    async moveNode(node, pool, { onRemark, requestId = randomUUID() } = {}) {
+      const reply = await connection.unary("moveNode", { requestId, node, pool });
+      for (const remark of reply.remarks) onRemark?.(remark);
+      return reply.nodes;
     },
     clear(nodes, reason, { requestId = randomUUID() } = {}) {
       const request = { requestId, nodes: [...nodes], reason };

@@ -10,12 +10,13 @@ import { addDrainCommands } from "./drain.ts";
 import { addNodeExecCommand } from "../job/exec.ts";
 import { addNodeHistoryCommand } from "./history.ts";
 import { keepAddresses } from "./keep-addresses.ts";
+import { addMoveCommand } from "./move.ts";
 import { addProbeCommand } from "./probe.ts";
 import { addRemoveCommand } from "./remove.ts";
 import { addReserveCommands } from "./reserve.ts";
 import { addResetGpuCommand } from "./reset-gpu.ts";
 
-/** `gpumesh node list|show|history|drain|resume|reserve|release|clear|reset-gpu|exec|confirm-dead|remove|probe` */
+/** `gpumesh node list|show|history|drain|resume|reserve|release|move|clear|reset-gpu|exec|confirm-dead|remove|probe` */
 export function addNodeCommands(program: Command, bind: Bind): void {
   const group = program.command("node").description("the machines of the mesh");
 
@@ -49,6 +50,7 @@ export function addNodeCommands(program: Command, bind: Bind): void {
   addNodeHistoryCommand(group, bind);
   addDrainCommands(group, bind);
   addReserveCommands(group, bind);
+  addMoveCommand(group, bind);
   addResetGpuCommand(group, bind);
   addNodeExecCommand(group, bind);
   addConfirmDeadCommand(group, bind);

@@ -55,7 +55,7 @@ it("ends a prolog that hangs, and takes the node out until the pool changes", as
   await hooks.run("prolog", entry, undefined);
   hooks.follow(5);
   expect(hooks.faults()[0]?.reason).toContain("prolog for job 7 took more than 1 s");
-  hooks.follow(6);
+  hooks.follow(entry.attempt.fence.index + 1);
   await hooks.run("prolog", entry, undefined);
   expect(hooks.faults()).toEqual([]);
 });

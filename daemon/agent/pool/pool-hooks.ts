@@ -67,8 +67,8 @@ export class PoolHooks {
     }
     const reason = `its pool's ${hook} for job ${entry.job} ${failure}`;
     this.#options.log(`this machine: ${reason}`, "warn");
-    // The operator may have repaired the prolog since. A failed epilog leaves the node unclean in any case.
-    if (hook === "epilog" || pool.version === this.#version) this.#takeOut(hook, reason);
+    // Settings that are newer than the placement may have repaired the prolog. A failed epilog leaves the node unclean in any case.
+    if (hook === "epilog" || entry.attempt.fence.index > this.#version) this.#takeOut(hook, reason);
     return reason;
   }
 

@@ -46,3 +46,12 @@ export interface TurnReservation {
   readonly at: number;
   readonly node: NodeId;
 }
+
+/** Puts a node without jobs into another pool. Format 9. */
+export interface MoveNode {
+  readonly kind: "moveNode";
+  readonly at: number;
+  readonly requestId: string;
+  readonly node: NodeId;
+  readonly pool: PoolId;
+}

@@ -1,6 +1,6 @@
 import type * as schemas from "../schemas.ts";
 import type { Gpu } from "./inventory.ts";
-import type { JobId, NodeId, Session } from "../ids.ts";
+import type { JobId, NodeId, PoolId, Session } from "../ids.ts";
 import type { Reservation } from "./reservation.ts";
 import { describeRdmaLoss, type RdmaLoss } from "./rdma.ts";
 
@@ -167,6 +167,11 @@ export interface NodeRecord {
   readonly state: NodeState;
   /** Null until the daemon has registered for the first time. */
   readonly facts: NodeFacts | null;
+  /**
+   * An operator has moved the node to `facts.pool`, at this raft index. That holds for as long as its daemon registers
+   * with the pool `configured`. Format 9.
+   */
+  readonly moved?: { readonly index: number; readonly configured: PoolId };
   /** The node takes no jobs until it has run its pool's set-up task. */
   readonly awaitsSetup?: true;
   /** Why the node cannot mount the volumes of its pool, and so takes no jobs; absent if it can. */

@@ -12,6 +12,7 @@ import { whyLeftBehind } from "../../model/node/left-behind.ts";
 import { isOffered } from "../../model/node/inventory.ts";
 import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../../model/node/node.ts";
 import { withChoice } from "../cloud/expected-node.ts";
+import { applyMove } from "./node-move.ts";
 import { withPoolReadiness } from "./pool.ts";
 import { formatOf, raiseFormat } from "../format.ts";
 import { withGpuHistory } from "../nodes/gpu-history.ts";
@@ -36,16 +37,17 @@ import { readmitNode } from "./mesh.ts";
  */
 export function registerNode(state: State, command: RegisterNode, index: number): ApplyResult {
   const { at, readmitAs, absentMs = 0 } = command;
-  const facts = withChoice(state, command.facts);
-  const isOutdated = (facts.format ?? 0) < formatOf(state);
-  if (readmitAs !== undefined && !isOutdated) readmitNode(state, facts, readmitAs, at);
-  const node = state.nodes.get(facts.id);
-  if (node === undefined) {
+  const reported = withChoice(state, command.facts);
+  const isOutdated = (reported.format ?? 0) < formatOf(state);
+  if (readmitAs !== undefined && !isOutdated) readmitNode(state, reported, readmitAs, at);
+  const stored = state.nodes.get(reported.id);
+  if (stored === undefined) {
     return refused(
       "not-found",
-      `node ${facts.id} was never admitted to this mesh; join it with a token first`,
+      `node ${reported.id} was never admitted to this mesh; join it with a token first`,
     );
   }
+  const [node, facts] = applyMove(stored, reported);
 
   if (node.leftBehindAt !== null) {
     return refused("not-permitted", whyLeftBehind(node.id, node.leftBehindAt));

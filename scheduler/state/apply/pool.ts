@@ -2,6 +2,7 @@ import type { ApplyResult, SetPool } from "../../model/command.ts";
 import { onFileServers } from "../../model/data/file-server.ts";
 import { supports } from "../../model/format.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
+import { findNodeSettings } from "../../model/pool/node-settings.ts";
 import type { PoolsSettings, SetupTask } from "../../model/pool/pool.ts";
 import { kindOf, whyNotMounted } from "../nodes/node-kind.ts";
 import { once } from "../once.ts";
@@ -76,8 +77,8 @@ function versioned(
 export function withPoolReadiness(pools: PoolsSettings | undefined, node: NodeRecord): NodeRecord {
   const { awaitsSetup: _, lacksVolumes: __, ...rest } = node;
   if (node.facts === null) return rest;
-  const { pool, setup } = node.facts;
-  const { setupTask = null, volumes } = pools?.[pool] ?? {};
+  const { setup } = node.facts;
+  const { setupTask = null, volumes } = findNodeSettings(pools, node) ?? {};
   const lack = whyNotMounted(kindOf(node.facts), volumes);
   return {
     ...rest,

@@ -92,3 +92,46 @@ it.each([
   expect(await does(`gpumesh ${first}`)).not.toContain("replaced");
   expect(await does(`gpumesh ${second}`)).toContain(change);
 });
+
+it("an empty node moves to another pool, follows only that pool's settings, and stays there after a restart", async () => {
+  const node = async () => (await mesh.client.nodes()).find(({ name }) => name === "n2");
+  const untilState = (state: string) =>
+    mesh.until(async () => (await node())?.state === state, `n2 to be ${state}`);
+  const setup = `until test -e ${mesh.dir}/set-up; do sleep 0.1; done`;
+  await does(`gpumesh pool set big --set 'setupTask.commandLine=${setup}' --set env.POOL=big`);
+
+  const busy = await mesh.submit({ command: "sleep 600", nodes: 2 });
+  await mesh.inState(busy, "running");
+  expect(await type("gpumesh node move n2 big")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(`job ${busy}`),
+  });
+  await does(`gpumesh cancel ${busy}`);
+  await mesh.inState(busy, "cancelled");
+
+  await does("gpumesh pool set default --set healthChecks.old.commandLine=exit\\ 1");
+  await untilState("unhealthy");
+  const gang = await mesh.submit({ command: "true", nodes: 2 });
+  expect(await does("gpumesh node move n2 spare")).toMatch(
+    new RegExp(`pool spare is new[^]*such as ${gang}`),
+  );
+  await untilState("idle");
+
+  await does("gpumesh node move n2 big");
+  const job = await mesh.submit({ command: "echo $POOL", pool: "big" });
+  expect((await mesh.client.job(job)).reason).toContain("setup task has not finished");
+  await does("touch set-up");
+  await mesh.succeeded(job);
+  expect(await mesh.log(job)).toContain("big");
+
+  await mesh.daemon("n2").kill();
+  await mesh.daemon("n2").start();
+  await mesh.succeeded(await mesh.submit({ command: "true", pool: "big" }));
+
+  // The pool's settings are older than the move, and a failed prolog must count all the same.
+  await does(`gpumesh pool set hooked --set 'prolog=exit 1' && gpumesh node move n2 hooked`);
+  await mesh.submit({ command: "true", pool: "hooked" });
+  await untilState("unhealthy");
+  await does("gpumesh pool set default --set healthChecks=null && gpumesh node move n2 default");
+  await mesh.succeeded(gang);
+});

@@ -99,6 +99,7 @@ import type { ListVotersRequest as _gpumesh_v1_ListVotersRequest, ListVotersRequ
 import type { LogChunk as _gpumesh_v1_LogChunk, LogChunk__Output as _gpumesh_v1_LogChunk__Output } from '../../gpumesh/v1/LogChunk.ts';
 import type { Mesh as _gpumesh_v1_Mesh, Mesh__Output as _gpumesh_v1_Mesh__Output } from '../../gpumesh/v1/Mesh.ts';
 import type { MeshChanged as _gpumesh_v1_MeshChanged, MeshChanged__Output as _gpumesh_v1_MeshChanged__Output } from '../../gpumesh/v1/MeshChanged.ts';
+import type { MoveNodeRequest as _gpumesh_v1_MoveNodeRequest, MoveNodeRequest__Output as _gpumesh_v1_MoveNodeRequest__Output } from '../../gpumesh/v1/MoveNodeRequest.ts';
 import type { NoteCheckpointReply as _gpumesh_v1_NoteCheckpointReply, NoteCheckpointReply__Output as _gpumesh_v1_NoteCheckpointReply__Output } from '../../gpumesh/v1/NoteCheckpointReply.ts';
 import type { NoteCheckpointRequest as _gpumesh_v1_NoteCheckpointRequest, NoteCheckpointRequest__Output as _gpumesh_v1_NoteCheckpointRequest__Output } from '../../gpumesh/v1/NoteCheckpointRequest.ts';
 import type { OpenLinkReply as _gpumesh_v1_OpenLinkReply, OpenLinkReply__Output as _gpumesh_v1_OpenLinkReply__Output } from '../../gpumesh/v1/OpenLinkReply.ts';
@@ -995,6 +996,21 @@ export interface ApiClient extends grpc.Client {
   listVoters(argument: _gpumesh_v1_ListVotersRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListVotersReply__Output>): grpc.ClientUnaryCall;
   listVoters(argument: _gpumesh_v1_ListVotersRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListVotersReply__Output>): grpc.ClientUnaryCall;
   listVoters(argument: _gpumesh_v1_ListVotersRequest, callback: grpc.requestCallback<_gpumesh_v1_ListVotersReply__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * Moves a node to another pool. It is refused for a node that has jobs, or that a pool rents.
+   */
+  MoveNode(argument: _gpumesh_v1_MoveNodeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  MoveNode(argument: _gpumesh_v1_MoveNodeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  MoveNode(argument: _gpumesh_v1_MoveNodeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  MoveNode(argument: _gpumesh_v1_MoveNodeRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  /**
+   * Moves a node to another pool. It is refused for a node that has jobs, or that a pool rents.
+   */
+  moveNode(argument: _gpumesh_v1_MoveNodeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  moveNode(argument: _gpumesh_v1_MoveNodeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  moveNode(argument: _gpumesh_v1_MoveNodeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
+  moveNode(argument: _gpumesh_v1_MoveNodeRequest, callback: grpc.requestCallback<_gpumesh_v1_ListNodesReply__Output>): grpc.ClientUnaryCall;
   
   /**
    * Reports that a running job has just saved its work. If the job is preempted, only the work since then counts as lost.
@@ -1941,6 +1957,11 @@ export interface ApiHandlers extends grpc.UntypedServiceImplementation {
   ListVoters: grpc.handleUnaryCall<_gpumesh_v1_ListVotersRequest__Output, _gpumesh_v1_ListVotersReply>;
   
   /**
+   * Moves a node to another pool. It is refused for a node that has jobs, or that a pool rents.
+   */
+  MoveNode: grpc.handleUnaryCall<_gpumesh_v1_MoveNodeRequest__Output, _gpumesh_v1_ListNodesReply>;
+  
+  /**
    * Reports that a running job has just saved its work. If the job is preempted, only the work since then counts as lost.
    */
   NoteCheckpoint: grpc.handleUnaryCall<_gpumesh_v1_NoteCheckpointRequest__Output, _gpumesh_v1_NoteCheckpointReply>;
@@ -2231,6 +2252,7 @@ export interface ApiDefinition extends grpc.ServiceDefinition {
   ListSubscriptions: MethodDefinition<_gpumesh_v1_ListSubscriptionsRequest, _gpumesh_v1_ListSubscriptionsReply, _gpumesh_v1_ListSubscriptionsRequest__Output, _gpumesh_v1_ListSubscriptionsReply__Output>
   ListSweeps: MethodDefinition<_gpumesh_v1_ListSweepsRequest, _gpumesh_v1_ListSweepsReply, _gpumesh_v1_ListSweepsRequest__Output, _gpumesh_v1_ListSweepsReply__Output>
   ListVoters: MethodDefinition<_gpumesh_v1_ListVotersRequest, _gpumesh_v1_ListVotersReply, _gpumesh_v1_ListVotersRequest__Output, _gpumesh_v1_ListVotersReply__Output>
+  MoveNode: MethodDefinition<_gpumesh_v1_MoveNodeRequest, _gpumesh_v1_ListNodesReply, _gpumesh_v1_MoveNodeRequest__Output, _gpumesh_v1_ListNodesReply__Output>
   NoteCheckpoint: MethodDefinition<_gpumesh_v1_NoteCheckpointRequest, _gpumesh_v1_NoteCheckpointReply, _gpumesh_v1_NoteCheckpointRequest__Output, _gpumesh_v1_NoteCheckpointReply__Output>
   OpenLink: MethodDefinition<_gpumesh_v1_OpenLinkRequest, _gpumesh_v1_OpenLinkReply, _gpumesh_v1_OpenLinkRequest__Output, _gpumesh_v1_OpenLinkReply__Output>
   PlanJob: MethodDefinition<_gpumesh_v1_SubmitJobRequest, _gpumesh_v1_Explanation, _gpumesh_v1_SubmitJobRequest__Output, _gpumesh_v1_Explanation__Output>

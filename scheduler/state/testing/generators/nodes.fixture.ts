@@ -1,5 +1,5 @@
 import { FORMAT } from "../../../model/format.ts";
-import { DEFAULT_POOL, nodeId, session, type NodeId } from "../../../model/ids.ts";
+import { DEFAULT_POOL, nodeId, poolId, session, type NodeId } from "../../../model/ids.ts";
 import { formatOf } from "../../format.ts";
 import { testFacts, type TestMachine } from "../cluster.fixture.ts";
 import { GUEST, NODES, pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";
@@ -66,6 +66,14 @@ export const NODE_GENERATORS = {
   clearNodes: {
     weight: 2,
     make: ({ requestId, by, ...draw }) => ({ requestId, by, nodes: [someNode(draw)], reason: "new" }),
+  },
+  moveNode: {
+    needs: "nodeMoves",
+    make: ({ requestId, b, ...draw }) => ({
+      requestId,
+      node: someNode(draw),
+      pool: b % 3 === 0 ? poolId("other") : DEFAULT_POOL,
+    }),
   },
   reserveNodes: {
     weight: 4,
