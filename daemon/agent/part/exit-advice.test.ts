@@ -6,7 +6,7 @@ import { withAdvice } from "./exit-advice.ts";
 function advise(
   code: number,
   reason: string,
-  spec: Partial<JobSpec> = { workingDirectory: "/home/ann" },
+  spec: Partial<JobSpec> = { workingDirectory: "/srv/project" },
 ): string {
   const exit = withAdvice(
     { command: "task-0", code, endedBy: "itself", reason },
@@ -24,7 +24,7 @@ it.each([
   [127, "/bin/sh: 1: source: not found", /bash -c/],
   [127, "/bin/sh: 1: ./train.sh: not found", /^$/],
   [1, "KeyError: model: not found", /^$/],
-  [1, "PermissionError: [Errno 13] Permission denied: '/home/ann/out'", /nobody.*--upload$/],
+  [1, "PermissionError: [Errno 13] Permission denied: '/srv/project/out'", /nobody.*--upload$/],
   [1, "mkdir: cannot create directory ‘out’: Permission denied", /nobody.*--upload$/],
   [2, "/bin/sh: 1: cannot create /etc/out: Permission denied", /nobody \(uid \d+\)$/],
   [1, "PermissionError: [Errno 13] Permission denied: '../bob/out'", /nobody \(uid \d+\)$/],
