@@ -1,3 +1,4 @@
+import { splitLocalFolder } from "../../cli/commands/submit/local-folder.ts";
 import { validate } from "../../cli/commands/submit/validate.ts";
 import { nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
 import { kindOfFile } from "../../scheduler/jobfile/text/file-kind.ts";
@@ -13,6 +14,9 @@ export async function exampleFaults(text: string): Promise<readonly string[]> {
   const isExcerpt =
     kindOfFile(example) === null && Object.keys(example).some((name) => name in nativeJobFile.shape);
   const file = isExcerpt ? JSON.stringify({ ...example, command: "python train.py" }) : text;
-  const checked = await validate(file, import.meta.dirname);
+  const checked = await validate(
+    (await splitLocalFolder({ environment: {} }, file)).text,
+    import.meta.dirname,
+  );
   return checked.kind === "faults" ? checked.faults.map(describeFault) : [];
 }

@@ -36,7 +36,7 @@ export function submitScriptFile(
       (name !== "secret" || flags.secret?.some((one) => !cli.envFiles?.values.has(one)))
     )
       throw new CliError(
-        `--${name} would not reach the script's steps and SLURM_* variables: use gpumesh slurm sbatch ${ofSbatch} ${path}`,
+        `--${name} would not reach the script's steps and SLURM_* variables: use sbatch ${ofSbatch} ${path} (docs/slurm/commands.md)`,
         EXIT.usage,
       );
   return withScript(cli, path, text, (script) => {

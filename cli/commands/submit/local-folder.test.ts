@@ -1,12 +1,11 @@
 import { expect, it } from "vitest";
-import type { Cli } from "../../cli.ts";
 import { splitLocalFolder, withLocalFolder } from "./local-folder.ts";
 
-const cli = { environment: { HOME: "/home/ann" } } as Partial<Cli> as Cli;
+const cli = { environment: { HOME: "/own" } };
 
 it.each([
   ["command: ls\nworkdir: .", { command: "ls" }, "."],
-  ["command: ls\nworkdir: ~/code", { command: "ls" }, "/home/ann/code"],
+  ["command: ls\nworkdir: ~/code", { command: "ls" }, "/own/code"],
   ["parameters: {}\njob: {command: ls, workdir: src}", { parameters: {}, job: { command: "ls" } }, "src"],
 ])("%j names a folder of this machine", async (text, rest, workdir) => {
   expect(await splitLocalFolder(cli, text)).toEqual({ text: JSON.stringify(rest), workdir });

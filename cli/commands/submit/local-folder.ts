@@ -9,7 +9,10 @@ export interface FileWithFolder {
 }
 
 /** Takes a relative `workdir` out of the file. It then counts as `--workdir` does. Any other file stays as it is. */
-export async function splitLocalFolder({ environment }: Cli, text: string): Promise<FileWithFolder> {
+export async function splitLocalFolder(
+  { environment }: Pick<Cli, "environment">,
+  text: string,
+): Promise<FileWithFolder> {
   if (!/\bworkdir["']?\s*:/.test(text)) return { text };
   const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
   const { kindOfFile } = await import("../../../scheduler/jobfile/text/file-kind.ts");

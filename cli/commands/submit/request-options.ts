@@ -62,7 +62,8 @@ function withSecrets(given: unknown, names: readonly string[] | undefined): unkn
 
 /** Variables or secrets without those of these names. */
 function leaveOut(given: unknown, names: readonly string[]): unknown {
-  if (isObject(given)) return Object.fromEntries(Object.entries(given).filter(([name]) => !names.includes(name)));
+  if (isObject(given))
+    return Object.fromEntries(Object.entries(given).filter(([name]) => !names.includes(name)));
   if (!Array.isArray(given)) return given;
   return given.filter((one) => !isObject(one) || !names.includes(String(one["name"])));
 }
