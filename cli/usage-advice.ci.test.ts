@@ -15,6 +15,7 @@ import { nativeJobFile } from "../scheduler/jobfile/schema/job-file-schema.ts";
 import { mergeSettings } from "../scheduler/jobfile/settings.ts";
 import { readDocument } from "../scheduler/jobfile/text/read-document.ts";
 import { TestBench } from "./cli.fixture.ts";
+import { node } from "./client/test-mesh.fixture.ts";
 import { RUN_OPTIONS } from "./commands/submit/run-options.ts";
 import { toOption } from "./commands/submit/declare-options.ts";
 import { addVerbs } from "./verbs.ts";
@@ -168,6 +169,7 @@ it.each([
   ["run --gpsu 1 ls", "Did you mean --gpus?"],
   ["run --checkpoint-ex a ls", "Did you mean --checkpoint-exclude?"],
   ["run --gpus A100:8 ls", "Use --gpu A100:4"],
+  ["run --set stopGrace --secret A=hush ls", "Use --secret HF_TOKEN; it takes the value from"],
   ["run -o out.log ls", "gpumesh job logs"],
   ["shell --array 0-3", "--set array="],
   ["job update 12 TimeLimit=2:00:00", "Use --time +2h"],
@@ -204,7 +206,7 @@ it.each([
   [{ command: "ls", maxNodeCount: 2 }, "allowed: one of the properties"],
   [{ command: "ls", totalCpus: 2 }, "allowed: one of the properties"],
   [{ command: "ls", upload: true }, "workdir: ."],
-  [{ command: "ls", schedule: {} }, "from cron"],
+  [{ command: "ls", schedule: {} }, "unknown field schedule; call gpumesh job submit from cron"],
   [{ constrainGpus: true, time: "1h" }, "did you mean defaults.time or limits.time?"],
   [{ constrainGpus: true, defaults: { retries: 1 } }, "did you mean maxRetries?"],
   [{ constrainGpus: true, defaults: { cpus: 1 } }, "did you mean slotsPerNode?"],
@@ -212,4 +214,29 @@ it.each([
   [{ ...SWEEP, parameters: { A: { min: 1, end: 2 } } }, "did you mean start?"],
 ])("the file %j is told: %s", async (file, advice) => {
   expect((await validate(file)).stderr).toContain(advice);
+});
+
+it("run takes no job file for a program", async () => {
+  const path = join(bench.folder, "job.yaml");
+  writeFileSync(path, "command: ls");
+  expect(await refusal(`run --gpus 1 ${path}`)).toContain(`gpumesh job submit ${path}`);
+});
+
+it("a mistyped name in --exclude-nodes, which would exclude nothing, gets a warning", async () => {
+  await bench.serve({
+    ListNodes: (_, reply) => reply(null, { nodes: [node({ name: "gpu-12" })] }),
+    SubmitJob: (_, reply) => reply(null, { jobId: 7, faults: [] }),
+  });
+  const exclude = async (name: string) =>
+    (await bench.run(["run", "-d", "--exclude-nodes", name, "true"])).stderr;
+  expect(await exclude("gpu-21")).toContain(
+    "warning: --exclude-nodes: there is no node gpu-21; did you mean gpu-12?",
+  );
+  expect(await exclude("gpu-12")).not.toContain("warning");
+});
+
+it("job submit looks for a file's relative workdir on this machine", async () => {
+  await bench.serve({});
+  const ran = await bench.run(["job", "submit", "-"], "command: ls\nworkdir: no-such-folder");
+  expect(ran.stderr).toMatch(/there is no folder \/.*no-such-folder/);
 });

@@ -116,7 +116,9 @@ function adviseOnValues(command: Command, message = ""): readonly string[] {
     const value: unknown =
       option.long === refusedFlag ? refused : command.getOptionValue(option.attributeName());
     return findEntries(command, option.long ?? "").filter(
-      ({ row, word }) => word === option.long && typeof value === "string" && row.theirValue?.test(value),
+      ({ row, word }) =>
+        word === option.long &&
+        [value].flat().some((one) => typeof one === "string" && row.theirValue?.test(one)),
     );
   });
   const pairs = placeOf(command) === "job update" ? command.args.filter((word) => word.includes("=")) : [];

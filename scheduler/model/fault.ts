@@ -9,6 +9,9 @@ export interface Fault {
 /** The start of `found` for a field that the schema lacks. Clients read it in JSON. */
 export const UNKNOWN_PROPERTY = "an unknown property";
 
+/** The start of `allowed` if the advice for an unknown field is no other field. */
+export const NO_SUCH_FIELD = "no such field; ";
+
 /** `path: found X; allowed: Y` on one line, or `path: found X; did you mean Y?` if `allowed` is a question. */
 export function describeFault(fault: Fault): string {
   const where = fault.path === "" ? "job file" : fault.path;
@@ -22,5 +25,6 @@ export function describeFaultForTerminal(fault: Fault): string {
 }
 
 function describeAllowed({ allowed }: Fault): string {
+  if (allowed.startsWith(NO_SUCH_FIELD)) return allowed.slice(NO_SUCH_FIELD.length);
   return allowed.endsWith("?") ? allowed : `allowed: ${allowed}`;
 }

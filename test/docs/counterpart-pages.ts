@@ -77,5 +77,5 @@ function formatCommand(command: string | undefined): string {
 }
 
 function formatNote(note: string): string {
-  return prose(note.replaceAll(/\bgpumesh (?:job \w+|[\w-]+)/g, code));
+  return prose(note.replaceAll(/\bgpumesh (?:(?:job|secret) \w+|[\w-]+)/g, code));
 }

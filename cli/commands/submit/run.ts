@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import type { Command } from "commander";
 import {
   everyNode as onEveryNode,
@@ -10,7 +11,15 @@ import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { CommandLauncher } from "../../../scheduler/model/job/toolkit.ts";
 import type { Mesh } from "../../client/client.ts";
-import { note, requireOwnProcess, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
+import {
+  callerPath,
+  note,
+  requireOwnProcess,
+  withMesh,
+  type Bind,
+  type Cli,
+  type GlobalOptions,
+} from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import {
   optionFor,
@@ -76,6 +85,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
   bind<RunFlags>(
     addOptionsUnderHeadings(command, [...RUN_OPTIONS, ...SWEEP_OPTIONS]),
     async (cli, typed, words) => {
+      refuseJobFile(cli, words[0] ?? "");
       const implied =
         typed.resumeFrom !== undefined &&
         (await withMesh(cli, typed, (mesh) => resolveResumeFlags(mesh, typed)));
@@ -109,6 +119,14 @@ export function addRunCommand(program: Command, bind: Bind): void {
       });
     },
   );
+}
+
+/** SkyPilot's `launch` takes a file or a command. Such a job would wait for its nodes, only to fail. */
+function refuseJobFile(cli: Cli, word: string): void {
+  if (!/^[\w./-]{1,200}\.(?:ya?ml|json)$/.test(word)) return;
+  const file = statSync(callerPath(cli, word), { throwIfNoEntry: false });
+  if (file !== undefined && (file.mode & 0o111) === 0)
+    throw new CliError(`${word} is no program; for a job file, use: gpumesh job submit ${word}`, EXIT.usage);
 }
 
 async function runJob(

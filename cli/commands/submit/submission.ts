@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { note, type Cli } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
+import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import type { Mesh } from "../../client/client.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { isCatchAll } from "./code/folder-need.ts";
@@ -45,14 +46,16 @@ interface Prepared {
 export function submissionPreparer(
   cli: Cli,
   mesh: Mesh,
-  flags: Pick<JobFlags, "workdir" | "upload" | "uploadEnv">,
+  flags: Pick<JobFlags, "workdir" | "upload" | "uploadEnv" | "excludeNodes">,
 ): (request: SubmissionRequest) => Promise<Prepared> {
   const findPlace = memoize(findWorkingDirectory.bind(null, cli, mesh));
   const planEnvironment = memoize(prepareEnvironment.bind(null, cli, mesh));
   const planData = memoize(prepareData.bind(null, cli, mesh));
   const choose = memoize(chooseEnvironment.bind(null, cli, mesh));
   const readCommit = memoize(readGitCommit.bind(null, cli));
+  const checkNodes = memoize(warnOfUnknownNodes.bind(null, cli, mesh));
   return async ({ folder, commandLine, hasSetup, checkout = flags.workdir ?? "." }) => {
+    if (flags.excludeNodes !== undefined) await checkNodes(flags.excludeNodes);
     const isPlain = !folder.inContainer && !hasSetup;
     const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
     // Many options imply a copy, but only the user can ask for one of a home folder.
@@ -75,6 +78,13 @@ export function submissionPreparer(
       attached: { ...(place.kind === "copy" && { code: place.code }), ...data, ...git, ...environment },
     };
   };
+}
+
+/** It is no error, because a rented node may have gone since the name was written down. */
+async function warnOfUnknownNodes(cli: Cli, mesh: Mesh, names: readonly string[]): Promise<void> {
+  const known = (await mesh.nodes()).map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) note(cli, `warning: --exclude-nodes: ${unknownName("node", unknown, known)}`);
 }
 
 /** For one job that is made from options. */

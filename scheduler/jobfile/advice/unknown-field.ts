@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { NO_SUCH_FIELD } from "../../model/fault.ts";
 import { findMisspelt, plainSpelling } from "../../model/text/spelling.ts";
 import { findLongPath } from "../run-names.ts";
 import { formsOf } from "../text/as-meant.ts";
@@ -62,7 +63,7 @@ function describeCounterpart(
   }
   const way = field ? formatField(field) : option ? `the option ${option}` : command && `gpumesh ${command}`;
   const advice = way && (lacks ? `the nearest is ${way}` : `use ${way}`);
-  return ["no such field", advice, note].filter(Boolean).join("; ");
+  return NO_SUCH_FIELD + [advice, note].filter(Boolean).join("; ");
 }
 
 /** The paths of the fields with this name that are nearest to the top of the file. */
