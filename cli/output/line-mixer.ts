@@ -30,7 +30,7 @@ export class LineMixer {
   #freeBytes: number;
   /** The unfinished line that was written last, and how many of its pieces. */
   #open: { readonly source: Source; readonly shown: number } | null = null;
-  #due: { readonly stream: Stream; readonly pieces: Uint8Array[] }[] = [];
+  readonly #due: { readonly stream: Stream; readonly pieces: Uint8Array[] }[] = [];
 
   constructor(cli: Pick<Cli, Stream>, heldBytesMax = HELD_BYTES_MAX) {
     this.#cli = cli;

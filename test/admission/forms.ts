@@ -150,7 +150,7 @@ export const FORMS: Readonly<Record<Exclude<keyof JobSpec, Derived | NeedsNode>,
   secrets: [
     {
       file: { secrets: [{ name: "STORED" }] },
-      options: "--secret STORED",
+      options: "--secret STORED --env-file /dev/null",
       python: "secrets={'STORED': None}",
     },
   ],

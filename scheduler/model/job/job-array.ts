@@ -91,7 +91,8 @@ function listReleased(array: JobArray): Iterable<number> {
 }
 
 /** What a dependency of an array means for one of its tasks. */
-export function toTaskDependency({ indexes: _, ...wait }: Wait, index: number): Dependency {
+export function toTaskDependency(ofArray: Wait, index: number): Dependency {
+  const { indexes: _, ...wait } = ofArray;
   const { rule, job: array } = wait;
   return rule === "aftercorr"
     ? { rule: "afterok", job: memberId(array, index), member: { array, index } }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseEnvFile } from "./parse-env-file.ts";
 
-const parse = (text: string) => parseEnvFile(text, (name) => ({ HOME: "/home/ada" })[name]);
+const parse = (text: string) => parseEnvFile(text, (name) => ({ HOME: "/ada" })[name]);
 
 it.each([
   ["\uFEFF# note\r\n\r\n  export A = 1 \r\n", "1"],
@@ -14,8 +14,8 @@ it.each([
   [String.raw`A=C:\new`, String.raw`C:\new`],
   ["A=it's", "it's"],
   ["A=pa$$word$x", "pa$$word$x"],
-  ["B=${HOME}/b\nA=${B}:${C:-c}", "/home/ada/b:c"],
-  ["HOME\nA=${HOME}", "/home/ada"],
+  ["B=${HOME}/b\nA=${B}:${C:-c}", "/ada/b:c"],
+  ["HOME\nA=${HOME}", "/ada"],
 ])("reads %j", (text, value) => {
   const read = parse(text);
   expect(read.kind === "variables" && read.values.get("A")).toBe(value);
