@@ -86,7 +86,7 @@ async function adviseOnOption(command: Command, flag: string): Promise<readonly 
   if (meant !== undefined) return [`Did you mean ${meant}?`];
   if (/^--(?:json|format)$/.test(flag)) return ["Use --output json"];
   if (placeOf(command) === "job update")
-    return ["Other properties need a new job: gpumesh job rerun JOB --set PROPERTY=VALUE"];
+    return ["Other properties need a new job: gpumesh job rerun JOB --set PROPERTY=VALUE --cancel"];
   return placeOf(command) === "job" && hasOption(command, "--set") ? [SET_ADVICE] : [];
 }
 

@@ -311,6 +311,7 @@ import type { UsageLine as _gpumesh_v1_UsageLine, UsageLine__Output as _gpumesh_
 import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsReply__Output as _gpumesh_v1_UsedContentsReply__Output } from './gpumesh/v1/UsedContentsReply.ts';
 import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedContentsRequest__Output as _gpumesh_v1_UsedContentsRequest__Output } from './gpumesh/v1/UsedContentsRequest.ts';
 import type { UserCommand as _gpumesh_v1_UserCommand, UserCommand__Output as _gpumesh_v1_UserCommand__Output } from './gpumesh/v1/UserCommand.ts';
+import type { VariableChanges as _gpumesh_v1_VariableChanges, VariableChanges__Output as _gpumesh_v1_VariableChanges__Output } from './gpumesh/v1/VariableChanges.ts';
 import type { VolumeSupport as _gpumesh_v1_VolumeSupport, VolumeSupport__Output as _gpumesh_v1_VolumeSupport__Output } from './gpumesh/v1/VolumeSupport.ts';
 import type { Voter as _gpumesh_v1_Voter, Voter__Output as _gpumesh_v1_Voter__Output } from './gpumesh/v1/Voter.ts';
 import type { Wait as _gpumesh_v1_Wait, Wait__Output as _gpumesh_v1_Wait__Output } from './gpumesh/v1/Wait.ts';
@@ -634,6 +635,7 @@ export interface ProtoGrpcType {
       UsedContentsReply: MessageTypeDefinition<_gpumesh_v1_UsedContentsReply, _gpumesh_v1_UsedContentsReply__Output>
       UsedContentsRequest: MessageTypeDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsRequest__Output>
       UserCommand: MessageTypeDefinition<_gpumesh_v1_UserCommand, _gpumesh_v1_UserCommand__Output>
+      VariableChanges: MessageTypeDefinition<_gpumesh_v1_VariableChanges, _gpumesh_v1_VariableChanges__Output>
       VolumeSupport: MessageTypeDefinition<_gpumesh_v1_VolumeSupport, _gpumesh_v1_VolumeSupport__Output>
       Voter: MessageTypeDefinition<_gpumesh_v1_Voter, _gpumesh_v1_Voter__Output>
       Wait: MessageTypeDefinition<_gpumesh_v1_Wait, _gpumesh_v1_Wait__Output>

@@ -65,6 +65,21 @@ interface Wait__Output {
   'nodesAvailable': (number);
   'nodes': (NodeWait__Output)[];
 }
+interface JobVariable__Output {
+  'name': (string);
+  'value': (string);
+  /**
+   * A `$` in the value names no variable.
+   */
+  'literal': (boolean);
+}
+interface VariableChanges__Output {
+  /**
+   * Each replaces the job's variable or secret of its name.
+   */
+  'set': (JobVariable__Output)[];
+  'unset': (string)[];
+}
 interface ChangeJobRequest__Output {
   /**
    * A job, an array task, an array or a sweep.
@@ -102,12 +117,22 @@ interface ChangeJobRequest__Output {
    * How many tasks of an array, or trials of a sweep, may run at one time. `none` lifts the limit of an array.
    */
   'atOnce'?: (string);
+  /**
+   * Changes the variables of queued jobs. Only their submitter may.
+   */
+  'variables'?: (VariableChanges__Output | null);
+  /**
+   * Replaces the dependencies of queued jobs: entries such as `afterok:12` with commas between them, or `none`.
+   */
+  'after'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
   '_pool'?: "pool";
   '_begin'?: "begin";
   '_atOnce'?: "atOnce";
+  '_variables'?: "variables";
+  '_after'?: "after";
 }
 /**
  * One change that by itself would start a waiting job now.
@@ -2748,6 +2773,16 @@ interface JobUpdate {
   readonly begin?: string;
   /** How many tasks of an array, or trials of a sweep, may run at one time; `none` lifts the limit of an array. */
   readonly atOnce?: string | number;
+  /** For queued jobs, as the next two. Each replaces the variable or secret of its name. */
+  readonly env?: readonly {
+    readonly name: string;
+    readonly value: string;
+    readonly literal?: boolean;
+  }[];
+  /** The names of variables and secrets to remove. */
+  readonly unset?: readonly string[];
+  /** Replaces the dependencies: `12`, `afternotok:13`. */
+  readonly after?: readonly string[];
 }
 /** Each takes the number of a job, an array or a sweep. */
 interface ChangeCalls {

@@ -272,6 +272,7 @@ import type { UsedContentsReply as _gpumesh_v1_UsedContentsReply, UsedContentsRe
 import type { UsedContentsRequest as _gpumesh_v1_UsedContentsRequest, UsedContentsRequest__Output as _gpumesh_v1_UsedContentsRequest__Output } from './gpumesh/v1/UsedContentsRequest.ts';
 import type { UserCertificatesClient as _gpumesh_v1_UserCertificatesClient, UserCertificatesDefinition as _gpumesh_v1_UserCertificatesDefinition } from './gpumesh/v1/UserCertificates.ts';
 import type { UserCommand as _gpumesh_v1_UserCommand, UserCommand__Output as _gpumesh_v1_UserCommand__Output } from './gpumesh/v1/UserCommand.ts';
+import type { VariableChanges as _gpumesh_v1_VariableChanges, VariableChanges__Output as _gpumesh_v1_VariableChanges__Output } from './gpumesh/v1/VariableChanges.ts';
 import type { VolumeSupport as _gpumesh_v1_VolumeSupport, VolumeSupport__Output as _gpumesh_v1_VolumeSupport__Output } from './gpumesh/v1/VolumeSupport.ts';
 import type { Wait as _gpumesh_v1_Wait, Wait__Output as _gpumesh_v1_Wait__Output } from './gpumesh/v1/Wait.ts';
 import type { Welcome as _gpumesh_v1_Welcome, Welcome__Output as _gpumesh_v1_Welcome__Output } from './gpumesh/v1/Welcome.ts';
@@ -569,6 +570,7 @@ export interface ProtoGrpcType {
       UsedContentsRequest: MessageTypeDefinition<_gpumesh_v1_UsedContentsRequest, _gpumesh_v1_UsedContentsRequest__Output>
       UserCertificates: SubtypeConstructor<typeof grpc.Client, _gpumesh_v1_UserCertificatesClient> & { service: _gpumesh_v1_UserCertificatesDefinition }
       UserCommand: MessageTypeDefinition<_gpumesh_v1_UserCommand, _gpumesh_v1_UserCommand__Output>
+      VariableChanges: MessageTypeDefinition<_gpumesh_v1_VariableChanges, _gpumesh_v1_VariableChanges__Output>
       VolumeSupport: MessageTypeDefinition<_gpumesh_v1_VolumeSupport, _gpumesh_v1_VolumeSupport__Output>
       Wait: MessageTypeDefinition<_gpumesh_v1_Wait, _gpumesh_v1_Wait__Output>
       Welcome: MessageTypeDefinition<_gpumesh_v1_Welcome, _gpumesh_v1_Welcome__Output>

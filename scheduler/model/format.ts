@@ -127,6 +127,7 @@ const FEATURES = {
   nodeMoves: 9,
   poolEdits: 9,
   queuedCancels: 9,
+  queuedUpdates: 9,
   resumeChoice: 9,
   runOptionNames: 9,
   singletons: 9,

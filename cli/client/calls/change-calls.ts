@@ -14,6 +14,12 @@ export interface JobUpdate {
   readonly begin?: string;
   /** How many tasks of an array, or trials of a sweep, may run at one time; `none` lifts the limit of an array. */
   readonly atOnce?: string | number;
+  /** For queued jobs, as the next two. Each replaces the variable or secret of its name. */
+  readonly env?: readonly { readonly name: string; readonly value: string; readonly literal?: boolean }[];
+  /** The names of variables and secrets to remove. */
+  readonly unset?: readonly string[];
+  /** Replaces the dependencies: `12`, `afternotok:13`. */
+  readonly after?: readonly string[];
 }
 
 /** Each takes the number of a job, an array or a sweep. */
@@ -62,11 +68,13 @@ export function changeCalls(connection: Connection): ChangeCalls {
   return {
     holdJob: (id, options) => change("hold", id, options),
     releaseJob: (id, options) => change("release", id, options),
-    updateJob: (id, { priority, atOnce, ...others }, options) =>
+    updateJob: (id, { priority, atOnce, env = [], unset = [], after, ...others }, options) =>
       change("update", id, options, {
         ...others,
         ...(priority !== undefined && { priority: String(priority) }),
         ...(atOnce !== undefined && { atOnce: String(atOnce) }),
+        ...(env.length + unset.length > 0 && { variables: { set: [...env], unset: [...unset] } }),
+        ...(after && { after: after.join() || "none" }),
       }),
     exportJob: (jobId, to = {}, { requestId = randomUUID(), secrets = {} } = {}) =>
       connection.unary("exportJob", { jobId, requestId, export: to, secrets }),

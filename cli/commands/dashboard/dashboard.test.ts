@@ -76,6 +76,11 @@ it("passes streams as the HTTPS port sends them", async () => {
   expect(text.endsWith("{}")).toBe(true);
 });
 
+it("changes no variables of a job, which could run any code", async () => {
+  const variables = { set: [{ name: "BASH_ENV", value: "x" }] };
+  expect((await post("ChangeJob", { jobId: 7, action: "update", variables })).status).toBe(403);
+});
+
 it("answers only those who have the link, and only under the name of this machine", async () => {
   const { origin, pathname } = new URL(link);
   expect((await fetch(origin)).status).toBe(404);

@@ -38,6 +38,12 @@ export async function passCall(
   const own = methodName(name);
   try {
     const request = fromJson(requestType, JSON.parse(body));
+    // A page may run no code of its choice, and variables can.
+    if (name === "ChangeJob" && Boolean((request as { readonly variables?: object }).variables))
+      return json(403, {
+        code: "permission_denied",
+        message: "the dashboard cannot change a job's variables",
+      });
     if (responseStream) {
       const messages = connection.stream((api) => (api as unknown as Calls<Streaming>)[own](request), signal);
       return { status: 200, type: "application/connect+json", body: streamed(messages, responseType) };

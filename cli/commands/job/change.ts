@@ -1,9 +1,17 @@
 import type { Command } from "commander";
+import { namedDependency } from "../../../scheduler/jobfile/dependency.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { note, type Bind } from "../../cli.ts";
-import type { JobUpdate } from "../../client/client.ts";
+import type { JobUpdate, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
+import { another, variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
 import { addChoice, answerForJobs, type ChoiceFlags } from "./choice/chosen-jobs.ts";
+import { findJobOrSweep } from "./choice/job-words.ts";
+
+interface UpdateFlags extends Omit<JobUpdate, "env" | "unset"> {
+  readonly env?: readonly string[];
+  readonly unsetEnv?: readonly string[];
+}
 
 /** `gpumesh job update|requeue` */
 export function addChangeCommands(group: Command, bind: Bind): void {
@@ -23,23 +31,49 @@ function addUpdateCommand(group: Command, bind: Bind): void {
     .option(
       "--at-once <number>",
       "how many array tasks or trials may run at one time; none for an array without a limit",
+    )
+    .option(
+      "--env <NAME=VALUE>",
+      "set a variable of your queued jobs, or NAME alone for your value; may be repeated",
+      another,
+    )
+    .option("--unset-env <NAME>", "remove a variable or secret of your queued jobs; may be repeated", another)
+    .option(
+      "--after <job>",
+      "what queued jobs wait for from now on, as for run, or none; may be repeated",
+      another,
     );
-  bind<ChoiceFlags & JobUpdate>(addChoice(command), async (cli, options, words) => {
-    const { priority, time, name, pool, begin, atOnce } = options;
-    const update = defined({ priority, time, name, pool, begin, atOnce });
+  bind<ChoiceFlags & UpdateFlags>(addChoice(command), async (cli, options, words) => {
+    const { priority, time, name, pool, begin, atOnce, unsetEnv: unset, after } = options;
+    const env = options.env && variablesOfOptions(withCallerValues(cli, { env: options.env }));
+    const update = defined({ priority, time, name, pool, begin, atOnce, env, unset, after });
     if (Object.keys(update).length === 0)
       throw new CliError(
-        "nothing to update: give --priority, --time, --name, --pool, --begin or --at-once",
+        "nothing to update: give --priority, --time, --name, --pool, --begin, --at-once, --env or --after",
         EXIT.usage,
       );
     return answerForJobs(cli, options, words, {
       changes: true,
       ask: async (mesh, id, typed) => {
-        await mesh.updateJob(id, update, { onRemark: (text) => note(cli, `warning: job ${typed}: ${text}`) });
+        const numbered = after && {
+          after: await Promise.all(
+            after.filter((word) => word !== "none").map((word) => withJobNumber(mesh, word)),
+          ),
+        };
+        await mesh.updateJob(
+          id,
+          { ...update, ...numbered },
+          { onRemark: (text) => note(cli, `warning: job ${typed}: ${text}`) },
+        );
         return { document: { jobId: id }, text: () => `job ${typed} is updated\n` };
       },
     });
   });
+}
+
+async function withJobNumber(mesh: Mesh, word: string): Promise<string> {
+  const named = namedDependency(word);
+  return named === null ? word : `${named.rule}:${await findJobOrSweep(mesh, named.name)}`;
 }
 
 function addRequeueCommand(group: Command, bind: Bind): void {

@@ -9,6 +9,7 @@ const rerun = (words: string) => bench.run(["job", "rerun", "7", ...words.split(
 it("sends its changes, and names a fault by its option", async () => {
   let sent: unknown;
   await bench.serve({
+    GetJob: (_, reply) => reply(null, { id: 7, specJson: "{}" }),
     RerunJob: ({ request }, reply) => {
       sent = request;
       reply(null, { faults: [{ path: "time", found: "x", allowed: "a duration" }] });

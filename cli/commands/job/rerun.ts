@@ -107,7 +107,7 @@ async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOption
         `job ${id} has no checkpoint yet, and runs on: try again once gpumesh job show ${id} names one`,
         EXIT.failed,
       );
-    await mesh.cancel(id);
+    await mesh.cancel(id, { onRemark: (text) => note(cli, text) });
     note(
       cli,
       `job ${id} is being cancelled${early ? "" : "; the new job is submitted once its last checkpoint is stored"}`,

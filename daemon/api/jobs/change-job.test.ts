@@ -52,3 +52,18 @@ it("is refused while a node is of an older version", async () => {
   const { update } = await queuedJob(2);
   await expect(update({ time: "2h" })).rejects.toThrow("upgrade them first");
 });
+
+it("lets only a job's submitter change its variables, and only to valid ones", async () => {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 9 } });
+  const context = contextOf(store);
+  await submitJob(context, jobRequest("request-1", JOB_FILE), caller("ann"));
+  const set = (name: string, by: string) => {
+    const variables = { set: [{ name, value: "1", literal: false }], unset: [] };
+    return changeJob(context, { requestId: "request-2", jobId: 1, action: "update", variables }, caller(by));
+  };
+  await expect(set("BASH_ENV", "bob")).rejects.toThrow("only ann may change its variables");
+  await expect(set("a b", "ann")).rejects.toThrow("was not updated");
+  await set("RATE", "ann");
+  expect(store.view().liveJob(jobId(1))?.spec.environment).toContainEqual({ name: "RATE", value: "1" });
+});

@@ -6,10 +6,10 @@ import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobRepl
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
 import type { Admitted, AdmittedChange } from "../../../scheduler/model/admitted.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined, given } from "../../../scheduler/model/defined.ts";
 import { describeFault } from "../../../scheduler/model/fault.ts";
 import { supports } from "../../../scheduler/model/format.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
 import {
   requeueOf,
   updatedSpec,
@@ -20,7 +20,8 @@ import { type JobSpec } from "../../../scheduler/model/job/job.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { lookUpDefaults, type DefaultsLookup } from "../../../scheduler/model/pool/pool-rules.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
-import { findTarget } from "../../../scheduler/state/change-target.ts";
+import { listForeign, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
+import { findTarget, type Target } from "../../../scheduler/state/change-target.ts";
 import {
   checkRequestId,
   freshStore,
@@ -31,7 +32,7 @@ import {
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
-import { loadToRunAgain } from "./resubmit-job.ts";
+import { applyChange, loadToRunAgain, whyUnchangeable } from "./resubmit-job.ts";
 import { parseAtOnce, parseUpdate } from "./parse-update.ts";
 import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
 import { withUploadedData } from "../../../scheduler/model/data/project-data.ts";
@@ -75,9 +76,9 @@ function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "
 }
 
 async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
-  const { action, priority, time, name, pool, begin, atOnce } = request;
+  const { action, priority, time, name, pool, begin, atOnce, after, variables } = request;
   if (action === "update") return admitUpdate(context, request, by);
-  if ((priority ?? time ?? name ?? pool ?? begin ?? atOnce) !== undefined)
+  if ((priority ?? time ?? name ?? pool ?? begin ?? atOnce ?? after ?? variables ?? undefined) !== undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,
       "to set priority, time, name, pool or begin, action must be update",
@@ -105,6 +106,10 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
     affected.map(({ spec }) => spec),
     context.now(),
   );
+  if ((asked.env ?? asked.unset ?? asked.after) !== undefined) {
+    needSupport(context, "queuedUpdates", "change the variables or dependencies of a job");
+    await checkNewContent(context, jobId(request.jobId), target, asked, by);
+  }
   const admitter = new Admitter(context, by);
   let update: Admitted<JobUpdate> | undefined;
   for (const job of affected) {
@@ -115,6 +120,31 @@ async function admitUpdate(context: ApiContext, request: Request, by: Principal)
   if (request.atOnce === undefined) return { kind: "update", update };
   needSupport(context, "atOnceUpdates", "change how many tasks run at one time");
   return { kind: "update", update, atOnce: parseAtOnce(request.atOnce) };
+}
+
+/** New variables can run any code, with the job's account and secrets. They follow the rules of a rerun with changes. */
+async function checkNewContent(
+  context: ApiContext,
+  id: JobId,
+  { submittedBy, jobs, array }: Target,
+  { env = [], unset = [], after = [] }: JobUpdate,
+  by: Principal,
+): Promise<void> {
+  const store = storeOf(context);
+  const deny = (why: string | null | undefined): void => {
+    if (why) throw new CallError(status.PERMISSION_DENIED, `job ${id} was not updated: ${why}`);
+  };
+  const awaited = after.map(({ job }) => [`job ${job}`, workspaceOfJob(store.view(), job)] as const);
+  deny(listForeign(store.view(), by, awaited)[0]);
+  const { spec } = array ?? jobs[0] ?? {};
+  if (spec === undefined || env.length + unset.length === 0) return;
+  deny(submittedBy === by.name ? null : `only ${submittedBy} may change its variables`);
+  deny(given(whyUnchangeable(store, { spec }, by) ?? undefined, (why) => `it ${why}`));
+  const changed = await applyChange(spec, {
+    env,
+    set: unset.map((name) => `environmentVariables.${name}=null`),
+  });
+  if (changed.kind === "faults") unwrap(changed, `job ${id} was not updated`);
 }
 
 /** A job that has not ended keeps its admission, as it does for a retry. */

@@ -31,6 +31,8 @@ import { seenBy, type Principal } from "../../../scheduler/model/users/principal
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
+import { describeDoomed } from "../../../scheduler/explain/doomed-jobs.ts";
+import { joinWarnings } from "./warnings.ts";
 import { whyNotQueued } from "../../../scheduler/state/apply/jobs.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
@@ -75,7 +77,8 @@ export async function cancelJob(
       status.FAILED_PRECONDITION,
       `job ${job} cannot be cancelled: it ${ending.text}; to wait for its end: gpumesh job wait ${job}`,
     );
-  const reply = remarkOnLoss(store.view(), user, job, command.at);
+  const { remark } = remarkOnLoss(store.view(), user, job, command.at);
+  const reply = defined({ remark: joinWarnings(remark, describeDoomed(store.view(), job)) });
   const { now, onlyQueued } = request;
   // An older mesh can check only here, and not at the commit.
   const started = onlyQueued && whyNotQueued(store.view(), job);

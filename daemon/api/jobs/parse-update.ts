@@ -1,10 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
+import { DEPENDENCY_PATTERN, dependencyOf, namedDependency } from "../../../scheduler/jobfile/dependency.ts";
 import { TIME_LIMIT_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
 import { defined, given } from "../../../scheduler/model/defined.ts";
 import { poolId } from "../../../scheduler/model/ids.ts";
 import type { JobUpdate } from "../../../scheduler/model/job/job-change.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { Dependency, JobSpec } from "../../../scheduler/model/job/job.ts";
 import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
 import { durationAllowed, durationSeconds } from "../../../scheduler/model/text/duration.ts";
 import { parsePriority, PRIORITY_ALLOWED } from "../../../scheduler/model/text/priority.ts";
@@ -12,6 +13,7 @@ import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resour
 import { CallError } from "../../mesh/call-error.ts";
 
 const VALUE_LENGTH_MAX = 100;
+const DEPENDENCIES_MAX = 1_000;
 
 /**
  * Throws a CallError that names the first faulty value.
@@ -34,7 +36,12 @@ export function parseUpdate(
       };
       return text.length > VALUE_LENGTH_MAX ? refuse("a shorter value") : parse(text.trim(), refuse);
     });
+  const { set = [], unset = [] } = request.variables ?? {};
+  const env = set.map(({ name, value, literal }) => ({ name, value, ...(literal && { literal }) }));
   const update = defined({
+    env: env.length === 0 ? undefined : env,
+    unset: unset.length === 0 ? undefined : unset,
+    after: given(request.after, parseAfter),
     priority: field("priority", (text, refuse) => parsePriority(text) ?? refuse(PRIORITY_ALLOWED)),
     maxRunSeconds: field("time", (text, refuse) => parseTimeLimit(text, specs, refuse)),
     name: field("name", parseName),
@@ -51,6 +58,19 @@ export function parseAtOnce(text: string): number | null {
   if (/^[1-9]\d{0,4}$/.test(text)) return Number(text);
   const found = JSON.stringify(text.slice(0, VALUE_LENGTH_MAX));
   throw new CallError(status.INVALID_ARGUMENT, `at-once ${found}: give a number from 1 to 99999, or none`);
+}
+
+function parseAfter(text: string): readonly Dependency[] {
+  const words = text === "none" ? [] : [...new Set(text.split(","))];
+  if (
+    words.length > DEPENDENCIES_MAX ||
+    words.some((word) => !DEPENDENCY_PATTERN.test(word) || namedDependency(word))
+  )
+    throw new CallError(
+      status.INVALID_ARGUMENT,
+      `after ${JSON.stringify(text.slice(0, VALUE_LENGTH_MAX))}: give at most ${DEPENDENCIES_MAX} jobs such as 12 or afternotok:12, or none`,
+    );
+  return words.map(dependencyOf);
 }
 
 type Refuse = (allowed: string) => never;

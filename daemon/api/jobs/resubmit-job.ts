@@ -28,6 +28,7 @@ import { inTurns } from "./in-turns.ts";
 import { checkTakesItems } from "./map-items.ts";
 import { joinWarnings } from "./warnings.ts";
 import { queue } from "./submit-calls.ts";
+import { openDependencies } from "../../../scheduler/state/dependencies.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { ExportCheck } from "./export-check.ts";
 import { findAddedExport } from "../../../scheduler/model/job/export.ts";
@@ -144,7 +145,7 @@ async function rerun(
   if (expired !== null) throw refusal(jobId, `is past its retention period: ${expired}`);
   const same = locatedSpec(
     store.view(),
-    standalone(reseal(store, withAddedExport(store, earlier, user), requestId)),
+    standalone(store.view(), reseal(store, withAddedExport(store, earlier, user), requestId)),
   );
   const unchanged = resume ? withResume(context, same, earlier, { resumeArgs, attempt }) : same;
   const changed = await applyChange(unchanged, change);
@@ -160,7 +161,7 @@ async function rerun(
   return { jobId: await queue(context, job, user), faults: [], ...defined({ warning }) };
 }
 
-async function applyChange(spec: JobSpec, change: SpecChange | undefined): Promise<ChangedSpec> {
+export async function applyChange(spec: JobSpec, change: SpecChange | undefined): Promise<ChangedSpec> {
   if (change === undefined) return { kind: "job", spec };
   const changed = await inTurns(changeSpec(spec, change)).catch((error: unknown) => {
     throw error instanceof SettingError ? new CallError(status.INVALID_ARGUMENT, error.message) : error;
@@ -236,7 +237,11 @@ function whyPrivate(store: Store, { spec, submittedBy }: Earlier, user: Principa
  * Why a changed job could read something that no submit of this user can name; null if it could not. The job's submitter
  * proves nothing, because an unchanged rerun makes any job the user's own.
  */
-function whyUnchangeable(store: Store, { spec }: Earlier, user: Principal): string | null {
+export function whyUnchangeable(
+  store: Store,
+  { spec }: Pick<Earlier, "spec">,
+  user: Principal,
+): string | null {
   if (!isConfined(user)) return null;
   if (user.isReduced && hasOwnSecrets(spec))
     return "has secrets that may have been given with a higher role than this token's";
@@ -251,11 +256,12 @@ function hasOwnSecrets(spec: JobSpec): boolean {
   return secretsIn(spec).some((secret) => !("kept" in secret));
 }
 
-/** The job by its preferred alternative, with no tie to other jobs except those that it takes inputs from. */
-function standalone(spec: JobSpec): JobSpec {
+/** The job by its preferred alternative, with no tie to other jobs except its inputs and the dependencies that are still undecided. */
+function standalone(view: StateView, spec: JobSpec): JobSpec {
   const { after = [], resumes: _, resumeBucket: __, ...same } = specBy(spec);
-  const inputs = after.filter(({ job }) => spec.inputsFrom?.includes(job));
-  return inputs.length === 0 ? same : { ...same, after: inputs };
+  const open = new Set(openDependencies(view, spec).map(({ job }) => job));
+  const kept = after.filter(({ job }) => open.has(job) || spec.inputsFrom?.includes(job));
+  return kept.length === 0 ? same : { ...same, after: kept };
 }
 
 /** A secret opens only for the request that it was sealed for. */

@@ -140,11 +140,12 @@ const JOB_UPDATE: readonly Counterpart[] = [
   { slurm: "Partition", others: "queue", option: "--pool research" },
   { slurm: "Priority, Nice, QOS", option: "--priority 100" },
   { slurm: "StartTime, EligibleTime", option: "--begin now" },
+  { slurm: "Dependency", option: "--after 11" },
   { slurm: "ArrayTaskThrottle", option: "--at-once 10" },
   { slurm: "MailType, MailUser", command: "notify add NAME --user me --mail ADDRESS" },
   { others: "hold", command: "job hold 12" },
   { lacks: true, slurm: "NumNodes, NumCPUs, Gres, MinMemoryNode, Features, ReqNodeList, ExcNodeList, Deadline, Requeue", command: "job rerun 12 --cancel --set gpus=4", note: "the new job goes to the end of the queue" },
-  { lacks: true, slurm: "Dependency, Account, WorkDir, StdOut", note: "cancel the job, and submit it again" },
+  { lacks: true, slurm: "Account, WorkDir, StdOut", note: "cancel the job, and submit it again" },
 ];
 
 // prettier-ignore

@@ -2,7 +2,8 @@ import { defined, given } from "../defined.ts";
 import type { JobId, PoolId } from "../ids.ts";
 import { isConfinedName } from "../users/legacy-confinement.ts";
 import type { KnownUsers } from "../users/principal.ts";
-import type { JobRecord, JobSummary, JobSpec, Priority } from "./job.ts";
+import { listReplacedSecrets } from "./batch-variables.ts";
+import type { Dependency, JobRecord, JobSummary, JobSpec, NamedValue, Priority } from "./job.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
 export interface JobHold {
@@ -31,10 +32,30 @@ export interface JobUpdate {
   /** For all alternatives. */
   readonly pool?: PoolId;
   readonly begin?: number;
+  /** Each replaces the variable or secret of its name. Format 9, as the next two. */
+  readonly env?: readonly NamedValue[];
+  /** The names of variables and secrets that go. */
+  readonly unset?: readonly string[];
+  /** Replaces all dependencies, except those on the sources of inputs. */
+  readonly after?: readonly Dependency[];
+}
+
+/** The part of an update that also a job with nodes takes. */
+export function forStarted(update: JobUpdate): JobUpdate {
+  const { priority, maxRunSeconds, name } = update;
+  return defined({ priority, maxRunSeconds, name });
 }
 
 export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
-  const { maxRunSeconds, ...updated } = { ...spec, ...update };
+  const { env, unset, after, ...plain } = update;
+  const { maxRunSeconds, ...updated } = {
+    ...spec,
+    ...plain,
+    ...((env ?? unset) && changeVariables(spec, env, unset)),
+    ...(after && {
+      after: [...after, ...(spec.after ?? []).filter(({ job }) => spec.inputsFrom?.includes(job))],
+    }),
+  };
   const alternatives = spec.alternatives?.map((one) => ({ ...one, pool: update.pool ?? one.pool }));
   const fromPool = given(spec.fromPool, (taken) =>
     defined({
@@ -44,6 +65,23 @@ export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
     }),
   );
   return { ...updated, ...defined({ maxRunSeconds: maxRunSeconds ?? undefined, alternatives, fromPool }) };
+}
+
+function changeVariables(
+  { environment, secrets }: JobSpec,
+  env: readonly NamedValue[] = [],
+  unset: readonly string[] = [],
+): Pick<JobSpec, "environment" | "secrets"> {
+  const byName = new Map([...environment, ...env].map((one) => [one.name, one]));
+  for (const name of unset) byName.delete(name);
+  const replaced = new Set([
+    ...env.flatMap(({ name, value }) => listReplacedSecrets(name, value)),
+    ...unset.flatMap((name) => listReplacedSecrets(name)),
+  ]);
+  return {
+    environment: [...byName.values()],
+    ...defined({ secrets: secrets?.filter(({ name }) => !replaced.has(name)) }),
+  };
 }
 
 /** The fields of an ended job that voters keep only on disk (see `inShort`), and the end at which they were read. */

@@ -5,6 +5,7 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import { withoutReservation } from "../../model/job/alternatives.ts";
 import type { JobArray } from "../../model/job/job-array.ts";
 import {
+  forStarted,
   isByOperator,
   updatedSpec,
   type ChangeJob,
@@ -22,6 +23,7 @@ import { representatives } from "../indexes/order-index.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";
+import { whyCannotWait, withNewWaits } from "./new-dependencies.ts";
 
 /** The caller has checked that a new pool could run the jobs. */
 export function updateJobs(
@@ -58,7 +60,13 @@ export function updateJobs(
     if (delay !== null) return refused("not-permitted", delay);
   }
 
-  if (array) state.putArray(array);
+  const whole = array ?? jobs[0];
+  const broken = update.after && whole && whyCannotWait(state, whole);
+  if (broken) return refused("impossible", broken);
+  const withWaits = <One extends JobRecord | JobArray>(one: One): One =>
+    update.after ? withNewWaits(state, one) : one;
+
+  if (array) state.putArray(withWaits(array));
   if (sweep) {
     const isNoted = command.byOperator !== undefined && update.priority !== undefined;
     const origin = isNoted && { hasOwnPriority: !command.byOperator };
@@ -70,16 +78,15 @@ export function updateJobs(
       update: { ...sweep.update, ...ofTrials },
     });
   }
-  for (const job of jobs) moveJob(state, job);
+  for (const job of jobs) moveJob(state, withWaits(job));
   return APPLIED;
 }
 
-/** A job that has nodes keeps its pool, and needs no begin time. */
 function updatedJob(job: JobRecord, update: JobUpdate): JobRecord {
-  const { pool, begin, ...others } = update;
-  if (job.state.kind !== "queued") return { ...job, spec: updatedSpec(job.spec, others) };
+  const { pool, begin, after } = update;
+  if (job.state.kind !== "queued") return { ...job, spec: updatedSpec(job.spec, forStarted(update)) };
   const updated = { ...job, spec: updatedSpec(job.spec, update) };
-  return (pool ?? begin) === undefined ? updated : withoutReservation(updated);
+  return (pool ?? begin ?? after) === undefined ? updated : withoutReservation(updated);
 }
 
 /** Why the target cannot take the update in its present state; null if it can. */
@@ -87,8 +94,13 @@ function whyFixed(
   state: State,
   id: JobId,
   { jobs, array, sweep }: Target,
-  { pool, begin }: JobUpdate,
+  { pool, begin, env, unset, after }: JobUpdate,
 ): string | null {
+  const isOfContent = (env ?? unset ?? after) !== undefined;
+  if (isOfContent && state.sweeps.has(id))
+    return `the variables and dependencies of sweep ${id} are in its file, and cannot change`;
+  if (isOfContent && array === undefined && !jobs.some((job) => job.state.kind === "queued"))
+    return `job ${id} has started, and only a queued job can change its variables or dependencies; to stop it and keep it queued: gpumesh job requeue ${id} --hold`;
   const waits = (array ?? sweep) !== undefined || jobs.some((job) => job.state.kind === "queued");
   if (!waits && (pool ?? begin) !== undefined)
     return `job ${id} has started, and only a queued job can change its pool or begin time; to stop it and keep it queued: gpumesh job requeue ${id} --hold`;

@@ -86,3 +86,17 @@ it("the progress bar of a rank shows while it moves", async () => {
 it("a value for a switch does not become the command", async () => {
   await expect(type("gpumesh run --upload true -- sh t.sh")).rejects.toThrow("--upload takes no value");
 });
+
+it("a queued job changes its variables and dependencies, and a rerun still waits", async () => {
+  const said = await type(String.raw`
+    queue() { gpumesh run -d --slots 1 --no-upload "$@"; }
+    needless=$(queue --set hold=true -- true); first=$(queue --name first --set hold=true -- 'echo first >>log')
+    last=$(queue --after $needless --after $first --env A=old --env B=old -- 'echo $A $B >>log')
+    doomed=$(queue --after $needless -- true)
+    gpumesh job update $first --after $last 2>&1 | grep -o 'a cycle'
+    gpumesh job update $last --after first --env A=new --unset-env B >&2
+    again=$(gpumesh job rerun $last)
+    gpumesh job cancel $needless 2>&1 | grep -c "job $doomed needs"
+    gpumesh job release $first >&2; gpumesh job wait $last $again >&2; cat log`);
+  expect(said).toBe("a cycle\n1\nfirst\nnew\nnew\n");
+});

@@ -3,7 +3,7 @@
 
 export interface CancelJobReply {
   /**
-   * Names the user and the unsaved work, if it ends the attempts of another user.
+   * Names the user and the unsaved work, if it ends the attempts of another user, and the waiting jobs that end with it.
    */
   'remark'?: (string);
   /**
@@ -16,7 +16,7 @@ export interface CancelJobReply {
 
 export interface CancelJobReply__Output {
   /**
-   * Names the user and the unsaved work, if it ends the attempts of another user.
+   * Names the user and the unsaved work, if it ends the attempts of another user, and the waiting jobs that end with it.
    */
   'remark'?: (string);
   /**

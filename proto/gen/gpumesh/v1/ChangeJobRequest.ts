@@ -1,5 +1,6 @@
 // Original file: proto/gpumesh/v1/jobs.proto
 
+import type { VariableChanges as _gpumesh_v1_VariableChanges, VariableChanges__Output as _gpumesh_v1_VariableChanges__Output } from '../../gpumesh/v1/VariableChanges.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ChangeJobRequest {
@@ -39,12 +40,22 @@ export interface ChangeJobRequest {
    * How many tasks of an array, or trials of a sweep, may run at one time. `none` lifts the limit of an array.
    */
   'atOnce'?: (string);
+  /**
+   * Changes the variables of queued jobs. Only their submitter may.
+   */
+  'variables'?: (_gpumesh_v1_VariableChanges | null);
+  /**
+   * Replaces the dependencies of queued jobs: entries such as `afterok:12` with commas between them, or `none`.
+   */
+  'after'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
   '_pool'?: "pool";
   '_begin'?: "begin";
   '_atOnce'?: "atOnce";
+  '_variables'?: "variables";
+  '_after'?: "after";
 }
 
 export interface ChangeJobRequest__Output {
@@ -84,10 +95,20 @@ export interface ChangeJobRequest__Output {
    * How many tasks of an array, or trials of a sweep, may run at one time. `none` lifts the limit of an array.
    */
   'atOnce'?: (string);
+  /**
+   * Changes the variables of queued jobs. Only their submitter may.
+   */
+  'variables'?: (_gpumesh_v1_VariableChanges__Output | null);
+  /**
+   * Replaces the dependencies of queued jobs: entries such as `afterok:12` with commas between them, or `none`.
+   */
+  'after'?: (string);
   '_priority'?: "priority";
   '_time'?: "time";
   '_name'?: "name";
   '_pool'?: "pool";
   '_begin'?: "begin";
   '_atOnce'?: "atOnce";
+  '_variables'?: "variables";
+  '_after'?: "after";
 }
