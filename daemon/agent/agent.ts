@@ -48,6 +48,8 @@ export interface AgentOptions
   readonly jobsDir?: string;
   /** The machine as its daemon reads it. The agent adds which GPUs are withheld. */
   readonly facts: () => NodeFacts;
+  /** The indexes of GPUs that the leader does not learn of. The agent still knows them, to number and deny devices. */
+  readonly excludedGpus?: readonly number[] | undefined;
   readonly gpus: Pick<GpuWatchOptions, "users" | "sample" | "idleMs" | "migFiles" | "refresh">;
   /** The user for jobs that name none; by default the daemon's own user. */
   readonly runAs?: string | undefined;
@@ -216,7 +218,9 @@ export class Agent {
   }
 
   #facts(): NodeFacts {
-    const facts = this.#gpus.facts();
+    const { inventory, ...machine } = this.#gpus.facts();
+    const gpus = inventory.gpus.filter(({ index }) => this.#options.excludedGpus?.includes(index) !== true);
+    const facts = { ...machine, inventory: { ...inventory, gpus } };
     const own = [...this.#poolHooks.faults(), ...this.#removeIpc.faults()];
     if (own.length === 0) return facts;
     return { ...facts, faults: [...(facts.faults ?? []), ...own].slice(0, NODE_FAULTS_MAX) };

@@ -2,6 +2,8 @@ import { isIPv6 } from "node:net";
 import { homedir, hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { parseArray } from "../../scheduler/jobfile/array-syntax.ts";
+import { indexesOf } from "../../scheduler/model/index-set.ts";
 import { collect } from "../../runtime/repeated-options.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { defined } from "../../scheduler/model/defined.ts";
@@ -33,6 +35,7 @@ export interface NodeOptions {
   readonly label?: readonly string[];
   readonly runAs?: string;
   readonly slots?: number;
+  readonly excludeGpus?: readonly number[];
   readonly ignoreGpuProcess?: readonly string[];
   readonly foreignGpuMemory?: number;
   readonly keepOutput?: number;
@@ -99,6 +102,7 @@ export function nodeCommand(name: string, defaults: Defaults = {}): Command {
       collect,
     )
     .option("--slots <number>", "CPU slots to offer (default: the number of CPUs)", wholeNumber)
+    .option("--exclude-gpus <indexes>", "offer no job these GPUs: 0,1 or 8-15", gpuIndexes)
     .option("--ignore-gpu-process <name>", "offer GPUs that this program uses; may be given again", collect)
     .option("--foreign-gpu-memory <MiB>", "offer a GPU while others use at most this (default: 0)", mebibytes)
     .option("--run-as <user>", "the user for jobs that name none (default: the daemon's own)")
@@ -214,11 +218,20 @@ function* warnOfUnused(options: NodeOptions, { cloud, transferLimit }: NodeSetti
     yield "--transfer-lanes has no effect with --transfer-limit, which uses one lane: remove one of the two";
 }
 
+function gpuIndexes(text: string): readonly number[] {
+  const parsed = /^[\d,-]+$/.test(text) ? parseArray(text) : null;
+  if (parsed?.kind !== "array")
+    throw new InvalidArgumentError("give indexes as nvidia-smi has them, such as 0,1 or 8-15");
+  return [...indexesOf(parsed.array.indexes)];
+}
+
 function gpuTolerance({
+  excludeGpus,
   ignoreGpuProcess,
   foreignGpuMemory,
-}: NodeOptions): Pick<NodeSettings, "ignoredGpuPrograms" | "foreignGpuMemoryMiB"> {
+}: NodeOptions): Pick<NodeSettings, "excludedGpus" | "ignoredGpuPrograms" | "foreignGpuMemoryMiB"> {
   return {
+    ...(excludeGpus === undefined ? {} : { excludedGpus: excludeGpus }),
     ...(ignoreGpuProcess === undefined ? {} : { ignoredGpuPrograms: ignoreGpuProcess }),
     ...(foreignGpuMemory === undefined ? {} : { foreignGpuMemoryMiB: foreignGpuMemory }),
   };
@@ -239,6 +252,7 @@ async function checkCertificate({ httpCert: cert, httpKey: key, httpPort }: Node
 /** The options with another name than their field. */
 const OPTION_OF: Readonly<Record<string, string>> = {
   labels: "label",
+  excludedGpus: "excludeGpus",
   ignoredGpuPrograms: "ignoreGpuProcess",
   foreignGpuMemoryMiB: "foreignGpuMemory",
   evictionNoticeMs: "evictionNotice",

@@ -358,6 +358,7 @@ export class Daemon {
       lease: this.#options.lease,
       witnessGeneration: () => this.#kept.witnessGeneration,
       facts: () => this.#facts.current(),
+      excludedGpus: this.#config.excludedGpus,
       gpuReadings: () => this.#facts.gpuReadings(),
       gpus: {
         users: () =>

@@ -37,6 +37,8 @@ export interface DaemonConfig {
   readonly labels?: readonly string[];
   /** CPU slots to offer; null for the number of CPUs. */
   readonly slots: number | null;
+  /** The indexes of GPUs that no job gets. */
+  readonly excludedGpus?: readonly number[];
   /** Names of programs that never make a GPU foreign. */
   readonly ignoredGpuPrograms?: readonly string[];
   /** The memory that other programs may use together on a GPU that is still offered; absent for none. */
@@ -108,6 +110,7 @@ const configSchema = z.object({
     )
     .exactOptional(),
   slots: z.int().min(1).max(100_000).nullable(),
+  excludedGpus: z.array(z.int().min(0)).max(256).exactOptional(),
   ignoredGpuPrograms: z
     .array(z.string().regex(/^[^/,]{1,255}$/, "give one program's name, without its folder"))
     .max(64)
@@ -211,6 +214,7 @@ const OPTIONS: Readonly<Record<keyof Omit<DaemonConfig, "meshId">, string>> = {
   failureDomain: "--failure-domain",
   labels: "--label",
   slots: "--slots",
+  excludedGpus: "--exclude-gpus",
   ignoredGpuPrograms: "--ignore-gpu-process",
   foreignGpuMemoryMiB: "--foreign-gpu-memory",
   runAs: "--run-as",

@@ -17,6 +17,7 @@ export function addDrainCommands(group: Command, bind: Bind): void {
   const drain = group
     .command("drain")
     .description("stop scheduling jobs on nodes; running jobs finish, unless you give --move or --deadline")
+    .addHelpText("after", "\nTo keep jobs off single GPUs, see docs/operating/gpus.md#excluding-gpus.")
     .argument("<names...>", "the nodes; all are drained at the same moment");
   bind<DrainFlags>(addDrainFlags(drain), async (cli, options, names) => {
     const asked = drainOptions(options);

@@ -43,8 +43,11 @@ export function constrainGpus(
   const gpuIndexes = cudaIndexes(isConstrained ? own : gpus, part?.gpus ?? []);
   // A MIG device has no number.
   const mayNumber = supports(attempt, "gpuNumbers") && !spec.gpuUuids && !gpuIndexes.includes(-1);
+  // The leader has numbered only the GPUs that it knows.
   const isRenumbered =
-    part?.gpuIndexes === undefined ? mayNumber && attempt.pool?.gpuIds === "index" : isConstrained;
+    part?.gpuIndexes === undefined
+      ? mayNumber && attempt.pool?.gpuIds === "index"
+      : isConstrained || !gpuIndexes.includes(-1);
   return {
     deniedDevices,
     attempt:
