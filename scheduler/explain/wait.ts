@@ -181,8 +181,11 @@ function outOfTouch(nodes: readonly NodeId[]): string {
 }
 
 function waitsForOthers(view: StateView, waitsFor: readonly Dependency[]): WaitReason {
-  const others = waitsFor.map(({ rule, job }) =>
-    describeNeed(`${view.sweeps.has(job) ? "sweep" : "job"} ${job}`, rule),
+  const others = waitsFor.map(({ rule, job, member }) =>
+    describeNeed(
+      `${view.sweeps.has(job) ? "sweep" : "job"} ${member ? `${member.array}_${member.index}` : job}`,
+      rule,
+    ),
   );
   return { kind: "dependency", summary: `needs ${listed(others)}` };
 }

@@ -89,11 +89,15 @@ function chooseTaskRule(view: StateView, source: JobId, index: number): Dependen
 }
 
 function listDependencies(view: StateView, { after = [], member }: JobSpec): readonly Dependency[] {
-  return after.map((one) =>
-    member !== undefined && one.rule === "aftercorr"
-      ? toTaskDependency({ ...one, rule: chooseTaskRule(view, one.job, member.index) }, member.index)
-      : one,
-  );
+  const ofTasks = new Set(after.flatMap(({ rule, job }) => (rule === "aftercorr" ? job : [])));
+  // Inputs bring an `afterok` with them.
+  return after
+    .filter(({ rule, job }) => rule !== "afterok" || !ofTasks.has(job))
+    .map((one) =>
+      member !== undefined && one.rule === "aftercorr"
+        ? toTaskDependency({ ...one, rule: chooseTaskRule(view, one.job, member.index) }, member.index)
+        : one,
+    );
 }
 
 /** Why the job could never run; null if it could. */
@@ -214,8 +218,11 @@ function goOn(state: State, { dependent, target, progress, at }: TargetProgress)
     progress === "started"
       ? []
       : own.filter((one) => !holds(one, progress)).map((one) => neverHolds(state, one, progress));
-  const next = own.some(({ singleton }) => singleton) ? findNamesake(state, waiting) : [];
-  const rest = withWaits([...waitsFor.filter((one) => !isDecided(one)), ...next]);
+  const left = waitsFor.filter((one) => !isDecided(one));
+  // A singleton looks for a namesake whenever it could begin.
+  const rest = withWaits(
+    left.every(({ indexes }) => indexes) ? [...left, ...findNamesake(state, waiting)] : left,
+  );
   const outcome = broken ?? pinBestTrials(state, asked);
   const isCancelled = typeof outcome === "string";
   const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];

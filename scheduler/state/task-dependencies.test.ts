@@ -125,3 +125,14 @@ it("lets a requeued singleton wait for a later one that has begun", () => {
   run(on, b, 0);
   expect(waits(on, a, c)).toEqual([false, true]);
 });
+
+it("lets a singleton look again when its last other dependency ends", () => {
+  const on = cluster();
+  const [a, gate] = [on.submit(singleton), on.submit()];
+  run(on, a, 3);
+  const b = on.submit({ ...singleton, after: [{ rule: "afterok", job: gate }] });
+  const change = requeueOf(on.job(a), false);
+  on.must({ kind: "changeJob", at: on.now, requestId: "requeue", job: a, change, by: "alice" });
+  run(on, gate, 0);
+  expect(waits(on, a, b)).toEqual([false, true]);
+});

@@ -13,6 +13,7 @@ import {
   type ArrayShape,
   type Dependency,
   type JobRecord,
+  type JobSpec,
   type Submission,
   type Wait,
 } from "./job.ts";
@@ -117,6 +118,15 @@ function cancelledBy({ at, ...why }: NonNullable<JobArray["cancelled"]>): JobRec
   return { kind: "cancelled", endedAt: at, ...why };
 }
 
+/** From an array that it follows with `aftercorr`, a task takes only its counterpart's files. */
+function chooseTaskInputs({ inputsFrom, after }: JobSpec, index: number): Pick<JobSpec, "inputsFrom"> {
+  const isFollowed = (source: JobId) =>
+    after?.some(({ rule, job }) => rule === "aftercorr" && job === source);
+  return inputsFrom
+    ? { inputsFrom: inputsFrom.map((source) => (isFollowed(source) ? memberId(source, index) : source)) }
+    : {};
+}
+
 function memberAt({ id, requestId, spec, cancelled, ...rest }: JobArray, index: number): JobRecord {
   const waitsFor = (rest.waitsFor ?? [])
     .filter(({ indexes }) => indexes === undefined || contains(indexes, index))
@@ -126,7 +136,7 @@ function memberAt({ id, requestId, spec, cancelled, ...rest }: JobArray, index: 
   return {
     id: memberId(id, index),
     requestId: `${requestId}/${index}`,
-    spec: { ...spec, member: { array: id, index } },
+    spec: { ...spec, ...chooseTaskInputs(spec, index), member: { array: id, index } },
     submittedAt,
     queuedFrom,
     submittedBy,

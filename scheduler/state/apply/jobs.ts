@@ -1,7 +1,7 @@
 import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../model/command.ts";
 import { supports } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
-import { countIndexes, indexesOf } from "../../model/index-set.ts";
+import { countIndexes, indexesOf, indexesOutside } from "../../model/index-set.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { specBy, wayFromSpot } from "../../model/job/alternatives.ts";
 import { memberId, type JobArray } from "../../model/job/job-array.ts";
@@ -31,7 +31,7 @@ import { enterJob, moveJob } from "../transition.ts";
 import { nameJob, whyNotNew } from "./resources.ts";
 
 /** One command may cancel them all, each with a record of its own. */
-const AFTERCORR_TASKS_MAX = 10_000;
+const AFTERCORR_TASKS_MAX = 2_500;
 
 /** The same request id always names the same job or array, even long after that has ended. */
 export function submitJob(state: State, command: SubmitJob): ApplyResult {
@@ -87,7 +87,23 @@ export function whySourceIsBroken(
     return `aftercorr is for the tasks of an array; to wait for all of job ${ofTasks.job}, use afterok:${ofTasks.job}`;
   if (ofTasks !== undefined && countIndexes(array?.indexes ?? []) > AFTERCORR_TASKS_MAX)
     return `an array with aftercorr has at most ${AFTERCORR_TASKS_MAX} tasks; submit it in parts`;
-  return brokenDependency(view, spec) ?? missingSource(view, spec, now);
+  return (
+    brokenDependency(view, spec) ?? missingCounterpart(view, spec, array) ?? missingSource(view, spec, now)
+  );
+}
+
+function missingCounterpart(
+  view: StateView,
+  { after = [], inputsFrom }: JobSpec,
+  array?: ArrayShape,
+): string | null {
+  for (const { rule, job } of after) {
+    if (rule !== "aftercorr" || inputsFrom?.includes(job) !== true) continue;
+    const [index] = indexesOutside(array?.indexes ?? [], [view.array(job)?.indexes ?? []]);
+    if (index !== undefined)
+      return `task ${index} has no inputs, because job ${job} has no task ${index}; give both arrays the same indexes`;
+  }
+  return null;
 }
 
 /** A queued job is cancelled at once, and an active job once its attempt is proven gone. */
