@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { SaversEnd } from "../../../scheduler/model/job/savers.ts";
-import { checkSharedSave } from "./shared-save.ts";
+import { checkSharedSave, findOwnMatch } from "./shared-save.ts";
 
 /** The attempt began at 1 s, and was stopped at 5 s. Files have their times in seconds. */
 function check(
@@ -45,4 +45,13 @@ it.each<[string, string, SaversEnd, Record<string, number>, object, number?]>([
 it("warns of a named file that a handler's exit has left short", () => {
   const named = { savedAt: 3_000, statusPaths: [], namedBytes: 2e6 };
   expect(check("exited", { "last.pt": 6 }, { checkpointMark: "last.pt" }, 0, named)).toBe("last.pt");
+});
+
+it.each([
+  ["200/model.pt", "300/model.pt", "200/model.pt"],
+  ["teacher/last.pt", "student/last.pt", "student/last.pt"],
+])("after %s and a shorter %s, a crashed job resumes from %s", (first, second, expected) => {
+  const entry = { spec: { checkpointMark: "*/*.pt" }, attempt: { placedAt: 0 } };
+  const listing = [first, second].map((path, nth) => ({ path, size: 9e6 / (nth + 1), ctimeMs: nth + 1 }));
+  expect(findOwnMatch(entry as never, listing as never)).toBe(expected);
 });

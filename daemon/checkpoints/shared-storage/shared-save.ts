@@ -90,8 +90,13 @@ export function findOwnMatch(
   if (newest === undefined) return named?.path;
   const hasSettled = newest.path === named?.path && newest.size === named.namedBytes;
   if (hasSettled) return (looksCutOff(newest, older) ? older : newest)?.path;
-  const bytesBefore = older?.size ?? named?.namedBytes;
-  const isCut = mayBeCut(entry, newest, bytesBefore) || isShort(newest.size, bytesBefore);
+  // Within one attempt, a folder that is a bare number is a step too.
+  const asStep = ({ path, size }: ListedFile) => ({
+    path: path.replaceAll(/(?<=^|\/)\d+\//g, "step$&"),
+    size,
+  });
+  const isCut =
+    mayBeCut(entry, newest, named?.namedBytes) || looksCutOff(asStep(newest), older && asStep(older));
   return (isCut ? (older ?? named) : newest)?.path;
 }
 
