@@ -90,7 +90,8 @@ interface ChangeJobRequest__Output {
    */
   'requestId': (string);
   /**
-   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is an `update`
+   * that an older leader refuses, where it would leave out `at_once`, `variables` and `after`.
    */
   'action': (string);
   /**

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { ChangeJobRequest } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
+import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 
 /** New values for a job. An absent one stays. */
@@ -62,20 +63,34 @@ export function changeCalls(connection: Connection): ChangeCalls {
     { requestId = randomUUID(), onRemark }: Parameters<ChangeCalls["requeueJob"]>[1] = {},
     values: ChangeJobRequest = {},
   ): Promise<void> => {
-    const { remark } = await connection.unary("changeJob", { ...values, jobId, requestId, action });
+    const { remark } = await connection
+      .unary("changeJob", { ...values, jobId, requestId, action })
+      .catch((error: unknown) => {
+        if (action !== "edit" || !(error instanceof ApiError) || !error.message.includes("action must be"))
+          throw error;
+        throw new ApiError(
+          "UNIMPLEMENTED",
+          "the leader is too old for this change, so nothing was changed: gpumesh mesh upgrade",
+        );
+      });
     if (remark) onRemark?.(remark);
   };
   return {
     holdJob: (id, options) => change("hold", id, options),
     releaseJob: (id, options) => change("release", id, options),
     updateJob: (id, { priority, atOnce, env = [], unset = [], after, ...others }, options) =>
-      change("update", id, options, {
-        ...others,
-        ...(priority !== undefined && { priority: String(priority) }),
-        ...(atOnce !== undefined && { atOnce: String(atOnce) }),
-        ...(env.length + unset.length > 0 && { variables: { set: [...env], unset: [...unset] } }),
-        ...(after && { after: after.join() || "none" }),
-      }),
+      change(
+        [atOnce, after, ...env, ...unset].some((one) => one !== undefined) ? "edit" : "update",
+        id,
+        options,
+        {
+          ...others,
+          ...(priority !== undefined && { priority: String(priority) }),
+          ...(atOnce !== undefined && { atOnce: String(atOnce) }),
+          ...(env.length + unset.length > 0 && { variables: { set: [...env], unset: [...unset] } }),
+          ...(after && { after: after.join() || "none" }),
+        },
+      ),
     exportJob: (jobId, to = {}, { requestId = randomUUID(), secrets = {} } = {}) =>
       connection.unary("exportJob", { jobId, requestId, export: to, secrets }),
     requeueJob: (id, options) => change(options?.hold ? "requeueHold" : "requeue", id, options),

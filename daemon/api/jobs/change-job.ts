@@ -77,7 +77,7 @@ function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "
 
 async function admitChange(context: ApiContext, request: Request, by: Principal): Promise<AdmittedChange> {
   const { action, priority, time, name, pool, begin, atOnce, after, variables } = request;
-  if (action === "update") return admitUpdate(context, request, by);
+  if (action === "update" || action === "edit") return admitUpdate(context, request, by);
   if ((priority ?? time ?? name ?? pool ?? begin ?? atOnce ?? after ?? variables ?? undefined) !== undefined)
     throw new CallError(
       status.INVALID_ARGUMENT,

@@ -13,7 +13,8 @@ export interface ChangeJobRequest {
    */
   'requestId'?: (string);
   /**
-   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is an `update`
+   * that an older leader refuses, where it would leave out `at_once`, `variables` and `after`.
    */
   'action'?: (string);
   /**
@@ -68,7 +69,8 @@ export interface ChangeJobRequest__Output {
    */
   'requestId': (string);
   /**
-   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step.
+   * `hold`, `release`, `update`, `requeue`, or `requeueHold` for a requeue and a hold in one step. `edit` is an `update`
+   * that an older leader refuses, where it would leave out `at_once`, `variables` and `after`.
    */
   'action': (string);
   /**
