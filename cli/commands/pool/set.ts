@@ -71,7 +71,6 @@ function describeOutcome(
     return file === undefined
       ? `${done}.`
       : `${done}. It replaces all earlier settings; the leader did not say which ones were removed.`;
-  const removed = changes.filter(({ after }) => after === undefined);
   const lines = [
     changes.length === 0 ? `The settings of pool ${pool} are unchanged.` : `${done}:`,
     ...changes.map((change) => `  ${describeChange(change)}`),
@@ -79,10 +78,10 @@ function describeOutcome(
   for (const path of set.flatMap((pair) => /^([^=]+)=null$/.exec(pair)?.[1] ?? []))
     if (!changes.some((change) => `${change.path.join(".")}.`.startsWith(`${path}.`)))
       lines.push(`warning: it had no setting ${path}. To see its settings: gpumesh pool show ${pool} --file`);
-  if (file !== undefined && removed.length > 0)
+  if (file !== undefined && changes.some(({ after }) => after === undefined))
     lines.push(
-      "warning: a pool file replaces all settings. To put back the removed ones:",
-      `  gpumesh pool set ${pool} ${removed.map((change) => `--set ${shellWord(writeSetting(change))}`).join(" ")}`,
+      "warning: a pool file replaces all settings. To undo this change:",
+      `  gpumesh pool set ${pool} ${changes.map((change) => `--set ${shellWord(writeSetting(change))}`).join(" ")}`,
     );
   return lines.join("\n");
 }
@@ -91,7 +90,7 @@ function describeOutcome(
 function writeSetting({ path, before }: SettingChange): string {
   const odd = path.findIndex((name) => !/^[\w-]+$/.test(name));
   const plain = odd < 0 ? path : path.slice(0, odd);
-  const value = path.slice(plain.length).reduceRight((inner, name) => ({ [name]: inner }), before);
+  const value = path.slice(plain.length).reduceRight((inner, name) => ({ [name]: inner }), before ?? null);
   const isWord = typeof value === "string" && /^(?!(?:null|true|false)$)\d*[a-z/][\w/:.-]*$/.test(value);
   return `${plain.join(".")}=${isWord ? value : JSON.stringify(value)}`;
 }
