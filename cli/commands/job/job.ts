@@ -141,7 +141,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
   bind<ChoiceFlags & { readonly now?: true }>(addChoice(command), (cli, options, words) =>
     answerForJobs(cli, options, words, {
       changes: true,
-      ask: async (mesh, id) => {
+      ask: async (mesh, id, typed) => {
         let progress = "is being cancelled";
         await mesh.cancel(id, {
           ...options,
@@ -149,7 +149,7 @@ function addCancelCommand(group: Command, bind: Bind): void {
           onRemark: (text) => note(cli, text),
           onTooLate: (text) => void (progress = text),
         });
-        const text = `job ${id} ${progress}; to wait for its end: gpumesh job wait ${id}\n`;
+        const text = `job ${typed} ${progress}; to wait for its end: gpumesh job wait ${typed}\n`;
         return { document: { jobId: id }, text: () => text };
       },
     }),

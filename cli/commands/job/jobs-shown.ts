@@ -18,7 +18,8 @@ export function jobsShown({ limit, output }: GlobalOptions & { readonly limit?: 
 }
 
 /** Says how many jobs were left out, and how to see them. */
-export function noteMore(cli: Cli, more: number): void {
+export function noteMore(cli: Cli, more: number, unended = 0): void {
+  const ofThem = unended > 0 ? `, ${unended} of them not ended` : "";
   if (more > 0)
-    note(cli, `${more} older ${more === 1 ? "entry is" : "entries are"} not shown: add --limit all`);
+    note(cli, `${more} older ${more === 1 ? "entry is" : "entries are"} not shown${ofThem}: add --limit all`);
 }

@@ -1,6 +1,9 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { TestBench } from "../../cli.fixture.ts";
+import type { Cli } from "../../cli.ts";
+import type { Mesh } from "../../client/client.ts";
 import { job } from "../../client/test-mesh.fixture.ts";
+import { showJobs } from "./list.ts";
 
 const bench = new TestBench();
 beforeEach(async () => {
@@ -15,6 +18,8 @@ afterEach(() => bench.end());
 it.each([
   [["--name", "fit", "--name", "score"], "fit,score"],
   [["--user", "u0", "--user", "u2"], "fit,plot"],
+  [["--name", "*t"], "fit,plot"],
+  [["--name", "?it", "--name", "score"], "fit,score"],
   [["--since", "7d ago"], "fit,score,plot"],
 ])("ps %j lists %s", async (words, names) => {
   const { stdout, stderr } = await bench.run(["ps", ...words]);
@@ -31,4 +36,42 @@ it.each([
     exitCode: 0,
     stderr: expect.stringMatching(warning),
   });
+});
+
+it.each([
+  [[], 2, 32, "10 older entries are not shown: add --limit all\n"],
+  [[], 105, 130, "15 older entries are not shown, 5 of them not ended: add --limit all\n"],
+  [["--limit", "30"], 2, 30, "12 older entries are not shown: add --limit all\n"],
+  [["--state", "succeeded"], 2, 30, "10 older entries are not shown: add --limit all\n"],
+])("ps %j with %d queued jobs behind 40 ended ones has %d rows", async (words, queued, rows, more) => {
+  const all = Array.from({ length: 40 + queued }, (_, nth) =>
+    job({ id: 200 - nth, state: nth < 40 ? "succeeded" : "queued" }),
+  );
+  await bench.stopServer();
+  await bench.serve({
+    ListJobs: ({ request: { states, limit } }, reply) => {
+      const jobs = all.filter(({ state }) => states.length === 0 || states.includes(state));
+      reply(null, { jobs: jobs.slice(0, limit), more: Math.max(0, jobs.length - limit) });
+    },
+  });
+  const { stdout, stderr } = await bench.run(["ps", ...words]);
+  expect([stdout.match(/^\d+/gm)?.length, stderr]).toEqual([rows, more]);
+});
+
+it("a terminal's table has the old running job among those that match a pattern", async () => {
+  const rows = ["exp-c", "other", "exp-b", "exp-a", "other"].map((name, nth) => ({
+    ...job({ id: 5 - nth, name, state: nth < 3 ? "succeeded" : "running" }),
+    kind: "job",
+    user: "ada",
+    command: "ls",
+    elapsedMs: 0,
+  }));
+  const searchJobs = async ({ states }: { states: readonly string[] }) => {
+    const jobs = rows.filter(({ state }) => states.length === 0 || states.includes(state));
+    return { jobs, total: jobs.length };
+  };
+  const terminal = { stdout: { columns: 200 } } as Pick<Cli, "stdout">;
+  const asked = { limit: 1, filter: { names: ["exp-*"] } };
+  const { text, more } = await showJobs(terminal, { searchJobs } as unknown as Mesh, asked, 200, true);
+  expect([text.match(/USER|exp-.|other/g), more]).toEqual([["USER", "exp-c", "exp-a"], 1]);
 });

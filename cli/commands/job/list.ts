@@ -9,7 +9,8 @@ import { EXIT } from "../../exit-code.ts";
 import { jsonDocument } from "../../output/json.ts";
 import { live } from "../../output/live.ts";
 import { beginOf } from "../time-flags.ts";
-import { STATES, type ChoiceFlags } from "./choice/chosen-jobs.ts";
+import { STATES, UNENDED, type ChoiceFlags } from "./choice/chosen-jobs.ts";
+import { isNamePattern, matchNames } from "./choice/job-words.ts";
 import { jobTable, summaryTable } from "./job-table.ts";
 import { jobsShown, LIMIT_OPTION, noteMore } from "./jobs-shown.ts";
 
@@ -25,15 +26,21 @@ interface ListFlags extends Pick<ChoiceFlags, "state"> {
 
 /** One reply of SearchJobs has at most so many. */
 const ROWS_MAX = 1_000;
+/** Without `--limit`, a table has up to so many jobs that have not ended, however old they are. */
+const UNENDED_ROWS_MAX = 100;
 
 /** `gpumesh job list` */
 export function addListCommand(group: Command, bind: Bind, name = "list"): void {
   const command = group
     .command(name)
-    .description("jobs, the newest first")
+    .description("jobs, the newest first; without --limit, the table also has older ones that have not ended")
     .addOption(new Option("--state <states...>", "only jobs in these states").choices(STATES))
     .option("--user <name>", "only the jobs of this user, or me; may be given again", collect)
-    .option("--name <name>", "only the jobs of this name; may be given again", collect)
+    .option(
+      "--name <name>",
+      "only the jobs of this name, which may hold * and ?; may be given again",
+      collect,
+    )
     .option("--since <time>", "leave out jobs that ended before: 7d ago, or 2026-12-24")
     .option("--search <text>", "only jobs with this text in their command, in any case")
     .option("--array <id>", "the tasks of this array")
@@ -56,16 +63,16 @@ export function addListCommand(group: Command, bind: Bind, name = "list"): void 
         array,
         ...(Object.keys(filter).length > 0 && { filter }),
       };
+      const show = (width: number) => showJobs(cli, mesh, asked, width, options.limit === undefined);
       if (options.output === "json") {
         const list = await listJobs(mesh, asked);
         await print(cli, jsonDocument(list));
         noteMore(cli, list.more);
-      } else if (options.watch === true)
-        await live(cli, async (width) => (await showJobs(cli, mesh, asked, width)).text);
+      } else if (options.watch === true) await live(cli, async (width) => (await show(width)).text);
       else {
-        const { text, more } = await showJobs(cli, mesh, asked, terminalWidth(cli));
+        const { text, more, moreUnended } = await show(terminalWidth(cli));
         await print(cli, text);
-        noteMore(cli, more);
+        noteMore(cli, more, moreUnended);
       }
       return EXIT.ok;
     });
@@ -78,23 +85,64 @@ export async function showJobs(
   mesh: Mesh,
   asked: JobsOptions,
   width: number,
-): Promise<{ readonly text: string; readonly more: number }> {
+  addsUnended = false,
+): Promise<{ readonly text: string; readonly more: number; readonly moreUnended: number }> {
+  const { states = [] } = asked;
+  const unended = UNENDED.filter((state) => states.length === 0 || states.includes(state));
+  const second = addsUnended && unended.length > 0 && { ...asked, states: unended, limit: UNENDED_ROWS_MAX };
   const summaries = stdout.columns === undefined ? null : await summarizeJobs(mesh, asked);
-  if (summaries !== null) return { text: summaryTable(summaries.jobs, width), more: summaries.more };
-  const { jobs, more } = await listJobs(mesh, asked);
-  return { text: jobTable(jobs, Date.now(), width), more };
+  if (summaries !== null) {
+    const others = second && summaries.more > 0 ? await summarizeJobs(mesh, second) : null;
+    const { jobs, ...counts } = withOlder(summaries, others);
+    return { text: summaryTable(jobs, width), ...counts };
+  }
+  const list = await listJobs(mesh, asked);
+  const { jobs, ...counts } = withOlder(list, second && list.more > 0 ? await listJobs(mesh, second) : null);
+  return { text: jobTable(jobs, Date.now(), width), ...counts };
+}
+
+interface Rows<Row> {
+  readonly jobs: readonly Row[];
+  readonly more: number;
+}
+
+/** The newest jobs, and after them the older ones of `unended`. */
+function withOlder<Row extends Pick<Job, "id">>(newest: Rows<Row>, unended: Rows<Row> | null) {
+  const oldest = newest.jobs.at(-1)?.id ?? 0;
+  const older = unended?.jobs.filter(({ id }) => id < oldest) ?? [];
+  return {
+    jobs: [...newest.jobs, ...older],
+    more: newest.more - older.length,
+    moreUnended: unended?.more ?? 0,
+  };
+}
+
+/** The mesh compares whole names, so for a pattern the client filters the list. Null if there is no pattern. */
+function splitPatterns({ names = [], ...filter }: NonNullable<JobsOptions["filter"]> = {}) {
+  return names.some(isNamePattern) ? { filter, matches: matchNames(names) } : null;
 }
 
 async function summarizeJobs(
   mesh: Mesh,
   { states = [], limit = Infinity, array = 0, filter = {} }: JobsOptions,
 ) {
+  const byPattern = splitPatterns(filter);
+  const needed = byPattern ? Infinity : limit;
   try {
-    const search = { states: [...states], limit: Math.min(limit, ROWS_MAX), arrayId: array, filter };
-    const { jobs, total } = await mesh.searchJobs(search);
+    const { jobs, total } = await mesh.searchJobs({
+      states: [...states],
+      limit: Math.min(needed, ROWS_MAX),
+      arrayId: array,
+      filter: byPattern?.filter ?? filter,
+    });
     const isWhole =
-      jobs.length === Math.min(limit, total) && jobs.every(({ command }) => command !== undefined);
-    return isWhole ? { jobs, more: total - jobs.length } : null;
+      jobs.length === Math.min(needed, total) && jobs.every(({ command }) => command !== undefined);
+    if (!isWhole) return null;
+    if (byPattern === null) return { jobs, more: total - jobs.length };
+    return takeFirst(
+      jobs.filter(({ name }) => byPattern.matches(name)),
+      limit,
+    );
   } catch (error) {
     if (hasErrorCode(error, "UNIMPLEMENTED")) return null;
     throw error;
@@ -104,13 +152,18 @@ async function summarizeJobs(
 /** Older leaders ignore the filter, or a part of it. Then the client reads on, and filters by itself. */
 async function listJobs(mesh: Mesh, asked: JobsOptions): Promise<JobList> {
   const { limit = Infinity, filter: { users, names, sinceMs = 0, command = "" } = {} } = asked;
+  const byPattern = splitPatterns(asked.filter);
   const passes = (job: Job): boolean =>
     (users?.includes(job.submittedBy) ?? true) &&
-    (names?.includes(job.name) ?? true) &&
+    (byPattern?.matches(job.name) ?? names?.includes(job.name) ?? true) &&
     (job.endedAtMs || Infinity) >= sinceMs &&
     foldCommand(job.invocation?.command ?? "").includes(foldText(command));
-  const list = await mesh.jobs(asked);
-  if (list.jobs.every(passes)) return list;
-  const jobs = (await mesh.jobs({ ...asked, limit: Infinity })).jobs.filter(passes);
+  const list = byPattern ? null : await mesh.jobs(asked);
+  if (list?.jobs.every(passes)) return list;
+  const all = await mesh.jobs({ ...asked, limit: Infinity, ...(byPattern && { filter: byPattern.filter }) });
+  return takeFirst(all.jobs.filter(passes), limit);
+}
+
+function takeFirst<Row>(jobs: readonly Row[], limit: number) {
   return { jobs: jobs.slice(0, limit), more: Math.max(0, jobs.length - limit) };
 }

@@ -13,6 +13,7 @@ import { another, variablesOfOptions, withCallerValues } from "../submit/common-
 import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { checkOneJob, jobNamed } from "./choice/job-words.ts";
+import { jobName } from "./describe-job.ts";
 
 interface RerunFlags {
   readonly failed?: true;
@@ -79,11 +80,27 @@ export function addRerunCommand(group: Command, bind: Bind): void {
       };
       const submitted = await (options.cancel ? replaceJob(cli, mesh, id, request) : mesh.rerun(id, request));
       noteWarnings(cli, submitted);
-      return submitted.kind === "faults"
-        ? printFaults(cli, options, { jobId: 0, faults: submitted.faults })
-        : leaveRunning(cli, options, mesh, submitted.jobId);
+      if (submitted.kind === "faults")
+        return printFaults(cli, options, { jobId: 0, faults: submitted.faults });
+      const exitCode = await leaveRunning(cli, options, mesh, submitted.jobId);
+      if (options.failed) await noteCancelledTasks(cli, mesh, id, submitted.jobId);
+      return exitCode;
     });
   });
+}
+
+const TASKS_NAMED_MAX = 10;
+
+/** `--failed` repeats the cancelled tasks only of a map or a halted array. The new array then has more than the failed ones. */
+async function noteCancelledTasks(cli: Cli, mesh: Mesh, id: number, newId: number): Promise<void> {
+  const { failed = 0, cancelled = 0 } = (await mesh.job(id)).array?.membersByState ?? {};
+  if (cancelled === 0 || ((await mesh.job(newId)).array?.members ?? 0) > failed) return;
+  const { jobs, more } = await mesh.jobs({ array: id, states: ["cancelled"], limit: TASKS_NAMED_MAX });
+  const next =
+    more > 0
+      ? `to list them for job requeue: gpumesh job list --array ${id} --state cancelled`
+      : `to run ${cancelled === 1 ? "it" : "them"} too: gpumesh job requeue ${jobs.map(jobName).toReversed().join(" ")}`;
+  note(cli, `--failed leaves out ${cancelled} cancelled ${cancelled === 1 ? "task" : "tasks"}; ${next}`);
 }
 
 function listSettings({ set = [], checkpoint, checkpointMark }: RerunFlags): readonly string[] {

@@ -65,6 +65,9 @@ describe("jobs on the command line", () => {
     [["--state", "queued"], [24]],
     [["--state", "queued", "--user", "me"], [24]],
     [["--user", "bob"], [25]],
+    [["*a*"], [24, 22]],
+    [["tr?in"], [24, 22]],
+    [["rai*"], []],
   ])("are ended by number, range, state and user: cancel %j", async (words, expected) => {
     const cancelled = await serveJobs();
     const ran = await gpumesh("cancel", ...words);
@@ -118,6 +121,7 @@ describe("jobs on the command line", () => {
       ["show", "12", "--state", "queued"],
       "cannot combine job 12 with --state or --user: give either jobs or filters",
     ],
+    [["logs", "tr*"], "tr* names several jobs, but this command takes one: give one number"],
     [["cancel", "25-20"], "25-20: give the lower number first"],
     [["logs", "20-25"], "20-25 names several jobs, but this command takes one: give one number"],
   ])("are refused before anything is asked: %j", async (words, message) => {

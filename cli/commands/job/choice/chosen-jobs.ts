@@ -3,8 +3,9 @@ import type { Job, Mesh } from "../../../client/client.ts";
 import { note, present, print, withMesh, type Cli, type GlobalOptions } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { jsonDocument } from "../../../output/json.ts";
+import { jobName } from "../describe-job.ts";
 import { jobTable } from "../job-table.ts";
-import { jobNamed, jobsInRange, jobsOfUser, jobWord } from "./job-words.ts";
+import { jobNamed, jobsInRange, jobsOfUser, jobWord, matchNames } from "./job-words.ts";
 
 export const UNENDED = ["queued", "starting", "running", "terminating"] as const;
 export const STATES = [...UNENDED, "succeeded", "failed", "cancelled"] as const;
@@ -17,7 +18,10 @@ export interface ChoiceFlags {
 /** Lets a command take one job or several. */
 export function addChoice(command: Command): Command {
   return command
-    .argument("[jobs...]", "numbers such as 12, 12_7 or 20-25, or the name of your newest job of that name")
+    .argument(
+      "[jobs...]",
+      "numbers such as 12, 12_7 or 20-25, the name of your newest job of that name, or a pattern such as 'exp-*'",
+    )
     .addOption(
       new Option("--state <states...>", "instead of numbers: your jobs in these states").choices(STATES),
     )
@@ -55,16 +59,14 @@ export async function answerForJobs(
 ): Promise<number> {
   checkChoice(words, options);
   return withMesh(cli, options, async (mesh) => {
-    const ids = await chosenJobs(mesh, words, options, work);
+    const names = await chosenJobs(mesh, words, options, work);
+    const ids = [...names.keys()];
+    const nameOf = (id: number): string => names.get(id) ?? `${id}`;
     const [word = "", ...others] = words;
     const [only] = ids;
     const kind = word === "" || others.length > 0 ? "several" : jobWord(word).kind;
     if (only !== undefined && (kind === "number" || kind === "name")) {
-      const {
-        document,
-        text,
-        exitCode = EXIT.ok,
-      } = await ask(mesh, only, kind === "number" ? word : `${only}`);
+      const { document, text, exitCode = EXIT.ok } = await ask(mesh, only, nameOf(only));
       await present(cli, options, document, text);
       return exitCode;
     }
@@ -74,11 +76,11 @@ export async function answerForJobs(
     for (let at = 0; at < ids.length; at += AT_ONCE_MAX) {
       const asked = ids.slice(at, at + AT_ONCE_MAX).map(async (id) => ({
         id,
-        answer: await ask(mesh, id, `${id}`).catch((error: unknown) => ({ error })),
+        answer: await ask(mesh, id, nameOf(id)).catch((error: unknown) => ({ error })),
       }));
       for (const one of asked) {
         const { id, answer } = await one;
-        if ("error" in answer) note(cli, `job ${id}: ${refusalIn(answer.error)}`);
+        if ("error" in answer) note(cli, `job ${nameOf(id)}: ${refusalIn(answer.error)}`);
         else if (options.output === "json") documents.push({ jobId: id, ...answer.document });
         else await present(cli, options, null, (width) => apart(answer.text(width), id === ids[0]));
         exitCode ||= "error" in answer ? EXIT.failed : (answer.exitCode ?? EXIT.ok);
@@ -115,32 +117,44 @@ function checkChoice(words: readonly string[], { state, user }: ChoiceFlags): vo
     );
 }
 
+/** The numbers of the jobs, each with what the user calls it: `12`, or `12_7`. */
 async function chosenJobs(
   mesh: Mesh,
   words: readonly string[],
   { state, user = "me" }: ChoiceFlags,
   { changes, alsoEnded }: Omit<Work, "ask">,
-): Promise<readonly number[]> {
+): Promise<ReadonlyMap<number, string>> {
   const skipsEnded = changes && !alsoEnded;
   const isMeant = (job: Job): boolean => !skipsEnded || isUnended(job);
   if (words.length === 0) {
     const { jobs } = await jobsOfUser(mesh, user, { states: state ?? (changes ? UNENDED : []) });
-    return jobs.filter(isMeant).map(({ id }) => id);
+    return new Map(jobs.filter(isMeant).map((job) => [job.id, jobName(job)]));
   }
-  const ids = new Set<number>();
+  const names = new Map<number, string>();
   for (const text of words) {
     const word = jobWord(text);
-    if (word.kind === "range") {
-      const jobs = (await jobsInRange(mesh, word)).filter(isMeant);
+    if (word.kind === "range" || word.kind === "pattern") {
+      const isRange = word.kind === "range";
+      const all = await (isRange
+        ? jobsInRange(mesh, word)
+        : jobsMatching(mesh, text, skipsEnded ? UNENDED : []));
+      const jobs = all.filter(isMeant);
+      const none = isRange ? "there is no job" : "you have no job named";
       if (jobs.length === 0)
-        throw new CliError(`there is no job ${text}${skipsEnded ? " that has not ended" : ""}`, EXIT.failed);
-      for (const { id } of jobs) ids.add(id);
+        throw new CliError(`${none} ${text}${skipsEnded ? " that has not ended" : ""}`, EXIT.failed);
+      for (const job of jobs) names.set(job.id, jobName(job));
     } else {
       const only = changes && word.kind === "name" ? await onlyUnended(mesh, text) : null;
-      ids.add(only ?? (await jobNamed(mesh, text)));
+      const id = only ?? (await jobNamed(mesh, text));
+      names.set(id, word.kind === "number" ? text : `${id}`);
     }
   }
-  return [...ids];
+  return names;
+}
+
+async function jobsMatching(mesh: Mesh, pattern: string, states: readonly string[]): Promise<readonly Job[]> {
+  const matches = matchNames([pattern]);
+  return (await jobsOfUser(mesh, "me", { states })).jobs.filter(({ name }) => matches(name));
 }
 
 const isUnended = ({ state }: Job): boolean => UNENDED.some((one) => one === state);

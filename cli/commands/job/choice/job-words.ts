@@ -2,18 +2,32 @@ import { NAME_PATTERN } from "../../../../scheduler/model/text/resource-name.ts"
 import type { Job, JobList, JobsOptions, Mesh, Sweep } from "../../../client/client.ts";
 import { jobNumber } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
+import { parsePattern } from "../../map/pattern.ts";
 
 /** What a word of the command line means. A word of digits, `-` and `_` alone is always made of numbers. */
 type JobWord =
   | { readonly kind: "number"; readonly id: number; readonly member: string | null }
   /** Jobs by their numbers, or tasks of an array by their indexes. */
   | { readonly kind: "range"; readonly array: number | null; readonly first: number; readonly last: number }
-  | { readonly kind: "name" };
+  | { readonly kind: "name" }
+  | { readonly kind: "pattern" };
+
+/** Whether the text is a name with `*` or `?` in it. */
+export function isNamePattern(text: string): boolean {
+  return /^[-\w]*[*?][-\w*?]*$/.test(text);
+}
+
+/** A test for names, from names and patterns. */
+export function matchNames(words: readonly string[]): (name: string) => boolean {
+  const patterns = words.filter(isNamePattern).map(parsePattern);
+  return (name) => words.includes(name) || patterns.some(({ matches }) => matches(name));
+}
 
 /** Throws a usage error for a word that can name no job. */
 export function jobWord(text: string): JobWord {
   if (/[^-\d_]/.test(text)) {
     if (NAME_PATTERN.test(text)) return { kind: "name" };
+    if (isNamePattern(text)) return { kind: "pattern" };
     const wanted = "give its number, e.g. 12, or its name";
     throw new CliError(`${JSON.stringify(text)} is not a job: ${wanted}`, EXIT.usage);
   }
@@ -31,7 +45,8 @@ export function jobWord(text: string): JobWord {
 
 /** Throws a usage error unless the word can name one job. */
 export function checkOneJob(text = ""): void {
-  if (jobWord(text).kind === "range")
+  const { kind } = jobWord(text);
+  if (kind === "range" || kind === "pattern")
     throw new CliError(`${text} names several jobs, but this command takes one: give one number`, EXIT.usage);
 }
 
