@@ -16,6 +16,7 @@ import { CliError, EXIT } from "../../../exit-code.ts";
 import { isCredential, isHiddenInHome, mayBeSecret } from "./credentials.ts";
 import { composedName, FETCHED_MARK } from "./file-names.ts";
 import type { IgnoreFile } from "./ignore-file.ts";
+import { mayHoldInputs } from "./ignored-folders.ts";
 import {
   enter,
   findExclusion,
@@ -68,6 +69,8 @@ export interface Listing {
   readonly files: readonly FolderFile[];
   readonly bytes: number;
   readonly warnings: ReadonlySet<string>;
+  /** Folders that git's rules leave out or empty, that a job might miss, and that no warning names. */
+  readonly ignoredFolders?: readonly string[];
 }
 
 /**
@@ -110,6 +113,7 @@ class FolderWalk {
   readonly #warnings = new Set<string>();
   readonly #counts = { files: 0, folders: 0 };
   readonly #ignoreFiles = new Set<IgnoreFile>();
+  readonly #ignoredFolders: string[] = [];
   #bytes = 0;
 
   constructor(folder: string, options: ListOptions) {
@@ -131,7 +135,12 @@ class FolderWalk {
       if (why !== null) this.#warnings.add(`the command names ${word}, which ${why}`);
     }
     for (const name of this.#options.dataFolders ?? []) this.#warnIfAlsoCode(name);
-    return { files: this.#files, bytes: this.#bytes, warnings: this.#warnings };
+    return {
+      files: this.#files,
+      bytes: this.#bytes,
+      warnings: this.#warnings,
+      ignoredFolders: this.#ignoredFolders,
+    };
   }
 
   #visitFolder(folder: string): void {
@@ -145,6 +154,7 @@ class FolderWalk {
       );
     const shownFolder = folder.slice(this.#root.length);
     const invalidNames = findInvalidNames(folder, entries);
+    const ignored: Dirent[] = [];
     for (const entry of entries) {
       if (this.#bytes > (this.#options.bytesMax ?? Infinity)) return;
       const name = composedName(entry.name);
@@ -153,7 +163,10 @@ class FolderWalk {
       // A sum of strings would keep its two halves in memory.
       const shown = [shownFolder, name].join("");
       if (this.#options.without?.has(shown) === true || this.#isData(path)) continue;
-      if (this.#isIgnored(rules, entry.isDirectory() ? `${path}/` : path)) continue;
+      if (this.#isIgnored(rules, entry.isDirectory() ? `${path}/` : path)) {
+        ignored.push(entry);
+        continue;
+      }
       if (entry.isDirectory() && this.#isFetched(path)) continue;
       if (mayBeSecret(name) && this.#isSecret(path)) continue;
       if (this.#options.envFiles?.includes(entry.isSymbolicLink() ? resolveLinks(path) : path) === true)
@@ -166,12 +179,30 @@ class FolderWalk {
       const found = lstatSync(path, { throwIfNoEntry: false });
       if (found !== undefined) this.#visit(path, found, rules, shown);
     }
+    if (ignored.length > 0 && rules.usesGit) this.#recordIgnored(folder, ignored, this.#files.slice(before));
     if (folder === this.#root) return;
     this.#count("folders");
     // A data set may have a folder for each file.
     if (this.#options.isDataSet === true) this.#rules.delete(folder);
     if (this.#files.length === before && rules.inherited === null)
       this.#files.push({ type: "directory", path: this.#shown(folder), size: 0, mode: 0o755 });
+  }
+
+  /** Records the folder if only hidden files such as `.gitkeep` are sent of it, and otherwise its ignored subfolders. */
+  #recordIgnored(folder: string, ignored: readonly Dirent[], sent: readonly FolderFile[]): void {
+    const isByGit = (entry: Dirent): boolean =>
+      findExclusion(
+        this.#rulesIn(folder),
+        folder + composedName(entry.name) + (entry.isDirectory() ? "/" : ""),
+      )?.byGit === true;
+    const isEmptied =
+      folder !== this.#root &&
+      sent.every(({ type, path }) => type === "directory" || basename(path).startsWith("."));
+    const subfolders = ignored.filter((entry) => !entry.isFile() && isByGit(entry));
+    const paths = isEmptied && ignored.some(isByGit) ? [folder] : subfolders.map(({ name }) => folder + name);
+    for (const path of paths)
+      if (!/(?:^|\/)\./.test(this.#shown(path)) && !this.#isNamed(path) && mayHoldInputs(path))
+        this.#ignoredFolders.push(this.#shown(path));
   }
 
   #add(file: FolderFile): void {

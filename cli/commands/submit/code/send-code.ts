@@ -41,6 +41,7 @@ export async function prepareCode(
 ): Promise<PendingUpload> {
   requireOwnProcess(cli);
   const { storeFolder } = await import("./legacy/store-tar.ts");
+  const { describeIgnored } = await import("./ignored-folders.ts");
   const { listWithProgress, storeTree } = await import("./store-folder.ts");
   const listing = listWithProgress(cli, folder, {
     followLinks,
@@ -50,7 +51,7 @@ export async function prepareCode(
     except: environment && realpathSync(environment),
     bytesMax: BYTES_MAX,
   });
-  const { files, bytes } = listing;
+  const { files, bytes, ignoredFolders = [] } = listing;
   if (bytes > BYTES_MAX) throw tooLarge(folder, files);
   const savesInCopy = checkpoint !== undefined && locatePath(checkpoint) === "workingDirectory";
   if (savesInCopy && resumeFrom !== undefined && (await lacksFileList(mesh, resumeFrom)))
@@ -63,6 +64,8 @@ export async function prepareCode(
       cli,
       `the job runs on a copy of ${folder} (${amount}): ${sent ?? "nothing has changed since it was last sent"}`,
     );
+    const lacked = ignoredFolders.filter((path) => join(path, "/") !== join(checkpoint ?? "", "/"));
+    if (lacked.length > 0) note(cli, describeIgnored(lacked));
     if (
       checkpoint !== undefined &&
       files.some(({ type, path }) => type !== "directory" && path.startsWith(join(checkpoint, "/")))
