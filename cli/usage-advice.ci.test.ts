@@ -169,7 +169,7 @@ it.each([
   ["run --gpsu 1 ls", "Did you mean --gpus?"],
   ["run --checkpoint-ex a ls", "Did you mean --checkpoint-exclude?"],
   ["run --gpus A100:8 ls", "Use --gpu A100:4"],
-  ["run --set stopGrace --secret A=hush ls", "Use --secret HF_TOKEN; it takes the value from"],
+  ["run --set stopGrace --secret A=hush ls", "--secret takes only a variable's name"],
   ["run -o out.log ls", "gpumesh job logs"],
   ["shell --array 0-3", "--set array="],
   ["job update 12 TimeLimit=2:00:00", "Use --time +2h"],

@@ -308,7 +308,7 @@ function uniqueNames(job: DocumentView, report: Report): void {
   }
   const variables = new Map<string, string>();
   for (const name of ["environmentVariables", "secrets"]) {
-    for (const [index, entry] of job.list(name).entries()) {
+    for (const [index, entry] of job.list(name, name === "secrets" ? "name" : undefined).entries()) {
       once(variables, entry?.text("name") ?? "", entry?.text("name"), `${name}[${index}].name`, report);
     }
     const byName = job.object(name);

@@ -3,7 +3,7 @@ import { volumePasswordsOf, type GivenVolumes } from "./volumes/volumes.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 
 type Given = NativeProperties["secrets"];
-type GivenSecret = Extract<Given, readonly unknown[]>[number];
+type GivenSecret = Exclude<Extract<Given, readonly unknown[]>[number], string>;
 type GivenSettings = NonNullable<NativeProperties["containerSettings"]>;
 
 /** A secret without its value, so that it may be shown. */
@@ -65,7 +65,8 @@ function referenceTo(
 }
 
 function listOf(given: Given): readonly GivenSecret[] {
-  if (given === undefined || Array.isArray(given)) return given ?? [];
+  if (given === undefined) return [];
+  if (Array.isArray(given)) return given.map((one) => (typeof one === "string" ? { name: one } : one));
   return Object.entries(given).map(([name, value]) => {
     if (value === null) return { name };
     return typeof value === "string" ? { name, value } : { name, ...value };

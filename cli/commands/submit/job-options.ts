@@ -156,7 +156,7 @@ export const JOB_OPTIONS: readonly JobOption[] = [
     help: "an environment variable with a hidden value, from your environment or the mesh's secrets; may be repeated",
     heading: "Code and environment",
     sets: ["secrets"],
-    parse: another,
+    parse: addSecret,
   },
 ];
 
@@ -211,6 +211,15 @@ export function jobProperties(flags: JobFlags): Readonly<Record<string, unknown>
     secrets: flags.secret?.map((name) => ({ name })),
   };
   return Object.fromEntries(Object.entries(properties).filter(([, value]) => value !== undefined));
+}
+
+/** Any part of a wrong word may be the value, so the message repeats none. */
+function addSecret(word: string, earlier?: readonly string[]): readonly string[] {
+  if (/^[A-Za-z_]\w*$/.test(word)) return another(word, earlier);
+  throw new CliError(
+    "--secret takes only a variable's name, and no value: export NAME=VALUE, then give --secret NAME",
+    EXIT.usage,
+  );
 }
 
 function addNodes(list: string, earlier: readonly string[] = []): readonly string[] {

@@ -10,7 +10,7 @@ import {
   type CommonFlags,
   type ResumeFlags,
 } from "./common-options.ts";
-import { hasRequest, withRequest, type RequestFlags } from "./request-options.ts";
+import { hasRequest, leaveOut, withRequest, type RequestFlags } from "./request-options.ts";
 import { withSettings } from "./settings.ts";
 
 /**
@@ -71,10 +71,7 @@ export async function withDefaultVariables(
 /** The names in a job file's variables or secrets, which are a list or a map. */
 export function listVariableNames(given: unknown): readonly unknown[] {
   if (isObject(given)) return Object.keys(given);
-  return [given]
-    .flat()
-    .filter(isObject)
-    .map(({ name }) => name);
+  return [given].flat().flatMap((one: unknown) => (isObject(one) ? one["name"] : (one ?? [])));
 }
 
 function changed(written: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {
@@ -85,6 +82,10 @@ function changed(written: Entries, properties: Entries, variables: readonly Name
     ...(setsPriority && { priority: undefined, schedulingPriority: undefined }),
     ...properties,
     environmentVariables: withVariables(job["environmentVariables"], variables),
+    secrets: leaveOut(
+      job["secrets"],
+      variables.map(({ name }) => name),
+    ),
   };
 }
 

@@ -61,9 +61,9 @@ function withSecrets(given: unknown, names: readonly string[] | undefined): unkn
 }
 
 /** Variables or secrets without those of these names. */
-function leaveOut(given: unknown, names: readonly string[]): unknown {
+export function leaveOut(given: unknown, names: readonly string[]): unknown {
   if (isObject(given))
     return Object.fromEntries(Object.entries(given).filter(([name]) => !names.includes(name)));
   if (!Array.isArray(given)) return given;
-  return given.filter((one) => !isObject(one) || !names.includes(String(one["name"])));
+  return given.filter((one) => !names.includes(String(isObject(one) ? one["name"] : one)));
 }

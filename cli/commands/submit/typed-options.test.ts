@@ -21,7 +21,7 @@ describe("a fault in the value of an option", () => {
     ["--time", "soon"],
     ["--time", ""],
     ["--env", "A-B=1"],
-    ["--secret", "A-B"],
+    ["--secret", "GPUMESH_X"],
   ];
   const ofRun = [
     ["--nodes", "0"],

@@ -84,7 +84,7 @@ const JOB: readonly Counterpart[] = [
   { sky: "--env", skyFile: "envs", dstack: "env", hq: "--env", others: "environment, variables, env-vars", option: "--env NAME=VALUE", field: "env.NAME=VALUE" },
   { slurm: "--export", option: "--env NAME=VALUE", field: "env.NAME=VALUE", note: "our --export names a bucket", theirValue: /^(?:ALL|NONE|[A-Z_]\w*(?:[=,]|$))/ },
   { slurm: "--export-file", sky: "--env-file, --secret-file", others: "dotenv", option: "--env-file .env" },
-  { sky: "--secret", skyFile: "secrets", option: "--secret HF_TOKEN", field: 'secrets=[{"name":"HF_TOKEN"}]', note: "it takes the value from your environment, or from gpumesh secret set", theirValue: /=/ },
+  { sky: "--secret", skyFile: "secrets", option: "--secret HF_TOKEN", field: 'secrets=["HF_TOKEN"]', note: "it takes the value from your environment, or from gpumesh secret set" },
   { slurm: "--chdir, -D", sky: "--workdir", skyFile: "workdir", dstack: "working_dir", hq: "--cwd", others: "directory, dir", option: "--workdir /data/project", field: "workdir=/data/project", note: "a relative folder is uploaded" },
   { dstack: "files, repos", others: "code, upload", option: "--upload", field: "workdir=.", note: "uploads your working directory" },
   { skyFile: "file_mounts", others: "dataset, datasets, inputs", option: "--data ./images", field: 'data=[{"name":"images"}]', note: "for buckets, use volumes" },

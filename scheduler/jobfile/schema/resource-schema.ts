@@ -18,7 +18,7 @@ import {
 
 const resourceId = record({ id: filledText("a resource id, or only its last segment") });
 
-const environmentName = z
+export const environmentName = z
   .string(environmentNameMessage())
   .max(256, environmentNameMessage())
   .regex(/^(?!GPUMESH_|AZ_BATCH|CUDA_VISIBLE_DEVICES$)[A-Za-z_][A-Za-z0-9_]*$/, environmentNameMessage());
@@ -56,12 +56,17 @@ const secret = {
 export const secretList = list(record(secret));
 export const nativeSecrets = z.union(
   [
-    list(record({ ...secret, ...secretByName })),
+    list(
+      z.union(
+        [record({ ...secret, ...secretByName }), environmentName],
+        "a variable's name, or {name, value}",
+      ),
+    ),
     z
       .record(environmentName, z.union([value, z.null(), record(secretByName)], "text, nothing, or {secret}"))
       .refine((map) => Object.keys(map).length <= VARIABLES_MAX, `at most ${VARIABLES_MAX} secrets`),
   ],
-  "a list of {name, value} or a map of names to values",
+  "a list of names or of {name, value}, or a map of names to values",
 );
 
 /** The id becomes the end of a variable's name. */

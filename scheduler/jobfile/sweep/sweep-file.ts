@@ -290,7 +290,9 @@ export function parseSweepFile(
     rules: rulesOf(found),
     warnings: [...warnOfSweep(found)],
     hasShorthands: hasShorthands(found.job),
-    hasRunOptions: hasShorthands(found.job, runOptionShape),
+    hasRunOptions:
+      hasShorthands(found.job, runOptionShape) ||
+      [found.job["secrets"]].flat().some((one) => typeof one === "string"),
     trialsToCheck: () =>
       trialsToCheck(
         trials,

@@ -9,8 +9,8 @@ export interface DocumentView {
   number(name: string): number | undefined;
   boolean(name: string): boolean | undefined;
   object(name: string): DocumentView | null;
-  /** Empty when it is no list; an entry is null when it is no object. */
-  list(name: string): readonly (DocumentView | null)[];
+  /** Empty when it is no list; an entry is null when it is no object. With `shortFor`, an entry that is text stands for that property. */
+  list(name: string, shortFor?: string): readonly (DocumentView | null)[];
 }
 
 /** Null when the value is no object. */
@@ -29,6 +29,9 @@ export function documentView(value: unknown): DocumentView | null {
     number: (name) => typed(name, (found) => typeof found === "number"),
     boolean: (name) => typed(name, (found) => typeof found === "boolean"),
     object: (name) => documentView(get(name)),
-    list: (name) => typed(name, (found) => Array.isArray(found))?.map(documentView) ?? [],
+    list: (name, shortFor) =>
+      typed(name, (found) => Array.isArray(found))?.map((entry: unknown) =>
+        documentView(shortFor !== undefined && typeof entry === "string" ? { [shortFor]: entry } : entry),
+      ) ?? [],
   };
 }
