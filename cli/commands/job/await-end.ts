@@ -2,6 +2,7 @@ import type { Job, Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { exitCodeOfJob } from "../../exit-code.ts";
 import { noteLeftOut } from "../submit/code/left-out.ts";
+import { downloadResults, type DownloadFlags } from "../submit/download.ts";
 import { describeEnd } from "./describe-job.ts";
 import { awaitExport, exitCodeOfExport } from "./export-status.ts";
 import { describeWarnings } from "./warnings.ts";
@@ -19,12 +20,17 @@ export async function awaitEnd(
 }
 
 /** For `job submit --wait`. Returns the exit code of the first job that did not succeed. */
-export async function awaitSubmitted(cli: Cli, mesh: Mesh, ids: readonly number[]): Promise<number> {
+export async function awaitSubmitted(
+  cli: Cli,
+  mesh: Mesh,
+  ids: readonly number[],
+  flags: DownloadFlags,
+): Promise<number> {
   let first = 0;
   for (const id of ids) {
     const { job, exitCode } = await awaitEnd(cli, mesh, id);
     note(cli, describeEnd(job));
     first ||= exitCode;
   }
-  return first;
+  return downloadResults(cli, mesh, ids, flags, first);
 }

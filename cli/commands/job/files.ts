@@ -94,11 +94,9 @@ export function addFilesCommand(group: Command, bind: Bind): void {
           EXIT.usage,
         );
       const listing = await listed(cli, mesh, word, options, paths);
-      const to = options.to ?? `job-${word}${options.checkpoint ? "-checkpoint" : ""}`;
-      const saved = await save(cli, mesh, listing, paths, { ...options, to });
-      if (options.to === undefined && saved.paths.length > 0) writeFileSync(join(to, FETCHED_MARK), "");
+      const saved = await getFiles(cli, mesh, `${word}`, listing, paths, options);
       await present(cli, options, saved.paths, () => "");
-      return listing.isWhole && saved.paths.length > 0 && saved.missed.length === 0 ? EXIT.ok : EXIT.failed;
+      return saved.isWhole ? EXIT.ok : EXIT.failed;
     }),
   );
 
@@ -142,6 +140,41 @@ export function addFilesCommand(group: Command, bind: Bind): void {
       return left.signal.aborted ? EXIT.interrupted : EXIT.ok;
     });
   });
+}
+
+/** As `job files get`, but it passes over the paths that the job lacks. `found` has the others. */
+export async function fetchExisting(
+  cli: Cli,
+  mesh: Mesh,
+  id: number,
+  paths: readonly string[],
+  to: string | undefined,
+): Promise<{ readonly found: readonly string[]; readonly isWhole: boolean }> {
+  const listing = await listed(cli, mesh, `${id}`, {}, []);
+  const found = paths
+    .map(toPattern)
+    .filter(({ pattern }) => listing.list.some(({ path }) => pattern.test(path)))
+    .map(({ word }) => word);
+  const { isWhole } =
+    found.length === 0 ? listing : await getFiles(cli, mesh, `${id}`, listing, found, defined({ to }));
+  return { found, isWhole };
+}
+
+async function getFiles(
+  cli: Cli,
+  mesh: Mesh,
+  word: string,
+  listing: Listing,
+  paths: readonly string[],
+  flags: GetFlags,
+) {
+  const to = flags.to ?? `job-${word}${flags.checkpoint ? "-checkpoint" : ""}`;
+  const saved = await save(cli, mesh, listing, paths, { ...flags, to });
+  if (flags.to === undefined && saved.paths.length > 0) writeFileSync(join(to, FETCHED_MARK), "");
+  return {
+    paths: saved.paths,
+    isWhole: listing.isWhole && saved.paths.length > 0 && saved.missed.length === 0,
+  };
 }
 
 async function save(

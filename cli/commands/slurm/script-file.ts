@@ -48,7 +48,7 @@ export function submitScriptFile(
       const { jobId, isInPlace } = await submitScript(cli, mesh, script, flags);
       if (!isInPlace) note(cli, whereOutputIs(jobId, script).join("\n"));
       await leaveRunning(cli, flags, mesh, jobId);
-      return flags.wait ? awaitSubmitted(cli, mesh, [jobId]) : EXIT.ok;
+      return flags.wait ? awaitSubmitted(cli, mesh, [jobId], flags) : EXIT.ok;
     });
   });
 }

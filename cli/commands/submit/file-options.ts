@@ -8,13 +8,14 @@ import {
   type ResumeFlags,
 } from "./common-options.ts";
 import { addOptions, toOption } from "./declare-options.ts";
+import type { DownloadFlags } from "./download.ts";
 import { JOB_OPTIONS, NODES_OPTION, RETRIES_OPTION } from "./job-options.ts";
 import type { UploadFlags } from "./prepare-files.ts";
 import { REQUEST_NAMES, type RequestFlags } from "./request-options.ts";
 
 export const ARRAY_HELP = "one job for each index, e.g. 0-999%50 to run at most 50 at one time";
 
-export interface SubmitFlags extends CommonFlags, ResumeFlags, RequestFlags, UploadFlags {
+export interface SubmitFlags extends CommonFlags, ResumeFlags, RequestFlags, UploadFlags, DownloadFlags {
   readonly array?: string;
   readonly wait?: true;
 }

@@ -6,6 +6,8 @@ import { visibleLines } from "../../output/visible.ts";
 import { awaitSubmitted } from "../job/await-end.ts";
 import { noteEnvironment } from "./environment/python-environment.ts";
 import { withCallerValues } from "./common-options.ts";
+import { addOptions } from "./declare-options.ts";
+import { checkDownload, DOWNLOAD_OPTIONS } from "./download.ts";
 import { addSubmitOptions, ARRAY_HELP, type SubmitFlags } from "./file-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { withLocalFolder, type FileWithFolder } from "./local-folder.ts";
@@ -59,7 +61,9 @@ export function addJobFileCommands(group: Command, bind: Bind): void {
     .option("--array <indexes>", ARRAY_HELP)
     .option("--wait", "wait as job wait does, and exit with its exit code; Ctrl-C leaves the jobs running")
     .option("-f, --file <file>", FILE_HELP);
+  addOptions(submit, DOWNLOAD_OPTIONS);
   bind<FileOption & SubmitFlags>(addSubmitOptions(submit), async (cli, options, words) => {
+    checkDownload(cli, options, options.wait ? null : "add --wait");
     const paths = filesOf(options, words);
     const [only, ...others] = paths;
     if (only === undefined)
@@ -125,7 +129,7 @@ async function submitOne(cli: Cli, typed: GlobalOptions & SubmitFlags, path: str
     noteOddLetter(cli, path, text);
     await noteEnvironment(cli, mesh, submitted.jobId, prepared.pythonEnvironment);
     await leaveRunning(cli, options, mesh, submitted.jobId);
-    return options.wait ? awaitSubmitted(cli, mesh, [submitted.jobId]) : EXIT.ok;
+    return options.wait ? awaitSubmitted(cli, mesh, [submitted.jobId], options) : EXIT.ok;
   });
 }
 
@@ -164,7 +168,7 @@ async function submitSeveral(
     const first = jobs.findIndex((job) => job.pythonEnvironment !== undefined);
     await noteEnvironment(cli, mesh, results[first]?.jobId ?? 0, jobs[first]?.pythonEnvironment);
     const ids = results.map(({ jobId }) => jobId);
-    return options.wait ? awaitSubmitted(cli, mesh, ids) : EXIT.ok;
+    return options.wait ? awaitSubmitted(cli, mesh, ids, options) : EXIT.ok;
   });
 }
 

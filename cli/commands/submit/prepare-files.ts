@@ -26,6 +26,7 @@ export interface UploadFlags {
   readonly upload?: boolean;
   readonly uploadEnv?: true;
   readonly followLinks?: true;
+  readonly download?: readonly string[];
 }
 
 export type Submission = SubmitOptions & { readonly jobFile: string };
@@ -127,7 +128,7 @@ function placeRequest({ cwd }: Cli, file: NativeFile | null, flags: UploadFlags)
     resumeFrom: job.resumeFrom,
     inputsFrom,
     shared: job.shared ?? ((job.nodeCount ?? 1) > 1 && !job.sharedWorkingDirectory ? undefined : false),
-    exports: given(job.export, Boolean),
+    exports: given(flags.download ?? job.export, Boolean),
     inContainer: job.containerSettings !== undefined,
   };
   if (workingDirectory !== undefined && upload !== true)

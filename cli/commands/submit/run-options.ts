@@ -1,6 +1,7 @@
 import { COMMAND_LAUNCHERS } from "../../../scheduler/model/job/toolkit.ts";
 import { RESUME_OPTIONS } from "./common-options.ts";
 import type { JobOption } from "./declare-options.ts";
+import { DOWNLOAD_OPTIONS } from "./download.ts";
 import { ARRAY_HELP } from "./file-options.ts";
 import { JOB_OPTIONS, NODES_OPTION, RETRIES_OPTION } from "./job-options.ts";
 
@@ -50,6 +51,7 @@ export const RUN_OPTIONS: readonly JobOption[] = [
     conflicts: ["nodes", "mpi", "launcher", "array", "param", "detach", "retries", "resumeArgs"],
   },
   ...RESUME_OPTIONS,
+  ...DOWNLOAD_OPTIONS,
   {
     flags: "-d, --detach",
     help: "print the job's number, and do not wait",

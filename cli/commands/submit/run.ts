@@ -38,6 +38,7 @@ import { notePlace, requestFromOptions } from "./code/working-directory.ts";
 import { noteOtherAccount } from "./code/node-folders.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { addOptionsUnderHeadings } from "./declare-options.ts";
+import { checkDownload, downloadResults, type DownloadFlags } from "./download.ts";
 import { RUN_OPTIONS } from "./run-options.ts";
 import { printFaults } from "./print-faults.ts";
 import { jobProperties, type JobFlags } from "./job-options.ts";
@@ -50,7 +51,7 @@ import { prepareSubmission, submitPrepared } from "./submission.ts";
 import { faultsOfOptions } from "./typed-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 
-export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags {
+export interface RunFlags extends JobFlags, ResumeFlags, SweepFlags, DownloadFlags {
   readonly nodes?: string;
   readonly launcher?: CommandLauncher;
   readonly mpi?: true;
@@ -86,6 +87,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
     addOptionsUnderHeadings(command, [...RUN_OPTIONS, ...SWEEP_OPTIONS]),
     async (cli, typed, words) => {
       refuseJobFile(cli, words[0] ?? "");
+      checkDownload(cli, typed, typed.detach ? "remove --detach" : typed.pty ? "remove --pty" : null);
       const implied =
         typed.resumeFrom !== undefined &&
         (await withMesh(cli, typed, (mesh) => resolveResumeFlags(mesh, typed)));
@@ -163,9 +165,9 @@ async function runJob(
   await noteEnvironment(cli, mesh, submitted.jobId, attached.pythonEnvironment);
   noteIdleNodes(cli, job);
   noteSeparateDirectories(cli, withLongSize(job), place);
-  return options.detach === true
-    ? leaveRunning(cli, options, mesh, submitted.jobId)
-    : attend(cli, mesh, submitted.jobId, options.array, options.workdir);
+  if (options.detach === true) return leaveRunning(cli, options, mesh, submitted.jobId);
+  const exitCode = await attend(cli, mesh, submitted.jobId, options.array, options.workdir);
+  return downloadResults(cli, mesh, [submitted.jobId], options, exitCode);
 }
 
 /** The job with `nodeCount` and `gpusPerNode` for the shorthands that `--set` may have given. */

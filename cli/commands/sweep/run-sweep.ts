@@ -4,6 +4,7 @@ import type { Mesh, SweepOptions } from "../../client/client.ts";
 import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { withActivation } from "../submit/environment/project.ts";
+import { downloadResults, type DownloadFlags } from "../submit/download.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { faultsOfOptions } from "../submit/typed-options.ts";
@@ -23,7 +24,7 @@ interface PreparedSweep extends TypedSweep {
 /** `gpumesh run --param`. Returns the exit code. */
 export async function runSweep(
   cli: Cli,
-  options: GlobalOptions & { readonly detach?: true },
+  options: GlobalOptions & DownloadFlags & { readonly detach?: true },
   mesh: Mesh,
   { settings, parameters, job: { name, ...job }, attached }: PreparedSweep,
 ): Promise<number> {
@@ -48,7 +49,9 @@ export async function runSweep(
     if (!file.includes(`parameters['${key}']`) && !file.includes(`PARAM_${key}`))
       note(cli, `warning: the command has no {${typed}}, so trials get that value only as $PARAM_${key}`);
   }
-  return options.detach ? leaveSweep(cli, options, submitted) : attend(cli, options, mesh, submitted.jobId);
+  if (options.detach) return leaveSweep(cli, options, submitted);
+  const exitCode = await attend(cli, options, mesh, submitted.jobId);
+  return downloadResults(cli, mesh, [submitted.jobId], options, exitCode);
 }
 
 function asTyped(fault: Fault, options: object): readonly Fault[] {

@@ -83,6 +83,7 @@ const JOB: readonly Counterpart[] = [
   // Environment and files
   { sky: "--env", skyFile: "envs", dstack: "env", hq: "--env", others: "environment, variables, env-vars", option: "--env NAME=VALUE", field: "env.NAME=VALUE" },
   { slurm: "--export", option: "--env NAME=VALUE", field: "env.NAME=VALUE", note: "our --export names a bucket", theirValue: /^(?:ALL|NONE|[A-Z_]\w*(?:[=,]|$))/ },
+  { others: "--export, results, artifacts, fetch", option: "--download ckpt", note: "it fetches results when the job ends; later, use gpumesh job files get 12", theirValue: /^(?:[.~/]|[a-z][\w./-]*$)/ },
   { slurm: "--export-file", sky: "--env-file, --secret-file", others: "dotenv", option: "--env-file .env" },
   { sky: "--secret", skyFile: "secrets", option: "--secret HF_TOKEN", field: 'secrets=["HF_TOKEN"]', note: "it takes the value from your environment, or from gpumesh secret set" },
   { slurm: "--chdir, -D", sky: "--workdir", skyFile: "workdir", dstack: "working_dir", hq: "--cwd", others: "directory, dir", option: "--workdir /data/project", field: "workdir=/data/project", note: "a relative folder is uploaded" },
@@ -240,6 +241,10 @@ export const COUNTERPARTS = {
   pool: POOL_FILE,
   sweep: SWEEP_FILE,
 } as const;
+
+/** Elsewhere, `outputs` names the files to fetch. */
+export const OUTPUTS_ALLOWED =
+  "only keep, a number of copies; to fetch results, use gpumesh job submit --wait --download PATH, or later gpumesh job files get";
 
 /** Words that mean the same. One of them is advised wherever it exists beside the unknown one: among commands, options or fields. */
 export const SYNONYMS: readonly string[] = [

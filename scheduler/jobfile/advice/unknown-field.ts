@@ -4,7 +4,7 @@ import { findMisspelt, plainSpelling } from "../../model/text/spelling.ts";
 import { findLongPath } from "../run-names.ts";
 import { formsOf } from "../text/as-meant.ts";
 import type { Path } from "../text/document-path.ts";
-import type { Counterpart } from "./counterparts.ts";
+import { OUTPUTS_ALLOWED, type Counterpart } from "./counterparts.ts";
 import { findCounterparts, findSynonym, formatField, splitField } from "./find-counterparts.ts";
 
 export interface FileForm {
@@ -31,6 +31,7 @@ export function adviseOnField(
 ): string | undefined {
   const restyled = known.find((other) => plainSpelling(other) === plainSpelling(name));
   if (restyled !== undefined) return `did you mean ${restyled}?`;
+  if (path.at(-1) === "outputs" && findMisspelt(name, known) === undefined) return OUTPUTS_ALLOWED;
   // SkyPilot and dstack have much under `resources` that stands at the top here.
   const isAtTop = path.every(
     (key) => ["resources", "alternatives"].includes(String(key)) || typeof key === "number",

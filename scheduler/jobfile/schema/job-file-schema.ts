@@ -39,6 +39,7 @@ import {
   secretList,
   typedOutputDirectories,
 } from "./resource-schema.ts";
+import { OUTPUTS_ALLOWED } from "../advice/counterparts.ts";
 import {
   absolutePath,
   duration,
@@ -310,11 +311,14 @@ const nativeOnlyShape = {
       "A command that installs dependencies, such as `pip install -r requirements.txt`. Each node caches the result for later jobs. See docs/jobs/setup.md.",
     )
     .optional(),
-  outputs: record({
-    keep: wholeNumber(1, RESULT_COPIES_MAX).describe(
-      "The number of nodes that keep the files when the job has ended.",
-    ),
-  })
+  outputs: record(
+    {
+      keep: wholeNumber(1, RESULT_COPIES_MAX).describe(
+        "The number of nodes that keep the files when the job has ended.",
+      ),
+    },
+    OUTPUTS_ALLOWED,
+  )
     .describe(
       "Replication of the files that the job writes. Default: they stay on the node that made them. See docs/jobs/results.md.",
     )

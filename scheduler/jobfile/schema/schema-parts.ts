@@ -97,11 +97,13 @@ export function caselessWord(words: readonly string[]) {
 }
 
 /** An object with only these properties. */
-export function record<Shape extends z.ZodRawShape>(shape: Shape) {
+export function record<Shape extends z.ZodRawShape>(shape: Shape, allowed?: string) {
   const names = Object.keys(shape);
   return z.strictObject(shape, {
     error: (issue) =>
-      issue.code === "unrecognized_keys" ? names.join(", ") : `an object with ${listedNames(names)}`,
+      issue.code === "unrecognized_keys"
+        ? names.join(", ")
+        : (allowed ?? `an object with ${listedNames(names)}`),
   });
 }
 

@@ -11,6 +11,7 @@ import { callerPath, note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { findJobOrSweep } from "../../job/choice/job-words.ts";
 import type { ResumeFlags } from "../common-options.ts";
+import type { DownloadFlags } from "../download.ts";
 import type { JobFlags } from "../job-options.ts";
 import { filePath, shownPath } from "../file-path.ts";
 import { startsIn } from "../folder-of-files.ts";
@@ -30,7 +31,7 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
   readonly inContainer: boolean;
   /** All nodes must work in one folder. Undefined for a gang that leaves this to its pool. */
   readonly shared: boolean | undefined;
-  /** The job's results go to a bucket, so it needs a folder of its own. Undefined if it leaves this to its pool. */
+  /** The job's results go to a bucket or are downloaded, so it needs a folder of its own. Undefined if it leaves this to its pool. */
   readonly exports?: boolean | undefined;
   /** The job enters the folder by itself on a node that has it, so a guess need not tie it to the folder. */
   readonly triesFolder?: boolean;
@@ -41,7 +42,7 @@ export interface PlaceRequest extends FolderNeed, CodeRequest {
 /** The request of a job without a job file. */
 export function requestFromOptions(
   { cwd }: Cli,
-  flags: JobFlags & ResumeFlags,
+  flags: JobFlags & ResumeFlags & DownloadFlags,
   command: string,
   isGang = false,
 ): PlaceRequest {
@@ -73,7 +74,7 @@ export function requestFromOptions(
     checkpoint: typeof checkpoint === "string" ? checkpoint : flags.checkpoint,
     inputsFrom: [inputsFrom].flat().map(String),
     shared: isGang && shared === undefined ? undefined : shared === true,
-    exports: given(exported, Boolean),
+    exports: given(flags.download ?? exported, Boolean),
     resumeFrom: settings["resumeFrom"] ?? flags.resumeFrom,
     inContainer: image !== undefined || "containerSettings" in settings,
   };

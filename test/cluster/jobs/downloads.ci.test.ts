@@ -1,0 +1,107 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { cliProgram } from "../../../package/programs.fixture.ts";
+import { TestMesh } from "../../harness/test-mesh.ts";
+
+let mesh: TestMesh;
+beforeAll(async () => {
+  mesh = await TestMesh.start({ daemons: 1, slots: 4 });
+});
+afterAll(() => mesh?.stop());
+
+/** The stdout and stderr of a script in a new project. It goes on after a failure. */
+async function transcript(lines: string): Promise<string> {
+  const shell = spawn("sh", ["-c", `exec 2>&1; gpumesh() { "$NODE" -- "$CLI" "$@"; }\n${lines}`], {
+    cwd: mkdtempSync(join(mesh.dir, "project-")),
+    env: {
+      PATH: process.env["PATH"],
+      HOME: mesh.dir,
+      NODE: process.execPath,
+      CLI: cliProgram,
+      GPUMESH_CONTEXT: mesh.contextDir,
+      GPUMESH_AGENT: "off",
+    },
+  });
+  const [said] = await Promise.all([text(shell.stdout), once(shell, "close")]);
+  return said;
+}
+
+it("run fetches what a failed job has written, and keeps its exit code", async () => {
+  const said = await transcript(`
+    echo 'mkdir ckpt; echo weights >ckpt/last; touch other; exit 3' >t.sh
+    gpumesh run --download plots --download ckpt -- sh t.sh; echo exit $?; cat job-*/ckpt/last; ls job-*`);
+  expect(said).toMatch(/job \d+ has no file plots/);
+  expect(said).toMatch(/exit 3\nweights\nckpt\n$/);
+});
+
+it("job submit --wait fetches into a chosen folder, and replaces no file", async () => {
+  const said = await transcript(`
+    for word in one other; do
+      echo "command: echo $word >score" >job.yaml
+      gpumesh job submit job.yaml --wait --download score --download-to ../got; echo exit $? $(cat ../got/score)
+    done`);
+  expect(said.match(/^exit .*/gm)).toEqual(["exit 0 one", "exit 1 one"]);
+  expect(said).toMatch(/in another version[^]*gpumesh job files get \d+ score --to \.\.\/got\n/);
+});
+
+it("run fetches from each trial of a sweep", async () => {
+  const said = await transcript(
+    `gpumesh run --slots 1 --param x=4,5 --download score -- 'echo {x} >score'; cat job-*/*/score`,
+  );
+  expect(said).toMatch(/\n4\n5\n$/);
+});
+
+it("a download is refused where nothing waits, and other guesses lead to it", async () => {
+  const said = await transcript(`
+    echo 'command: ls' >job.yaml
+    gpumesh run -d --download a ls; echo exit $?
+    gpumesh job submit job.yaml --download a; echo exit $?
+    gpumesh run --export ./local ls; echo exit $?
+    for outputs in '[ckpt]' '{ckpt: ./x}'; do echo "{command: ls, outputs: $outputs}" | gpumesh job validate -; echo exit $?; done`);
+  const answers = said.split("exit 2\n").slice(0, -1);
+  expect(
+    answers.map((one) => /--download/.test(one) && /job files get/.test(one)),
+    said,
+  ).toEqual(Array(5).fill(true));
+});
+
+it.each(["data/", "data/*", "*.csv"])(
+  "an upload names the folder that git's rule %s leaves out",
+  async (rule) => {
+    const said = await transcript(`
+    git init -q; mkdir data __pycache__ myenv .cache; touch data/a.csv __pycache__/a.pyc myenv/pyvenv.cfg .cache/a
+    printf '%s\\n' '${rule}' __pycache__ myenv .cache >.gitignore
+    gpumesh run --upload true; echo '!/data/**' >.gpumeshignore; gpumesh run --upload 'ls data'`);
+    expect(said.match(/^the copy lacks .*/gm)).toEqual([
+      "the copy lacks what git ignores in data/; to send it, add the line !/data/** to .gpumeshignore, or use run --data ./data",
+    ]);
+    expect(said).toContain("\na.csv\n");
+  },
+);
+
+it("a job file lists secrets by name, --env wins over one, and no value is echoed", async () => {
+  const said = await transcript(`
+    echo '{command: echo got $A $B, secrets: [A, B]}' >job.yaml; export A=a
+    gpumesh job logs $(gpumesh job submit job.yaml --wait --env B=b)
+    gpumesh run --secret A=hush ls; gpumesh job submit job.yaml --secret A=hush
+    echo '{command: ls, secrets: [A=hush]}' | gpumesh job validate -
+    echo '{command: ls, secrets: [A], env: {A: 1}}' | gpumesh job validate -; echo twice $?`);
+  expect(said).toContain("twice 2\n");
+  expect(said).toContain("got a b\n");
+  expect(said).not.toContain("hush");
+});
+
+it("tasks are called as they were typed, and a rerun names those that it leaves out", async () => {
+  const said = await transcript(`
+    a=$(gpumesh run -d --slots 1 --array 0-2 -- 'test $GPUMESH_ARRAY_INDEX != 0 && sleep 600')
+    gpumesh job wait $a"_0"; gpumesh cancel $a"_1"; gpumesh cancel --now $a"_1" $a"_2"; gpumesh job wait $a
+    gpumesh job rerun $a --failed`);
+  expect(said.match(/(?<=^job \d+)_\d(?= is being cancelled)/gm)).toEqual(
+    expect.arrayContaining(["_1", "_2"]),
+  );
+  expect(said).toMatch(/--failed leaves out 2 cancelled tasks.* gpumesh job requeue \d+_1 \d+_2\n/);
+});
