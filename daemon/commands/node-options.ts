@@ -2,7 +2,6 @@ import { isIPv6 } from "node:net";
 import { homedir, hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { parseArray } from "../../scheduler/jobfile/array-syntax.ts";
 import { indexesOf } from "../../scheduler/model/index-set.ts";
 import { collect } from "../../runtime/repeated-options.ts";
 import { errorMessage } from "../../runtime/errors.ts";
@@ -219,10 +218,12 @@ function* warnOfUnused(options: NodeOptions, { cloud, transferLimit }: NodeSetti
 }
 
 function gpuIndexes(text: string): readonly number[] {
-  const parsed = /^[\d,-]+$/.test(text) ? parseArray(text) : null;
-  if (parsed?.kind !== "array")
-    throw new InvalidArgumentError("give indexes as nvidia-smi has them, such as 0,1 or 8-15");
-  return [...indexesOf(parsed.array.indexes)];
+  return text.split(",").flatMap((part) => {
+    const [, first, last = first] = /^(\d{1,2})(?:-(\d{1,2}))?$/.exec(part) ?? [];
+    if (first === undefined || Number(first) > Number(last))
+      throw new InvalidArgumentError("give indexes as nvidia-smi has them, such as 0,1 or 8-15");
+    return [...indexesOf([{ first: Number(first), last: Number(last), step: 1 }])];
+  });
 }
 
 function gpuTolerance({

@@ -23,7 +23,7 @@ export function withNewWaits<One extends Waiting>(view: StateView, one: One): On
     const { waitsFor: _, ...rest } = holder;
     return { ...rest, ...findWaits(view, one) };
   };
-  if (!("state" in one)) return renew(one as JobArray) as One;
+  if (!("state" in one)) return renew(one) as One;
   return one.state.kind === "queued" ? { ...one, state: renew(one.state) } : one;
 }
 
