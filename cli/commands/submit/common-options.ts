@@ -18,6 +18,8 @@ export interface CommonFlags {
   readonly priority?: Priority;
   /** As typed; `withCallerValues` turns each bare name into its variable. */
   readonly env?: readonly (string | NamedValue)[];
+  /** The names among `env` and `secret` that come from `--env-file`. */
+  readonly fromEnvFiles?: readonly string[];
   readonly set?: readonly string[];
   /** A node runs a setup again once for each value, so all jobs of one call have the same. */
   readonly setupRefresh?: string;

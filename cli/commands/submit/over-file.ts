@@ -35,10 +35,17 @@ export async function withOptions(
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
   const request = batchAiDocument(read.value);
-  if (request === null)
-    return JSON.stringify(
-      withSettings(await withRequest(changed(read.value, properties, variables), flags), flags),
+  const apply = async (job: Entries, typed: Entries): Promise<Entries> => {
+    // The job's own variables win over those of env files.
+    const own = new Set(listOwnNames(job)).intersection(new Set(flags.fromEnvFiles));
+    const secret = flags.secret?.filter((name) => !own.has(name));
+    const given = variables.filter(({ name }) => !own.has(name));
+    return withSettings(
+      await withRequest(changed(job, typed, given), { ...flags, ...defined({ secret }) }),
+      flags,
     );
+  };
+  if (request === null) return JSON.stringify(await apply(read.value, properties));
   const { properties: inner } = request;
   if (!isObject(inner)) return jobFile;
   // In Batch AI's form, the name stands beside the properties.
@@ -46,7 +53,7 @@ export async function withOptions(
   return JSON.stringify({
     ...request,
     name,
-    properties: withSettings(await withRequest(changed(inner, others, variables), flags), flags),
+    properties: await apply(inner, others),
   });
 }
 
@@ -59,13 +66,15 @@ export async function withDefaultVariables(
   const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
-  const taken = [withLongNames(read.value)["environmentVariables"], read.value["secrets"]].flatMap(
-    listVariableNames,
-  );
+  const taken = listOwnNames(read.value);
   const env = Object.entries(defaults).flatMap(([name, value]) =>
     taken.includes(name) ? [] : { name, value, literal: true as const },
   );
   return withOptions(jobFile, { env });
+}
+
+function listOwnNames(job: Entries): readonly unknown[] {
+  return [withLongNames(job)["environmentVariables"], job["secrets"]].flatMap(listVariableNames);
 }
 
 /** The names in a job file's variables or secrets, which are a list or a map. */

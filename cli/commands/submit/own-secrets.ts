@@ -1,4 +1,6 @@
 import type { Cli } from "../../cli.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import type { JobSpec } from "../../../scheduler/model/job/job.ts";
 import { withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
 import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
 
@@ -16,10 +18,40 @@ export async function ownSecrets(
   if (parsed.kind === "faults") return {};
   // The mesh resolves the names in a pipeline, and refuses what else is not runnable.
   const job = runnablePartOf(withoutReferences(parsed.job));
-  const open = secretsIn(toJobSpec(job)).filter(({ name }) => !parsed.secretValues.has(name));
+  const spec = toJobSpec(job);
+  if (envFiles !== undefined) refuseReferences(spec, envFiles.values);
+  const open = secretsIn(spec).filter(({ name }) => !parsed.secretValues.has(name));
   const own = open.flatMap((secret) => {
     const value = "kept" in secret && (envFiles?.values.get(secret.kept) ?? environment[secret.kept]);
     return value ? [[secret.kept, value] as const] : [];
   });
   return Object.fromEntries(own);
+}
+
+/** Only a command's shell sees a secret. In a variable or a path, its name would stay as text. */
+function refuseReferences(spec: JobSpec, fromFiles: ReadonlyMap<string, string>): void {
+  const {
+    environment,
+    workingDirectory,
+    checkpoint,
+    inputDirectories,
+    outputDirectories,
+    stdOutErrPathPrefix,
+  } = spec;
+  const variables = environment.filter(({ literal }) => !literal);
+  const text = JSON.stringify([
+    variables,
+    workingDirectory,
+    checkpoint,
+    inputDirectories,
+    outputDirectories,
+    stdOutErrPathPrefix,
+  ]);
+  const hidden = new Set(spec.secrets?.map(({ name }) => name)).intersection(fromFiles);
+  for (const [, name = ""] of text.matchAll(/\$\{?([A-Za-z_]\w*)/g))
+    if (hidden.has(name))
+      throw new CliError(
+        `a variable or path of the job refers to $${name}, which --env-file makes a secret: give it with --env ${name}=VALUE`,
+        EXIT.usage,
+      );
 }

@@ -1,4 +1,5 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
 import { mergeSettings } from "../../../scheduler/jobfile/settings.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import type { JobFlags } from "./job-options.ts";
@@ -44,7 +45,13 @@ export async function withRequest(job: Entries, flags: RequestFlags): Promise<En
     replaced.map((path) => `${path}=null`),
   );
   const environmentVariables = leaveOut(job["environmentVariables"], flags.secret ?? []);
-  return { ...cleared, ...typed, environmentVariables, secrets: withSecrets(job["secrets"], flags.secret) };
+  // An older mesh knows only the long names.
+  return withLongNames({
+    ...cleared,
+    ...typed,
+    environmentVariables,
+    secrets: withSecrets(job["secrets"], flags.secret),
+  });
 }
 
 /** So `--gpu H100` keeps the 4 of `gpu: A100:4`, and `--gpus 2` keeps its model. */

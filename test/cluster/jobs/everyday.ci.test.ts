@@ -31,12 +31,21 @@ it("an env file reaches a job, a job file and a sweep, but neither their records
     printf 'TOKEN=hf#1\r\nNONE=\r\nRATE=1\r\n' >.env; ln -s .env link
     echo 'echo "$TOKEN [$NONE] $RATE" $(ls -A)' >t.sh
     gpumesh run --slots 1 --upload --env-file .env --env RATE=2 -- sh t.sh
-    echo '{command: sh t.sh, slots: 1, env: {TOKEN: old}}' >../job.yaml
+    echo '{command: sh t.sh, slots: 1, env: {RATE: 3}}' >../job.yaml
     job=$(gpumesh job submit ../job.yaml --upload --env-file .env); gpumesh job wait $job >&2; gpumesh job logs $job
     sweep=$(gpumesh run -d --slots 1 --env-file .env --param x=1 -- sh t.sh {x}); gpumesh sweep wait $sweep >&2
     gpumesh job logs $((sweep + 1))
     gpumesh job show $job -o json >../shown; gpumesh sweep show $sweep -o json >>../shown; grep -c 'hf#1' ../shown || true`);
-  expect(said).toBe("hf#1 [] 2 t.sh\nhf#1 [] 1 t.sh\nhf#1 [] 1 t.sh\n0\n");
+  expect(said).toBe("hf#1 [] 2 t.sh\nhf#1 [] 3 t.sh\nhf#1 [] 1 t.sh\n0\n");
+});
+
+it.each([
+  ["DATA=/data", "--env 'OUT=$DATA/out'", "refers to $DATA"],
+  ["CUDA_VISIBLE_DEVICES=0", "", "remove CUDA_VISIBLE_DEVICES"],
+])("an env file with %s is refused beside %j", async (line, options, message) => {
+  await expect(
+    type(`echo ${line} >.env; gpumesh run --no-upload --env-file .env ${options} -- true`),
+  ).rejects.toThrow(message);
 });
 
 it("a changed value in an env file runs a cached setup again", async () => {
@@ -99,4 +108,13 @@ it("a queued job changes its variables and dependencies, and a rerun still waits
     gpumesh job cancel $needless 2>&1 | grep -c "job $doomed needs"
     gpumesh job release $first >&2; gpumesh job wait $last $again >&2; cat log`);
   expect(said).toBe("a cycle\n1\nfirst\nnew\nnew\n");
+});
+
+it("a task takes the files of its counterpart, although another task has failed", async () => {
+  const said = await type(String.raw`
+    touch code
+    first=$(gpumesh run -d --slots 1 --upload --array 0-2 -- 'echo $GPUMESH_ARRAY_INDEX >score; test $GPUMESH_ARRAY_INDEX != 0')
+    second=$(gpumesh run -d --slots 1 --array 0-2 --after aftercorr:$first --inputs-from $first -- cat score)
+    gpumesh job wait $second >&2 || true; gpumesh job logs $second'_1'; gpumesh job logs $second'_2'`);
+  expect(said).toBe("1\n2\n");
 });

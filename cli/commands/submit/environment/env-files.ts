@@ -1,4 +1,5 @@
 import { realpathSync, statSync } from "node:fs";
+import { environmentName } from "../../../../scheduler/jobfile/schema/resource-schema.ts";
 import { callerPath, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { readFileText } from "../read-job-file.ts";
@@ -24,7 +25,12 @@ export async function readEnvFiles<Flags extends EnvFileFlags>(
     );
     if (read.kind === "fault")
       throw new CliError(`--env-file ${path}, line ${read.line}: ${read.reason}`, EXIT.usage);
-    for (const [name, value] of read.values) values.set(name, value);
+    for (const [name, value] of read.values) {
+      const fault = environmentName.safeParse(name).error?.issues[0]?.message;
+      if (fault !== undefined)
+        throw new CliError(`--env-file ${path}: remove ${name}, or give ${fault}`, EXIT.usage);
+      values.set(name, value);
+    }
   }
   for (const word of [...env, ...secret]) values.delete(word.replace(/=.*/s, ""));
   // A secret is never empty.
@@ -37,6 +43,7 @@ export async function readEnvFiles<Flags extends EnvFileFlags>(
     { ...cli, envFiles: { paths, values: new Map(hidden) } },
     {
       ...flags,
+      fromEnvFiles: [...values.keys()],
       ...(empty.length > 0 && { env: [...empty.map(([name]) => `${name}=`), ...env] }),
       ...(hidden.length > 0 && { secret: [...hidden.map(([name]) => name), ...secret] }),
     },
