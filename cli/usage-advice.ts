@@ -69,6 +69,8 @@ function adviseOnCommand(group: Command, word: string): readonly string[] {
 }
 
 async function adviseOnOption(command: Command, flag: string): Promise<readonly string[]> {
+  const ofRun = await adviseOnRunOption(command, flag);
+  if (ofRun !== undefined) return [ofRun];
   // A short option may have its value attached: `-N2`.
   const words = /^-\w\w/.test(flag) ? [flag, flag.slice(0, 2)] : [flag];
   const entries = words.map((word) => findEntries(command, word)).find(({ length }) => length > 0) ?? [];
@@ -92,6 +94,21 @@ async function adviseOnOption(command: Command, flag: string): Promise<readonly 
 
 const SET_ADVICE =
   "For a property without an option, use --set, such as --set stopGrace=2m. docs/reference/job-file.md lists them.";
+
+/** Our own meaning of an option comes before that of other systems. */
+async function adviseOnRunOption(command: Command, flag: string): Promise<string | undefined> {
+  const path = pathOf(command);
+  if (/^(?:job submit|job rerun|sweep create)$/.test(path) && /^(?:-d|--detach)$/.test(flag))
+    return `Leave out ${flag}: ${path} does not follow the job`;
+  if (path !== "job rerun") return undefined;
+  const { RUN_OPTIONS } = await import("./commands/submit/run-options.ts");
+  const { listFixed } = await import("../scheduler/jobfile/change-rules.ts");
+  const own = RUN_OPTIONS.find(({ flags }) => flags.split(" ").includes(flag));
+  if (own === undefined) return undefined;
+  return own.sets.length === 0 || listFixed(own.sets).length > 0
+    ? `A rerun cannot change that: submit a new job with gpumesh run ${flag}`
+    : findProperty(command, flag);
+}
 
 /** The way to an option of `run` or a property of job files at this command, which has `--set`. */
 async function findProperty(command: Command, flag: string): Promise<string | undefined> {

@@ -68,7 +68,8 @@ const JOB: readonly Counterpart[] = [
 
   // The queue
   { slurm: "--account, -A", others: "project, team, namespace", option: "--workspace vision", field: "workspace=vision" },
-  { slurm: "--priority, --nice, --qos, -q", dstack: "priority", hq: "--priority", option: "--priority 100", field: "priority=100", note: "a higher one starts first" },
+  { slurm: "--nice", option: "--priority low", field: "priority=-100", note: "a higher one starts first" },
+  { slurm: "--priority, --qos, -q", dstack: "priority", hq: "--priority", option: "--priority 100", field: "priority=100", note: "a higher one starts first" },
   { slurm: "--dependency", others: "depends-on, depends, dependencies, needs, after-ok", option: "--after 12", field: "after=[12]", note: "also afternotok:12, aftercorr:12 and others; singleton is a field of its own" },
   { slurm: "--begin, -b", others: "start-time, start-at, delay, at", option: "--begin 2h", field: "begin=2026-12-24T18:00:00Z" },
   { slurm: "--deadline", field: "deadline=2026-12-24T18:00:00Z" },
@@ -139,7 +140,8 @@ const JOB_UPDATE: readonly Counterpart[] = [
   { slurm: "TimeLimit, EndTime", option: "--time +2h" },
   { slurm: "JobName", option: "--name train" },
   { slurm: "Partition", others: "queue", option: "--pool research" },
-  { slurm: "Priority, Nice, QOS", option: "--priority 100" },
+  { slurm: "Priority, QOS", option: "--priority 100" },
+  { slurm: "Nice", option: "--priority low" },
   { slurm: "StartTime, EligibleTime", option: "--begin now" },
   { slurm: "Dependency", option: "--after 11" },
   { slurm: "ArrayTaskThrottle", option: "--at-once 10" },

@@ -459,7 +459,7 @@ export const runOptionShape = {
     // The JSON Schema leaves a refinement out, so editors accept a relative folder.
     .refine((path) => /^[/$]/.test(path), WORKDIR)
     .describe(
-      "An absolute path is short for workingDirectory. A path such as `.` or `~/project` names a folder of your machine, which `gpumesh job submit` uploads as with --workdir.",
+      "An absolute path is short for workingDirectory. A path such as `.` or `~/project` names a folder of your machine, from where you type the command, which `gpumesh job submit` uploads as with --workdir.",
     )
     .optional(),
 };
