@@ -120,7 +120,7 @@ export function describeComparison(comparison: Comparison): string {
     ...(endedJobs === 0 ? [] : [`Jobs that ended before the period, and are left out: ${endedJobs}.`]),
     `Jobs: ${jobs}. Resumable: ${resumableJobs}. Users: ${users}.`,
     resumable,
-    `With QOS, jobs that cannot resume preempt resumable jobs that have run for ${span(EXEMPT_MS)}.`,
+    `With QOS, a resumable job is preempted after ${span(EXEMPT_MS)}, for one that cannot resume or has a higher priority.`,
     `A save on SIGTERM takes ${COSTS.saveMs / 1_000} s, and a restart ${COSTS.restartMs / 1_000} s.`,
     `Delay is the time from submit to end, less the run time. Wide jobs have ${wideByNodes ? "several nodes" : `${WIDE_GPUS} GPUs or more`}.\n`,
   ].join("\n");

@@ -64,7 +64,7 @@ describe("gpumesh simulate queue", () => {
 
   it("compares fair preemption, its absence and Slurm's rules, and says what it assumes", async () => {
     const recorded = await simulate("history.json", "--format", "gpumesh");
-    expect(recorded.stdout).toMatch(/under an hour.* 2\.0 +500\.0 +500\.0 +500\.0\n/);
+    expect(recorded.stdout).toMatch(/under an hour.* 2\.0 +500\.0 +500\.0 +1\.0\n/);
     expect(recorded.stdout).not.toContain("Assumed");
     const none = await simulate("history.json", "--format", "gpumesh", "--resumable", "0");
     expect(none.stdout).toMatch(/under an hour.* 500\.0 +500\.0 +500\.0\n/);

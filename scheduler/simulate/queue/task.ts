@@ -13,6 +13,8 @@ export interface Task extends Saving {
   readonly savesOnNotice: boolean;
   /** Whether its job file names a checkpoint directory. */
   readonly hasCheckpoint: boolean;
+  /** Its user has said that it ends within an hour. */
+  readonly isDeclaredShort?: true;
   /** The cost of each start after the first, beyond the job's `startMs`. */
   readonly restartMs: number;
 }

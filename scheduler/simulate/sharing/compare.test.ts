@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { TraceJob } from "../traces/trace-job.ts";
 import { SHARING_POLICIES, simulateSharing, type SharingPolicy } from "./compare.ts";
 import type { SharingMetrics } from "./metrics.ts";
-import { assumeResumable, buildWorkload } from "./workload.ts";
+import { assumeResumable, buildWorkload, declareShortJobs } from "./workload.ts";
 
 const MINUTE = 60_000;
 const ON_NOTICE = { saves: { kind: "notice" } } as const;
@@ -90,8 +90,19 @@ describe("the comparison of policies", () => {
     });
   });
 
-  it.each([ON_NOTICE, {}])("preempts no job of the same QOS: %o", (saves) => {
-    expect(run("slurmQos", [...hog(saves), job("bob", 100, 1, 5, saves)]).short).toBe(500);
+  it.each([ON_NOTICE, {}])("preempts no job of the same QOS without WITHIN: %o", (saves) => {
+    expect(run("slurmQosNoWithin", [...hog(saves), job("bob", 100, 1, 5, saves)]).short).toBe(500);
+  });
+
+  it("preempts with WITHIN by the priority that the victim has now, or had at its start", () => {
+    const jobs = [...hog(ON_NOTICE), job("bob", 100, 1, 5, ON_NOTICE)];
+    expect(run("slurmQos", jobs).short).toBe(1);
+    expect(run("slurmQosAtStart", jobs).short).toBe(500);
+  });
+
+  it("puts a declared short job into Slurm's preempting QOS", () => {
+    const jobs = [...hog(ON_NOTICE), job("bob", 100, 1, 5, ON_NOTICE)];
+    expect(simulateSharing(declareShortJobs(buildWorkload(jobs, [8])), "slurmQosNoWithin").short).toBe(1);
   });
 
   it("lets a job that Slurm has requeued wait for two minutes", () => {

@@ -23,6 +23,17 @@ interface Pending {
 interface Running extends Allocation {
   readonly plannedEnd: number;
   readonly exemptUntil: number;
+  readonly eligibleAt: number;
+  /** Slurm leaves a job's priority alone once it runs, unless PriorityFlags has CALCULATE_RUNNING. */
+  readonly rank: number;
+}
+
+/** How an administrator has set up preemption. */
+export interface SlurmSetup {
+  /** Whether the job is in the QOS with PreemptMode=REQUEUE, which the jobs of the other QOS may preempt. */
+  readonly isPreemptible: (task: Task) => boolean;
+  /** With PreemptMode=WITHIN, a job of that QOS may also preempt one of lower priority. */
+  readonly within?: "atStart" | "recalculated";
 }
 
 /** The start of the first job that does not fit, and the GPUs that it leaves free then. */
@@ -32,11 +43,10 @@ interface Reservation {
 }
 
 /**
- * Slurm's rules: multifactor priority and EASY backfill. With `preempt/qos`, resumable jobs are in a QOS with
- * PreemptMode=REQUEUE, which all other jobs may preempt.
+ * Slurm's rules: multifactor priority and EASY backfill, and with a set-up also `preempt/qos`.
  */
 export class SlurmPolicy implements Policy {
-  readonly #hasQos: boolean;
+  readonly #setup: SlurmSetup | undefined;
   readonly #priority: SlurmPriority;
   readonly #free: FreeGpus;
   #queue: Pending[] = [];
@@ -44,8 +54,8 @@ export class SlurmPolicy implements Policy {
   readonly #running: Running[] = [];
   #lastTurn = -1;
 
-  constructor({ tasks, cluster }: Workload, preemptType: "preempt/none" | "preempt/qos") {
-    this.#hasQos = preemptType === "preempt/qos";
+  constructor({ tasks, cluster }: Workload, setup?: SlurmSetup) {
+    this.#setup = setup;
     this.#priority = new SlurmPriority(tasks);
     this.#free = new FreeGpus(cluster);
   }
@@ -77,7 +87,8 @@ export class SlurmPolicy implements Policy {
   nextDue(_: readonly Entry[], now: number): number {
     let due = Infinity;
     for (const { eligibleAt } of this.#queue) if (eligibleAt > now) due = Math.min(due, eligibleAt);
-    if (this.#queue[0]?.canPreempt !== true) return due;
+    const [first] = this.#queue;
+    if (first === undefined || !this.#mayPreempt(first)) return due;
     for (const { exemptUntil } of this.#running) if (exemptUntil > now) due = Math.min(due, exemptUntil);
     return due;
   }
@@ -109,23 +120,41 @@ export class SlurmPolicy implements Policy {
 
   /** Starts the job, or preempts for it. Returns its machines; null if it can do neither. */
   #place(
-    { entry, canPreempt }: Pending,
+    pending: Pending,
     soonFree: FreeGpus,
     allowed: FreeGpus | null,
     now: number,
   ): readonly number[] | null {
+    const { entry } = pending;
     const usable = allowed === null ? soonFree : soonFree.intersect(allowed);
     const machines = usable.intersect(this.#free).find(entry.task);
-    if (machines !== null) this.#start(entry, machines, now);
-    if (machines !== null || !canPreempt) return machines;
+    if (machines !== null) this.#start(pending, machines, now);
+    if (machines !== null || !this.#mayPreempt(pending)) return machines;
     // Slurm tries the jobs with the fewest nodes first, and names no order among equals.
     const candidates = this.#running
-      .filter((running) => running.exemptUntil <= now && running.entry.leaving === null)
+      .filter((running) => running.entry.leaving === null && this.#beats(pending, running, now))
       .toSorted((a, b) => a.machines.length - b.machines.length || b.exemptUntil - a.exemptUntil);
     const fit = releaseUntilFit(entry.task, soonFree, candidates, allowed);
     if (fit === null) return null;
     preemptReleased(fit, soonFree, now);
     return fit.machines;
+  }
+
+  #mayPreempt({ canPreempt }: Pending): boolean {
+    return canPreempt || this.#setup?.within !== undefined;
+  }
+
+  #beats({ entry, canPreempt }: Pending, running: Running, now: number): boolean {
+    if (running.exemptUntil > now) return false;
+    const within = this.#setup?.within;
+    if (canPreempt || within === undefined) return canPreempt;
+    const { task } = running.entry;
+    const rank =
+      within === "atStart"
+        ? running.rank
+        : this.#priority.rank(this.#priority.account(task), running.eligibleAt);
+    // Priorities are whole numbers.
+    return Math.floor(entry.rank) > Math.floor(rank);
   }
 
   #reserve({ entry, canPreempt }: Pending, soonFree: FreeGpus, now: number): Reservation | null {
@@ -140,16 +169,23 @@ export class SlurmPolicy implements Policy {
   }
 
   #enqueue(entry: Entry, eligibleAt: number): void {
-    const canPreempt = this.#hasQos && !entry.task.hasCheckpoint;
+    const canPreempt = this.#setup?.isPreemptible(entry.task) === false;
     this.#queue.push({ entry, account: this.#priority.account(entry.task), eligibleAt, canPreempt });
   }
 
-  #start(entry: Entry, machines: readonly number[], now: number): void {
+  #start({ entry, eligibleAt }: Pending, machines: readonly number[], now: number): void {
     const { task } = entry;
     const plannedEnd = now + plannedMs(task);
-    const exemptUntil = task.hasCheckpoint ? now + EXEMPT_MS : Infinity;
+    const exemptUntil = this.#setup?.isPreemptible(task) ? now + EXEMPT_MS : Infinity;
     const index = this.#running.findLastIndex((running) => running.plannedEnd <= plannedEnd) + 1;
-    this.#running.splice(index, 0, { entry, machines, plannedEnd, exemptUntil });
+    this.#running.splice(index, 0, {
+      entry,
+      machines,
+      plannedEnd,
+      exemptUntil,
+      eligibleAt,
+      rank: entry.rank,
+    });
     this.#free.take(machines, task.gpusPerNode);
     this.#priority.account(task).gpus += task.job.gpus;
     entry.start(machines, now);

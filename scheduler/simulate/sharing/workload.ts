@@ -1,3 +1,4 @@
+import { SHORT_MS_MAX } from "../../model/job/short-job.ts";
 import { couldRun, type Task } from "../queue/task.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { SaveHabit, TraceJob } from "../traces/trace-job.ts";
@@ -40,6 +41,21 @@ export function buildWorkload(jobs: readonly TraceJob[], cluster: Cluster, windo
         )
       : { fromMs: 0, untilMs: windowMs };
   return { tasks, cluster, period };
+}
+
+/** The user of each job under an hour says so: by a time limit, and on Slurm also by the preempting QOS. */
+export function declareShortJobs(workload: Workload): Workload {
+  // The mesh gets a limit with the time for a restart, and one second more.
+  const hourMs = SHORT_MS_MAX - COSTS.restartMs - 1_000;
+  const declare = (task: Task): Task => ({
+    ...task,
+    isDeclaredShort: true,
+    limitMs: Math.min(task.limitMs ?? Infinity, Math.max(task.job.runMs, hourMs)),
+  });
+  return {
+    ...workload,
+    tasks: workload.tasks.map((task) => (task.job.runMs < SHORT_MS_MAX ? declare(task) : task)),
+  };
 }
 
 /** A job keeps its number of nodes, unless it needs more of these machines. Each node has an equal part. */

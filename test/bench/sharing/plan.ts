@@ -6,6 +6,7 @@ import type { Scenario } from "./slices.ts";
 const OPTIONS = {
   traces: { type: "string" },
   resumable: { type: "string", default: "0,20,60,90" },
+  declared: { type: "boolean", default: false },
   draws: { type: "string", default: "1,2,3" },
   policies: { type: "string", default: SHARING_POLICIES.join(",") },
 } as const;
@@ -15,6 +16,7 @@ const whole = z.string().regex(/^\d+$/, "expected whole numbers with commas betw
 const planSchema = z.object({
   traces: z.string().optional(),
   resumable: list.pipe(z.array(whole.pipe(z.number().max(100)))),
+  declared: z.boolean(),
   draws: list.pipe(z.array(whole)),
   policies: list.pipe(z.array(z.enum(SHARING_POLICIES))),
 });
@@ -30,12 +32,12 @@ export function parsePlan(flags: readonly string[]): Plan {
 }
 
 /** Leaves out the scenarios that would repeat another's result. Without resumable jobs, all draws are alike. */
-export function listScenarios({ policies, resumable: shares, draws }: Plan): readonly Scenario[] {
+export function listScenarios({ policies, resumable: shares, draws, declared }: Plan): readonly Scenario[] {
   return policies.flatMap((policy) => {
     const distinct = new Set(shares.map((share) => effectiveShare(policy, share)));
     return [...distinct].flatMap((resumable) => {
       const needed = resumable === 0 ? draws.slice(0, 1) : draws;
-      return needed.map((draw) => ({ policy, resumable, draw }));
+      return needed.map((draw) => ({ policy, resumable, draw, ...(declared && { declared }) }));
     });
   });
 }

@@ -8,6 +8,7 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import {
   assumeResumable,
   buildWorkload,
+  declareShortJobs,
   type Workload,
 } from "../../../scheduler/simulate/sharing/workload.ts";
 import type { Cluster } from "../../../scheduler/simulate/traces/cluster.ts";
@@ -40,6 +41,8 @@ export interface Scenario {
   readonly resumable: number;
   /** The seed that chooses them. */
   readonly draw: number;
+  /** Users say which jobs are short. */
+  readonly declared?: boolean;
 }
 
 /** A benchmark that simulates each slice in each scenario. */
@@ -74,8 +77,9 @@ export async function runOnSlices({
   const runs = scenarios.flatMap((scenario) => slices.map((slice) => ({ ...slice, ...scenario })));
   const pending = runs.entries();
   const work = async (): Promise<void> => {
-    for (const [index, { name, jobs, cluster, windowMs, policy, resumable, draw }] of pending) {
-      const workload = buildWorkload(assumeResumable(jobs, resumable, draw), cluster, windowMs);
+    for (const [index, { name, jobs, cluster, windowMs, policy, resumable, draw, declared }] of pending) {
+      const asTraced = buildWorkload(assumeResumable(jobs, resumable, draw), cluster, windowMs);
+      const workload = declared ? declareShortJobs(asTraced) : asTraced;
       const began = performance.now();
       const metrics = await simulateInThread(worker, workload, policy);
       const seconds = ((performance.now() - began) / 1_000).toFixed(1);
