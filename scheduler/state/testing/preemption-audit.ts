@@ -3,7 +3,7 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import { activeAttempt, type ReservedPart } from "../../model/job/job.ts";
 import type { StateView } from "../state-view.ts";
 
-/** After so many preemptions, docs/jobs/preemption.md promises a job half an hour without another. */
+/** After so many preemptions, docs/reference/preemption.md promises a job half an hour without another. */
 const PREEMPTIONS_MAX = 15;
 
 /** A job for which others were preempted, or one that moves, until it is placed. */

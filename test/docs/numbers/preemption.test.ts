@@ -45,9 +45,13 @@ import {
 } from "../../../scheduler/model/job/vain-preemptions.ts";
 
 itStates("docs/jobs/preemption.md", [
-  `preempt a job at most ${PREEMPTIONS_MAX} times`,
-  `limit of ${PREEMPTIONS_MAX} preemptions by priority`,
+  `at any moment, up to ${PREEMPTIONS_MAX} times`,
+  `has run for at least ${minutes(MIN_RUN_SECONDS_DEFAULT * 1_000)}`,
   `${seconds(NOTICE_MS)} by default, and at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
+]);
+
+itStates("docs/reference/preemption.md", [
+  `preempt a job at most ${PREEMPTIONS_MAX} times`,
   `a lost node | ${seconds(STOP_GRACE_MS)}`,
   `still runs ${seconds(AFTER_SIGTERM_MS)} before SIGKILL`,
   `grace period of less than ${seconds(2 * AFTER_SIGTERM_MS)}`,

@@ -149,7 +149,7 @@ export class Promises implements Observer {
     );
   }
 
-  /** The plainest cases of docs/jobs/preemption.md. */
+  /** The plainest cases of docs/reference/preemption.md. */
   #mayBackfill(job: JobRecord, lender: JobRecord): boolean {
     const world = this.#world();
     const reservation = findReservation(lender);
