@@ -229,11 +229,14 @@ it("a rerun has the rights of the user who asks for it", async () => {
   expect(mesh.spec(4)?.confined).toBe(true);
 });
 
-it("a rerun waits for its inputs and for no other job", async () => {
+it("a rerun waits for its inputs, and for another job only while that dependency is undecided", async () => {
   const mesh = await meshOfFormat(3);
   for (const lines of ["", "", "after: ['1']\ninputsFrom: ['2']\n"]) await mesh.submit(lines);
   await mesh.rerun(3);
-  expect(mesh.spec(4)?.after).toEqual([{ rule: "afterok", job: 2 }]);
+  expect(mesh.spec(4)?.after?.map(({ job }) => job)).toEqual([1, 2]);
+  await mesh.cancel(1);
+  await mesh.rerun(3);
+  expect(mesh.spec(5)?.after).toEqual([{ rule: "afterok", job: 2 }]);
 });
 
 it("a rerun has the same code and version of its data, until they expire", async () => {

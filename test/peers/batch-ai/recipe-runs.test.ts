@@ -93,7 +93,7 @@ function readCall(record: string): string {
   const environment = read("environment", "\0");
   const valueOf = (name: string): string =>
     environment.find((text) => text.startsWith(`${name}=`))?.slice(name.length + 1) ?? "";
-  expect(read("cwd", "\n")).toEqual([valueOf("GPUMESH_ATTEMPT_DIR")]);
+  expect(read("cwd", "\n")).toEqual([valueOf("AZ_BATCHAI_JOB_WORK_DIR")]);
 
   const node = Number(valueOf("GPUMESH_NODE_INDEX")) + 4;
   const [stdout, stderr] = ["stdout", "stderr"].map((stream) =>
@@ -110,6 +110,7 @@ function readCall(record: string): string {
     environment.filter((text) => /^(AZ_|TF_|CUDA_VISIBLE)/.test(text)),
   );
   const names: readonly (readonly [string, string])[] = [
+    [valueOf("AZ_BATCHAI_JOB_WORK_DIR"), "JOB"],
     [valueOf("GPUMESH_ATTEMPT_DIR"), "JOB"],
     // Launchers get the same folder by a short path.
     [dirname(valueOf("AZ_BATCHAI_MPI_HOST_FILE")), "JOB"],
