@@ -44,6 +44,13 @@ describe("the documentation", () => {
     expect(collect(guides, ({ prose }) => prose.match(longNames) ?? [])).toEqual([]);
   });
 
+  it("names releases only in the changelog and on the page on upgrades", () => {
+    const others = pages.filter(
+      ({ path }) => /^(?:docs\/|README)/.test(path) && path !== "docs/operating/upgrade.md",
+    );
+    expect(collect(others, ({ prose }) => prose.match(/(?<![\d.])0\.\d\.0(?!\.?\d)/g) ?? [])).toEqual([]);
+  });
+
   it("shows only valid job, sweep and pool files", async () => {
     for (const { path, blocks } of pages)
       for (const { code } of blocks.filter(({ language }) => language === "yaml"))

@@ -335,7 +335,7 @@ interface Attempt__Output {
    */
   'networkWarning'?: (string);
   /**
-   * Absent if its GPUs were hardly idle, for an attempt before 0.6.0, and for all but the newest 20.
+   * Absent if its GPUs were hardly idle, for an attempt of an older version, and for all but the newest 20.
    */
   'idle'?: (IdleTimes__Output | null);
   '_networkWarning'?: "networkWarning";
@@ -771,7 +771,7 @@ interface Job__Output {
    */
   'filesAtRisk'?: (string);
   /**
-   * Absent for a job that has not run, or ran before 0.3.0.
+   * Absent for a job that has not run, or ran under an older version.
    */
   'goodput'?: (Goodput__Output | null);
   /**

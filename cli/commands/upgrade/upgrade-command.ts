@@ -8,7 +8,7 @@ export function addUpgradeCommand(group: Command, bind: Bind): void {
   const command = group
     .command("upgrade")
     .description("upgrade all nodes, one at a time, to the newest version in the mesh, while jobs run")
-    .argument("[archive...]", "first put in this one, e.g. gpumesh-0.5.0-linux-x64.tar.gz")
+    .argument("[archive...]", "first put in this one, e.g. gpumesh-VERSION-linux-x64.tar.gz")
     .option("--from <node...>", "put in what this node runs, also if that is older")
     .option(
       "--except <node>",

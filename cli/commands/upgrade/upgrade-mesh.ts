@@ -60,7 +60,7 @@ function archiveOf(path: string): Archive {
   const [, arch] = /-linux-(x64|arm64)\.tar\.gz$/.exec(basename(path)) ?? [];
   if (arch === undefined)
     throw new CliError(
-      `${path}: the archive must have its original file name, e.g. gpumesh-0.5.0-linux-x64.tar.gz`,
+      `${path}: the archive must have its original file name, e.g. gpumesh-VERSION-linux-x64.tar.gz`,
       EXIT.usage,
     );
   if (!existsSync(path)) throw new CliError(`there is no file ${path}`, EXIT.usage);

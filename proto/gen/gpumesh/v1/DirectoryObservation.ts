@@ -57,7 +57,7 @@ export interface DirectoryObservation {
    */
   'ending'?: (string);
   /**
-   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty before 0.8.0.
+   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty from older nodes.
    */
   'savers'?: (string);
   /**
@@ -125,7 +125,7 @@ export interface DirectoryObservation__Output {
    */
   'ending': (string);
   /**
-   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty before 0.8.0.
+   * Once the ranks have ended, how their savers did: none, exited, unknown, terminated, failed or killed. Empty from older nodes.
    */
   'savers': (string);
   /**
