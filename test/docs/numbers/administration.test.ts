@@ -40,6 +40,9 @@ itStates("docs/operating/install.md", [
   `join line is valid for ${hours(JOIN_LINE_MS)}`,
   `at least kernel ${KERNEL_MIN.join(".")}`,
   `${gibibytes(DATA_MIB_MIN * 2 ** 20)} for the data folder`,
+]);
+
+itStates("docs/reference/install.md", [
   `the installer waits up to ${minutes(LOCK_WAIT_MS_MAX)}`,
   `up to ${HOSTS_MAX} names and addresses`,
   `reloads the files every ${hours(RENEW_MS)}`,
@@ -51,14 +54,18 @@ itStates("docs/operating/backup.md", [
   `at least ${PASSPHRASE_LENGTH_MIN} characters`,
   `defaults are \`--every ${EVERY_DEFAULT}\` and \`--keep ${KEEP_DEFAULT}\``,
   `tries again every ${seconds(RETRY_AFTER_MS)}`,
-  `for ${days(RETENTION_MS)} after the restore`,
 ]);
 
+itStates("docs/reference/backup.md", [`for ${days(RETENTION_MS)} after the restore`]);
+
 itStates("docs/operating/high-availability.md", [
-  `a voter has been lost for ${voterWait}`,
-  `a better node has been ready for ${voterWait}`,
   `after about ${Math.round((SILENCE_MS + KILL_MS) / 1_000)} s`,
   `${nodeTimeouts} for a spot node`,
+]);
+
+itStates("docs/reference/high-availability.md", [
+  `a voter has been lost for ${voterWait}`,
+  `a better node has been ready for ${voterWait}`,
   `their wait (up to ${minutes(NODE_TIMEOUT_MS_DEFAULT)})`,
   `up to ${WITNESSES_MAX} dedicated nodes`,
   `the jobs pause within ${seconds(LEASE_MS)}`,
@@ -82,18 +89,25 @@ itStates("docs/operating/monitoring.md", [
 itStates("docs/operating/security.md", [
   `A token is valid for ${days(API_TOKEN_DEFAULT_MS)}`,
   `allows up to ${days(API_TOKEN_MAX_MS)}`,
+]);
+
+itStates("docs/reference/security.md", [
   `CA, which is valid for ${AUTHORITY_YEARS} years`,
   `nodes and users are valid for ${CERTIFICATE_DAYS} days`,
 ]);
 
 itStates("docs/operating/team.md", [
   `${PERSONAL_TOKENS_MAX} tokens and ${PERSONAL_NOTIFICATIONS_MAX} notifications`,
+]);
+
+itStates("docs/reference/team.md", [
   `fails with exit code ${OVERDUE_EXIT_CODE}`,
   `\`stopGrace\`, at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
 ]);
 
-itStates("docs/operating/users.md", [
-  `allows up to ${days(LOGIN_MAX_MS)}`,
+itStates("docs/operating/users.md", [`allows up to ${days(LOGIN_MAX_MS)}`]);
+
+itStates("docs/reference/users.md", [
   `does not answer within ${seconds(HEAD_START_MS)}`,
   `the newest ${AUDIT_FILE_BYTES_MAX / 2 ** 20} to ${mebibytes(2 * AUDIT_FILE_BYTES_MAX)}`,
 ]);
