@@ -22,6 +22,10 @@ itStates("docs/operating/node-setup.md", [
   `intervalSeconds: 60 # default: ${minutes(CHECK_INTERVAL_DEFAULT * 1_000)}`,
   `timeoutSeconds: 5 # default: ${CHECK_TIMEOUT_DEFAULT} s`,
   `JOB_ID" timeoutSeconds: 600 # default: ${minutes(HOOK_TIMEOUT_DEFAULT * 1_000)}`,
+  `takes jobs again after ${minutes(BACKOFF.firstMs)}`,
+]);
+
+itStates("docs/reference/node-setup.md", [
   `retried after ${seconds(SETUP_RETRY_MS.min)}`,
   `the delay doubles up to ${minutes(SETUP_RETRY_MS.max)}`,
   `takes jobs again after ${minutes(BACKOFF.firstMs)}`,
@@ -42,6 +46,9 @@ itStates("docs/operating/nodes.md", [
   `valid for at most ${days(VALID_MAX_MS)}`,
   `Every ${seconds(HEALTH_INTERVAL_MS)}, each daemon checks`,
   `If ${SUSPICIONS_MAX} jobs in a row fail`,
+]);
+
+itStates("docs/reference/nodes.md", [
   `last ${SUSPICIONS_MAX} jobs failed`,
   `excludes at most ${percent(SUSPECT_SHARE_MAX)}`,
 ]);
