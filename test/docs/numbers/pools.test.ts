@@ -23,6 +23,10 @@ const powerOffSecondsMin = vmOptions.shape.powerOffAfterSeconds.unwrap().minValu
 
 itStates("docs/operating/pools.md", [
   `no job needs (default: ${minutes(IDLE_SECONDS_DEFAULT * 1_000)})`,
+  `after ${failuresMax} failures the pool stops`,
+]);
+
+itStates("docs/reference/pools.md", [
   `${range(capacity)} if the cloud lacks capacity`,
   `${range(quota)} if your quota is used up`,
   `tries that zone again in ${range(GANG_BACKOFF)}`,
@@ -31,7 +35,6 @@ itStates("docs/operating/pools.md", [
   `healthy ${minutes(PROBATION_MS)} after joining`,
   `waits ${seconds(delayMsAfter(1))} after the first failure`,
   `${minutes(delayMsAfter(2))} after the second`,
-  `after ${failuresMax} failures the pool stops`,
   `After ${failuresMax} failures in a row`,
   `refuses jobs for ${minutes(ENGINE_START_MS)}`,
 ]);

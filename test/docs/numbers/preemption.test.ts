@@ -92,13 +92,17 @@ itStates("docs/internals/checkpoints.md", [
 ]);
 
 itStates("docs/operating/scheduling.md", [
-  `first ${minutes(STARVATION_LIMIT_MS)} in the queue`,
-  `looks ${days(HORIZON_MS)} ahead`,
   `${count(PRIORITY_POINTS_MAX)} points is worth ${days(STEP_MS)}`,
   `a penalty of ${hours(STEP_MS / 4)}`,
+  `overtake it for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
+]);
+
+itStates("docs/reference/scheduling.md", [
+  `first ${minutes(STARVATION_LIMIT_MS)} in the queue`,
+  `looks ${days(HORIZON_MS)} ahead`,
   `charged ${hours(HELD_ON_SECONDS * 1_000)} in advance`,
   `${SLOTS_PER_GPU} CPU slots count as one GPU`,
-  `overtake it for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
+  `overtake a job for ${DEFAULT_AGEING_FACTOR} hours per GPU-hour`,
   `has used ${LONG_JOB_FACTOR} times the GPU-hours`,
   `at least ${hours(ATTEMPT_MS_MIN)} since it last started`,
   `preempted at most ${PREEMPTIONS_MAX} times`,
