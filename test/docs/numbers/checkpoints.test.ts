@@ -12,6 +12,7 @@ import { PASS_EVERY_MS } from "../../../daemon/disk-space/collector.ts";
 import { PREFETCHED_IMAGE_MS } from "../../../daemon/executor/containers/pulled-images.ts";
 import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
 import { UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
+import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
 import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
 import { STOP_GRACE_SECONDS_MAX } from "../../../scheduler/model/job/time-limits.ts";
 import { LOAD_MS_MAX } from "../../../scheduler/state/checkpoints.ts";
@@ -19,11 +20,12 @@ import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { days, gibibytes, itStates, minutes, percent, seconds } from "./stated.ts";
 import { QUIET_BEFORE_SIGTERM_MS } from "../../../daemon/checkpoints/last-save.ts";
 
-itStates("docs/jobs/checkpoints.md", [
-  `kept for ${days(RETENTION_MS)} after the job has succeeded`,
+itStates("docs/jobs/checkpoints.md", [`kept for ${days(RETENTION_MS)} after the job has succeeded`]);
+
+itStates("docs/reference/checkpoints.md", [
   `(unchanged) for ${seconds(QUIET_MS)}`,
   `${seconds(QUIET_MS_PER_GB)} more for each GB, up to ${seconds(QUIET_MS_MAX)}`,
-  `Within ${seconds(STALE_MS_MAX.forced)} of any change`,
+  `within ${seconds(STALE_MS_MAX.forced)} of any change`,
   `freezes the ranks for at most ${seconds(FREEZE_MS_MAX)}`,
   `at most ${TREE_FILES_MAX / 1e6} million files`,
   `leave ${gibibytes(FREE_BYTES_MIN)} of a node's disk free, or ${percent(1 / SMALL_DISK_PARTS)}`,
@@ -37,14 +39,17 @@ itStates("docs/jobs/checkpoints.md", [
   `to at most ${minutes(STOP_GRACE_SECONDS_MAX * 1_000)}`,
 ]);
 
-itStates("docs/jobs/stopping.md", [
+itStates("docs/jobs/stopping.md", [`grace period, ${seconds(NOTICE_MS)} by default`]);
+
+itStates("docs/reference/stopping.md", [
   `from ${QUIET_BEFORE_SIGTERM_MS / 1_000} s before SIGTERM`,
   `After ${UNMARKED_SAVES_MAX} saves in a row`,
 ]);
 
-itStates("docs/jobs/test-resume.md", [
+itStates("docs/jobs/test-resume.md", [`waits at most ${WAIT_MINUTES_DEFAULT} minutes`]);
+
+itStates("docs/reference/test-resume.md", [
   `last mark is at most ${minutes(UNSAVED_MS_MAX)} old`,
-  `waits at most ${WAIT_MINUTES_DEFAULT} minutes`,
   `watches for ${seconds(REPORT_MS)} more`,
   `watches for ${seconds(LOAD_MS)} to see`,
 ]);
