@@ -20,10 +20,13 @@ import { excusedMs } from "../../../scheduler/state/pause.ts";
 import { hours, itStates, minutes, seconds } from "./stated.ts";
 
 itStates("docs/jobs/retries.md", [
-  `by default for up to ${minutes(NODE_TIMEOUT_MS_DEFAULT)}`,
   `declared lost after about ${Math.round((SILENCE_MS + KILL_MS) / 1_000)} s`,
   `node timeout: ${minutes(NODE_TIMEOUT_MS_DEFAULT)} by default`,
   `${seconds(SPOT_NODE_TIMEOUT_MS_DEFAULT)} for a spot node`,
+  `and the job fails with exit code ${OVERDUE_EXIT_CODE}`,
+]);
+
+itStates("docs/reference/retries.md", [
   `timeout can be at most ${hours(NODE_TIMEOUT_SECONDS_MAX * 1_000)}`,
   `kills its paused ranks after ${hours(PAUSE_MS_MAX)}`,
   `${seconds(excusedMs(0))} plus the length of the outage, and at most ${seconds(excusedMs(Infinity))}`,
@@ -34,7 +37,6 @@ itStates("docs/jobs/retries.md", [
   `or runs for ${minutes(STEADY_RUN_MS)}`,
   `on its nodes fails ${REFUSALS_MAX} times in a row`,
   `fails ${LAUNCHES_MAX} times in a row before any rank`,
-  `and the job fails with exit code ${OVERDUE_EXIT_CODE}`,
 ]);
 
 itStates("docs/operating/spot.md", [
