@@ -37,22 +37,23 @@ import { HANGS_IN_A_ROW_MAX, HANGS_MAX } from "../../../scheduler/state/apply/ha
 import { ANSWERS_MAX } from "../../../scheduler/state/state-view.ts";
 import { count, days, gibibytes, hours, itStates, mebibytes, minutes, percent, seconds } from "./stated.ts";
 
-itStates("docs/jobs/submitting.md", [
+itStates("docs/jobs/submitting.md", [`SIGKILL ${seconds(NOTICE_MS)} later`]);
+
+itStates("docs/reference/submitting.md", [
   `the first ${SUMMARY_LENGTH_MAX} characters`,
   `hold back at most ${mebibytes(HELD_BYTES_MAX)}`,
-  `SIGKILL ${seconds(NOTICE_MS)} later`,
   `the file has at most ${count(10 * JOB_FILE_VALUES_MAX)} characters`,
   `variables have at most ${count(VARIABLES_LENGTH_MAX)} characters`,
 ]);
 
-itStates("docs/jobs/resources.md", [
+itStates("docs/reference/resources.md", [
   `reports up to 1/${1 / (1 - PART_REPORTED)} less`,
   `counts as 3/${SLICES_OF_GPU}`,
   `up to ${minutes(NODE_TIMEOUT_MS_DEFAULT)}, or ${seconds(SPOT_NODE_TIMEOUT_MS_DEFAULT)} on spot nodes`,
   `more than ${GPUS_OF_ONE_NODE_MAX} GPUs on one node`,
 ]);
 
-itStates("docs/jobs/environment.md", [`an unused environment for ${days(CACHE_MS)}`]);
+itStates("docs/reference/environment.md", [`an unused environment for ${days(CACHE_MS)}`]);
 
 itStates("docs/jobs/launchers.md", [`listen on port ${PORT_FIRST} and up`]);
 
@@ -66,19 +67,22 @@ itStates("docs/jobs/networking.md", [
 ]);
 
 itStates("docs/jobs/debugging.md", [
+  `no checkpoint for ${minutes(HANG_AFTER_SECONDS * 1_000)}`,
+  `after ${HANGS_IN_A_ROW_MAX} hangs with no checkpoint`,
+  `after ${HANGS_MAX} hangs in all`,
+]);
+
+itStates("docs/reference/debugging.md", [
   `tries at most ${TRIES_MAX} jobs or nodes`,
   `${count(JOBS_MAX)} or more jobs running or ahead`,
   `waits up to ${seconds(LOST_PEER_GRACE_MS)} for the original error`,
   `grows beyond ${gibibytes(LOG_BYTES_MAX)}`,
   `the newest ${mebibytes(LOG_BYTES_MAX / 2)}`,
   `is stopped after ${minutes(CALLER_AWAY_MS_MAX)}`,
-  `no checkpoint for ${minutes(HANG_AFTER_SECONDS * 1_000)}`,
   `less than ${percent(BUSY_SHARE_MIN)} of a CPU`,
   `a utilisation of ${WAITING_PERCENT_MIN} % or more`,
   `at most 1/${1 / WAITING_POWER_SHARE_MAX} of its power limit`,
   `fails with exit code ${OVERDUE_EXIT_CODE}`,
-  `after ${HANGS_IN_A_ROW_MAX} hangs with no checkpoint`,
-  `after ${HANGS_MAX} hangs in all`,
   `is ${minutes(ACT_ON_HANG_AFTER_SECONDS * 1_000)} by default`,
   `at most ${minutes(DUMP_MS_MAX)} to save these files`,
 ]);

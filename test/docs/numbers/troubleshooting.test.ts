@@ -12,4 +12,4 @@ itStates("docs/troubleshooting.md", [
 
 itStates("docs/quickstart.md", [`restarts by itself within about ${minutes(NODE_TIMEOUT_MS_DEFAULT)}`]);
 
-itStates("docs/jobs/submitting.md", [`The shell waits up to ${COMPLETION_TIMEOUTS.answered} s`]);
+itStates("docs/reference/submitting.md", [`The shell waits up to ${COMPLETION_TIMEOUTS.answered} s`]);
