@@ -66,10 +66,9 @@ const setupRetention = days(UNUSED_MINUTES_MAX.normal * 60_000);
 const keptFreeOnLargeDisk = gibibytes(keptFreeBytes(diskWith(1e12)));
 const keptFreeOnSmallDisk = percent(keptFreeBytes(diskWith(1e9)) / 1e9);
 
-itStates("docs/jobs/containers.md", [
-  `no job has used the image for ${imageRetention}`,
-  `may take at most ${minutes(STARTUP_SECONDS_MAX * 1_000)}`,
-]);
+itStates("docs/jobs/containers.md", [`no job has used the image for ${imageRetention}`]);
+
+itStates("docs/reference/containers.md", [`may take at most ${minutes(STARTUP_SECONDS_MAX * 1_000)}`]);
 
 itStates("docs/jobs/data.md", [
   `at most ${TREE_FILES_MAX / 1e6} million files`,
@@ -81,20 +80,20 @@ itStates("docs/jobs/uploads.md", [`at most ${gibibytes(CODE_BYTES_MAX)} of files
 itStates("docs/jobs/setup.md", [
   `after ${REFUSALS_MAX} failed setups in a row`,
   `no job has used it for ${setupRetention}`,
-  `After ${REFUSALS_MAX} failed preparations in a row`,
 ]);
 
-itStates("docs/jobs/shared-folder.md", [
+itStates("docs/reference/setup.md", [`After ${REFUSALS_MAX} failed preparations in a row`]);
+
+itStates("docs/reference/shared-folder.md", [
   `fails with exit code ${IO_ERROR_EXIT_CODE}`,
   `spends ${seconds(READING_MS_MAX)} of a minute`,
   `open for at least ${seconds(HELD_MS_MIN)}`,
   `up to 1/${1 / CACHE_SHARE} of its free memory`,
 ]);
 
-itStates("docs/jobs/results.md", [
-  `logs stay for ${logRetention}`,
-  `copying makes no progress for ${minutes(TRY_MS_MAX)}`,
-]);
+itStates("docs/jobs/results.md", [`logs stay for ${logRetention}`]);
+
+itStates("docs/reference/results.md", [`copying makes no progress for ${minutes(TRY_MS_MAX)}`]);
 
 itStates("docs/jobs/buckets.md", [
   `does not answer within ${seconds(CHECK_MS_MAX)}`,
