@@ -21,8 +21,9 @@ itStates("docs/jobs/map.md", [
   `The default is ${FAILURES_DEFAULT} failures`,
 ]);
 
-itStates("docs/jobs/sweeps.md", [
-  `at the same time; default ${AT_ONCE_DEFAULT}`,
+itStates("docs/jobs/sweeps.md", [`at the same time; default ${AT_ONCE_DEFAULT}`]);
+
+itStates("docs/reference/sweeps.md", [
   `checks up to ${2 * TRIALS_CHECKED_MAX} of the trials`,
   `rank up to ${count(RANKED_MAX)} trials`,
 ]);
