@@ -48,7 +48,9 @@ describe("the documentation", () => {
     const others = pages.filter(
       ({ path }) => /^(?:docs\/|README)/.test(path) && path !== "docs/operating/upgrade.md",
     );
-    expect(collect(others, ({ prose }) => prose.match(/(?<![\d.])0\.\d\.0(?!\.?\d)/g) ?? [])).toEqual([]);
+    expect(
+      collect(others, ({ prose }) => prose.match(/(?<![\d.]|jobqueue |JAX )0\.\d\.0(?!\.?\d)/g) ?? []),
+    ).toEqual([]);
   });
 
   it("shows only valid job, sweep and pool files", async () => {

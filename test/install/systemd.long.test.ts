@@ -79,7 +79,7 @@ it("comes back after a reboot, and starts its job again", async () => {
 
 it("runs as another user, whose jobs outlive a logout and a restart", async () => {
   await machine.does("gpumesh job cancel 1 --now && gpumesh job wait 1 || true");
-  // As docs/operating/install.md has it.
+  // As docs/reference/install.md has it.
   await machine.does(`
     sudo useradd --create-home trainer
     sudo systemctl stop gpumesh

@@ -23,7 +23,7 @@ export interface Evidence extends ResumeTest {
 
 export interface Verdict {
   readonly result: "passed" | "failed" | "inconclusive";
-  /** For scripts; docs/jobs/test-resume.md lists them. */
+  /** For scripts; docs/reference/test-resume.md lists them. */
   readonly cause: string;
   readonly finding: string;
   /** The missing option or line, or else what the test cannot know. */
