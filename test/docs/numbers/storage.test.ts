@@ -95,7 +95,9 @@ itStates("docs/jobs/results.md", [`logs stay for ${logRetention}`]);
 
 itStates("docs/reference/results.md", [`copying makes no progress for ${minutes(TRY_MS_MAX)}`]);
 
-itStates("docs/jobs/buckets.md", [
+itStates("docs/jobs/buckets.md", [`keeps the newest ${NEWEST_KEPT} checkpoints`]);
+
+itStates("docs/reference/buckets.md", [
   `does not answer within ${seconds(CHECK_MS_MAX)}`,
   `sets (default: ${EXPORT_EVERY_DEFAULT})`,
   `back in the queue for ${minutes(QUEUED_MS_MIN)}`,
@@ -106,7 +108,7 @@ itStates("docs/jobs/buckets.md", [
 
 itStates("docs/jobs/bucket-access.md", [`with rclone 1.${MINOR_MIN} or later`]);
 
-itStates("docs/jobs/volumes.md", [
+itStates("docs/reference/volumes.md", [
   `makes no progress for ${minutes(VOLUME_STALL_MS_MAX)}`,
   `the last ${mebibytes(VOLUME_LOG_BYTES_MAX)} of each log`,
   `about ${percent(CACHE_PART)} of the free disk space`,
@@ -116,11 +118,18 @@ itStates("docs/jobs/volumes.md", [
 
 itStates("docs/operating/disk.md", [
   `stay on record for ${days(PURGE_AFTER_MS)}`,
-  `caches for ${days(CACHE_MS)} after their last use`,
-  `keeps them for at least ${days(UPLOAD_GRACE_MS)}`,
   `logs stay for ${logRetention}`,
   `an ended job stay | ${logRetention}`,
   `the oldest are deleted | ${logShare}`,
+  `code and data sets after ${days(CACHE_MS)} without use, and images after ${imageRetention}`,
+  `less than ${percent(FREE_SHARE_MIN)} of the disk is free`,
+  `less than ${gibibytes(HEALTHY_FREE_MIN * MIB)} free`,
+  `once ${gibibytes(RELIEF * HEALTHY_FREE_MIN * MIB)} are free`,
+]);
+
+itStates("docs/reference/disk.md", [
+  `caches for ${days(CACHE_MS)} after their last use`,
+  `keeps them for at least ${days(UPLOAD_GRACE_MS)}`,
   `uploaded environments are deleted after ${days(CACHE_MS)}`,
   `has pulled are deleted after ${imageRetention}`,
   `compile caches, are deleted after ${setupRetention}`,
@@ -144,6 +153,13 @@ itStates("docs/operating/disk.md", [
 
 itStates("docs/operating/copies.md", [
   `normally expires ${retention} after`,
+  `logs | ${COPIES} | for ${logRetention} after the job's end`,
+  `more than ${logShare} of the disk`,
+  `for ${retention}; the same files`,
+  `or for ${retention} after the end of a job`,
+]);
+
+itStates("docs/reference/copies.md", [
   `Logs stay for ${logRetention}`,
   `more than ${logShare} of a node's disk`,
   `The last checkpoint stays for ${retention}`,
