@@ -57,7 +57,7 @@ itStates("docs/reference/environment.md", [`an unused environment for ${days(CAC
 
 itStates("docs/jobs/launchers.md", [`listen on port ${PORT_FIRST} and up`]);
 
-itStates("docs/jobs/networking.md", [
+itStates("docs/reference/networking.md", [
   `no result after ${seconds(SEARCH_MS_MAX)}`,
   `at most ${NAMES_MAX} other IPv4 interfaces`,
   `more than ${SLOWER_FACTOR_MAX} times slower`,
@@ -89,8 +89,12 @@ itStates("docs/reference/debugging.md", [
 
 itStates("docs/jobs/changing.md", [
   `or -${PRIORITY_POINTS_MAX} to ${PRIORITY_POINTS_MAX}`,
-  `short (${hours(SHORT_MS_MAX)} or less)`,
   `grace period (${seconds(NOTICE_MS)} by default)`,
+  `requeue a job for ${days(RETENTION_MS)}`,
+]);
+
+itStates("docs/reference/changing.md", [
+  `short (${hours(SHORT_MS_MAX)} or less)`,
   `requeue a job for ${days(RETENTION_MS)}`,
 ]);
 
