@@ -17,8 +17,12 @@ itStates("docs/jobs/arrays.md", [`Indexes go from 0 to ${ARRAY_INDEX_MAX}`]);
 itStates("docs/jobs/map.md", [
   `up to ${count(ITEMS_MAX)} items`,
   `items per task, ${BATCH_DEFAULT} by default`,
-  `must be shorter than ${(ITEM_BYTES_MAX + 1) / 1_024} KiB`,
   `The default is ${FAILURES_DEFAULT} failures`,
+]);
+
+itStates("docs/reference/map.md", [
+  `must be shorter than ${(ITEM_BYTES_MAX + 1) / 1_024} KiB`,
+  `a task fail (${FAILURES_DEFAULT} by default)`,
 ]);
 
 itStates("docs/jobs/sweeps.md", [`at the same time; default ${AT_ONCE_DEFAULT}`]);
