@@ -14,7 +14,7 @@ import { VARIABLES_MAX } from "../../../slurm/model/submitted.ts";
 import { TIME_CHECK_MS } from "../../../slurm/node/signals.ts";
 import { count, hours, itStates, mebibytes, minutes, seconds } from "./stated.ts";
 
-itStates("docs/slurm/scripts.md", [
+itStates("docs/reference/sbatch.md", [
   `A script can have at most ${count(SCRIPT_LENGTH_MAX)} characters`,
   `raises it, by at most ${count(PRIORITY_POINTS_MAX)}`,
   `accepts at most ${count(VARIABLES_MAX)} variables`,
