@@ -32,7 +32,7 @@ itStates("docs/reference/node-setup.md", [
   `this delay doubles, up to ${hours(BACKOFF.maxMs)}`,
 ]);
 
-itStates("docs/operating/gpus.md", [
+itStates("docs/reference/gpus.md", [
   `every ${seconds(TIMING.retryMs)}, and after its pool's setup task`,
   `change of mode within ${minutes(TIMING.readIntervalMs)}`,
   `each uses at most ${backgroundMemory}`,
