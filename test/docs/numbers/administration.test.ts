@@ -75,12 +75,15 @@ itStates("docs/reference/high-availability.md", [
 ]);
 
 itStates("docs/operating/monitoring.md", [
-  `a day has ${SUMS_OF_DAY_MAX} such totals`,
   `GPU readings every ${seconds(READINGS_EVERY_MS)}`,
   `last ${count(HISTORY_EVENTS_MAX)} events`,
+  `one message every ${seconds(GAP_MS)}`,
+]);
+
+itStates("docs/reference/monitoring.md", [
+  `a day has ${SUMS_OF_DAY_MAX} such totals`,
   `added by an owner | ${listAsCode(FAILURE_EVENTS)} |`,
   `added by another user | ${listAsCode(OWN_JOB_EVENTS)} |`,
-  `one message every ${seconds(GAP_MS)}`,
   `only the newest ${MESSAGE_EVENTS_MAX}`,
   `retried after ${seconds(BACKOFF.firstMs)}`,
   `delays of up to ${hours(BACKOFF.maxMs)}`,
