@@ -1,6 +1,6 @@
 import { getopt, optionTable, SlurmError } from "./getopt.ts";
 
-/** The options of sbatch(1) and srun(1) in Slurm 22.05, of pyxis, and of some sites. docs/slurm/scripts.md lists them. */
+/** The options of sbatch(1) and srun(1) in Slurm 22.05, of pyxis, and of some sites. docs/reference/sbatch.md lists them. */
 const OF_BOTH = `nodes,N= ntasks,n= ntasks-per-node,tasks-per-node= ntasks-per-gpu= cpus-per-task,c= cpus-per-gpu=
   mincpus= gres= gpus,G= gpus-per-node= gpus-per-task= gpu-bind= mem= mem-per-cpu= mem-per-gpu= exclusive? overcommit,O
   distribution,m= nodelist,w= exclude,x= partition,p= time,t= begin,b= deadline= dependency,d= hold,H nice? signal=

@@ -42,7 +42,7 @@ export function prose(text: string): string {
     plain
       .replaceAll(/[\\<*[~]/g, "\\$&")
       .replaceAll(CODE_WORD, code)
-      .replaceAll(/\bdocs\/([\w/-]+)\.md/g, "[$1](../$1.md)");
+      .replaceAll(/\bdocs\/([\w/-]+)\.md(#[\w-]+)?/g, "[$1](../$1.md$2)");
   return text
     .trim()
     .replaceAll(/\s+/g, " ")
