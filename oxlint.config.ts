@@ -59,7 +59,7 @@ export default defineConfig({
         ],
       },
     },
-    { files: ["*.config.ts"], rules: { "import/no-default-export": "off" } },
+    { files: ["*.config.ts", "site/.vitepress/**"], rules: { "import/no-default-export": "off" } },
     {
       // Plain JavaScript has no types to be safe with.
       files: ["**/*.{js,mjs}"],

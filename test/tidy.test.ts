@@ -67,9 +67,9 @@ describe("the project", () => {
     expectNone(files.flatMap(namesRegistry));
   });
 
-  it("pins every dependency", () => {
-    const packageLock = read("package-lock.json");
-    expectNone([...pinComplaints(read("package.json"), packageLock), ...resolvedComplaints(packageLock)]);
+  it.each(["package", "site/package"])("pins every dependency of %s.json", (name) => {
+    const packageLock = read(`${name}-lock.json`);
+    expectNone([...pinComplaints(read(`${name}.json`), packageLock), ...resolvedComplaints(packageLock)]);
   });
 
   it("has fresh generated code", () => {

@@ -3,6 +3,12 @@
 set -u
 status=0
 prettier --check --ignore-unknown --log-level warn --cache --cache-strategy content "${@:-.}" || status=1
+if [ -d site/node_modules ]; then
+  tsc -p site --checkers 1 || status=1
+else
+  # Its lint needs the types of its packages, which `sh test/set-up.sh all` installs.
+  set -- --ignore-pattern '/site/**' "$@"
+fi
 oxlint --no-error-on-unmatched-pattern "$@" || status=1
 # Each further checker resolves the common types again.
 tsc -p . --checkers 1 || status=1

@@ -228,6 +228,7 @@ const codeOfTheProject: readonly Layer[] = [
   layer("proto", []),
   layer("transfer", ["scheduler/model"]),
   layer("package", []),
+  { name: "site", mayImport: [], pure: false },
   // Its code runs in browsers: of the wire it may take only types, and of the model only the reader of metrics.
   { name: "dashboard", mayImport: ["proto", "scheduler/model"], pure: false },
   layer("cli", [

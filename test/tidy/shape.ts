@@ -31,7 +31,7 @@ export function nameComplaints({ path }: SourceFile): readonly Complaint[] {
  * files.
  */
 export function defaultExportComplaints(file: SourceFile): readonly Complaint[] {
-  if (!isModule(file.path) || /^[\w-]+\.config\.ts$/.test(file.path)) return [];
+  if (!isModule(file.path) || /^[\w-]+\.config\.ts$|^site\/\.vitepress\//.test(file.path)) return [];
   // Most files do not contain the word, so they need not be parsed.
   if (!/\bdefault\b/.test(file.text)) return [];
   const complaints: Complaint[] = [];
