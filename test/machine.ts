@@ -149,6 +149,10 @@ const probes: Readonly<Record<Need, () => string | undefined>> = {
     isInstalled("test/scripts", "node_modules/.linters")
       ? undefined
       : "the linters are missing or outdated (test/set-up.sh all installs them with micromamba)",
+  site: () =>
+    works("npm", ["ls", "--prefix", join(repositoryRoot, "site")])
+      ? undefined
+      : "the site's packages are missing or outdated (npm ci --prefix site)",
   strace: () => (works("strace", ["-V"]) ? undefined : "no strace command (install strace)"),
   prometheus: () =>
     works("prometheus", ["--version"]) && works("promtool", ["--version"])

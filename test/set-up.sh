@@ -1,8 +1,8 @@
 #!/bin/sh
 # Gets what `npm test` needs: the npm packages, which bring the pinned Node. With a word, it also uses apt if it runs as root.
 # `demo` adds Open MPI, and Python's mpi4py and numpy.
-# `all` adds what .ci/run needs: MPICH, PyTorch, Docker, nvidia-smi and NCCL, tools for networks and processes, and with micromamba
-# the linters, MinIO, Open MPI 5 and the frameworks of test/journeys.
+# `all` adds what .ci/run needs: MPICH, PyTorch, Docker, nvidia-smi and NCCL, tools for networks and processes, the packages of site/,
+# and with micromamba the linters, MinIO, Open MPI 5 and the frameworks of test/journeys.
 # `long` adds Debian unstable's Docker and rclone, qemu, XFS, Prometheus, Slurm, PyTorch for CUDA and the programs of test/tools and test/slurm/tools, for `npm run test:long`.
 # Safe to run again; does nothing when all is there.
 # Needs only sh, npm and Node 20 or newer. Fails only without the npm packages: tests that lack another part are
@@ -105,6 +105,9 @@ if wants_all && ! [ -e "$servers/node_modules/azurite" ]; then
   # They are large, and only tests of volumes need them.
   npm install --prefix "$servers" --ignore-scripts --no-audit --no-fund --loglevel=error azurite@3.35.0 s3rver@3.7.1 >&2 ||
     say "npm could not install the servers for tests of volumes"
+fi
+if wants_all && ! npm ls --prefix site >/dev/null 2>&1; then
+  npm ci --prefix site --loglevel=error >&2 || say "npm could not install the packages of site/"
 fi
 conda_environment() { # LIST PREFIX: the copy of the list marks a finished installation
   if cmp -s "$1" "$2/environment.yml"; then return; fi

@@ -14,6 +14,7 @@ export type Need =
   | "compatibility"
   | "tools"
   | "linters"
+  | "site"
   | "strace"
   | "prometheus"
   | "slurm"
