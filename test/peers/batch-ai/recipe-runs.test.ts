@@ -110,7 +110,6 @@ function readCall(record: string): string {
     environment.filter((text) => /^(AZ_|TF_|CUDA_VISIBLE)/.test(text)),
   );
   const names: readonly (readonly [string, string])[] = [
-    [valueOf("AZ_BATCHAI_JOB_WORK_DIR"), "JOB"],
     [valueOf("GPUMESH_ATTEMPT_DIR"), "JOB"],
     // Launchers get the same folder by a short path.
     [dirname(valueOf("AZ_BATCHAI_MPI_HOST_FILE")), "JOB"],
