@@ -47,11 +47,37 @@ it("warns of a named file that a handler's exit has left short", () => {
   expect(check("exited", { "last.pt": 6 }, { checkpointMark: "last.pt" }, 0, named)).toBe("last.pt");
 });
 
+/** The save from which a job goes on, if it has written files of these sizes in this order, and then exited. */
+function resumeFile(code: number, megabytes: Record<string, number>, settled?: [string, number]) {
+  const entry = {
+    spec: { checkpointMark: "*/m.pt" },
+    attempt: { placedAt: 0 },
+    exits: [{ code, endedBy: "itself" }],
+  };
+  const listing = Object.entries(megabytes).map(([path, size], nth) => ({
+    path,
+    size: size * 1e6,
+    ctimeMs: nth + 1,
+  }));
+  const named = settled && { path: settled[0], namedBytes: settled[1] * 1e6 };
+  return findOwnMatch(entry as never, listing as never, named);
+}
+
 it.each([
-  ["200/model.pt", "300/model.pt", "200/model.pt"],
-  ["teacher/last.pt", "student/last.pt", "student/last.pt"],
-])("after %s and a shorter %s, a crashed job resumes from %s", (first, second, expected) => {
-  const entry = { spec: { checkpointMark: "*/*.pt" }, attempt: { placedAt: 0 } };
-  const listing = [first, second].map((path, nth) => ({ path, size: 9e6 / (nth + 1), ctimeMs: nth + 1 }));
-  expect(findOwnMatch(entry as never, listing as never)).toBe(expected);
+  ["200", "300"],
+  ["model-200", "model-300"],
+  ["200k", "300k"],
+  ["epoch=1-step=200.ckpt", "epoch=2-step=300.ckpt"],
+  ["last", "best"],
+])("after a save in %s and a crash inside one in %s, a job resumes from the first", (first, second) => {
+  const files = { [`${first}/m.pt`]: 9, [`${second}/m.pt`]: 1 };
+  expect(resumeFile(1, files)).toBe(`${first}/m.pt`);
+  expect(resumeFile(1, files, [`${first}/m.pt`, 9])).toBe(`${first}/m.pt`);
+});
+
+it("takes a smaller model's save for whole once a save of it has settled, or the job has succeeded", () => {
+  const files = { "teacher/m.pt": 9, "student/m.pt": 3 };
+  expect(resumeFile(1, files, ["student/m.pt", 3])).toBe("student/m.pt");
+  expect(resumeFile(1, files, ["student/m.pt", 2.99])).toBe("student/m.pt");
+  expect(resumeFile(0, files, ["teacher/m.pt", 9])).toBe("student/m.pt");
 });

@@ -90,13 +90,10 @@ export function findOwnMatch(
   if (newest === undefined) return named?.path;
   const hasSettled = newest.path === named?.path && newest.size === named.namedBytes;
   if (hasSettled) return (looksCutOff(newest, older) ? older : newest)?.path;
-  // Within one attempt, a folder that is a bare number is a step too.
-  const asStep = ({ path, size }: ListedFile) => ({
-    path: path.replaceAll(/(?<=^|\/)\d+\//g, "step$&"),
-    size,
-  });
-  const isCut =
-    mayBeCut(entry, newest, named?.namedBytes) || looksCutOff(asStep(newest), older && asStep(older));
+  // As for a replicated directory: unless the job has succeeded, a file that has not settled must not be short.
+  const bytesBefore = named?.namedBytes ?? older?.size;
+  const hasSucceeded = describeEnd(entry, findLastWrites([], []), 0).ending === "succeeded";
+  const isCut = mayBeCut(entry, newest, bytesBefore) || (!hasSucceeded && isShort(newest.size, bytesBefore));
   return (isCut ? (older ?? named) : newest)?.path;
 }
 
