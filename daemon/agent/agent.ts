@@ -16,6 +16,7 @@ import type { ReportSettled__Output } from "../../proto/gen/gpumesh/v1/ReportSet
 import type { StopOrder__Output } from "../../proto/gen/gpumesh/v1/StopOrder.ts";
 import { Holds } from "../mesh/witness/holds.ts";
 import { attemptKey, entryKey, Ledger, type AssignedEntry, type LedgerEntry } from "./ledger.ts";
+import type { OfferGpus } from "./gpus/excluded-gpus.ts";
 import { GpuWatch, type GpuWatchOptions } from "./gpus/gpu-watch.ts";
 import { NEVER_MS, type Lease } from "./link/lease.ts";
 import { PartDeadlines } from "./link/part-deadlines.ts";
@@ -48,8 +49,8 @@ export interface AgentOptions
   readonly jobsDir?: string;
   /** The machine as its daemon reads it. The agent adds which GPUs are withheld. */
   readonly facts: () => NodeFacts;
-  /** The indexes of GPUs that the leader does not learn of. The agent still knows them, to number and deny devices. */
-  readonly excludedGpus?: readonly number[] | undefined;
+  /** The leader learns only of these GPUs. The agent still knows the others, to number and deny devices. */
+  readonly offerGpus?: OfferGpus;
   readonly gpus: Pick<GpuWatchOptions, "users" | "sample" | "idleMs" | "migFiles" | "refresh">;
   /** The user for jobs that name none; by default the daemon's own user. */
   readonly runAs?: string | undefined;
@@ -219,7 +220,7 @@ export class Agent {
 
   #facts(): NodeFacts {
     const { inventory, ...machine } = this.#gpus.facts();
-    const gpus = inventory.gpus.filter(({ index }) => this.#options.excludedGpus?.includes(index) !== true);
+    const gpus = this.#options.offerGpus?.(inventory.gpus) ?? inventory.gpus;
     const facts = { ...machine, inventory: { ...inventory, gpus } };
     const own = [...this.#poolHooks.faults(), ...this.#removeIpc.faults()];
     if (own.length === 0) return facts;

@@ -9,6 +9,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { parseAddress } from "../../scheduler/model/text/address.ts";
 import { Agent } from "../agent/agent.ts";
+import { excludeGpus, type OfferGpus } from "../agent/gpus/excluded-gpus.ts";
 import { GpuResets } from "../agent/gpus/gpu-resets.ts";
 import { readGpuUsers } from "../agent/gpus/gpu-users.ts";
 import type { Lease } from "../agent/link/lease.ts";
@@ -88,6 +89,7 @@ type Servers = ReturnType<typeof createServers>;
 export class Daemon {
   readonly #options: RunOptions;
   readonly #config: DaemonConfig;
+  readonly #offerGpus: OfferGpus;
   readonly #certificate: OwnCertificate;
   readonly #directory: Directory;
   readonly #kept: KeptDirectory;
@@ -119,6 +121,9 @@ export class Daemon {
   private constructor(options: RunOptions, config: DaemonConfig, credentials: Credentials, facts: OwnFacts) {
     this.#options = options;
     this.#config = config;
+    this.#offerGpus = excludeGpus(config.excludedGpus ?? [], options.folder.path, (text) =>
+      options.log(text, "warn"),
+    );
     this.#facts = facts;
     this.#clock = openClock(options.folder.path, this.#ending.signal);
     this.#trail = new AuditTrail(join(options.folder.path, "audit"), options.log);
@@ -358,7 +363,7 @@ export class Daemon {
       lease: this.#options.lease,
       witnessGeneration: () => this.#kept.witnessGeneration,
       facts: () => this.#facts.current(),
-      excludedGpus: this.#config.excludedGpus,
+      offerGpus: this.#offerGpus,
       gpuReadings: () => this.#facts.gpuReadings(),
       gpus: {
         users: () =>
@@ -442,7 +447,7 @@ export class Daemon {
       http,
       agent,
       commands: new ExecSessions(agent, nodeCommands),
-      gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig)),
+      gpuResets: new GpuResets(agent.gpus, (gpus, mig) => this.#facts.resetGpus(gpus, mig), this.#offerGpus),
       ...stores,
       exporter,
       trail: this.#trail,

@@ -2,6 +2,7 @@ import type { ResetGpusReply } from "../../../proto/gen/gpumesh/v1/ResetGpusRepl
 import type { ResetGpusRequest__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import type { OfferGpus } from "./excluded-gpus.ts";
 import type { GpuWatch } from "./gpu-watch.ts";
 
 /** As `resetGpus`. */
@@ -13,12 +14,14 @@ const REMEMBERED_MAX = 64;
 export class GpuResets {
   readonly #watch: GpuWatch;
   readonly #reset: Reset;
+  readonly #offer: OfferGpus;
   /** By request id, the oldest first. */
   readonly #replies = new Map<string, ResetGpusReply>();
 
-  constructor(watch: GpuWatch, reset: Reset) {
+  constructor(watch: GpuWatch, reset: Reset, offer: OfferGpus = (all) => all) {
     this.#watch = watch;
     this.#reset = reset;
+    this.#offer = offer;
   }
 
   answer(request: ResetGpusRequest__Output): ResetGpusReply {
@@ -38,9 +41,15 @@ export class GpuResets {
 
   async #run({ gpus: names, mig }: ResetGpusRequest__Output): Promise<void> {
     const all = this.#watch.facts().inventory.gpus;
-    const named = [...new Set(names.map((name) => findGpu(all, name)))];
-    const uuids = (named.length === 0 ? all : named).map(({ uuid }) => uuid);
-    await this.#watch.withholdDuring(uuids, () => this.#reset(named, mig === "" ? undefined : mig === "on"));
+    const offered = this.#offer(all);
+    const chosen = names.length === 0 ? offered : [...new Set(names.map((name) => findGpu(offered, name)))];
+    if (chosen.length === 0 && all.length > 0) throw new Error("all GPUs of the node are excluded");
+    // Without names, nvidia-smi resets all GPUs of the machine.
+    const named = names.length === 0 && offered.length === all.length ? [] : chosen;
+    await this.#watch.withholdDuring(
+      chosen.map(({ uuid }) => uuid),
+      () => this.#reset(named, mig === "" ? undefined : mig === "on"),
+    );
   }
 }
 

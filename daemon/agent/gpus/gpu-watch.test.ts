@@ -287,6 +287,18 @@ describe("a reset", () => {
     expect(reset.mock.calls).toEqual([[[gpu(0)], false]]);
   });
 
+  it("spares the excluded GPUs", async () => {
+    const { machine, watch } = node();
+    machine.holders = [];
+    const reset = vi.fn<() => Promise<void>>(async () => {});
+    const resets = new GpuResets(watch, reset, (all) => all.slice(0, 1));
+    await expect.poll(() => resets.answer({ ...request, gpus: [] })).toEqual({ done: true });
+    expect(reset.mock.calls).toEqual([[[gpu(0)], false]]);
+    await expect
+      .poll(() => resets.answer({ ...request, requestId: "two", gpus: ["1"] }).failure)
+      .toContain("the node has: 0");
+  });
+
   it.each([
     [[], "attempt 1.1 holds GPU 0: let it end, or run gpumesh node drain n1 --move"],
     [["7"], 'there is no GPU "7"; the node has: 0, 1'],
