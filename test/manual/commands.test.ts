@@ -43,6 +43,16 @@ const saved = oncePerPage(async () => {
 
 /** The manual's names and numbers, and what they are in this mesh. */
 const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
+  [
+    /(?<=update )12(?= --at-once)/,
+    async () => typed(`gpumesh run -d --array 0-9 --after ${await running()} -- true`),
+  ],
+  [/(?<=get )12(?= metrics\.json)/, sweep],
+  [
+    /(?<=job cancel )'\*exp\*'/,
+    async () => typed(`gpumesh run -d --name exp-1 --after ${await running()} -- true`).then(() => "'*exp*'"),
+  ],
+  [/gpu-\[1-4\]/, () => "dev[1-3]"],
   [/(?<=job (?!rerun).*)\b(?:12|1|2)(?= [^1]|$)/, running],
   [/12 13 14_7|(?<=job rerun )12/, ended],
   [/(?<=job wait )12/, () => typed("gpumesh job submit --array 0-9 job.json")],
@@ -50,6 +60,7 @@ const names: readonly (readonly [RegExp, () => string | Promise<string>])[] = [
   [/(?<=--resume-from )12/, saved],
   [/(?<=job cancel )(?:20-25 31|41)/, async () => typed(`gpumesh run -d --after ${await running()} -- true`)],
   [/--gpus 1(?= --time 5m| --upload)/, () => "--slots 1"],
+  [/(?<=--slots 4 )--gpus 1/, () => "--begin 1h"],
   [/(?<=--rank )3/, () => "0"],
   [/(?<=-- )nvidia-smi/, () => "true"],
   [
@@ -128,7 +139,10 @@ const undos: readonly (readonly [RegExp, string])[] = [
 const lastRounds = [/node remove/, /mesh recover|mesh record|simulate replay/];
 
 const subnet = "/subscriptions/s/resourceGroups/g/providers/Microsoft.Network/virtualNetworks/v/subnets/n";
-const small = { slotsPerNode: 1, customToolkitSettings: { commandLine: "echo accuracy=0.9" } };
+const small = {
+  slotsPerNode: 1,
+  customToolkitSettings: { commandLine: "echo accuracy=0.9 | tee ckpt metrics.json" },
+};
 const files: Readonly<Record<string, string>> = {
   "home/job.json": JSON.stringify(small),
   "home/job.yaml": JSON.stringify(small),
@@ -140,7 +154,8 @@ const files: Readonly<Record<string, string>> = {
   "home/score.yaml": "{inputsFrom: [fit], slotsPerNode: 1, command: python3 eval.py}",
   "home/.gpumeshignore": ".*\nerrors\n",
   "home/.cache/huggingface/hub/models--gpt2/snapshots/607a30d/config.json": "{}",
-  "home/train.py": "open('model.pt', 'w')",
+  "home/train.py": "for name in 'model.pt', 'ckpt', 'logs': open(name, 'w')",
+  "home/train.yaml": JSON.stringify(small),
   "home/eval.py": "",
   "home/test.py": "",
   "home/score.py": "",
