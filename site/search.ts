@@ -40,7 +40,10 @@ function splitText(text: string): string[] {
 
 /** Searches for an option or a variable as it is typed. Other words with hyphens also match by their parts. */
 function splitQuery(query: string): string[] {
-  const names = query.match(/(?:--)?[\p{L}\p{N}]+(?:[-_][\p{L}\p{N}]+)*/gu) ?? [];
+  // The manual writes it as two words.
+  const names =
+    query.replaceAll(/\bdata(?=sets?\b)/gi, "data ").match(/(?:--)?[\p{L}\p{N}]+(?:[-_][\p{L}\p{N}]+)*/gu) ??
+    [];
   return names.flatMap((name) => (/^[^-]+-/.test(name) ? [name, ...name.split("-")] : [name]));
 }
 
