@@ -129,7 +129,8 @@ function exportOf({ export: written, shared }: NormalisedJob): JobSpec["export"]
 
 function dependenciesOf({ after, inputsFrom }: NormalisedJob): JobSpec["after"] {
   if (inputsFrom === undefined) return after?.map(dependencyOf);
-  return [...new Set([...(after ?? []), ...inputsFrom.map(fullDependency)])].map(dependencyOf);
+  const awaited = inputsFrom.filter((source) => !after?.includes(`aftercorr:${source}`));
+  return [...new Set([...(after ?? []), ...awaited.map(fullDependency)])].map(dependencyOf);
 }
 
 function shapeOf(job: NormalisedJob): NodeShape {

@@ -89,15 +89,11 @@ function chooseTaskRule(view: StateView, source: JobId, index: number): Dependen
 }
 
 function listDependencies(view: StateView, { after = [], member }: JobSpec): readonly Dependency[] {
-  const ofTasks = new Set(after.flatMap(({ rule, job }) => (rule === "aftercorr" ? job : [])));
-  // Inputs bring an `afterok` with them.
-  return after
-    .filter(({ rule, job }) => rule !== "afterok" || !ofTasks.has(job))
-    .map((one) =>
-      member !== undefined && one.rule === "aftercorr"
-        ? toTaskDependency({ ...one, rule: chooseTaskRule(view, one.job, member.index) }, member.index)
-        : one,
-    );
+  return after.map((one) =>
+    member !== undefined && one.rule === "aftercorr"
+      ? toTaskDependency({ ...one, rule: chooseTaskRule(view, one.job, member.index) }, member.index)
+      : one,
+  );
 }
 
 /** Why the job could never run; null if it could. */

@@ -3,6 +3,7 @@ import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { requeueOf } from "../model/job/job-change.ts";
+import type { Dependency } from "../model/job/job.ts";
 import { endOf } from "./dependencies.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 
@@ -79,6 +80,42 @@ it("keeps the array's limit on running tasks", () => {
   const ofSecond = [...on.state.queuedJobs()].filter(({ spec }) => spec.member?.array === second);
   expect(ofSecond.map(({ id }) => id)).toEqual([memberId(second, 1)]);
 });
+
+it("keeps an afterok beside an aftercorr on the same array", () => {
+  const on = cluster();
+  const job = on.submitArray(2);
+  const second = on.submitArray(2, null, {
+    after: [
+      { rule: "aftercorr", job },
+      { rule: "afterok", job },
+    ],
+  });
+  run(on, memberId(job, 0), 0);
+  expect(tasks(on, second, 2)).toBe("ww");
+  run(on, memberId(job, 1), 3);
+  expect(tasks(on, second, 2)).toBe("cc");
+});
+
+it.each(["array", "task"])(
+  "keeps the wait for a counterpart's files when the %s gets other dependencies",
+  (what) => {
+    const on = cluster();
+    const [first, gate] = [on.submitArray(2), on.submit()];
+    const after: Dependency[] = [
+      { rule: "aftercorr", job: first },
+      { rule: "afterok", job: first },
+      { rule: "afterok", job: gate },
+    ];
+    const second = on.submitArray(2, null, { after, inputsFrom: [first] });
+    run(on, memberId(first, 0), 0);
+    const job = what === "array" ? second : memberId(second, 1);
+    const change = { kind: "update", update: { after: [] } } as const;
+    on.must({ kind: "changeJob", at: on.now, requestId: "update", job, change, by: "alice" });
+    expect(tasks(on, second, 2)).toBe(what === "array" ? "qw" : "ww");
+    run(on, memberId(first, 1), 0);
+    expect(tasks(on, second, 2)).toBe(what === "array" ? "qq" : "wq");
+  },
+);
 
 const singleton = { name: "link", singleton: true } as const;
 const waits = (on: TestCluster, ...jobs: JobId[]): boolean[] =>

@@ -127,6 +127,21 @@ function chooseTaskInputs({ inputsFrom, after }: JobSpec, index: number): Pick<J
     : {};
 }
 
+/** Whether the job needs this dependency for its inputs: `aftercorr` on their array, or else `afterok`. */
+export function isForInputs(
+  { inputsFrom = [], after = [], member }: JobSpec,
+  { rule, job }: Dependency,
+): boolean {
+  if (rule === "aftercorr") return inputsFrom.includes(member ? memberId(job, member.index) : job);
+  const isFollowed = after.some((other) => other.rule === "aftercorr" && other.job === job);
+  return rule === "afterok" && inputsFrom.includes(job) && !isFollowed;
+}
+
+/** The dependencies that `inputsFrom` does not imply. */
+export function listOwnDependencies(spec: JobSpec): readonly Dependency[] {
+  return (spec.after ?? []).filter((one) => one.rule !== "afterok" || !isForInputs(spec, one));
+}
+
 function memberAt({ id, requestId, spec, cancelled, ...rest }: JobArray, index: number): JobRecord {
   const waitsFor = (rest.waitsFor ?? [])
     .filter(({ indexes }) => indexes === undefined || contains(indexes, index))

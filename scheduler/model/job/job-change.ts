@@ -3,6 +3,7 @@ import type { JobId, PoolId } from "../ids.ts";
 import { isConfinedName } from "../users/legacy-confinement.ts";
 import type { KnownUsers } from "../users/principal.ts";
 import { listReplacedSecrets } from "./batch-variables.ts";
+import { isForInputs } from "./job-array.ts";
 import type { Dependency, JobRecord, JobSummary, JobSpec, NamedValue, Priority } from "./job.ts";
 
 /** Keeps a job from being placed. The job keeps its position in the queue, and its dependants go on waiting. */
@@ -34,7 +35,7 @@ export interface JobUpdate {
   readonly begin?: number;
   /** Each replaces the variable or secret of its name. Format 9, as the next two. */
   readonly env?: readonly NamedValue[];
-  /** The names of variables and secrets that go. */
+  /** The names of variables and secrets that go, before `env` is set. */
   readonly unset?: readonly string[];
   /** Replaces all dependencies, except those on the sources of inputs. */
   readonly after?: readonly Dependency[];
@@ -53,7 +54,7 @@ export function updatedSpec(spec: JobSpec, update: JobUpdate = {}): JobSpec {
     ...plain,
     ...((env ?? unset) && changeVariables(spec, env, unset)),
     ...(after && {
-      after: [...after, ...(spec.after ?? []).filter(({ job }) => spec.inputsFrom?.includes(job))],
+      after: [...after, ...(spec.after ?? []).filter((one) => isForInputs(spec, one))],
     }),
   };
   const alternatives = spec.alternatives?.map((one) => ({ ...one, pool: update.pool ?? one.pool }));
@@ -72,8 +73,8 @@ function changeVariables(
   env: readonly NamedValue[] = [],
   unset: readonly string[] = [],
 ): Pick<JobSpec, "environment" | "secrets"> {
-  const byName = new Map([...environment, ...env].map((one) => [one.name, one]));
-  for (const name of unset) byName.delete(name);
+  const kept = environment.filter(({ name }) => !unset.includes(name));
+  const byName = new Map([...kept, ...env].map((one) => [one.name, one]));
   const replaced = new Set([
     ...env.flatMap(({ name, value }) => listReplacedSecrets(name, value)),
     ...unset.flatMap((name) => listReplacedSecrets(name)),

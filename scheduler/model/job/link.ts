@@ -12,7 +12,9 @@ export interface Link<Source> {
 /** The job as if its file had given these numbers. */
 export function withLinks(spec: JobSpec, links: readonly Link<JobId>[]): JobSpec {
   if (links.length === 0) return spec;
-  const added = new Map(links.map(({ rule, source: job }) => [`${rule}:${job}`, { rule, job }]));
+  const followed = new Set(links.flatMap(({ rule, source }) => (rule === "aftercorr" ? source : [])));
+  const awaited = links.filter(({ source, input }) => input === undefined || !followed.has(source));
+  const added = new Map(awaited.map(({ rule, source: job }) => [`${rule}:${job}`, { rule, job }]));
   const inputsFrom = listInputs(spec, links);
   const after = [...(spec.after ?? []), ...added.values()];
   return { ...spec, after, ...(inputsFrom.length > 0 && { inputsFrom }) };

@@ -19,6 +19,7 @@ import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { isHeldBack } from "../array-limit.ts";
 import type { Target } from "../change-target.ts";
+import { followTasks } from "../dependencies.ts";
 import { representatives } from "../indexes/order-index.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -61,7 +62,7 @@ export function updateJobs(
   }
 
   const whole = array ?? jobs[0];
-  const broken = update.after && whole && whyCannotWait(state, whole);
+  const broken = update.after && whole && whyCannotWait(state, whole, update.after);
   if (broken) return refused("impossible", broken);
   const withWaits = <One extends JobRecord | JobArray>(one: One): One =>
     update.after ? withNewWaits(state, one) : one;
@@ -79,6 +80,7 @@ export function updateJobs(
     });
   }
   for (const job of jobs) moveJob(state, withWaits(job));
+  if (update.after) followTasks(state, id, at);
   return APPLIED;
 }
 

@@ -7,9 +7,8 @@ import type { StateView } from "../state-view.ts";
 
 type Waiting = JobRecord | JobArray;
 
-/** Why the job or array cannot wait for the jobs that its updated spec names; null if it can. */
-export function whyCannotWait(view: StateView, one: Waiting): string | null {
-  const { after = [] } = one.spec;
+/** Why the updated job or array cannot have these new dependencies; null if it can. */
+export function whyCannotWait(view: StateView, one: Waiting, after: readonly Dependency[]): string | null {
   if (after.some(({ rule }) => rule === "aftercorr")) return "aftercorr can be given only at the submit";
   const cyclic = after.find((dependency) => leadsTo(view, dependency, one));
   return cyclic
