@@ -192,6 +192,8 @@ export interface Mesh
       readonly now?: boolean;
       /** Refuses a job that has started meanwhile. Of an array, it cancels only the queued tasks. */
       readonly onlyQueued?: boolean;
+      /** A new job takes its place. The advice in the remark then has `NEW_JOB` for that job's number. */
+      readonly isReplaced?: boolean;
       readonly requestId?: string;
       /** Learns the user and the unsaved work of another user's job. */
       readonly onRemark?: (remark: string) => void;
@@ -345,9 +347,15 @@ export async function connectMesh(options: ConnectOptions = {}): Promise<Mesh> {
     },
     async cancel(
       id,
-      { now = false, onlyQueued = false, requestId = randomUUID(), onRemark, onTooLate } = {},
+      { now = false, onlyQueued = false, isReplaced, requestId = randomUUID(), onRemark, onTooLate } = {},
     ) {
-      const request = { jobId: id, requestId, ...(now && { now }), ...(onlyQueued && { onlyQueued }) };
+      const request = {
+        jobId: id,
+        requestId,
+        ...(now && { now }),
+        ...(onlyQueued && { onlyQueued }),
+        ...(isReplaced && { isReplaced }),
+      };
       const { remark, tooLate } = await connection.unary("cancelJob", request);
       if (tooLate) onTooLate?.(tooLate);
       if (remark) onRemark?.(remark);

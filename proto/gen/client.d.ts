@@ -3702,6 +3702,8 @@ export interface Mesh extends BackupCalls, ChangeCalls, ResumeTestCalls, Content
     readonly now?: boolean;
     /** Refuses a job that has started meanwhile. Of an array, it cancels only the queued tasks. */
     readonly onlyQueued?: boolean;
+    /** A new job takes its place. The advice in the remark then has `NEW_JOB` for that job's number. */
+    readonly isReplaced?: boolean;
     readonly requestId?: string;
     /** Learns the user and the unsaved work of another user's job. */
     readonly onRemark?: (remark: string) => void;

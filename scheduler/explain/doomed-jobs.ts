@@ -1,21 +1,93 @@
+import { given } from "../model/defined.ts";
 import type { JobId } from "../model/ids.ts";
+import { contains, indexesOf } from "../model/index-set.ts";
+import { listOwnDependencies, memberId } from "../model/job/job-array.ts";
+import type { Wait } from "../model/job/job.ts";
+import { NEW_JOB } from "../model/job/rerun-line.ts";
+import { shellWord } from "../model/text/shell-word.ts";
 import type { StateView } from "../state/state-view.ts";
+import { endOf } from "../state/dependencies.ts";
 
 const NAMED_MAX = 5;
 
-/** Names the waiting jobs and arrays that a cancel of this job cancels too; undefined for none. */
-export function describeDoomed(view: StateView, id: JobId): string | undefined {
-  const ending = [id, view.job(id)?.spec.member?.array ?? id];
-  const doomed = [...new Set(ending.flatMap((one) => [...view.dependentsOf(one)]))].filter((other) => {
-    const state = view.liveJob(other)?.state;
-    const array = view.array(other);
-    const { waitsFor = [] } = state?.kind === "queued" ? state : array?.cancelled === null ? array : {};
-    return waitsFor.some(({ rule, job }) => rule === "afterok" && ending.includes(job));
-  });
+/**
+ * Names the waiting jobs and arrays that a cancel of this job cancels too; undefined for none.
+ *
+ * @param isReplaced a new job takes the place of this one; `NEW_JOB` stands for its number
+ */
+export function describeDoomed(view: StateView, id: JobId, isReplaced: boolean): string | undefined {
+  const { member } = view.job(id)?.spec ?? {};
+  const tasks = [...indexesOf(view.array(id)?.indexes ?? [])].map((index) => memberId(id, index));
+  const ending = new Set([id, member?.array ?? id, ...tasks.filter((task) => endOf(view, task) === "open")]);
+  const dependents = new Set([...ending].flatMap((one) => [...view.dependentsOf(one)]));
+  const all = new Set(
+    [...dependents].flatMap((other) =>
+      listWaits(view, other).flatMap(({ rule, job, indexes = [] }) => {
+        if (!ending.has(job)) return [];
+        if (rule === "afterok") return other;
+        if (rule !== "aftercorr") return [];
+        if (member === undefined) return other;
+        const task = memberId(other, member.index);
+        return contains(indexes, member.index) && !view.jobs.has(task) ? task : [];
+      }),
+    ),
+  );
+  const doomed = [...all]
+    .filter((other) => !given(view.job(other)?.spec.member, ({ array }) => all.has(array)))
+    .toSorted((a, b) => a - b);
   const [first] = doomed;
   if (first === undefined) return undefined;
+  const names = doomed.slice(0, NAMED_MAX).map((other) => nameJob(view, other));
   const more = doomed.length > NAMED_MAX ? ` and ${doomed.length - NAMED_MAX} more` : "";
-  const subject =
-    doomed.length === 1 ? `job ${first} needs` : `jobs ${doomed.slice(0, NAMED_MAX).join(", ")}${more} need`;
-  return `${subject} its success, and will be cancelled too; to run one all the same: gpumesh job rerun ${first}`;
+  const subject = doomed.length === 1 ? `job ${names[0]} needs` : `jobs ${names.join(", ")}${more} need`;
+  const fate = `${subject} its success, and will be cancelled too`;
+  const settings = listSettings(view, first, id, isReplaced);
+  if (settings.length === 0) return fate;
+  const options = settings.map((setting) => `--set ${shellWord(setting)}`).join(" ");
+  const when = isReplaced ? "after the new job" : "all the same";
+  return `${fate}; to run job ${names[0]} ${when}: gpumesh job rerun ${names[0]} ${options}`;
+}
+
+function listWaits(view: StateView, id: JobId): readonly Wait[] {
+  const [state, array] = [view.liveJob(id)?.state, view.array(id)];
+  const { waitsFor = [] } = state?.kind === "queued" ? state : array?.cancelled === null ? array : {};
+  return waitsFor;
+}
+
+/**
+ * The changes with which a rerun of the doomed job no longer needs the cancelled one, however far that has stopped. Empty
+ * if it would lack its inputs, or would no longer wait for the other tasks of an array.
+ */
+function listSettings(
+  view: StateView,
+  doomed: JobId,
+  cancelled: JobId,
+  isReplaced: boolean,
+): readonly string[] {
+  const { spec } = view.liveJob(doomed) ?? view.array(doomed) ?? {};
+  const whole = view.job(cancelled)?.spec.member?.array;
+  const needsWhole = listWaits(view, doomed).some(({ rule, job }) => rule === "afterok" && job === whole);
+  if (spec === undefined || spec.trial !== undefined || needsWhole) return [];
+  const isGone = (job: JobId): boolean =>
+    job === cancelled || job === whole || view.job(job)?.spec.member?.array === cancelled;
+  // A task runs again as the only task of a new array.
+  const rename = (job: JobId): string => nameJob(view, job).replace(/^\d+/, isGone(job) ? NEW_JOB : "$&");
+  const { inputsFrom = [] } = given(spec.member, ({ array }) => view.array(array)?.spec) ?? spec;
+  const hasInputs = inputsFrom.some(isGone);
+  if (hasInputs && !isReplaced) return [];
+  const own = listOwnDependencies(spec);
+  const after = own
+    .filter(({ job }) => isReplaced || !isGone(job))
+    .map(({ rule, job }) => `${rule}:${rename(job)}`);
+  return [
+    ...(own.some(({ job }) => isGone(job))
+      ? [`after=${JSON.stringify(after.length > 0 ? after : null)}`]
+      : []),
+    ...(hasInputs ? [`inputsFrom=${JSON.stringify(inputsFrom.map(rename))}`] : []),
+  ];
+}
+
+function nameJob(view: StateView, id: JobId): string {
+  const { member } = view.job(id)?.spec ?? {};
+  return member === undefined ? String(id) : `${member.array}_${member.index}`;
 }

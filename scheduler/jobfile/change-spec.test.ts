@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { jobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
+import { withLinks } from "../model/job/link.ts";
 import { warnOfKeptCounts } from "./change-rules.ts";
 import { changeSpec } from "./change-spec.ts";
 import { parseJobFileInSteps } from "./parse-job-file.ts";
@@ -43,6 +44,9 @@ it.each([
   ["gpus=2", "gpus: 1, nodes: '1:2', spot: prefer", "gpus: 2, nodes: '1:2', spot: prefer"],
   ["priority=5", "schedulingPriority: low", "priority: 5"],
   ["inputsFrom=[4]", "inputsFrom: [3]", "inputsFrom: [4]"],
+  ["inputsFrom=[4]", "after: [2], inputsFrom: [3]", "after: [2], inputsFrom: [4]"],
+  ["after=null", "after: [2]", ""],
+  ["after=null", "after: [2], inputsFrom: [3]", "inputsFrom: [3]"],
   ["shared=true", `nodes: 2, export: ${BUCKET}`, `nodes: 2, export: ${BUCKET}, shared: true`],
   ["name=b", `volumes: {v: ${BUCKET}}`, `volumes: {v: ${BUCKET}}, name: b`],
   ["image=one.io/b", login("one.io/a"), login("one.io/b")],
@@ -143,4 +147,15 @@ it.each([
   const rerun = (...set: string[]) => atOnce(changeSpec(old, { set, env: [], command: "python b.py" }));
   expect(rerun()).toHaveProperty("warning", expect.stringContaining(warning));
   expect(rerun("launcher=null")).toEqual({ kind: "job", spec: parse("nodes: 2, command: python b.py") });
+});
+
+it("adds no afterok for the inputs from an array that the job follows with aftercorr", () => {
+  const job = jobId(3);
+  const after = [{ rule: "aftercorr", job }];
+  expect(parse("after: ['aftercorr:3'], inputsFrom: [3]").after).toEqual(after);
+  const links = [
+    { rule: "aftercorr", source: job },
+    { rule: "afterok", source: job, input: 0 },
+  ] as const;
+  expect(withLinks(parse(""), links).after).toEqual(after);
 });

@@ -3,6 +3,7 @@ import type { Fault } from "../model/fault.ts";
 import { specBy, withAlternatives } from "../model/job/alternatives.ts";
 import { listReplacedSecrets } from "../model/job/batch-variables.ts";
 import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import { listOwnDependencies } from "../model/job/job-array.ts";
 import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
 import type { JobSpec, NamedValue } from "../model/job/job.ts";
 import { toJobFile } from "../model/job/to-job-file.ts";
@@ -80,9 +81,11 @@ function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedS
   return { kind: "job", spec: withAttachments(next, old, change), warning };
 }
 
-/** Without shorthands, so that `--set` finds each property. `inputsFrom` implies the dependencies that a rerun has. */
+/** Without shorthands, so that `--set` finds each property, and without the dependencies that `inputsFrom` implies. */
 function writeLongForm(spec: JobSpec): Entries {
-  const file = patched({}, { ...toJobFile(spec), spot: spec.spot, after: null });
+  const own = listOwnDependencies(spec);
+  const { after = null } = own.length === 0 ? {} : toJobFile({ ...spec, after: own });
+  const file = patched({}, { ...toJobFile(spec), spot: spec.spot, after });
   return expandShorthands(JSON.parse(JSON.stringify(file))).document as Entries;
 }
 

@@ -37,3 +37,12 @@ it("fails with an older daemon, which would run the job unchanged", async () => 
     stderr: expect.stringContaining("mesh upgrade"),
   });
 });
+
+it("puts the new job's number into the advice for the jobs that --cancel cancels too", async () => {
+  await bench.serve({
+    GetJob: (_, reply) => reply(null, { id: 7, state: "running", specJson: "{}" }),
+    ResubmitJob: (_, reply) => reply(null, { jobId: 9 }),
+    CancelJob: ({ request }, reply) => reply(null, { remark: request.isReplaced ? "after=[NEW_JOB]" : "" }),
+  });
+  expect((await rerun("--cancel")).stderr).toContain("after=[9]");
+});

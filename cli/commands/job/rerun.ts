@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { Option, type Command } from "commander";
 import { defined } from "../../../scheduler/model/defined.ts";
-import { RESUME_FLAG } from "../../../scheduler/model/job/rerun-line.ts";
+import { NEW_JOB, RESUME_FLAG } from "../../../scheduler/model/job/rerun-line.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { Mesh, RerunOptions, Submitted } from "../../client/client.ts";
@@ -118,21 +118,27 @@ async function replaceJob(cli: Cli, mesh: Mesh, id: number, request: RerunOption
   });
   if (early?.kind === "faults") return early;
   const job = await mesh.job(id);
+  let remark = "";
   if (!hasEnded(job)) {
     if (early === null && !job.checkpoint?.savedAtMs)
       throw new CliError(
         `job ${id} has no checkpoint yet, and runs on: try again once gpumesh job show ${id} names one`,
         EXIT.failed,
       );
-    await mesh.cancel(id, { onRemark: (text) => note(cli, text) });
+    await mesh.cancel(id, { isReplaced: true, onRemark: (text) => void (remark = text) });
     note(
       cli,
       `job ${id} is being cancelled${early ? "" : "; the new job is submitted once its last checkpoint is stored"}`,
     );
   }
-  if (early !== null) return early;
-  await mesh.wait(id);
-  return mesh.rerun(id, request);
+  try {
+    if (early === null) await mesh.wait(id);
+    const submitted = early ?? (await mesh.rerun(id, request));
+    if (submitted.kind !== "faults") remark = remark.replaceAll(NEW_JOB, String(submitted.jobId));
+    return submitted;
+  } finally {
+    if (remark !== "") note(cli, remark);
+  }
 }
 
 async function joinCommand(mesh: Mesh, id: number, words: readonly string[]): Promise<string> {

@@ -78,7 +78,9 @@ export async function cancelJob(
       `job ${job} cannot be cancelled: it ${ending.text}; to wait for its end: gpumesh job wait ${job}`,
     );
   const { remark } = remarkOnLoss(store.view(), user, job, command.at);
-  const reply = defined({ remark: joinWarnings(remark, describeDoomed(store.view(), job)) });
+  const reply = defined({
+    remark: joinWarnings(remark, describeDoomed(store.view(), job, request.isReplaced === true)),
+  });
   const { now, onlyQueued } = request;
   // An older mesh can check only here, and not at the commit.
   const started = onlyQueued && whyNotQueued(store.view(), job);

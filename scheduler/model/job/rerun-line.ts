@@ -4,6 +4,9 @@ import type { JobSpec } from "./job.ts";
 /** Stands for the flag with which a program resumes, which only its user knows. */
 export const RESUME_FLAG = "RESUME_FLAG";
 
+/** Stands for the number of the job that replaces a cancelled one. The command line fills it in. */
+export const NEW_JOB = "NEW_JOB";
+
 export interface Rerun {
   /** The checkpoint from which the new job starts: the newest, that of an attempt, or none. */
   readonly from: "newest" | number | null;

@@ -17,8 +17,13 @@ export interface CancelJobRequest {
    * Refuses a job that is not queued. Of an array, it cancels only the queued tasks.
    */
   'onlyQueued'?: (boolean);
+  /**
+   * A new job takes its place. The advice in the remark then has NEW_JOB for that job's number.
+   */
+  'isReplaced'?: (boolean);
   '_now'?: "now";
   '_onlyQueued'?: "onlyQueued";
+  '_isReplaced'?: "isReplaced";
 }
 
 export interface CancelJobRequest__Output {
@@ -36,6 +41,11 @@ export interface CancelJobRequest__Output {
    * Refuses a job that is not queued. Of an array, it cancels only the queued tasks.
    */
   'onlyQueued'?: (boolean);
+  /**
+   * A new job takes its place. The advice in the remark then has NEW_JOB for that job's number.
+   */
+  'isReplaced'?: (boolean);
   '_now'?: "now";
   '_onlyQueued'?: "onlyQueued";
+  '_isReplaced'?: "isReplaced";
 }
