@@ -16,7 +16,7 @@ import {
 } from "../api.fixture.ts";
 import { changeJob } from "./change-job.ts";
 import { getJob } from "./job-calls.ts";
-import { resubmitJob } from "./resubmit-job.ts";
+import { rerunJob, resubmitJob } from "./resubmit-job.ts";
 import { submitJob } from "./submit-calls.ts";
 
 it("queues a job again once for a request, with its secrets only for its own user", async () => {
@@ -65,4 +65,39 @@ it("repeats an array, or one of its tasks, as a new array", async () => {
     );
     expect(await getJob(context, { jobId: Number(jobId) })).toMatchObject({ array: { indexes, atOnce: 2 } });
   }
+});
+
+it("repeats tasks with the variables that they had, and refuses if those differ", async () => {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  const [context, ann] = [contextOf(store), caller("ann")];
+  await submitJob(context, { ...jobRequest("request-1", JOB_FILE), array: "0-2" }, ann);
+  const rate = (value: string) => [{ name: "RATE", value, literal: false }];
+  const update = (id: number, value: string) => {
+    const variables = { set: rate(value), unset: [] };
+    return changeJob(context, { requestId: `update-${id}`, jobId: id, action: "update", variables }, ann);
+  };
+  const fail = async (id: number, value: string) => {
+    await update(id, value);
+    const state = store.view() as State;
+    const job = state.liveJob(jobId(id));
+    if (job) state.putJob({ ...job, state: { kind: "failed", endedAt: NOW, reason: "", exitCode: 1 } });
+  };
+  let requests = 0;
+  const rerun = async (id: number, values: object = {}) => {
+    const request = { requestId: `again-${requests++}-request`, jobId: id, resume: false, resumeArgs: "" };
+    const reply = await rerunJob(context, { ...request, failed: false, set: [], env: [], ...values }, ann);
+    return store
+      .view()
+      .array(jobId(Number(reply.jobId)))
+      ?.spec.environment.at(-1)?.value;
+  };
+  await fail(2, "9");
+  await update(1, "2");
+  expect([await rerun(2), await rerun(1, { failed: true }), await rerun(1)]).toEqual(["9", "9", "2"]);
+  await fail(3, "8");
+  await expect(rerun(1, { failed: true })).rejects.toThrow(
+    "tasks 1_0 and 1_1 ran with different values of RATE",
+  );
+  expect(await rerun(1, { failed: true, env: rate("5") })).toBe("5");
 });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { status } from "@grpc/grpc-js";
 import type { RerunJobRequest__Output } from "../../../proto/gen/gpumesh/v1/RerunJobRequest.ts";
 import type { ResubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResubmitJobRequest.ts";
@@ -6,7 +7,7 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { warnOfKeptCounts } from "../../../scheduler/jobfile/change-rules.ts";
 import { changeSpec, type ChangedSpec, type SpecChange } from "../../../scheduler/jobfile/change-spec.ts";
-import { SettingError } from "../../../scheduler/jobfile/settings.ts";
+import { listRemovedVariables, SettingError } from "../../../scheduler/jobfile/settings.ts";
 import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
@@ -131,7 +132,7 @@ async function rerun(
   const store = await freshStore(context);
   const known = store.view().madeByRequest(requestId);
   if (known !== null) return { jobId: known, faults: [] };
-  const { earlier, array } = await findOriginal(store, jobId, failed === true);
+  const { earlier, array } = await findOriginal(store, jobId, failed === true, change);
   if (resume && array !== null)
     throw refusal(
       jobId,
@@ -183,13 +184,21 @@ interface Original {
   readonly array: ArrayShape | null;
 }
 
-async function findOriginal(store: Store, id: number, onlyFailed: boolean): Promise<Original> {
+async function findOriginal(
+  store: Store,
+  id: number,
+  onlyFailed: boolean,
+  change?: SpecChange,
+): Promise<Original> {
   const view = store.view();
   const found = findAny(store, id);
   if (found.removed !== undefined) throw refusal(id, "was removed");
   if ("together" in found) {
     const tasks = [...indexesOf(found.indexes)].flatMap((index) => view.job(memberId(found.id, index)) ?? []);
-    return toArray(view, found, onlyFailed ? selectFailed(found, tasks) : tasks);
+    if (!onlyFailed) return toArray(view, found, tasks);
+    const failed = selectFailed(found, tasks);
+    const variables = await loadCommonVariables(store, found, failed, change);
+    return toArray(view, { ...found, spec: { ...found.spec, ...variables } }, failed);
   }
   if (onlyFailed)
     throw new CallError(status.FAILED_PRECONDITION, `job ${id} is not an array; leave out --failed`);
@@ -198,7 +207,43 @@ async function findOriginal(store: Store, id: number, onlyFailed: boolean): Prom
     throw refusal(id, `is a trial; to repeat the failed ones: gpumesh sweep resubmit-failed ${trial.sweep}`);
   const array = member && view.array(member.array);
   if (array?.removed !== undefined) throw refusal(id, "was removed");
-  return array ? toArray(view, array, [found]) : { earlier: await loadToRunAgain(store, found), array: null };
+  if (!array) return { earlier: await loadToRunAgain(store, found), array: null };
+  return toArray(view, { ...array, spec: await loadTaskSpec(store, array, found) }, [found]);
+}
+
+/** The spec of an array whose tasks are like this one. An update may have changed the task alone, or all but it. */
+async function loadTaskSpec(store: Store, array: JobArray, task: JobSummary): Promise<JobSpec> {
+  const whole = task.removed === undefined ? await store.wholeJob(task) : null;
+  const { member: _, ...spec } = whole?.spec ?? array.spec;
+  return { ...spec, ...defined({ inputsFrom: array.spec.inputsFrom }) };
+}
+
+/** The variables and secrets that the tasks had. Throws a CallError if they differ in one that the rerun does not change. */
+async function loadCommonVariables(
+  store: Store,
+  array: JobArray,
+  [first, ...others]: readonly JobSummary[],
+  { env, set }: SpecChange = { env: [], set: [] },
+): Promise<Partial<JobSpec>> {
+  if (first === undefined) return {};
+  const changed = new Set([...env.map(({ name }) => name), ...listRemovedVariables(set)]);
+  const listValues = ({ environment, secrets = [] }: JobSpec) =>
+    new Map([...environment, ...secrets].map((one) => [one.name, one]));
+  const spec = await loadTaskSpec(store, array, first);
+  const common = listValues(spec);
+  for (const task of others) {
+    const own = listValues(await loadTaskSpec(store, array, task));
+    const name = [...common.keys(), ...own.keys()].find(
+      (one) => !changed.has(one) && !isDeepStrictEqual(common.get(one), own.get(one)),
+    );
+    if (name === undefined) continue;
+    const [one, other] = [first, task].map((job) => `${array.id}_${job.spec.member?.index}`);
+    throw new CallError(
+      status.FAILED_PRECONDITION,
+      `tasks ${one} and ${other} ran with different values of ${name}; add --env ${name}=VALUE, or rerun each alone: gpumesh job rerun ${one}`,
+    );
+  }
+  return defined({ environment: spec.environment, secrets: spec.secrets });
 }
 
 function selectFailed(array: JobArray, tasks: readonly JobSummary[]): readonly JobSummary[] {
