@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ApiHandlers } from "../../../../proto/gen/gpumesh/v1/Api.ts";
 import { TestBench, type Ran } from "../../../cli.fixture.ts";
+import type { Job } from "../../../client/client.ts";
 import { failure, job } from "../../../client/test-mesh.fixture.ts";
 
 const bench = new TestBench();
@@ -73,6 +74,30 @@ describe("jobs on the command line", () => {
     const ran = await gpumesh("cancel", ...words);
     expect(new Set(cancelled)).toEqual(new Set(expected));
     expect(ran.exitCode).toBe(expected.length === 0 ? 1 : 0);
+  });
+
+  it("are a sweep in place of its trials, if a pattern matches its name", async () => {
+    const cancelled: number[] = [];
+    const trial = (id: number, sweepId: number) =>
+      job({ id, name: `exp-${id}`, state: "running", trial: { sweepId, index: 0 } as Job["trial"] });
+    await bench.serve({
+      ListJobs: (_, reply) => reply(null, { jobs: [trial(6, 5), trial(4, 3)] }),
+      ListSweeps: (_, reply) =>
+        reply(null, {
+          sweeps: [
+            { id: 5, name: "other", submittedBy: "ada" },
+            { id: 3, name: "exp", submittedBy: "ada" },
+            { id: 2, name: "exp", submittedBy: "bob" },
+            { id: 1, name: "exp", submittedBy: "ada", ended: true },
+          ],
+        }),
+      CancelJob: ({ request }, reply) => {
+        cancelled.push(request.jobId);
+        reply(null, {});
+      },
+    });
+    await gpumesh("cancel", "exp*");
+    expect(new Set(cancelled)).toEqual(new Set([6, 3]));
   });
 
   it("are listed, and none is ended, if a name means several", async () => {

@@ -138,11 +138,14 @@ async function chosenJobs(
       const all = await (isRange
         ? jobsInRange(mesh, word)
         : jobsMatching(mesh, text, skipsEnded ? UNENDED : []));
-      const jobs = all.filter(isMeant);
+      // A sweep would start new trials in place of the changed ones.
+      const sweeps = skipsEnded && !isRange ? await sweepsMatching(mesh, text) : [];
+      const jobs = all.filter((job) => isMeant(job) && !sweeps.includes(job.trial?.sweepId ?? 0));
       const none = isRange ? "there is no job" : "you have no job named";
-      if (jobs.length === 0)
+      if (jobs.length + sweeps.length === 0)
         throw new CliError(`${none} ${text}${skipsEnded ? " that has not ended" : ""}`, EXIT.failed);
       for (const job of jobs) names.set(job.id, jobName(job));
+      for (const id of sweeps) names.set(id, `${id}`);
     } else {
       const only = changes && word.kind === "name" ? await onlyUnended(mesh, text) : null;
       const id = only ?? (await jobNamed(mesh, text));
@@ -155,6 +158,14 @@ async function chosenJobs(
 async function jobsMatching(mesh: Mesh, pattern: string, states: readonly string[]): Promise<readonly Job[]> {
   const matches = matchNames([pattern]);
   return (await jobsOfUser(mesh, "me", { states })).jobs.filter(({ name }) => matches(name));
+}
+
+/** The numbers of the caller's sweeps that have not ended. */
+async function sweepsMatching(mesh: Mesh, pattern: string): Promise<readonly number[]> {
+  const matches = matchNames([pattern]);
+  return (await mesh.sweeps()).sweeps
+    .filter(({ name, submittedBy, ended }) => submittedBy === mesh.user && !ended && matches(name))
+    .map(({ id }) => id);
 }
 
 const isUnended = ({ state }: Job): boolean => UNENDED.some((one) => one === state);
