@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { jobId } from "../../../scheduler/model/ids.ts";
+import type { State } from "../../../scheduler/state/state.ts";
+import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import {
   caller,
   contextOf,
@@ -66,4 +68,43 @@ it("lets only a job's submitter change its variables, and only to valid ones", a
   await expect(set("a b", "ann")).rejects.toThrow("was not updated");
   await set("RATE", "ann");
   expect(store.view().liveJob(jobId(1))?.spec.environment).toContainEqual({ name: "RATE", value: "1" });
+});
+
+async function jobWithSecret(array = "") {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: 9 } });
+  const context = contextOf(store);
+  const request = jobRequest("request-1", `${JOB_FILE}secrets: {KEY: {secret: mine}}\n`);
+  await submitJob(context, { ...request, array, secrets: { mine: "hunter2" } }, caller("ann"));
+  const update = (values: object) =>
+    changeJob(context, { requestId: "request-2", jobId: 1, action: "update", ...values }, caller("ann"));
+  return { state: store.view() as State, update };
+}
+
+it("turns a secret into a variable only if the update removes the secret too", async () => {
+  const { state, update } = await jobWithSecret();
+  const set = [{ name: "KEY", value: "new" }];
+  await expect(update({ variables: { set, unset: [] } })).rejects.toThrow(/KEY is a secret.*--secret KEY/);
+  await update({ variables: { set, unset: ["KEY"] } });
+  expect(state.liveJob(jobId(1))?.spec).toMatchObject({ environment: set, secrets: [] });
+});
+
+it.each([
+  [{ variables: { set: [], unset: ["NOSUCH"] } }, "was not updated: it has no variable or secret NOSUCH"],
+  [{ after: "999" }, "was not updated: there is no job 999"],
+])("says what %j names in vain", async (values, cause) => {
+  await expect((await jobWithSecret()).update(values)).rejects.toThrow(cause);
+});
+
+it("says that an array's started tasks keep their variables", async () => {
+  const { state, update } = await jobWithSecret("0-1");
+  const on = new TestCluster();
+  const running = on.submit();
+  on.register("n1");
+  on.run(running, "n1");
+  const task = state.job(jobId(2));
+  if (task)
+    state.putJob({ ...on.job(running), id: task.id, spec: { ...on.job(running).spec, ...task.spec } });
+  const { remark } = await update({ variables: { set: [{ name: "RATE", value: "1" }], unset: [] } });
+  expect(remark).toContain("1 task has started, and keeps");
 });

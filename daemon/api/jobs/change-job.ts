@@ -16,7 +16,11 @@ import {
   type ChangeJob,
   type JobUpdate,
 } from "../../../scheduler/model/job/job-change.ts";
-import { type JobSpec } from "../../../scheduler/model/job/job.ts";
+import { listReplacedSecrets } from "../../../scheduler/model/job/batch-variables.ts";
+import type { JobSpec, NamedValue } from "../../../scheduler/model/job/job.ts";
+import type { Secret } from "../../../scheduler/model/secrets/secret.ts";
+import { brokenDependency } from "../../../scheduler/state/dependencies.ts";
+import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
 import { lookUpDefaults, type DefaultsLookup } from "../../../scheduler/model/pool/pool-rules.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
@@ -34,6 +38,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { applyChange, loadToRunAgain, whyUnchangeable } from "./resubmit-job.ts";
 import { parseAtOnce, parseUpdate } from "./parse-update.ts";
+import { joinWarnings } from "./warnings.ts";
 import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
 import { withUploadedData } from "../../../scheduler/model/data/project-data.ts";
 
@@ -66,8 +71,16 @@ export async function changeJob(
       ...roleForApply(context, by),
     }),
   );
-  if (request.time === undefined) return reply;
-  return defined({ remark: warnUpdatedJobOfStop(store.view(), job, context.now()) });
+  if (change.kind !== "update") return reply;
+  const ofStop = given(request.time, () => warnUpdatedJobOfStop(store.view(), job, context.now()));
+  return defined({ remark: joinWarnings(ofStop, warnOfStartedTasks(store.view(), job, change.update)) });
+}
+
+function warnOfStartedTasks(view: StateView, id: JobId, { env, unset }: JobUpdate): string | undefined {
+  if ((env ?? unset) === undefined || view.array(id) === undefined) return undefined;
+  const started = findTarget(view, id)?.jobs.filter(({ state }) => state.kind !== "queued").length ?? 0;
+  if (started === 0) return undefined;
+  return `${started === 1 ? "1 task has started, and keeps" : `${started} tasks have started, and keep`} the old variables, also in a retry`;
 }
 
 function roleForApply(context: ApiContext, caller: Principal): Pick<ChangeJob, "byOperator"> {
@@ -136,15 +149,55 @@ async function checkNewContent(
   };
   const awaited = after.map(({ job }) => [`job ${job}`, workspaceOfJob(store.view(), job)] as const);
   deny(listForeign(store.view(), by, awaited)[0]);
+  const refuse = (why: string | null): void => {
+    if (why) throw new CallError(status.FAILED_PRECONDITION, `job ${id} was not updated: ${why}`);
+  };
   const { spec } = array ?? jobs[0] ?? {};
-  if (spec === undefined || env.length + unset.length === 0) return;
+  if (spec === undefined) return;
+  refuse(brokenDependency(store.view(), { ...spec, after }));
+  if (env.length + unset.length === 0) return;
   deny(submittedBy === by.name ? null : `only ${submittedBy} may change its variables`);
   deny(given(whyUnchangeable(store, { spec }, by) ?? undefined, (why) => `it ${why}`));
+  const specs = [spec, ...jobs.map((job) => job.spec)];
+  refuse(whyNothingToUnset(specs, unset) ?? whySecretWouldShow(specs, env, unset));
+  const removed = unset.filter((name) => !env.some((one) => one.name === name));
   const changed = await applyChange(spec, {
     env,
-    set: unset.map((name) => `environmentVariables.${name}=null`),
+    set: removed.map((name) => `environmentVariables.${name}=null`),
   });
   if (changed.kind === "faults") unwrap(changed, `job ${id} was not updated`);
+}
+
+function findSecret(specs: readonly JobSpec[], name: string, value?: string): Secret | undefined {
+  const names = listReplacedSecrets(name, value);
+  return specs
+    .values()
+    .flatMap(({ secrets = [] }) => secrets)
+    .find((one) => names.includes(one.name));
+}
+
+function whyNothingToUnset(specs: readonly JobSpec[], unset: readonly string[]): string | null {
+  const isVariable = (name: string): boolean =>
+    specs.some(({ environment }) => environment.some((one) => one.name === name));
+  const unknown = unset.find((name) => !isVariable(name) && findSecret(specs, name) === undefined);
+  return unknown === undefined ? null : `it has no variable or secret ${unknown}`;
+}
+
+function whySecretWouldShow(
+  specs: readonly JobSpec[],
+  env: readonly NamedValue[],
+  unset: readonly string[],
+): string | null {
+  for (const { name, value } of env) {
+    const secret = unset.includes(name) ? undefined : findSecret(specs, name, value);
+    if (secret === undefined) continue;
+    const renew =
+      "kept" in secret
+        ? `to renew it: gpumesh secret set ${secret.kept}`
+        : `to renew it, submit the job again, as with gpumesh run --secret ${name}`;
+    return `${name} is a secret, and job show would print its new value; ${renew}; to make it a plain variable, add --unset-env ${name}`;
+  }
+  return null;
 }
 
 /** A job that has not ended keeps its admission, as it does for a retry. */
