@@ -83,9 +83,7 @@ export async function prepareScript(
   const ofSettings = withSettings<Entries>({}, flags)["environmentVariables"];
   const replaced = [
     ...ofOptions.flatMap((one) => listReplacedSecrets(one.name)),
-    ...listVariableNames(ofSettings).flatMap((one) =>
-      listReplacedSecrets(String(one), JSON.stringify(ofSettings)),
-    ),
+    ...listVariableNames(ofSettings).flatMap((one) => listReplacedSecrets(one, JSON.stringify(ofSettings))),
     ...listRemovedVariables(flags.set ?? []).flatMap((one) => listReplacedSecrets(one)),
   ];
   const secrets = {

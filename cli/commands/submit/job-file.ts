@@ -114,7 +114,7 @@ async function submitOne(cli: Cli, typed: GlobalOptions & SubmitFlags, path: str
       throw new CliError("--wait is for jobs: submit the sweep, then use gpumesh sweep wait", EXIT.usage);
     return sweeps.submitSweepFile(cli, { ...options, again: true }, path, text);
   }
-  const asked = await withOptions(text, withCallerValues(cli, options));
+  const asked = await withOptions(text, withCallerValues(cli, options), (line) => note(cli, line));
   return withMesh(cli, options, async (mesh) => {
     const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
     const { array } = options;
@@ -142,7 +142,11 @@ async function submitSeveral(
   const files: FileWithFolder[] = [];
   for (const path of paths) files.push(await readSubmittedFile(cli, path));
   const texts = files.map(({ text }) => text);
-  const asked = await Promise.all(texts.map((text) => withOptions(text, withCallerValues(cli, options))));
+  const asked = await Promise.all(
+    texts.map((text, nth) =>
+      withOptions(text, withCallerValues(cli, options), (line) => note(cli, `${paths[nth]}: ${line}`)),
+    ),
+  );
   const pipeline = await readPipeline(asked);
   if (pipeline.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, pipeline);
   return withMesh(cli, options, async (mesh) => {

@@ -16,10 +16,13 @@ import { withSettings } from "./settings.ts";
 /**
  * The job file with the options in place of what it says. A file that cannot be read stays as it is: the mesh says what
  * is wrong with it.
+ *
+ * @param tell gets a line for the user
  */
 export async function withOptions(
   jobFile: string,
   flags: CommonFlags & ResumeFlags & RequestFlags,
+  tell?: (line: string) => void,
 ): Promise<string> {
   const properties = defined(commonProperties(flags));
   const variables = variablesOfOptions(flags);
@@ -36,10 +39,10 @@ export async function withOptions(
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
   const request = batchAiDocument(read.value);
   const apply = async (job: Entries, typed: Entries): Promise<Entries> => {
-    // The job's own variables win over those of env files.
-    const own = new Set(listOwnNames(job)).intersection(new Set(flags.fromEnvFiles));
-    const secret = flags.secret?.filter((name) => !own.has(name));
-    const given = variables.filter(({ name }) => !own.has(name));
+    const { kept, replaced } = compareWithEnvFiles(job, flags);
+    if (replaced.length > 0) tell?.(`--env-file replaces the job file's ${replaced.join(", ")}`);
+    const secret = flags.secret?.filter((name) => !kept.includes(name));
+    const given = variables.filter(({ name }) => !kept.includes(name));
     return withSettings(
       await withRequest(changed(job, typed, given), { ...flags, ...defined({ secret }) }),
       flags,
@@ -55,6 +58,20 @@ export async function withOptions(
     name,
     properties: await apply(inner, others),
   });
+}
+
+/** The job's variables that env files set too: those of a sweep's parameters are `kept`, and the `replaced` lose a value. */
+function compareWithEnvFiles(job: Entries, { fromEnvFiles = [], secret = [] }: CommonFlags & RequestFlags) {
+  const own = [
+    ...listVariables(withLongNames(job)["environmentVariables"]),
+    ...listVariables(job["secrets"]),
+  ].filter(([name]) => fromEnvFiles.includes(name));
+  const { kept = [], replaced = [] } = Object.groupBy(own, ([name, value]) => {
+    if (/parameters\['|\$\{?PARAM_/.test(JSON.stringify(value))) return "kept";
+    // A secret without a value asks for one, so only an empty line takes something from it.
+    return value === "" || (value === null && secret.includes(name)) ? "filled" : "replaced";
+  });
+  return { kept: kept.map(([name]) => name), replaced: replaced.map(([name]) => name) };
 }
 
 /** A native job file with those of the variables that it does not set itself. */
@@ -73,14 +90,22 @@ export async function withDefaultVariables(
   return withOptions(jobFile, { env });
 }
 
-function listOwnNames(job: Entries): readonly unknown[] {
+function listOwnNames(job: Entries): readonly string[] {
   return [withLongNames(job)["environmentVariables"], job["secrets"]].flatMap(listVariableNames);
 }
 
-/** The names in a job file's variables or secrets, which are a list or a map. */
-export function listVariableNames(given: unknown): readonly unknown[] {
-  if (isObject(given)) return Object.keys(given);
-  return [given].flat().flatMap((one: unknown) => (isObject(one) ? one["name"] : (one ?? [])));
+/** The names in a job file's variables or secrets. */
+export function listVariableNames(given: unknown): readonly string[] {
+  return listVariables(given).map(([name]) => name);
+}
+
+/** A job file's variables or secrets, which are a list or a map. Each has a value, a reference to one, or null. */
+function listVariables(given: unknown): readonly (readonly [name: string, value: unknown])[] {
+  if (isObject(given)) return Object.entries(given);
+  return [given ?? []].flat().map((one: unknown) => {
+    const { name, value, secret, valueSecretReference }: Entries = isObject(one) ? one : { name: one };
+    return [String(name), value ?? secret ?? valueSecretReference ?? null];
+  });
 }
 
 function changed(written: Entries, properties: Entries, variables: readonly NamedValue[]): Entries {

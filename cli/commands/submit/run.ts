@@ -26,6 +26,7 @@ import {
   parseSweepOptions,
   SWEEP_OPTIONS,
   withFirstValues,
+  withoutParameterVariables,
   withPlaceholders,
   type SweepFlags,
 } from "../sweep/parameter-options.ts";
@@ -104,8 +105,9 @@ export function addRunCommand(program: Command, bind: Bind): void {
           commandLineOf(words),
         );
       }
-      const { workdir: _, ...others } = withCallerValues(cli, options);
       const sweep = parseSweepOptions(options);
+      const own = withoutParameterVariables(options, [...(sweep?.parameters.keys() ?? [])]);
+      const { workdir: _, ...others } = withCallerValues(cli, own);
       const job = withSettings(jobDocument(others, words), options);
       return withMesh(cli, options, async (mesh) => {
         if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));

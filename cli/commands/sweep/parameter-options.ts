@@ -2,7 +2,7 @@ import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { literalParameter } from "../../../scheduler/jobfile/sweep/literal-values.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { another } from "../submit/common-options.ts";
+import { another, type CommonFlags } from "../submit/common-options.ts";
 import type { JobOption } from "../submit/declare-options.ts";
 import { wholeNumber } from "../whole-number.ts";
 
@@ -104,6 +104,18 @@ export function optionFor(property: string): string {
 /** The name of a typed parameter in the sweep file, and after `PARAM_`. */
 export function nameInFile(name: string): string {
   return name.toUpperCase().replaceAll(/[-.]/g, "_");
+}
+
+/** The options without those variables of env files that would hide a trial's `PARAM_*`. */
+export function withoutParameterVariables<
+  Flags extends CommonFlags & { readonly secret?: readonly string[] },
+>(flags: Flags, parameters: readonly string[]): Flags {
+  const own = parameters.map((name) => `PARAM_${nameInFile(name)}__`);
+  const hiding =
+    flags.fromEnvFiles?.filter((name) => own.some((start) => `${name}__`.startsWith(start))) ?? [];
+  const secret = flags.secret?.filter((name) => !hiding.includes(name));
+  const env = flags.env?.filter((word) => !hiding.some((name) => word === `${name}=`));
+  return { ...flags, ...defined({ secret, env }) };
 }
 
 /** `${lr}` belongs to the shell. */

@@ -14,6 +14,7 @@ import { type SubmitFlags } from "../submit/file-options.ts";
 import { withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
 import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
+import { withoutParameterVariables } from "./parameter-options.ts";
 import { leaveSweep, noteSweepEnvironment } from "./submitted.ts";
 import { withJobNumbersInSweep } from "../submit/after-names.ts";
 import { uploadAndCreateSweep } from "../submit/upload-last.ts";
@@ -64,8 +65,14 @@ async function prepare(
   const read = readSweepFile(text);
   if (read.kind === "faults" || !isObject(read.value) || !isObject(read.value["job"])) return { file: text };
   const written = read.value;
-  const { name = written["name"], ...others } = withCallerValues(cli, flags);
-  const typed = JSON.parse(await withOptions(JSON.stringify(written["job"]), others)) as Entries;
+  const parameters = isObject(written["parameters"]) ? Object.keys(written["parameters"]) : [];
+  const { name = written["name"], ...others } = withCallerValues(
+    cli,
+    withoutParameterVariables(flags, parameters),
+  );
+  const typed = JSON.parse(
+    await withOptions(JSON.stringify(written["job"]), others, (line) => note(cli, line)),
+  ) as Entries;
   const job = await withJobNumbersInSweep(mesh, typed);
   const asked = JSON.stringify({ ...written, name, job });
   const orAsWritten = (file: string): string => (file === JSON.stringify(written) ? text : file);

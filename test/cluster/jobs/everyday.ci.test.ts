@@ -36,7 +36,7 @@ it("an env file reaches a job, a job file and a sweep, but neither their records
     sweep=$(gpumesh run -d --slots 1 --env-file .env --param x=1 -- sh t.sh {x}); gpumesh sweep wait $sweep >&2
     gpumesh job logs $((sweep + 1))
     gpumesh job show $job -o json >../shown; gpumesh sweep show $sweep -o json >>../shown; grep -c 'hf#1' ../shown || true`);
-  expect(said).toBe("hf#1 [] 2 t.sh\nhf#1 [] 3 t.sh\nhf#1 [] 1 t.sh\n0\n");
+  expect(said).toBe("hf#1 [] 2 t.sh\nhf#1 [] 1 t.sh\nhf#1 [] 1 t.sh\n0\n");
 });
 
 it.each([

@@ -1,22 +1,27 @@
 import { realpathSync, statSync } from "node:fs";
+import type { Entries } from "../../../../scheduler/jobfile/merge-patch.ts";
 import { environmentName } from "../../../../scheduler/jobfile/schema/resource-schema.ts";
+import { listRemovedVariables } from "../../../../scheduler/jobfile/settings.ts";
 import { callerPath, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
+import { listVariableNames } from "../over-file.ts";
 import { readFileText } from "../read-job-file.ts";
+import { withSettings } from "../settings.ts";
 import { parseEnvFile } from "./parse-env-file.ts";
 
 export interface EnvFileFlags {
   readonly envFile?: readonly string[];
   readonly env?: readonly string[];
   readonly secret?: readonly string[];
+  readonly set?: readonly string[];
 }
 
-/** Turns each variable of `--env-file` into a `--secret`, whose value the returned `Cli` has. `--env` and `--secret` win. */
+/** Turns each variable of `--env-file` into a `--secret`, whose value the returned `Cli` has. `--env`, `--secret` and `--set` win. */
 export async function readEnvFiles<Flags extends EnvFileFlags>(
   cli: Cli,
   flags: Flags,
 ): Promise<readonly [Cli, Flags]> {
-  const { envFile = [], env = [], secret = [] } = flags;
+  const { envFile = [], env = [], secret = [], set = [] } = flags;
   const values = new Map<string, string>();
   for (const path of envFile) {
     const read = parseEnvFile(
@@ -32,7 +37,9 @@ export async function readEnvFiles<Flags extends EnvFileFlags>(
       values.set(name, value);
     }
   }
-  for (const word of [...env, ...secret]) values.delete(word.replace(/=.*/s, ""));
+  const ofSettings = listVariableNames(withSettings<Entries>({}, flags)["environmentVariables"]);
+  for (const word of [...env, ...secret, ...ofSettings, ...listRemovedVariables(set)])
+    values.delete(word.replace(/=.*/s, ""));
   // A secret is never empty.
   const { empty = [], hidden = [] } = Object.groupBy(values, ([, value]) =>
     value === "" ? "empty" : "hidden",
