@@ -45,6 +45,18 @@ describe("options of job submit", () => {
     expect(parsed).toMatchObject({ kind: "job", job: asked });
   });
 
+  it.each([
+    ["[TOK, OTHER]", { env: ["TOK=hush"] }],
+    ["{TOK: {secret: stored}, OTHER: null}", { env: [{ name: "TOK", value: "hush" }] }],
+    ["[{name: TOK, value: old}, OTHER]", { set: ["env.TOK=hush"] }],
+    ["[TOK, OTHER]", { env: ["TOK=first"], set: ['env={"TOK":"hush"}'] }],
+  ])("keep the secrets %s secret with %j", async (secrets, typed) => {
+    const parsed = parseJobFile(await withOptions(`{command: ls, secrets: ${secrets}}`, typed));
+    expect(parsed).toMatchObject({ secretValues: new Map([["TOK", "hush"]]) });
+    expect(JSON.stringify(parsed)).toContain("OTHER");
+    expect(JSON.stringify(parsed)).not.toMatch(/hush|first/);
+  });
+
   it("leave the text as it is where there are none, or where it has faults", async () => {
     const text = "# mine\nname: try";
     expect(await withOptions(text, {})).toBe(text);

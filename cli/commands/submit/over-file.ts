@@ -43,10 +43,8 @@ export async function withOptions(
     if (replaced.length > 0) tell?.(`--env-file replaces the job file's ${replaced.join(", ")}`);
     const secret = flags.secret?.filter((name) => !kept.includes(name));
     const given = variables.filter(({ name }) => !kept.includes(name));
-    return withSettings(
-      await withRequest(changed(job, typed, given), { ...flags, ...defined({ secret }) }),
-      flags,
-    );
+    const asked = await withRequest(changed(job, typed, given), { ...flags, ...defined({ secret }) });
+    return withSecretValues(withSettings(asked, flags), findTypedSecrets(job, flags), secret);
   };
   if (request === null) return JSON.stringify(await apply(read.value, properties));
   const { properties: inner } = request;
@@ -58,6 +56,36 @@ export async function withOptions(
     name,
     properties: await apply(inner, others),
   });
+}
+
+/** The values that `--env` and `--set` give to the job file's secrets. An empty one is no secret. */
+export function findTypedSecrets(job: Entries, flags: CommonFlags): ReadonlyMap<string, string> {
+  const declared = listVariableNames(job["secrets"]);
+  const typed = withSettings<Entries>({ environmentVariables: variablesOfOptions(flags) }, flags);
+  return new Map(
+    listVariables(typed["environmentVariables"])
+      .filter(([name, value]) => declared.includes(name) && value !== "" && value !== null)
+      .map(([name, value]) => [name, String(value)]),
+  );
+}
+
+/** The job with these variables as secrets. Those of `byName` stay without a value in the file. */
+function withSecretValues(
+  job: Entries,
+  values: ReadonlyMap<string, string>,
+  byName: readonly string[] = [],
+): Entries {
+  if (values.size === 0) return job;
+  const inline = [...values].flatMap(([name, value]) => (byName.includes(name) ? [] : { name, value }));
+  const others = leaveOut(
+    job["secrets"],
+    inline.map(({ name }) => name),
+  );
+  return {
+    ...job,
+    environmentVariables: leaveOut(job["environmentVariables"], [...values.keys()]),
+    secrets: withVariables(others, inline),
+  };
 }
 
 /** The job's variables that env files set too: those of a sweep's parameters are `kept`, and the `replaced` lose a value. */

@@ -11,7 +11,7 @@ import { expandFileParameters } from "../submit/file-parameters.ts";
 import { noteOddLetter } from "../submit/read-job-file.ts";
 import { noteWarnings, printFaults } from "../submit/print-faults.ts";
 import { type SubmitFlags } from "../submit/file-options.ts";
-import { withOptions } from "../submit/over-file.ts";
+import { findTypedSecrets, withOptions } from "../submit/over-file.ts";
 import { filePreparer } from "../submit/prepare-files.ts";
 import { submitWithRegionFallback } from "../submit/older-mesh-region.ts";
 import { withoutParameterVariables } from "./parameter-options.ts";
@@ -70,8 +70,11 @@ async function prepare(
     cli,
     withoutParameterVariables(flags, parameters),
   );
+  // The mesh stores a sweep file as it is written, so the values of its secrets travel beside it.
+  const hidden = findTypedSecrets(read.value["job"], others);
+  const byName = hidden.size > 0 && { secret: [...new Set([...(others.secret ?? []), ...hidden.keys()])] };
   const typed = JSON.parse(
-    await withOptions(JSON.stringify(written["job"]), others, (line) => note(cli, line)),
+    await withOptions(JSON.stringify(written["job"]), { ...others, ...byName }, (line) => note(cli, line)),
   ) as Entries;
   const job = await withJobNumbersInSweep(mesh, typed);
   const asked = JSON.stringify({ ...written, name, job });
@@ -81,8 +84,9 @@ async function prepare(
   if (first.kind === "faults") return { file: orAsWritten(asked) };
   const firstJob = JSON.stringify(fillIn(job, first.parameters));
   const { jobFile, ...attached } = await filePreparer(cli, mesh, flags, job)(firstJob);
+  const secrets = { ...attached.secrets, ...Object.fromEntries(hidden) };
   const placed: unknown = JSON.parse(jobFile);
-  return { file: orAsWritten(JSON.stringify({ ...written, name, job: placed })), ...attached };
+  return { file: orAsWritten(JSON.stringify({ ...written, name, job: placed })), ...attached, secrets };
 }
 
 function fingerprint(file: string, { code, uploadedEnvironment, uploadedData }: SweepOptions): string {

@@ -39,6 +39,18 @@ it("an env file reaches a job, a job file and a sweep, but neither their records
   expect(said).toBe("hf#1 [] 2 t.sh\nhf#1 [] 1 t.sh\nhf#1 [] 1 t.sh\n0\n");
 });
 
+it("a sweep's parameter wins over an env file, and --env keeps its secret secret", async () => {
+  const said = await type(String.raw`
+    printf 'LR=9\nPARAM_LR=9\n' >.env
+    echo "{name: kept, parameters: {LR: {values: [4]}}, job: {command: echo \$LR \$PARAM_LR \$TOK, slots: 1, secrets: [TOK], env: {LR: \"parameters['LR']\"}}}" >sweep.yaml
+    sweep=$(gpumesh sweep create sweep.yaml --env-file .env --env TOK=hush); gpumesh sweep wait $sweep >&2
+    gpumesh job logs $((sweep + 1))
+    { gpumesh job show $((sweep + 1)) -o json; gpumesh sweep show $sweep -o json; } | grep -c hush || true
+    sweep=$(gpumesh run -d --slots 1 --env-file .env --param lr=5 -- 'echo $PARAM_LR'); gpumesh sweep wait $sweep >&2
+    gpumesh job logs $((sweep + 1))`);
+  expect(said).toBe("4 4 hush\n0\n5\n");
+});
+
 it.each([
   ["DATA=/data", "--env 'OUT=$DATA/out'", "refers to $DATA"],
   ["CUDA_VISIBLE_DEVICES=0", "", "remove CUDA_VISIBLE_DEVICES"],
