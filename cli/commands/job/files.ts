@@ -31,6 +31,8 @@ interface GetFlags extends FilesFlags {
   readonly to?: string;
   readonly force?: true;
   readonly merge?: true;
+  /** As in `SaveOptions`. No option sets it. */
+  readonly label?: string;
 }
 
 interface TailFlags extends FilesFlags {
@@ -48,6 +50,8 @@ type Listing = {
   | TaskFiles
   | { readonly kind: "job"; readonly list: readonly JobFile[]; readonly isWhole: boolean }
 );
+
+type Choose = <File extends JobFile>(files: readonly File[]) => readonly File[];
 
 const LINES_DEFAULT = 10;
 
@@ -94,7 +98,14 @@ export function addFilesCommand(group: Command, bind: Bind): void {
           EXIT.usage,
         );
       const listing = await listed(cli, mesh, word, options, paths);
-      const saved = await getFiles(cli, mesh, `${word}`, listing, paths, options);
+      const saved = await getFiles(
+        cli,
+        mesh,
+        `${word}`,
+        listing,
+        (all) => chosen(all, paths, listing.id),
+        options,
+      );
       await present(cli, options, saved.paths, () => "");
       return saved.isWhole ? EXIT.ok : EXIT.failed;
     }),
@@ -142,22 +153,25 @@ export function addFilesCommand(group: Command, bind: Bind): void {
   });
 }
 
-/** As `job files get`, but it passes over the paths that the job lacks. `found` has the others. */
-export async function fetchExisting(
-  cli: Cli,
-  mesh: Mesh,
-  id: number,
-  paths: readonly string[],
-  to: string | undefined,
-): Promise<{ readonly found: readonly string[]; readonly isWhole: boolean }> {
+/** The files of a job that has ended, for `--download`. Its paths are as `job files` lists them, and may hold `*` and `?`. */
+export async function openResults(cli: Cli, mesh: Mesh, id: number) {
   const listing = await listed(cli, mesh, `${id}`, {}, []);
-  const found = paths
-    .map(toPattern)
-    .filter(({ pattern }) => listing.list.some(({ path }) => pattern.test(path)))
-    .map(({ word }) => word);
-  const { isWhole } =
-    found.length === 0 ? listing : await getFiles(cli, mesh, `${id}`, listing, found, defined({ to }));
-  return { found, isWhole };
+  const below = (path: string): Choose => {
+    const { pattern } = toPattern(path, "^");
+    return (files) => files.filter((file) => pattern.test(file.path));
+  };
+  return {
+    isWhole: listing.isWhole,
+    /** Whether any file is at the path, and which jobs have none there: this one, or some of its tasks. */
+    find(path: string): { readonly exists: boolean; readonly lacking: readonly string[] } {
+      const exists = below(path)<JobFile>(listing.list).length > 0;
+      if (!exists || listing.kind !== "tasks") return { exists, lacking: exists ? [] : [`${id}`] };
+      const having = new Set(below(path)(listing.list).map(({ job }) => job));
+      return { exists, lacking: listing.started.filter((job) => !having.has(job)) };
+    },
+    fetch: (path: string, to: string | undefined, label: string) =>
+      getFiles(cli, mesh, `${id}`, listing, below(path), { ...defined({ to }), label }),
+  };
 }
 
 async function getFiles(
@@ -165,11 +179,11 @@ async function getFiles(
   mesh: Mesh,
   word: string,
   listing: Listing,
-  paths: readonly string[],
+  choose: Choose,
   flags: GetFlags,
 ) {
   const to = flags.to ?? `job-${word}${flags.checkpoint ? "-checkpoint" : ""}`;
-  const saved = await save(cli, mesh, listing, paths, { ...flags, to });
+  const saved = await save(cli, mesh, listing, choose, { ...flags, to });
   if (flags.to === undefined && saved.paths.length > 0) writeFileSync(join(to, FETCHED_MARK), "");
   return {
     paths: saved.paths,
@@ -181,22 +195,22 @@ async function save(
   cli: Cli,
   mesh: Mesh,
   listing: Listing,
-  paths: readonly string[],
+  choose: Choose,
   flags: GetFlags & { readonly to: string },
 ) {
   const { kind, id, attempt, list, startedEmpty } = listing;
-  const options = { to: flags.to, force: flags.force === true, attempt };
+  const options = { to: flags.to, force: flags.force === true, attempt, label: flags.label };
   const merge = flags.merge === true;
   if (kind === "map") {
     const { saveMapFiles } = await import("../map/map-files.ts");
-    return saveMapFiles(cli, mesh, id, chosen(list, paths, id), options);
+    return saveMapFiles(cli, mesh, id, choose(list), options);
   }
   const { saveFiles } = await import("./save-files.ts");
   const { placeTaskFiles } = await import("./task-files.ts");
   const placed =
     kind === "tasks"
-      ? placeTaskFiles(chosen(list, paths, id), flags.to, { merge, emptyStarts: listing.emptyStarts })
-      : placeFiles(chosen(list, paths, id), flags.to, { merge, startedEmpty });
+      ? placeTaskFiles(choose(list), flags.to, { merge, emptyStarts: listing.emptyStarts })
+      : placeFiles(choose(list), flags.to, { merge, startedEmpty });
   return saveFiles(cli, mesh, id, placed, options);
 }
 
@@ -307,7 +321,9 @@ async function listed(
   const list = files
     .filter(isOnNode)
     .toSorted((a, b) => (`${a.node}/${a.path}` < `${b.node}/${b.path}` ? -1 : 1));
-  const missing = paths.map(toPattern).find(({ pattern }) => !list.some(({ path }) => pattern.test(path)));
+  const missing = paths
+    .map((path) => toPattern(path))
+    .find(({ pattern }) => !list.some(({ path }) => pattern.test(path)));
   if (missing !== undefined && attempt > 0) {
     const isWanted = (file: JobFile): boolean => isOnNode(file) && missing.pattern.test(file.path);
     const choices = await findElsewhere(mesh, await mesh.job(id), attempt, isWanted);
@@ -335,11 +351,11 @@ async function listed(
   };
 }
 
-/** A word names a whole path, its end, or a folder on the way. */
-function toPattern(word: string): { readonly word: string; readonly pattern: RegExp } {
+/** A word names a whole path, its end, or a folder on the way. With `^` as its `start`, it must begin the path. */
+function toPattern(word: string, start = "(?:^|/)"): { readonly word: string; readonly pattern: RegExp } {
   const escaped = word.replace(/^\.?\/|\/$/g, "").replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
   const glob = escaped.replaceAll("*", "[^/]*").replaceAll("?", "[^/]");
-  return { word, pattern: new RegExp(`(?:^|/)${glob}(?:/|$)`) };
+  return { word, pattern: new RegExp(`${start}${glob}(?:/|$)`) };
 }
 
 /** The files that the words name. */
@@ -348,7 +364,7 @@ function chosen<File extends JobFile>(
   words: readonly string[],
   id: number,
 ): readonly File[] {
-  const patterns = words.map(toPattern);
+  const patterns = words.map((word) => toPattern(word));
   for (const { word, pattern } of patterns)
     if (!files.some(({ path }) => pattern.test(path)))
       throw new CliError(

@@ -29,6 +29,8 @@ export interface SaveOptions {
   /** Replace files that are there in another version. */
   readonly force: boolean;
   readonly attempt: number;
+  /** Begins the line that counts the files. */
+  readonly label?: string | undefined;
 }
 
 export interface Saved {
@@ -36,6 +38,17 @@ export interface Saved {
   readonly paths: readonly string[];
   /** Files that cannot be had, each with the reason. */
   readonly missed: readonly string[];
+}
+
+/** Nothing was fetched, because local files would have been replaced. */
+export class OtherVersionsError extends CliError {
+  /** Names those files, without advice. */
+  readonly finding: string;
+
+  constructor(finding: string) {
+    super(`${finding}\nTo replace them: --force`, EXIT.failed);
+    this.finding = finding;
+  }
 }
 
 /**
@@ -48,7 +61,7 @@ export async function saveFiles(
   mesh: Mesh,
   id: number,
   files: readonly PlacedFile[],
-  { to, force, attempt }: SaveOptions,
+  { to, force, attempt, label = "" }: SaveOptions,
 ): Promise<Saved> {
   const colliding = collidingPaths(files.map(({ path }) => path));
   const whyNameless = ({ file, path }: PlacedFile): string | null => {
@@ -66,13 +79,11 @@ export async function saveFiles(
   const states = placed.map(stateOf);
   const different = placed.filter((_, nth) => states[nth] === "different");
   if (different.length > 0 && !force)
-    throw new CliError(
+    throw new OtherVersionsError(
       listed(
         `${different.length} ${different.length === 1 ? "file is" : "files are"} here in another version:`,
         different.map(({ path }) => path),
-        "To replace them: --force",
       ),
-      EXIT.failed,
     );
   const wanted = placed.filter((_, nth) => states[nth] !== "same");
   const progress = new Progress(cli, `fetching job ${id}`, sumBytes(wanted));
@@ -91,7 +102,10 @@ export async function saveFiles(
   const fetched = wanted.filter(isSound);
   const missed = Array.from(faults, ([file, fault]) => `${describe(file)}: ${fault}`);
   const [noun, verb] = fetched.length === 1 ? ["file", "is"] : ["files", "are"];
-  note(cli, `${fetched.length} ${noun} (${formatBytes(sumBytes(fetched))}) ${verb} now in ${to}${rest}`);
+  note(
+    cli,
+    `${label}${fetched.length} ${noun} (${formatBytes(sumBytes(fetched))}) ${verb} now in ${to}${rest}`,
+  );
   for (const conflict of conflicts) note(cli, `conflict: ${conflict}`);
   if (conflicts.length > 0) note(cli, "To fetch every version, leave out --merge");
   if (missed.length > 0)
@@ -161,10 +175,10 @@ function sumBytes(files: readonly PlacedFile[]): number {
   return files.reduce((sum, { file }) => sum + file.size, 0);
 }
 
-function listed(title: string, lines: readonly string[], end?: string): string {
+function listed(title: string, lines: readonly string[]): string {
   const more = lines.length > NAMED_MAX ? [`  and ${lines.length - NAMED_MAX} more`] : [];
   const named = lines.slice(0, NAMED_MAX).map((line) => `  ${line}`);
-  return [title, ...named, ...more, ...(end === undefined ? [] : [end])].join("\n");
+  return [title, ...named, ...more].join("\n");
 }
 
 export async function someAtOnce<T>(

@@ -19,6 +19,8 @@ export interface TaskFiles {
   readonly kind: "tasks";
   /** In the order of the tasks. */
   readonly list: readonly TaskFile[];
+  /** The tasks that have started, named as in `TaskFile`. */
+  readonly started: readonly string[];
   /** The tasks that started without code. */
   readonly emptyStarts: ReadonlySet<number>;
   /** The files of all tasks that have started were listed. */
@@ -53,6 +55,7 @@ export async function listTaskFiles(
     list: listings.flatMap(({ task, listing }) =>
       listing.files.map((file) => ({ ...file, jobId: task.id, job: jobName(task) })),
     ),
+    started: started.map(jobName),
     emptyStarts: new Set(listings.flatMap(({ task, listing }) => (listing.startedEmpty ? task.id : []))),
     isWhole,
   };

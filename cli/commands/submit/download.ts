@@ -1,4 +1,5 @@
-import { join } from "node:path";
+import { join, posix } from "node:path";
+import { CODE_FOLDER_NAME, isWithin } from "../../../scheduler/launch/layout.ts";
 import { given } from "../../../scheduler/model/defined.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
@@ -7,6 +8,8 @@ import { note, requireOwnProcess, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { another } from "./common-options.ts";
 import type { JobOption } from "./declare-options.ts";
+
+const NAMED_MAX = 5;
 
 export interface DownloadFlags {
   readonly download?: readonly string[];
@@ -44,7 +47,20 @@ export function checkDownload(cli: Cli, { download, downloadTo }: DownloadFlags,
       `--download needs a command that waits for a batch job: ${cure}, or fetch the files later with gpumesh job files get`,
       EXIT.usage,
     );
+  const outside = download.find(
+    (path) => path.startsWith("/") || !isWithin(toListedPath(path), CODE_FOLDER_NAME),
+  );
+  if (outside !== undefined)
+    throw new CliError(
+      `--download ${outside}: give a relative path in the job's working directory, such as ckpt`,
+      EXIT.usage,
+    );
   requireOwnProcess(cli);
+}
+
+/** A path of the job's working directory, as `job files` lists it. */
+function toListedPath(path: string): string {
+  return posix.join(CODE_FOLDER_NAME, path);
 }
 
 /** Fetches the paths of `--download` from jobs that were waited for. Returns their exit code, or else that of the download. */
@@ -56,26 +72,61 @@ export async function downloadResults(
   exitCode: number,
 ): Promise<number> {
   if (paths === undefined) return exitCode;
-  const { fetchExisting } = await import("../job/files.ts");
-  const missing = new Set(paths);
   let isWhole = true;
   for (const id of ids) {
     const to = given(downloadTo, (folder) => (ids.length > 1 ? join(folder, `job-${id}`) : folder));
-    try {
-      if (exitCode === EXIT.interrupted) throw new CliError("the job was interrupted", exitCode);
-      const fetched = await fetchExisting(cli, mesh, id, paths, to);
-      for (const path of fetched.found) missing.delete(path);
-      isWhole &&= fetched.isWhole;
-    } catch (error) {
-      const words = [...paths, ...(to === undefined ? [] : ["--to", to])].map(shellWord).join(" ");
-      note(cli, `--download: ${errorMessage(error)}`);
-      note(cli, `To fetch the files: gpumesh job files get ${id} ${words}`);
-      missing.clear();
-      isWhole = false;
-    }
+    if (exitCode === EXIT.interrupted) await adviseFetch(cli, "the job was interrupted", id, paths, to);
+    else if (!(await downloadJob(cli, mesh, id, paths, to))) isWhole = false;
   }
-  const lack = ids.length > 1 ? `jobs ${ids.join(", ")} have` : `job ${ids[0]} has`;
-  for (const path of missing)
-    note(cli, `--download: ${lack} no file ${path}; to list the files: gpumesh job files ${ids[0]}`);
-  return exitCode || (isWhole && missing.size === 0 ? EXIT.ok : EXIT.failed);
+  return exitCode || (isWhole ? EXIT.ok : EXIT.failed);
+}
+
+/** Fetches each path by itself, so that its place does not depend on the others. Returns whether all have arrived. */
+async function downloadJob(
+  cli: Cli,
+  mesh: Mesh,
+  id: number,
+  paths: readonly string[],
+  to: string | undefined,
+): Promise<boolean> {
+  const { openResults } = await import("../job/files.ts");
+  const results = await openResults(cli, mesh, id).catch((error: unknown) =>
+    adviseFetch(cli, error, id, paths, to),
+  );
+  if (!results) return false;
+  let { isWhole } = results;
+  for (const path of paths) {
+    const { exists, lacking } = results.find(toListedPath(path));
+    if (lacking.length > 0) {
+      const more = lacking.length > NAMED_MAX ? ` and ${lacking.length - NAMED_MAX} more` : "";
+      const lack =
+        lacking.length > 1
+          ? `jobs ${lacking.slice(0, NAMED_MAX).join(", ")}${more} have`
+          : `job ${lacking[0]} has`;
+      note(cli, `--download: ${lack} no file ${path}; to list the files: gpumesh job files ${lacking[0]}`);
+    }
+    const saved =
+      exists &&
+      (await results
+        .fetch(toListedPath(path), to, `${path}: `)
+        .catch((error: unknown) => adviseFetch(cli, error, id, [path], to)));
+    if (!saved || !saved.isWhole || lacking.length > 0) isWhole = false;
+  }
+  return isWhole;
+}
+
+/** Says why the paths were not fetched, and gives the command that fetches them. */
+async function adviseFetch(
+  cli: Cli,
+  cause: unknown,
+  id: number,
+  paths: readonly string[],
+  to: string | undefined,
+): Promise<void> {
+  const { OtherVersionsError } = await import("../job/save-files.ts");
+  const words = [...paths.map(toListedPath), ...(to === undefined ? [] : ["--to", to])];
+  const command = `gpumesh job files get ${id} ${words.map(shellWord).join(" ")}`;
+  const isRefused = cause instanceof OtherVersionsError;
+  note(cli, `--download: ${isRefused ? cause.finding : errorMessage(cause)}`);
+  note(cli, isRefused ? `To replace them: ${command} --force` : `To fetch the files: ${command}`);
 }

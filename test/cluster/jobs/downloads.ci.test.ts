@@ -45,7 +45,22 @@ it("job submit --wait fetches into a chosen folder, and replaces no file", async
       gpumesh job submit job.yaml --wait --download score --download-to ../got; echo exit $? $(cat ../got/score)
     done`);
   expect(said.match(/^exit .*/gm)).toEqual(["exit 0 one", "exit 1 one"]);
-  expect(said).toMatch(/in another version[^]*gpumesh job files get \d+ score --to \.\.\/got\n/);
+  expect(said).toContain("in another version");
+});
+
+it("the line that a refused download prints replaces the files", async () => {
+  const said = await transcript(`
+    for word in one other; do
+      gpumesh run --download logs --download none --download-to 'my got' -- "echo $word >logs/l" 2>said
+    done
+    cat 'my got/logs/l'; eval "$(sed -n 's/^To .*: gpumesh/gpumesh/p' said)" 2>said; echo exit $?; cat 'my got'/logs/*`);
+  expect(said).toBe("one\nexit 0\nother\n");
+});
+
+it("a download fails if one array task lacks the path", async () => {
+  const said = await transcript(`
+    gpumesh run --slots 1 --array 1-2 --download m -- '[ $GPUMESH_ARRAY_INDEX = 2 ] || echo got >m'; echo exit $? $(cat job-*/*/m)`);
+  expect(said).toMatch(/job \d+_2 has no file m;[^]*exit 1 got\n$/);
 });
 
 it("run fetches from each trial of a sweep", async () => {
