@@ -36,8 +36,9 @@ export async function requestFolder(
     mesh,
     withSettings({ resumeFrom: flags.resumeFrom }, flags).resumeFrom,
   );
+  const needsCopy = isRestored || flags.download !== undefined;
   const travels =
-    flags.upload ?? (existsSync(start) && (isRestored || !(await isSharedFolder(mesh, nodes, start))));
+    flags.upload ?? (existsSync(start) && (needsCopy || !(await isSharedFolder(mesh, nodes, start))));
   const folder = travels && isWithin(start, top) && !isCatchAll(top) ? top : start;
   if (options.has("chdir")) options.set("chdir", relative(folder, start) || ".");
   for (const name of travels ? ["input", "output", "error"] : []) {

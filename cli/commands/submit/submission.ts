@@ -3,11 +3,14 @@ import { note, type Cli } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import type { Mesh } from "../../client/client.ts";
+import { CliError, EXIT } from "../../exit-code.ts";
+import { preferCopy } from "../sweep/trial-place.ts";
 import { withJobNumbers } from "./after-names.ts";
 import { isCatchAll } from "./code/folder-need.ts";
 import { readGitCommit } from "./code/git-commit.ts";
 import { warnOfOutsideLinks } from "./code/outside-links.ts";
 import { findWorkingDirectory, type PlaceRequest, type WorkingDirectory } from "./code/working-directory.ts";
+import type { DownloadFlags } from "./download.ts";
 import { warnOfManifestAbove, withActivation } from "./environment/project.ts";
 import {
   chooseEnvironment,
@@ -46,7 +49,7 @@ interface Prepared {
 export function submissionPreparer(
   cli: Cli,
   mesh: Mesh,
-  flags: Pick<JobFlags, "workdir" | "upload" | "uploadEnv" | "excludeNodes">,
+  flags: Pick<JobFlags, "workdir" | "upload" | "uploadEnv" | "excludeNodes"> & DownloadFlags,
 ): (request: SubmissionRequest) => Promise<Prepared> {
   const findPlace = memoize(findWorkingDirectory.bind(null, cli, mesh));
   const planEnvironment = memoize(prepareEnvironment.bind(null, cli, mesh));
@@ -60,7 +63,13 @@ export function submissionPreparer(
     const toUpload = flags.uploadEnv && environmentToUpload(cli, isPlain);
     // Many options imply a copy, but only the user can ask for one of a home folder.
     const isPrivate = flags.upload !== true && folder.workdir === undefined && isCatchAll(cli.cwd);
-    const place = await findPlace({ ...folder, isPrivate, environment: toUpload?.prefix });
+    const request = flags.download ? preferCopy(cli, folder) : folder;
+    const place = await findPlace({ ...request, isPrivate, environment: toUpload?.prefix });
+    if (flags.download && place.kind === "there")
+      throw new CliError(
+        `the job would run in place, so its files stay in ${shownPath(place.workdir)}: remove --download, or add --upload`,
+        EXIT.usage,
+      );
     const project = resolve(cli.cwd, shownPath(folder.workdir ?? "."));
     if (folder.inContainer && place.kind === "there") warnOfOutsideLinks(cli, project);
     if (folder.followLinks && place.kind !== "copy" && folder.data.length === 0)

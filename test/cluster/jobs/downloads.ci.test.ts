@@ -63,6 +63,16 @@ it("a download fails if one array task lacks the path", async () => {
   expect(said).toMatch(/job \d+_2 has no file m;[^]*exit 1 got\n$/);
 });
 
+it("a job with a download does not run in place", async () => {
+  const said = await transcript(`
+    gpumesh run --checkpoint ckpt --download ckpt --download-to ../ran -- 'echo a >ckpt/a'; echo exit $? $(cat ../ran/ckpt/a)
+    printf '#!/bin/sh\\necho b >b\\n' >s.sh
+    gpumesh job submit s.sh --wait --download b --download-to ../ran; echo exit $? $(cat ../ran/b)
+    gpumesh run --no-upload --download b -- sh s.sh; echo exit $? $(ls)`);
+  expect(said.match(/^exit .*/gm), said).toEqual(["exit 0 a", "exit 0 b", "exit 2 s.sh"]);
+  expect(said).toContain("remove --download");
+});
+
 it("run fetches from each trial of a sweep", async () => {
   const said = await transcript(
     `gpumesh run --slots 1 --param x=4,5 --download score -- 'echo {x} >score'; cat job-*/*/score`,
