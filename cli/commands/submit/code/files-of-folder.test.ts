@@ -88,6 +88,15 @@ describe("the files of a folder that are uploaded with a job", () => {
     expect(names).toThrow(message);
   });
 
+  it("cannot hold a venv, and the advice leaves out all of it", () => {
+    for (const path of ["train.py", "tools/.venv/pyvenv.cfg", "tools/.venv/bin/pip"]) put(path);
+    symlinkSync("python3", join(folder, "tools/.venv/bin/python"));
+    symlinkSync(process.execPath, join(folder, "tools/.venv/bin/python3"));
+    expect(names).toThrow(/^tools\/.venv is a venv.* add the line \/tools\/.venv\/ to .*--upload-env/);
+    put(".gpumeshignore", "/tools/.venv/\n");
+    expect(names()).toContain("train.py");
+  });
+
   it("cannot hold a socket", async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(join(folder, "ipc"), resolve));

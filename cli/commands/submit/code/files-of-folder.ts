@@ -357,6 +357,13 @@ class FolderWalk {
   }
 
   #refusal(path: string, why: string, remedy = ""): CliError {
+    // A venv has several such entries, and its copy would not work.
+    for (let above = dirname(path); !contains(above, this.#root); above = dirname(above))
+      if (this.#options.isDataSet !== true && existsSync(join(above, "pyvenv.cfg")))
+        return new CliError(
+          `${this.#shown(above)} is a venv, which cannot be uploaded as code: add the line /${this.#shown(above)}/ to ${this.#root}${IGNORE_FILE}. If the nodes lack its packages, also activate it and give --upload-env`,
+          EXIT.failed,
+        );
     const [cannot, otherwise] =
       this.#options.isDataSet === true
         ? ["cannot be in a data set", ""]
