@@ -162,7 +162,10 @@ export function withPlace(job: Entries, place: WorkingDirectory): Entries {
   };
   if (place.kind !== "there") return placed;
   const { workdir, hasInputs } = place;
-  const inputs = hasInputs && { inputsFrom: undefined, after: [...listed("after"), ...listed("inputsFrom")] };
+  const after = listed("after");
+  // With aftercorr, each task waits only for the task whose files it takes.
+  const awaited = listed("inputsFrom").filter((source) => !after.includes(`aftercorr:${String(source)}`));
+  const inputs = hasInputs && { inputsFrom: undefined, after: [...after, ...awaited] };
   if ("workingDirectory" in withLongNames(job)) return { ...placed, ...inputs };
   const mount = ("image" in job || "containerSettings" in job) && {
     inputDirectories: [...listed("inputDirectories"), { id: "WORKDIR", path: workdir }],
