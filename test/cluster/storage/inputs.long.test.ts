@@ -52,9 +52,12 @@ it("every node gets the files of all nodes, which are not its own results", asyn
 });
 
 it("a job without code has its working directory listed, without the daemon's files", async () => {
-  const id = await submit("echo weights >model.pt; until [ -s usage/usage.csv ]; do sleep 1; done", {
-    outputs: { keep: 2 },
-  });
+  const id = await submit(
+    "echo weights >model.pt; until [ -s $GPUMESH_ATTEMPT_DIR/usage/usage.csv ]; do sleep 1; done",
+    {
+      outputs: { keep: 2 },
+    },
+  );
   const { name: node } = await firstNode(id);
   expect(await written(id)).toEqual(["code/model.pt"]);
   expect((await gpumesh("job", "files", "cat", id, "model.pt")).stdout).toBe("weights\n");
