@@ -51,18 +51,18 @@ export const poolFile = record({
   order: z
     .enum(QUEUE_ORDERS, QUEUE_ORDERS.join(" or "))
     .describe(
-      "The order of queued jobs that are otherwise equal: small jobs first (need), or as submitted (arrival). Default: the pool keeps its order. See docs/operating/scheduling.md.",
+      "The order of queued jobs with the same user, workspace and priority. With `need`, jobs that need fewer GPU-hours go first. With `arrival`, jobs go in the order of submission. If the file leaves out `order`, the pool keeps its current setting. See docs/operating/scheduling.md.",
     )
     .optional(),
   preemption: z
     .enum(["priority", "fair"], "priority or fair")
     .describe(
-      "With fair, jobs of equal priority may preempt resumable jobs: for preemptible backfill, consolidation and fair share. Default: priority. See docs/jobs/preemption.md.",
+      "With `preemption: fair`, a job may also preempt resumable jobs of equal priority. It may do so to get its user's fair share, to take back GPUs that were reserved for it, or to move smaller jobs to other nodes. Default: `priority`. See docs/jobs/preemption.md.",
     )
     .optional(),
   minRunTime: duration
     .describe(
-      "With preemption: fair, how long an attempt runs before a job of equal priority may preempt it. Default: 30m.",
+      "How long an attempt runs before a job of equal priority may preempt it. Applies only with `preemption: fair`. Default: 30m.",
     )
     .optional(),
   defaults: jobDefaults.optional(),
@@ -75,12 +75,14 @@ export const poolFile = record({
       .union([environmentList, environmentMap], "a list of {name, value} or a map of names to values")
       .optional(),
     secrets: nativeSecrets
-      .describe("Variables whose values are secrets of the mesh. Values in the file are refused.")
+      .describe(
+        "Environment variables that get their values from secrets stored in the mesh. You cannot write the values in the pool file.",
+      )
       .optional(),
     timeoutSeconds: wholeNumber(1, SECONDS_MAX).describe(`Default: ${SETUP_TIMEOUT_DEFAULT}.`).optional(),
   })
     .describe(
-      "A command that each node runs when it joins, at each boot, and when the task changes. The node takes no new jobs until it has succeeded.",
+      "A command that each node runs when it joins, at each boot, and when the task changes. The node takes no new jobs until the command has succeeded.",
     )
     .optional(),
   healthChecks: z
@@ -110,7 +112,7 @@ export const poolFile = record({
     .optional(),
   volumes: volumes
     .describe(
-      "Storage that is mounted for every job of the pool. Each key is a folder below $GPUMESH_MOUNT_ROOT. Passwords must be secrets of the mesh. See docs/jobs/volumes.md.",
+      "Storage that is mounted for every job of the pool. Each key is a folder below $GPUMESH_MOUNT_ROOT. Passwords must be stored in the mesh as secrets. See docs/jobs/volumes.md.",
     )
     .optional(),
   mountVolumes: mountVolumes.optional(),
@@ -119,32 +121,42 @@ export const poolFile = record({
     .describe("Variables for every job of the pool. A job's own variables override them.")
     .optional(),
   mounts: list(z.string(MOUNT).regex(MOUNT_PATTERN, MOUNT))
-    .describe("Files and folders of the node for every container, as SOURCE[:TARGET][:ro].")
+    .describe(
+      "Files and folders of the node that are mounted into every job's container. Write each as SOURCE[:TARGET][:ro].",
+    )
     .optional(),
   devices: list(z.string(DEVICE).regex(/^\/dev\/[^:\0]+$/, DEVICE))
-    .describe("Device files of the node, or folders of them, for every container.")
+    .describe(
+      "Device files of the node that every job's container gets. You can also name a folder of device files.",
+    )
     .optional(),
   prolog: hook
     .describe(
-      "Runs on each node of a job before the job. If it fails, the node becomes unhealthy and the job is requeued.",
+      "A command that runs on each of a job's nodes before the job starts. If the command fails, the node becomes unhealthy and the job is requeued.",
     )
     .optional(),
   epilog: hook
-    .describe("Runs on each node of a job after the job. If it fails, the node becomes unhealthy.")
+    .describe(
+      "A command that runs on each of a job's nodes after the job has ended. If the command fails, the node becomes unhealthy.",
+    )
     .optional(),
   gpuIds: z
     .enum(["uuid", "index"], "uuid or index")
-    .describe("How CUDA_VISIBLE_DEVICES names the GPUs of jobs that do not say. Default: uuid.")
+    .describe(
+      "Whether CUDA_VISIBLE_DEVICES lists GPUs by UUID or by index, for jobs that do not set gpuIds themselves. Default: uuid.",
+    )
     .optional(),
   cloudIdentity: z
     .boolean("true or false")
     .describe(
-      "Volumes and buckets with `identity: true` may use the cloud identity of the pool's machines. Only an owner can turn it on. Default: false.",
+      "Volumes and buckets with `identity: true` may use the cloud identity of the pool's machines. Only an owner of the mesh can turn this setting on. Default: false.",
     )
     .optional(),
   constrainGpus: z
     .boolean("true or false")
-    .describe("Keep jobs outside containers from opening GPUs that they were not given. Default: true.")
+    .describe(
+      "Prevents a job that runs without a container from opening GPUs that it was not given. Default: true.",
+    )
     .optional(),
 });
 

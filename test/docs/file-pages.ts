@@ -17,7 +17,7 @@ import { fileProperties, propertySection, type Property } from "./schema-text.ts
 
 const LIMITS = {
   "Bytes of a file": JOB_FILE_BYTES_MAX,
-  "Tokens of a file": JOB_FILE_TOKENS_MAX,
+  "YAML tokens of a file": JOB_FILE_TOKENS_MAX,
   "Levels of nesting": JOB_FILE_DEPTH_MAX,
   "Values after YAML aliases are expanded": JOB_FILE_VALUES_MAX,
   "Characters of a string": TEXT_LENGTH_MAX,
@@ -31,7 +31,7 @@ export function renderJobFilePage(): string {
   const general = all.filter((property) => !isToolkit(property));
   const batchAi = fileProperties(batchAiProperties).filter((property) => !isToolkit(property));
   return page("Job file reference", "the schemas in scheduler/jobfile/", [
-    "A job file is YAML or JSON. It needs one of `command`, `launch` and the [toolkit blocks](#toolkit-blocks). All other\nproperties are optional.",
+    "A job file is YAML or JSON. It needs either `command`, `launch` or one of the [toolkit blocks](#toolkit-blocks). All other\nproperties are optional.",
     codeBlock(
       "yaml",
       "name: train\nnodes: 2\ngpus: 8\ntime: 12h\nshared: true\ncheckpoint: out\ncommand: torchrun train.py",
@@ -41,10 +41,10 @@ export function renderJobFilePage(): string {
     general.map(({ name }) => headingLink(name)).join(",\n"),
     ...general.flatMap(propertySection),
     "## Toolkit blocks",
-    "These come from Batch AI. A job has at most one, in place of `command`.",
+    "A toolkit block says how to start a framework, and comes from Azure Batch AI. A job can have one such block instead of `command`.",
     ...all.filter(isToolkit).flatMap(propertySection),
     "## Batch AI's form",
-    "In a [file of Batch AI](../from-batch-ai.md), `name` is at the top level and the job is in `properties`, which takes\na toolkit block and only these:",
+    "In a [file of Batch AI](../from-batch-ai.md), `name` is at the top level and the rest of the job is under `properties`.\n`properties` accepts only a toolkit block and the following:",
     batchAi.map(({ name, isRequired }) => `- ${code(name)}${isRequired ? " (required)" : ""}`).join("\n"),
     "## Sweep file",
     "`gpumesh sweep create FILE` takes this file. [Sweeps](../jobs/sweeps.md) has an example.",
@@ -59,7 +59,7 @@ export function renderJobFilePage(): string {
 
 export function renderPoolFilePage(): string {
   return page("Pool file reference", "scheduler/jobfile/pool-file.ts", [
-    "A pool file is YAML or JSON. `gpumesh pool set POOL -f FILE` replaces the pool's previous file, so `{}` removes\nall settings but `order`. [Changing settings](../operating/node-setup.md#changing-settings) shows how to print the file or change one setting.",
+    "A pool file is YAML or JSON. `gpumesh pool set POOL -f FILE` replaces the pool's previous file. So a file that holds only `{}` removes\nevery setting except the queue order (`order`). [Changing settings](../operating/node-setup.md#changing-settings) shows how to print the file or change one setting.",
     "## Properties",
     ...fileProperties(poolFile).flatMap(propertySection),
   ]);

@@ -65,7 +65,7 @@ import { NODE_TIMEOUT_SECONDS_MAX } from "../../model/job/pause.ts";
 
 const nodeCount = wholeNumber(1, NODE_COUNT_MAX).describe("Nodes that the job runs on, all at once.");
 const stdOutErrPathPrefix = absolutePath("the parent folder of the job's output folder").describe(
-  "An absolute path. Logs go to PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/stdouterr. Default: the attempt's own folder on each node.",
+  "An absolute path, PREFIX, below which the job's logs go: PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/stdouterr. Default: the attempt's own folder on each node.",
 );
 
 const exitCodes = list(wholeNumber(1, EXIT_CODE_MAX));
@@ -84,11 +84,13 @@ const resources = record({
     .max(SLOTS_PER_NODE_MAX, CPU_COUNT)
     .describe("The CPU limit, such as 0.5 or 8. Processes that use more are throttled.")
     .optional(),
-  processes: wholeNumber(1, PROCESSES_MAX).describe("Processes and threads at one time.").optional(),
+  processes: wholeNumber(1, PROCESSES_MAX)
+    .describe("The maximum number of processes and threads at one time.")
+    .optional(),
   bestEffort: z
     .boolean("true or false")
     .describe(
-      "A node that cannot enforce these limits runs the job without them. Default: false, it refuses the job.",
+      "If true, a node that cannot enforce these limits runs the job without them. If false, that node refuses the job. Default: false.",
     )
     .optional(),
 });
@@ -106,7 +108,7 @@ const commonShape = {
     .describe("Jobs of higher priority go first in the queue. Default: normal.")
     .optional(),
   cluster: cluster
-    .describe("Batch AI's name for pool. The id is the pool's name, or a path that ends with it.")
+    .describe("Batch AI's name for `pool`. Its `id` is the pool's name, or a path that ends with it.")
     .optional(),
   mountVolumes: mountVolumes.optional(),
   containerSettings: containerSettings.optional(),
@@ -117,18 +119,20 @@ const commonShape = {
     )
     .optional(),
   inputDirectories: inputDirectories
-    .describe("Folders that the job reads. $GPUMESH_INPUT_ID has the absolute path of each.")
+    .describe(
+      "Folders that the job reads. The variable $GPUMESH_INPUT_ID holds a folder's absolute path, where ID is the folder's `id`.",
+    )
     .optional(),
   outputDirectories: outputDirectories
     .describe(
-      "Folders that are created for the job on each node. $GPUMESH_OUTPUT_ID has the path of each: PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/SUFFIX.",
+      "Folders that are created for the job on each node. The variable $GPUMESH_OUTPUT_ID holds a folder's path, where ID is the folder's `id`. The path is PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/SUFFIX.",
     )
     .optional(),
   secrets: secretList.optional(),
   constraints: record({
     maxWallClockTime: timeLimit
       .describe(
-        "The time limit, such as 12h: at most 3,650 days, or 7 in Batch AI's form. A job that exceeds it is stopped and fails with exit code 124. Default: 7 days if constraints is present but empty.",
+        "The time limit, such as 12h. A job that exceeds it is stopped and fails with exit code 124. The limit can be at most 3,650 days, or 7 days in a Batch AI file. Default: 7 days if `constraints` is present but empty.",
       )
       .optional(),
   })
@@ -178,7 +182,9 @@ const nativeOnlyShape = {
     .describe("A name that groups related jobs. Default: `default`.")
     .optional(),
   priority: wholeNumber(-PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX, "; for a name, use schedulingPriority")
-    .describe("In place of schedulingPriority: low is -1000, normal 0 and high 1000.")
+    .describe(
+      "The job's priority as a number, instead of a name in schedulingPriority. The name `low` equals -1000, `normal` 0 and `high` 1000.",
+    )
     .optional(),
   pool: resourceName("a pool").describe("The pool whose nodes run the job. Default: `default`.").optional(),
   wholeNodes: z
@@ -194,7 +200,7 @@ const nativeOnlyShape = {
     .multipleOf(0.001, GPU_AMOUNT)
     .refine((amount) => amount < 1 || Number.isInteger(amount), GPU_AMOUNT)
     .describe(
-      "GPUs on each node, or 0.5 for half of one. With wholeNodes, the fewest that a node must have. Default: 0.",
+      "The number of GPUs on each node. A fraction such as 0.5 asks for part of one GPU. With wholeNodes, this is the minimum number of GPUs that each node must have. Default: 0.",
     )
     .optional(),
   slotsPerNode: z
@@ -203,7 +209,7 @@ const nativeOnlyShape = {
     .max(SLOTS_PER_NODE_MAX, SLOT_AMOUNT)
     .multipleOf(SLOT_STEP, SLOT_AMOUNT)
     .describe(
-      `CPU slots on each node, in steps of ${SLOT_STEP}. Not with wholeNodes. Default: 0, or 1 if gpusPerNode is 0.`,
+      `CPU slots on each node, in steps of ${SLOT_STEP}. Cannot be combined with wholeNodes. Default: 0, or 1 if gpusPerNode is 0.`,
     )
     .optional(),
   gpu: z
@@ -216,7 +222,7 @@ const nativeOnlyShape = {
   gpuIds: z
     .enum(["uuid", "index"], "uuid or index")
     .describe(
-      "How CUDA_VISIBLE_DEVICES names the GPUs; index for programs that expect numbers. Default: index for jobs that name DeepSpeed or have vLLM or SGLang, else the pool's gpuIds.",
+      "Whether CUDA_VISIBLE_DEVICES lists the GPUs by UUID or by index. Use `index` for programs that expect numbers. Default: `index` if the job's command, setup or image mentions DeepSpeed, vLLM or SGLang, or if vLLM or SGLang is installed in its environment. Other jobs use the pool's gpuIds.",
     )
     .optional(),
   nodeLabels: z
@@ -225,13 +231,13 @@ const nativeOnlyShape = {
     .optional(),
   nodeNames: record({
     only: list(text("a node's name")).describe("The job runs on no other nodes.").optional(),
-    except: list(text("a node's name")).describe("The job never runs on these.").optional(),
+    except: list(text("a node's name")).describe("The job never runs on these nodes.").optional(),
   })
     .describe("Chooses nodes by their names.")
     .optional(),
   hold: z
     .boolean("true or false")
-    .describe("The job waits for `gpumesh job release`. Default: false.")
+    .describe("The job stays queued until you run `gpumesh job release`. Default: false.")
     .optional(),
   singleton: z
     .boolean("true or false")
@@ -241,7 +247,7 @@ const nativeOnlyShape = {
     .string(LABEL_KEY)
     .regex(LABEL_PATTERN, LABEL_KEY)
     .describe(
-      "All of the job's nodes have the same value of this label, such as rack. Default: they are as close together as capacity allows.",
+      "The name of a node label, such as `rack`. All of the job's nodes must have the same value for this label. Default: the nodes are as close together as capacity allows.",
     )
     .optional(),
   spot: z
@@ -252,33 +258,35 @@ const nativeOnlyShape = {
     .optional(),
   spread: z
     .boolean("true or false")
-    .describe("The job goes to the emptiest nodes. Default: false, nodes are filled up one after the other.")
+    .describe("The job goes to the emptiest nodes. Default: false, which fills up one node after the other.")
     .optional(),
   alternatives: z
     .array(alternative, ALTERNATIVES)
     .max(ALTERNATIVES_MAX, ALTERNATIVES)
     .describe(
-      `Up to ${ALTERNATIVES_MAX} sets of changes to this file, by preference. If the file itself does not fit, the first alternative that does is used.`,
+      `Up to ${ALTERNATIVES_MAX} fallbacks, in order of preference. Each is a set of changes to this file. If the job as written does not fit on the available nodes, gpumesh uses the first alternative that fits.`,
     )
     .optional(),
   minNodeCount: wholeNumber(1, NODE_COUNT_MAX)
     .describe(
-      `If nodeCount nodes are not free, the job may run on fewer, but on at least this many. At most ${ALTERNATIVES_MAX} below nodeCount. Not with alternatives.`,
+      `The smallest number of nodes on which the job may run when fewer than nodeCount nodes are free. It can be at most ${ALTERNATIVES_MAX} less than nodeCount. Cannot be combined with \`alternatives\`.`,
     )
     .optional(),
   moveUpAfter: duration
     .describe(
-      "After this time, such as 1h, a job that runs with a later alternative restarts with an earlier one that fits. Default: it stays.",
+      "A duration, such as 1h. Once a job has run this long on fewer nodes or second-choice hardware, it restarts on the hardware that you preferred as soon as that is free. Default: the job stays where it is.",
     )
     .optional(),
   totalGpus: wholeNumber(1, NODE_COUNT_MAX)
     .describe(
-      "GPUs of all nodes together, on as few equal nodes as possible. Not with nodeCount, minNodeCount, gpusPerNode or alternatives.",
+      "The job's total number of GPUs, divided evenly among as few nodes as possible. Cannot be combined with nodeCount, minNodeCount, gpusPerNode or `alternatives`.",
     )
     .optional(),
-  resources: resources.describe("Limits on what the job uses of each node.").optional(),
+  resources: resources.describe("Limits on the job's memory, CPUs and processes on each node.").optional(),
   runAs: userName
-    .describe("The Unix user that runs the job's commands. Default: each node decides.")
+    .describe(
+      "The Unix user that runs the job's commands. Default: each node chooses the account. See docs/reference/security.md.",
+    )
     .optional(),
   launch: launch.optional(),
   volumes: volumes
@@ -292,13 +300,13 @@ const nativeOnlyShape = {
   shared: z
     .boolean("true or false")
     .describe(
-      "All nodes work in one folder, which the first node serves. By default, and with false, each has its own. See docs/jobs/shared-folder.md.",
+      "With `shared: true`, all nodes of the job work in one folder, which the first node serves. Otherwise each node has its own folder. See docs/jobs/shared-folder.md.",
     )
     .optional(),
   sharedWorkingDirectory: z
     .boolean("true or false")
     .describe(
-      "Like `shared`, but a node that cannot mount the folder gets a copy of its own. `shared` takes precedence.",
+      "Like `shared`, but a node that cannot mount the folder gets a copy of its own. If you set both, `shared` takes precedence.",
     )
     .optional(),
   data: dataSets
@@ -320,17 +328,17 @@ const nativeOnlyShape = {
     OUTPUTS_ALLOWED,
   )
     .describe(
-      "Replication of the files that the job writes. Default: they stay on the node that made them. See docs/jobs/results.md.",
+      "Replication of the files that the job writes. Default: the files stay on the node that wrote them. See docs/jobs/results.md.",
     )
     .optional(),
   after: list(z.string(DEPENDENCY_ALLOWED).regex(DEPENDENCY_PATTERN, DEPENDENCY_ALLOWED))
     .describe(
-      "Jobs that must end first: `afterok:12` (or just `12`) with success, `afternotok:12` without, `after:13_7` in any way. `afterstart:12` waits only for a start. With `aftercorr:13`, each task of an array waits for the task of array 13 with its index.",
+      "Jobs that this job waits for. `afterok:12`, or just `12`, waits for job 12 to succeed. `afternotok:12` waits for it to end without success. `after:13_7` waits for task 7 of array 13 to end in any way. `afterstart:12` waits only for job 12 to start. With `aftercorr:13`, each task of this array waits for the task with the same index in array 13.",
     )
     .optional(),
   array: text('indexes such as "0-999%50"', ARRAY_TEXT_LENGTH_MAX)
     .describe(
-      "One job for each index. With `0-999%50`, at most 50 of them run at the same time. See docs/jobs/arrays.md.",
+      "Makes the job an array, which runs one job for each index. With `0-999%50`, at most 50 of them run at the same time. See docs/jobs/arrays.md.",
     )
     .optional(),
   begin: readable(parseInstant, (text) => `${instantAllowed(text)}; for a delay, submit with --begin 2h`)
@@ -338,41 +346,43 @@ const nativeOnlyShape = {
     .optional(),
   deadline: readable(parseInstant, instantAllowed)
     .describe(
-      "The time by which the job must have ended, such as 2026-12-24T18:00:00Z. It is stopped in time, and does not start if it could not end in time.",
+      "The time by which the job must have ended, such as 2026-12-24T18:00:00Z. A running job is stopped early enough to end by then. A queued job does not start if it could not finish by then.",
     )
     .optional(),
   maxRetries: wholeNumber(0, RETRIES_MAX)
     .describe(
-      "How often a failed attempt is retried. An attempt that is lost with its node does not count. Default: 0. See docs/jobs/retries.md.",
+      "How many times the job is retried after a failed attempt. A restart after the loss of a node does not count as a retry. Default: 0. See docs/jobs/retries.md.",
     )
     .optional(),
   retryOnExitCodes: exitCodes
     .describe(
-      "With maxRetries: only these exit codes are retried. Not with failOnExitCodes. Default: all are.",
+      "If the job has maxRetries, it is retried only after these exit codes. Cannot be combined with failOnExitCodes. Default: every failure is retried.",
     )
     .optional(),
   failOnExitCodes: exitCodes
-    .describe("With maxRetries: these exit codes are not retried. Not with retryOnExitCodes.")
+    .describe(
+      "Exit codes after which the job is not retried, even if it has maxRetries. Cannot be combined with retryOnExitCodes.",
+    )
     .optional(),
   hangAfter: readable(
     (text) => (text === "never" ? 0 : durationSeconds(text)),
     (text) => `${durationAllowed(text)}, or never`,
   )
     .describe(
-      "After this time without output, checkpoint or computation, the job counts as hung. A duration, or `never`. Default: 10m, or 5m if `onHang` ends the attempt.",
+      "After this time without output, checkpoint or computation, the job counts as hung. Give a duration, or `never`. Default: 10m, or 5m if `onHang` is `restart` or `fail`.",
     )
     .optional(),
   onHang: z
     .enum(["report", "restart", "fail"], "report, restart or fail")
     .describe(
-      "With `restart` or `fail`, a hung attempt is ended, after its stacks are saved with its logs. Default: `report`. See docs/jobs/debugging.md.",
+      "The action to take when the job hangs. With `restart` or `fail`, gpumesh saves the stack traces with the job's logs, and then ends the attempt. Default: `report`. See docs/jobs/debugging.md.",
     )
     .optional(),
   ...resumeShape,
   savesOnNotice: z
     .boolean("true or false")
     .describe(
-      "The job saves its work within its grace period, so preemption counts at most that time as lost work. Default: false. See docs/jobs/preemption.md.",
+      "Declares that the job saves a checkpoint when it gets SIGTERM, within its grace period. The scheduler then assumes that preempting the job loses at most one grace period of work. Default: false. See docs/jobs/preemption.md.",
     )
     .optional(),
   onPreempt: filledText("a command line to run on each node before SIGTERM")
@@ -389,13 +399,13 @@ const nativeOnlyShape = {
   onNodeLost: z
     .enum(NODE_LOSS_RULES, NODE_LOSS_RULES.join(", "))
     .describe(
-      "The rule for a running job that loses a node. Default: restart; wait in a mesh of two nodes, unless exactly one is spot. See docs/jobs/retries.md.",
+      "Whether a running job restarts, waits or fails when it loses a node. Default: `restart`. In a mesh of two nodes the default is `wait`, unless exactly one of the two is a spot node. See docs/jobs/retries.md.",
     )
     .optional(),
   requeue: z
     .boolean("true or false")
     .describe(
-      "With false, a job that has started fails where the mesh would run it again, as after a preemption. Default: true. See docs/slurm/scripts.md.",
+      "With `requeue: false`, a job that has started fails instead of running again, for example after a preemption. Default: true. See docs/slurm/scripts.md.",
     )
     .optional(),
   nodeTimeout: z
@@ -407,7 +417,7 @@ const nativeOnlyShape = {
       ),
     )
     .describe(
-      "How long the job stays paused for a lost node at the most, up to 1h. Default: the mesh's setting, or 5m, and 30s on spot nodes. See docs/jobs/retries.md.",
+      "The longest time that the job stays paused while it waits for a lost node. You can set up to 1h. Default: the mesh's setting. If the mesh has none, the default is 5m, or 30s for a spot node. See docs/jobs/retries.md.",
     )
     .optional(),
 };
@@ -423,15 +433,15 @@ const { only, except } = nativeOnlyShape.nodeNames.unwrap().shape;
 export const runOptionShape = {
   everyNode: z
     .boolean("true or false")
-    .describe("Run command on each node, not only on the first. Default: false.")
+    .describe("Run `command` on each node, not only on the first. Default: false.")
     .optional(),
   mpi: z
     .boolean("true or false")
-    .describe("Start command as the ranks of an MPI job. Default: false.")
+    .describe("Start `command` as the ranks of an MPI job. Default: false.")
     .optional(),
   processes: processCount
     .describe(
-      "With mpi or `launcher: horovod`, the total number of ranks. Default: one on each node with mpi, one for each GPU with Horovod.",
+      "The total number of ranks of a job with `mpi: true` or `launcher: horovod`. Default: one rank per node with `mpi`, and one per GPU with Horovod.",
     )
     .optional(),
   slots: nativeOnlyShape.slotsPerNode.describe("Short for slotsPerNode."),
@@ -459,7 +469,7 @@ export const runOptionShape = {
     // The JSON Schema leaves a refinement out, so editors accept a relative folder.
     .refine((path) => /^[/$]/.test(path), WORKDIR)
     .describe(
-      "An absolute path is short for workingDirectory. A path such as `.` or `~/project` names a folder of your machine, from where you type the command, which `gpumesh job submit` uploads as with --workdir.",
+      "The job's working directory. With an absolute path, this is short for workingDirectory. A path such as `.` or `~/project` names a folder on your own machine, and `gpumesh job submit` uploads that folder, as it does with --workdir. A relative path starts from the directory in which you type the command.",
     )
     .optional(),
 };
@@ -469,24 +479,26 @@ export const shorthandShape = {
   command: z
     .union([filledText("a command line"), list(text("a word")).min(1, COMMAND)], COMMAND)
     .describe(
-      "A command line or a list of its words, as after `gpumesh run --`. A launcher such as torchrun starts on each node, any other command on the first. See docs/jobs/launchers.md.",
+      "The command to run, as you would type it after `gpumesh run --`. Give one string, or a list of words. A launcher such as torchrun starts on each node. Any other command starts only on the first node. See docs/jobs/launchers.md.",
     )
     .optional(),
   launcher: z
     .enum(COMMAND_LAUNCHERS, COMMAND_LAUNCHERS.join(", "))
-    .describe("Run command in a cluster of this framework. See docs/jobs/launchers.md.")
+    .describe(
+      "Sets up a cluster of this framework on the job's nodes, and runs `command` in it. See docs/jobs/launchers.md.",
+    )
     .optional(),
   nodes: z
     .union(
       [nodeCount, z.string(NODE_RANGE_ALLOWED).regex(NODE_RANGE_PATTERN, NODE_RANGE_ALLOWED)],
       NODE_RANGE_ALLOWED,
     )
-    .describe("Short for nodeCount; 2:4 also sets minNodeCount.")
+    .describe("Short for nodeCount. A range such as `2:4` sets minNodeCount to 2 and nodeCount to 4.")
     .optional(),
   gpus: nativeOnlyShape.gpusPerNode.describe("Short for gpusPerNode."),
   time: timeLimit
     .describe(
-      "The time limit, such as 12h, or none for the longest that the pool allows. Short for constraints.maxWallClockTime. Default: the pool's, or none.",
+      "The time limit, such as 12h. `time: none` asks for the longest time that the pool allows. Short for constraints.maxWallClockTime. Default: the pool's default time limit, or no limit if the pool sets none.",
     )
     .optional(),
   image: filledText("a container image")
@@ -540,12 +552,12 @@ export const nativeJobFile = record({
   stdOutErrPathPrefix: stdOutErrPathPrefix.optional(),
   environmentVariables: z
     .union([nativeEnvironmentList, environmentMap], "a list of {name, value} or a map of names to values")
-    .describe("Variables of the job's commands. See docs/jobs/environment.md.")
+    .describe("Environment variables for the job's commands. See docs/jobs/environment.md.")
     .optional(),
   containerSettings: nativeContainerSettings.optional(),
   secrets: nativeSecrets
     .describe(
-      "Variables whose values are never shown. One without a value takes it from your environment, or else from the mesh. See docs/jobs/secrets.md.",
+      "Environment variables whose values are never shown. If you give only a name, the value comes from your environment, or else from the mesh's secret of that name. See docs/jobs/secrets.md.",
     )
     .optional(),
 });

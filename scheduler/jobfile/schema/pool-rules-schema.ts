@@ -21,16 +21,24 @@ export const jobDefaults = record({
   ...(asInJobFile as Pick<typeof shape, PoolDefault>),
   time: period.describe("The time limit. Default: limits.time.").optional(),
   priority: priority.describe("The priority.").optional(),
-}).describe("Properties for jobs that do not set them. See docs/operating/team.md.");
+}).describe(
+  "Default values for job properties. A job gets each value that it does not set itself. See docs/operating/team.md.",
+);
 
 export const poolLimits = record({
   time: period
-    .describe("The longest time limit of any job, such as 48h. A job's preparation may take as long again.")
-    .optional(),
-  priority: priority.describe("The highest priority that contributors may give.").optional(),
-  idle: period
     .describe(
-      "A job is cancelled when all its GPUs have been idle for this time. Its user is warned at half of it. A preparation with output or CPU time is not idle.",
+      "The longest time limit of any job, such as 48h. The same limit applies separately to a job's preparation, such as its image pull and setup.",
     )
     .optional(),
-}).describe("Limits for every way to submit or change a job. See docs/operating/team.md.");
+  priority: priority
+    .describe("The highest priority that users with the role `contributor` may give a job.")
+    .optional(),
+  idle: period
+    .describe(
+      "A job is cancelled when all its GPUs have been idle for this time. The job's user gets a warning after half of this time. While a job is being prepared, it does not count as idle if it prints output or uses the CPU.",
+    )
+    .optional(),
+}).describe(
+  "Limits on the pool's jobs. They apply however a job is submitted or changed. See docs/operating/team.md.",
+);

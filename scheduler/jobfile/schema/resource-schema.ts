@@ -33,7 +33,10 @@ function environmentNameMessage(): string {
 const value = text('the variable\'s value, "" for an empty one,');
 
 export const environmentList = list(record({ name: environmentName, value }));
-const literal = z.boolean("true or false").describe("`$NAME` in the value stays as it is.").optional();
+const literal = z
+  .boolean("true or false")
+  .describe("If true, `$NAME` in the value is not expanded.")
+  .optional();
 export const nativeVariable = record({ name: environmentName, value, literal });
 export const nativeEnvironmentList = list(nativeVariable);
 export const environmentMap = z.record(environmentName, value, "a map of variable names to values");
@@ -86,13 +89,13 @@ export const dataSets = list(
       .max(1_024, DATA_PATH)
       .regex(/^(?![$~])(?:\.?\/)?(?:(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/|$))+$/, DATA_PATH)
       .describe(
-        "Where the job finds it: absolute, or in its working directory. Default: the folder that $GPUMESH_DATA_NAME names.",
+        "The path at which the job finds the data set, either absolute or relative to the working directory. Default: the path in the variable $GPUMESH_DATA_NAME, where NAME is the data set's name.",
       )
       .optional(),
     upload: z
       .boolean("true or false")
       .describe(
-        "Upload your folder or file at the relative `path` with the job, instead of reading a stored data set.",
+        "If true, `path` is the relative path of a folder or file on your machine. It is uploaded with the job, and used instead of a stored data set.",
       )
       .optional(),
   }),
@@ -104,7 +107,9 @@ const outputDirectory = {
   pathSuffix: relativePath("folder inside the job's output folder").optional(),
   createNew: z
     .boolean("true or false")
-    .describe("Make a folder for each attempt. Default: true; false takes the path as it stands.")
+    .describe(
+      "Make a new folder for each attempt. If false, the job writes directly to the path that you give. Default: true.",
+    )
     .optional(),
 };
 
@@ -158,7 +163,7 @@ export const mountVolumes = record({
   azureBlobFileSystems: list(azureBlobFileSystem).optional(),
   fileServers: list(fileServer).optional(),
   unmanagedFileSystems: list(unmanagedFileSystem).optional(),
-}).describe("Volumes as Batch AI writes them. See docs/jobs/volumes.md.");
+}).describe("Volumes in the format of Azure Batch AI. See docs/jobs/volumes.md.");
 
 const registryCredentials = {
   username: filledText("the registry's user"),
@@ -179,7 +184,9 @@ function containerSettingsWith<Credentials extends z.ZodType>(credentials: Crede
   return record({
     imageSourceRegistry: record({
       serverUrl: text("the registry's URL")
-        .describe("Only for Batch AI's files. The image's name must begin with its registry.")
+        .describe(
+          "Accepted for Batch AI's files, but does not choose the registry. Put the registry at the start of the image's name instead.",
+        )
         .optional(),
       image: filledText("a container image"),
       credentials: credentials.optional(),

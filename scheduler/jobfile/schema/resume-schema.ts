@@ -12,11 +12,15 @@ const checkpointSettings = record({
   path: anyPath("the checkpoint directory"),
   savedBy: z
     .enum(CHECKPOINT_SAVERS, CHECKPOINT_SAVERS.join(", "))
-    .describe("The nodes that touch $GPUMESH_CHECKPOINT_MARK after each save. Default: everyNode.")
+    .describe(
+      "Says on which nodes your program touches $GPUMESH_CHECKPOINT_MARK to report each complete save. Default: everyNode.",
+    )
     .optional(),
   shared: z
     .boolean("true or false")
-    .describe("All nodes share the directory, so it is not replicated. Default: false.")
+    .describe(
+      "Declares that the directory is on storage that all nodes share, such as NFS. gpumesh then does not replicate it. Default: false.",
+    )
     .optional(),
 });
 
@@ -33,13 +37,13 @@ export const resumeShape = {
     .optional(),
   checkpointExclude: list(filledText("a pattern such as *.tmp"))
     .describe(
-      "Patterns as in .gitignore, relative to the checkpoint directory, for files that are left out of checkpoints.",
+      "Files to leave out of checkpoints. Write patterns as in .gitignore, relative to the checkpoint directory.",
     )
     .optional(),
   checkpointMark: filledText(MARK_ALLOWED)
     .refine((pattern) => !/^\/|\/$|(?:^|\/)\.\.(?:\/|$)/.test(pattern), MARK_ALLOWED)
     .describe(
-      "The file that ends each save, as a shell pattern relative to the checkpoint directory. A finished write of such a file is a mark. See docs/jobs/checkpoints.md.",
+      "The file that your program writes last in each save. Give a shell pattern, relative to the checkpoint directory. The save counts as complete once the program has finished writing a matching file. See docs/jobs/checkpoints.md.",
     )
     .optional(),
   resumeFrom: z
@@ -54,7 +58,7 @@ export const resumeShape = {
       RESUME_ALLOWED,
     )
     .describe(
-      "The number of an ended job from whose checkpoint this one starts, or the URL of an export. See docs/jobs/rerun.md and docs/jobs/buckets.md.",
+      "Starts this job from another job's checkpoint. Give the number of a job that has ended, or the URL of an export in a bucket. See docs/jobs/rerun.md and docs/jobs/buckets.md.",
     )
     .optional(),
   export: z
@@ -63,14 +67,14 @@ export const resumeShape = {
         bucketAddress,
         record({
           ...bucketShape,
-          every: duration.describe("The interval for checkpoints. Default: 1h.").optional(),
+          every: duration.describe("How often checkpoints are copied to the bucket. Default: 1h.").optional(),
         }).superRefine(checkS3Settings),
         z.boolean().refine((wanted) => !wanted, "a URL, or false"),
       ],
       "the URL of a bucket, an object with url, or false",
     )
     .describe(
-      "A bucket for the job's results and checkpoints; false for none, whatever the pool's default. See docs/jobs/buckets.md.",
+      "A bucket to which gpumesh copies the job's results and checkpoints. `export: false` turns this off, even if the pool has a default bucket. See docs/jobs/buckets.md.",
     )
     .optional(),
   resumeArgs: filledText("arguments such as --resume last")
@@ -80,11 +84,13 @@ export const resumeShape = {
     .optional(),
   onTimeLimit: z
     .enum(["fail", "requeue"], "fail or requeue")
-    .describe("With requeue, a job that reaches its time limit continues from its checkpoint. Default: fail.")
+    .describe(
+      "With `onTimeLimit: requeue`, a job that reaches its time limit is requeued, and continues from its checkpoint. Default: fail.",
+    )
     .optional(),
   inputsFrom: list(z.string(JOB_ALLOWED).regex(JOB_PATTERN, JOB_ALLOWED))
     .describe(
-      "Names or numbers of jobs that must succeed first. Their output files are laid over the working directory. See docs/jobs/results.md.",
+      "Names or numbers of jobs that must succeed first. Their output files are copied into this job's working directory. See docs/jobs/results.md.",
     )
     .optional(),
 };

@@ -15,10 +15,10 @@ import { GPUS_PER_NODE_MAX, NODE_COUNT_MAX, PROCESS_COUNT_MAX } from "../limits.
 
 const scriptPath = anyPath("path of the Python script");
 const interpreterPath = anyPath("path of the Python interpreter").describe(
-  "Default: python3, and python in a container.",
+  "Default: python3, or python if the job runs in a container.",
 );
 const commandLineArgs = text("arguments in shell words").describe(
-  "Shell words. Variables in them are expanded on the node.",
+  "Arguments, written as in a shell. Variables in them are expanded on the node.",
 );
 
 const script = {
@@ -54,9 +54,11 @@ const pyTorchSettings = record({
   ...script,
   processCount: processCount.optional(),
   communicationBackend: caselessWord(PYTORCH_BACKENDS)
-    .describe("How the ranks talk to each other: gloo (default), nccl or mpi; tcp is gloo.")
+    .describe(
+      "How the ranks talk to each other: gloo (default), nccl or mpi. The value tcp is treated as gloo.",
+    )
     .optional(),
-}).describe("PyTorch job: every rank is started with its place in the group in its environment.");
+}).describe("PyTorch job: each process gets its rank in environment variables.");
 
 const tensorFlowSettings = record({
   pythonScriptFilePath: scriptPath,
@@ -66,12 +68,12 @@ const tensorFlowSettings = record({
   parameterServerCommandLineArgs: commandLineArgs.optional(),
   workerCount: wholeNumber(1, PROCESS_COUNT_MAX).describe("Default: nodeCount.").optional(),
   parameterServerCount: wholeNumber(0, NODE_COUNT_MAX)
-    .describe("At most nodeCount. Default: 1 with several nodes or workers, else 0.")
+    .describe("At most nodeCount. Default: 1 if the job has several nodes or workers, else 0.")
     .optional(),
 }).describe("TensorFlow job: parameter servers and workers; worker 0 is the master.");
 
 const horovodSettings = record({ ...script, processCount: processCount.optional() }).describe(
-  "Horovod job: mpirun over the script.",
+  "Horovod job: mpirun starts the script.",
 );
 
 const customMpiSettings = record({
@@ -104,14 +106,16 @@ export const launch = record({
     framework: z
       .enum(CLUSTER_FRAMEWORKS, CLUSTER_FRAMEWORKS.join(", "))
       .describe(
-        "Set up this framework's cluster, as launcher does. With ray, only the first node runs the line.",
+        "Sets up a cluster of this framework, like the `launcher` property. With `ray`, only the first node runs commandLine.",
       )
       .optional(),
     processesPerNode: processesPerNode.describe(
       "The value of $PET_NPROC_PER_NODE. Default: one for each GPU.",
     ),
   }).optional(),
-}).describe("How the job starts, in place of a toolkit of Batch AI: exactly one launcher.");
+}).describe(
+  "Says which launcher starts the job. Give exactly one of the launchers below. Use `launch` instead of `command` or a toolkit block.",
+);
 
 export const toolkitShape = {
   cntkSettings: cntkSettings.optional(),
