@@ -49,7 +49,7 @@ function signature({ schema, isRequired }: Property): string {
 
 function typeName(schema: Schema): string {
   const { type, anyOf, minimum, maximum } = schema;
-  if (anyOf !== undefined) return anyOf.map(typeName).join(" or ");
+  if (anyOf !== undefined) return [...new Set(anyOf.map(typeName))].join(" or ");
   if (schema.enum !== undefined) return `one of ${schema.enum.map((word) => code(String(word))).join(", ")}`;
   if (type === undefined) return ANY;
   const element = elementSchema(schema);

@@ -103,10 +103,10 @@ const JOB: readonly Counterpart[] = [
   { dstack: "type", note: "not needed: a job file is a task" },
 
   // Restarts
-  { sky: "--job-recovery", skyFile: "resources.job_recovery", dstack: "retry", others: "max-restarts, max-restarts-on-errors, restarts, restart, backoff-limit, attempts", option: "--retries 3", field: "retries=3", note: "a job that loses a node restarts without it" },
+  { sky: "--job-recovery", skyFile: "resources.job_recovery", dstack: "retry", others: "max-restarts, max-restarts-on-errors, restarts, restart, backoff-limit, attempts", option: "--retries 3", field: "retries=3", note: "a job that loses a node restarts even without --retries" },
   { slurm: "--requeue", field: "requeue=true", note: "the default" },
   { slurm: "--no-requeue", field: "requeue=false", note: "with onNodeLost: fail, the job never runs twice" },
-  { hq: "--crash-limit", field: "onNodeLost=fail", note: "otherwise lost nodes are not counted" },
+  { hq: "--crash-limit", field: "onNodeLost=fail", note: "by default, a job restarts after the loss of a node" },
   { slurm: "--signal", option: "--saves-on-notice", field: "savesOnNotice=true", note: "the signal is SIGTERM; onPreempt can send another" },
   { dstack: "stop_duration", others: "grace-period, grace", field: "stopGrace=2m" },
   { dstack: "utilization_policy", option: "--on-hang fail", field: "onHang=fail", note: "a pool's limits.idle ends jobs with idle GPUs" },
