@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { readBatchScript, type BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
@@ -6,6 +7,7 @@ import { errorOfFaults, nativeJob } from "../../../slurm/model/native-job.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { awaitSubmitted } from "../job/await-end.ts";
+import { findDownloadFolders } from "../submit/download.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
 import { leaveRunning } from "../submit/leave-running.ts";
 import { withSettings } from "../submit/settings.ts";
@@ -39,16 +41,20 @@ export function submitScriptFile(
         `--${name} would not reach the script's steps and SLURM_* variables: use sbatch ${ofSbatch} ${path} (docs/slurm/commands.md)`,
         EXIT.usage,
       );
-  return withScript(cli, path, text, (script) => {
+  return withScript(cli, path, text, async (script) => {
     if (flags.array !== undefined) script.options.set("array", flags.array);
     if (flags.name !== undefined) script.options.set("job-name", flags.name);
-    const { pool = flags.pool } = withSettings<Entries>({}, flags);
+    const settings = withSettings<Entries>({}, flags);
+    const [start = "."] = await findDownloadFolders(flags, [JSON.stringify(settings)]);
+    const { pool = flags.pool } = settings;
     if (typeof pool === "string") script.options.set("partition", pool);
     return withMesh(cli, flags, async (mesh) => {
       const { jobId, isInPlace } = await submitScript(cli, mesh, script, flags);
       if (!isInPlace) note(cli, whereOutputIs(jobId, script).join("\n"));
       await leaveRunning(cli, flags, mesh, jobId);
-      return flags.wait ? awaitSubmitted(cli, mesh, [jobId], flags) : EXIT.ok;
+      // The submit has made --chdir a path in the job's copy.
+      const downloadFrom = [posix.join(start, script.options.text("chdir") ?? ".")];
+      return flags.wait ? awaitSubmitted(cli, mesh, [jobId], { ...flags, downloadFrom }) : EXIT.ok;
     });
   });
 }

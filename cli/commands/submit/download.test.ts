@@ -1,9 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { TestBench } from "../../cli.fixture.ts";
 import type { Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
+import { job } from "../../client/test-mesh.fixture.ts";
 import { checkDownload, downloadResults } from "./download.ts";
 
 /** Downloads from jobs 1, 2, ..., which have these files, each as `NODE:PATH`. */
@@ -53,4 +55,58 @@ it("a dot is the whole working directory", async () => {
 
 it.each(["/data/ckpt", "a/../../ckpt"])("%s is refused before the job runs", (path) => {
   expect(() => checkDownload({} as Cli, { download: [path] }, null)).toThrow("working directory");
+});
+
+describe("a job with a working directory of its own", () => {
+  const bench = new TestBench();
+  let submits = 0;
+  beforeEach(async () => {
+    await bench.begin();
+    submits = 0;
+    mkdirSync(join(bench.folder, "project/sub"), { recursive: true });
+    const ended = job({ id: 12, state: "succeeded" });
+    const files = ["code/s.txt", "code/sub/s.txt"].map((path) => ({ node: "n", path, changedAtMs: 1_000 }));
+    await bench.serve({
+      ListPools: (_, reply) => reply(null, { pools: [{ name: "default" }] }),
+      ListNodes: (_, reply) => reply(null, { nodes: [] }),
+      PutContent: (call) =>
+        void call.on("data", ({ complete }: { complete?: boolean }) =>
+          call.write(complete === true ? { stored: { id: "copy" } } : { wanted: false }),
+        ),
+      SubmitJob: (_, reply) => reply(null, { jobId: 12 + submits++, faults: [] }),
+      GetJob: (_, reply) => reply(null, ended),
+      WatchJob: (call) => void call.write(ended),
+      ListJobFiles: (call) => {
+        call.write({ files });
+        call.end();
+      },
+    });
+  });
+  afterEach(() => bench.end());
+
+  const run = (command: string, input = "") => {
+    const [project, to] = [join(bench.folder, "project"), join(bench.folder, "to")];
+    const options = ["--download", "s.txt", "--download-to", to, "--workdir", project];
+    return bench.run(command.split(" ").toSpliced(-1, 0, ...options), input);
+  };
+
+  it.each([
+    "#!/bin/sh\n#SBATCH --chdir sub\nls\n",
+    "{command: ls, workingDirectory: $GPUMESH_ATTEMPT_DIR/code/sub}",
+  ])("has its paths there, if that is in its copy: %j", async (file) => {
+    const { exitCode, stderr } = await run("job submit --wait -", file);
+    expect(exitCode, stderr).toBe(0);
+    expect(readdirSync(join(bench.folder, "to"), { recursive: true })).toEqual(["sub", "sub/s.txt"]);
+  });
+
+  it.each([
+    ["job submit --wait -", "{command: ls, workingDirectory: /data}"],
+    ["job submit --wait -", "{command: ls, workdir: $GPUMESH_ATTEMPT_DIR/code/..}"],
+    ["job submit --wait --set workingDirectory=/data -", "#!/bin/sh\nls\n"],
+    ["run --upload --set workingDirectory=/data ls", ""],
+  ])("is not submitted if that is elsewhere: %s %j", async (command, file) => {
+    const { exitCode, stderr } = await run(command, file);
+    expect([exitCode, submits]).toEqual([2, 0]);
+    expect(stderr).toContain("remove --download, or the job's workingDirectory");
+  });
 });

@@ -1,4 +1,6 @@
 import { join, posix } from "node:path";
+import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
 import { CODE_FOLDER_NAME, isWithin } from "../../../scheduler/launch/layout.ts";
 import { given } from "../../../scheduler/model/defined.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
@@ -10,10 +12,13 @@ import { another } from "./common-options.ts";
 import type { JobOption } from "./declare-options.ts";
 
 const NAMED_MAX = 5;
+const IN_COPY = new RegExp(String.raw`^\$\{?GPUMESH_ATTEMPT_DIR\}?/${CODE_FOLDER_NAME}((?:/[^$]*)?)$`);
 
 export interface DownloadFlags {
   readonly download?: readonly string[];
   readonly downloadTo?: string;
+  /** For each job, its working directory as a path in its copy. No option sets it. */
+  readonly downloadFrom?: readonly string[];
 }
 
 export const DOWNLOAD_OPTIONS: readonly JobOption[] = [
@@ -58,7 +63,30 @@ export function checkDownload(cli: Cli, { download, downloadTo }: DownloadFlags,
   requireOwnProcess(cli);
 }
 
-/** A path of the job's working directory, as `job files` lists it. */
+/** The value of `downloadFrom` for these job files. Call it before the submit: it refuses a job that starts outside its copy. */
+export async function findDownloadFolders(
+  { download }: DownloadFlags,
+  jobFiles: readonly string[],
+): Promise<readonly string[]> {
+  if (download === undefined) return [];
+  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
+  const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
+  return jobFiles.map((text) => {
+    const read = readDocument(text);
+    const job = read.kind === "faults" ? null : (batchAiDocument(read.value)?.["properties"] ?? read.value);
+    const { workingDirectory }: Entries = isObject(job) ? withLongNames(job) : {};
+    // The mesh names the fault of any other value.
+    if (typeof workingDirectory !== "string" || !/^[/$]/.test(workingDirectory)) return ".";
+    const folder = given(IN_COPY.exec(workingDirectory)?.[1], (rest) => `.${rest}`);
+    if (folder !== undefined && isWithin(toListedPath(folder), CODE_FOLDER_NAME)) return folder;
+    throw new CliError(
+      `--download fetches from the job's own folder, but the job would start in ${workingDirectory}: remove --download, or the job's workingDirectory (or workdir)`,
+      EXIT.usage,
+    );
+  });
+}
+
+/** A path of the job's copy, as `job files` lists it. */
 function toListedPath(path: string): string {
   return posix.join(CODE_FOLDER_NAME, path);
 }
@@ -68,12 +96,13 @@ export async function downloadResults(
   cli: Cli,
   mesh: Mesh,
   ids: readonly number[],
-  { download: paths, downloadTo }: DownloadFlags,
+  { download, downloadTo, downloadFrom = [] }: DownloadFlags,
   exitCode: number,
 ): Promise<number> {
-  if (paths === undefined) return exitCode;
+  if (download === undefined) return exitCode;
   let isWhole = true;
-  for (const id of ids) {
+  for (const [nth, id] of ids.entries()) {
+    const paths = download.map((path) => posix.join(downloadFrom[nth] ?? ".", path));
     const to = given(downloadTo, (folder) => (ids.length > 1 ? join(folder, `job-${id}`) : folder));
     if (exitCode === EXIT.interrupted) await adviseFetch(cli, "the job was interrupted", id, paths, to);
     else if (!(await downloadJob(cli, mesh, id, paths, to))) isWhole = false;

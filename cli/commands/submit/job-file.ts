@@ -7,7 +7,7 @@ import { awaitSubmitted } from "../job/await-end.ts";
 import { noteEnvironment } from "./environment/python-environment.ts";
 import { withCallerValues } from "./common-options.ts";
 import { addOptions } from "./declare-options.ts";
-import { checkDownload, DOWNLOAD_OPTIONS } from "./download.ts";
+import { checkDownload, DOWNLOAD_OPTIONS, findDownloadFolders } from "./download.ts";
 import { addSubmitOptions, ARRAY_HELP, type SubmitFlags } from "./file-options.ts";
 import { leaveRunning } from "./leave-running.ts";
 import { withLocalFolder, type FileWithFolder } from "./local-folder.ts";
@@ -115,6 +115,7 @@ async function submitOne(cli: Cli, typed: GlobalOptions & SubmitFlags, path: str
     return sweeps.submitSweepFile(cli, { ...options, again: true }, path, text);
   }
   const asked = await withOptions(text, withCallerValues(cli, options), (line) => note(cli, line));
+  const downloadFrom = await findDownloadFolders(options, [asked]);
   return withMesh(cli, options, async (mesh) => {
     const { jobFile, ...prepared } = await filePreparer(cli, mesh, options)(asked);
     const { array } = options;
@@ -129,7 +130,9 @@ async function submitOne(cli: Cli, typed: GlobalOptions & SubmitFlags, path: str
     noteOddLetter(cli, path, text);
     await noteEnvironment(cli, mesh, submitted.jobId, prepared.pythonEnvironment);
     await leaveRunning(cli, options, mesh, submitted.jobId);
-    return options.wait ? awaitSubmitted(cli, mesh, [submitted.jobId], options) : EXIT.ok;
+    return options.wait
+      ? awaitSubmitted(cli, mesh, [submitted.jobId], { ...options, downloadFrom })
+      : EXIT.ok;
   });
 }
 
@@ -149,6 +152,7 @@ async function submitSeveral(
   );
   const pipeline = await readPipeline(asked);
   if (pipeline.some(({ faults }) => faults.length > 0)) return printFileFaults(cli, options, paths, pipeline);
+  const downloadFrom = await findDownloadFolders(options, asked);
   return withMesh(cli, options, async (mesh) => {
     // Files with the same folder share one upload.
     const preparers = new Map(
@@ -172,7 +176,7 @@ async function submitSeveral(
     const first = jobs.findIndex((job) => job.pythonEnvironment !== undefined);
     await noteEnvironment(cli, mesh, results[first]?.jobId ?? 0, jobs[first]?.pythonEnvironment);
     const ids = results.map(({ jobId }) => jobId);
-    return options.wait ? awaitSubmitted(cli, mesh, ids, options) : EXIT.ok;
+    return options.wait ? awaitSubmitted(cli, mesh, ids, { ...options, downloadFrom }) : EXIT.ok;
   });
 }
 

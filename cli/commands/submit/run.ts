@@ -39,7 +39,7 @@ import { notePlace, requestFromOptions } from "./code/working-directory.ts";
 import { noteOtherAccount } from "./code/node-folders.ts";
 import { textStartingIn } from "./folder-of-files.ts";
 import { addOptionsUnderHeadings } from "./declare-options.ts";
-import { checkDownload, downloadResults, type DownloadFlags } from "./download.ts";
+import { checkDownload, downloadResults, findDownloadFolders, type DownloadFlags } from "./download.ts";
 import { RUN_OPTIONS } from "./run-options.ts";
 import { printFaults } from "./print-faults.ts";
 import { jobProperties, type JobFlags } from "./job-options.ts";
@@ -109,8 +109,9 @@ export function addRunCommand(program: Command, bind: Bind): void {
       const own = withoutParameterVariables(options, [...(sweep?.parameters.keys() ?? [])]);
       const { workdir: _, ...others } = withCallerValues(cli, own);
       const job = withSettings(jobDocument(others, words), options);
+      const downloadFrom = await findDownloadFolders(options, [JSON.stringify(job)]);
       return withMesh(cli, options, async (mesh) => {
-        if (sweep === null) return runJob(cli, options, mesh, job, commandLineOf(words));
+        if (sweep === null) return runJob(cli, { ...options, downloadFrom }, mesh, job, commandLineOf(words));
         const line = commandLineOf(words.map((word) => withFirstValues(word, sweep)));
         const request = preferCopy(cli, requestFromOptions(cli, options, line, isGang(job)));
         const { place, attached } = await prepareSubmission(cli, mesh, options, request, line);
@@ -119,7 +120,7 @@ export function addRunCommand(program: Command, bind: Bind): void {
         noteIdleNodes(cli, job);
         noteSeparateDirectories(cli, withLongSize(job), place);
         const { runSweep } = await import("../sweep/run-sweep.ts");
-        return runSweep(cli, options, mesh, { ...sweep, job: placed, attached });
+        return runSweep(cli, { ...options, downloadFrom }, mesh, { ...sweep, job: placed, attached });
       });
     },
   );
