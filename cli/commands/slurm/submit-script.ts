@@ -16,11 +16,11 @@ import { listRemovedVariables } from "../../../scheduler/jobfile/settings.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
-import { withJobNumbers } from "../submit/after-names.ts";
+import { numberAndPlace, withJobNumbers } from "../submit/after-names.ts";
 import { findCandidates, probeFolder, type JobNodes } from "../submit/code/node-folders.ts";
 import { variablesOfOptions, withCallerValues } from "../submit/common-options.ts";
 import type { SubmitFlags } from "../submit/file-options.ts";
-import { listVariableNames, withOptions, withPlace } from "../submit/over-file.ts";
+import { listVariableNames, withOptions } from "../submit/over-file.ts";
 import { ownSecrets } from "../submit/own-secrets.ts";
 import type { Submission } from "../submit/prepare-files.ts";
 import { withSettings } from "../submit/settings.ts";
@@ -109,7 +109,7 @@ export async function prepareScript(
     job,
     async (file) => JSON.parse(await withOptions(JSON.stringify(file), flags)) as typeof file,
   );
-  const placed = withPlace(changed, place);
+  const placed = await numberAndPlace(mesh, changed, place);
   const jobFile = await withJobNumbers(mesh, JSON.stringify(placed));
   // Only these options can name a secret, and the search loads the parser.
   const mayNameSecret = [flags.export, flags.resumeFrom, flags.set].some(Boolean);

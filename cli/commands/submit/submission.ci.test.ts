@@ -39,6 +39,8 @@ beforeEach(async () => {
       ),
     GetJob: (_, reply) =>
       reply(null, { ...job({ specJson: JSON.stringify(mesh.spec) }), checkpoint: { directory: "out" } }),
+    ListJobs: (_, reply) => reply(null, { jobs: [job({ id: 7, name: "prepare" })] }),
+    ListSweeps: (_, reply) => reply(null, { sweeps: [] }),
     SubmitJob: ({ request }, reply) => {
       sent = request;
       reply(null, { jobId: 12, faults: [] });
@@ -317,4 +319,14 @@ it("names the account of a job in place, unless it is the caller's or was chosen
   expect(await run("--set runAs=ada ls")).not.toContain(warning);
   getuid.mockReturnValue(4_321);
   expect(await run("ls")).not.toContain(warning);
+});
+
+it.each([
+  ["run", "-d", "ls"],
+  ["job", "submit", "-"],
+])("%s in place takes a job's name and its number for the same job", async (...words) => {
+  mesh.spec = { workingDirectory: project, toolkit: {} };
+  const options = "--no-upload --array 1-2 --after aftercorr:prepare --inputs-from 7 --workdir".split(" ");
+  await bench.run(words.toSpliced(2, 0, ...options, project), "#!/bin/sh\nls\n");
+  expect(sentFile()).toMatchObject({ after: ["aftercorr:7"] });
 });
