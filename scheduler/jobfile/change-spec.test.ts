@@ -159,3 +159,14 @@ it("adds no afterok for the inputs from an array that the job follows with after
   ] as const;
   expect(withLinks(parse(""), links).after).toEqual(after);
 });
+
+it.each([
+  [["after=null"], "after: ['aftercorr:3'], inputsFrom: [3]"],
+  [["after=[12]"], "after: [12, 'aftercorr:3'], inputsFrom: [3]"],
+  [['after=["aftercorr:3"]'], "after: ['aftercorr:3'], inputsFrom: [3]"],
+  [['after=["aftercorr:4"]', "inputsFrom=[4]"], "after: ['aftercorr:4'], inputsFrom: [4]"],
+  [["after=null", "inputsFrom=null"], ""],
+])("%j keeps an aftercorr as long as it chooses the inputs", (set, expected) => {
+  const spec = parse("after: ['aftercorr:2', 'aftercorr:3'], inputsFrom: [3]");
+  expect(change(spec, ...set)).toEqual(parse(expected));
+});

@@ -3,7 +3,7 @@ import type { Fault } from "../model/fault.ts";
 import { specBy, withAlternatives } from "../model/job/alternatives.ts";
 import { listReplacedSecrets } from "../model/job/batch-variables.ts";
 import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
-import { listOwnDependencies } from "../model/job/job-array.ts";
+import { isForInputs, listOwnDependencies } from "../model/job/job-array.ts";
 import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
 import type { JobSpec, NamedValue } from "../model/job/job.ts";
 import { toJobFile } from "../model/job/to-job-file.ts";
@@ -66,7 +66,7 @@ function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedS
   const bare = mapCommandLine(old, (line) => line.slice(entersFolder.length));
   const before = yield* parse(writeLongForm(bare));
   if (before.kind === "faults") return before;
-  const after = yield* parse(writeChanged(bare, change));
+  const after = yield* parse(keepCounterparts(writeChanged(bare, change), bare));
   if (after.kind === "faults") return after;
   if (after.spec.container?.login) return refuse(needsSubmit("containerSettings", "new credentials"));
 
@@ -87,6 +87,16 @@ function writeLongForm(spec: JobSpec): Entries {
   const { after = null } = own.length === 0 ? {} : toJobFile({ ...spec, after: own });
   const file = patched({}, { ...toJobFile(spec), spot: spec.spot, after });
   return expandShorthands(JSON.parse(JSON.stringify(file))).document as Entries;
+}
+
+/** As in an update, an `aftercorr` stays while the job takes inputs from that array, because it chooses each task's files. */
+function keepCounterparts(file: Entries, old: JobSpec): Entries {
+  const listed = (name: string): readonly unknown[] => [file[name] ?? []].flat();
+  const sources = listed("inputsFrom").map(String);
+  const kept = (old.after ?? [])
+    .filter((one) => one.rule === "aftercorr" && isForInputs(old, one) && sources.includes(String(one.job)))
+    .map(({ job }) => `aftercorr:${job}`);
+  return kept.length === 0 ? file : { ...file, after: [...new Set([...listed("after"), ...kept])] };
 }
 
 function listSettings({ set, command }: SpecChange): readonly string[] {
