@@ -102,3 +102,8 @@ function refusal(path: readonly string[], why: string): SettingError {
 export function listRemovedVariables(pairs: readonly string[]): readonly string[] {
   return pairs.flatMap((pair) => /^env(?:ironmentVariables)?\.(\w+)=null$/.exec(pair)?.[1] ?? []);
 }
+
+/** The names of the variables that these settings set or remove. */
+export function listChangedVariables(pairs: readonly string[]): readonly string[] {
+  return pairs.flatMap((pair) => /^env(?:ironmentVariables)?\.(\w+)(?:\.value)?=/.exec(pair)?.[1] ?? []);
+}

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { FORMAT } from "../../../scheduler/model/format.ts";
 import { jobId } from "../../../scheduler/model/ids.ts";
 import type { State } from "../../../scheduler/state/state.ts";
-import { unseal } from "../../security/sealing.ts";
+import { seal, unseal } from "../../security/sealing.ts";
 import { authorityKeyOf } from "../api-context.ts";
 import {
   caller,
@@ -100,4 +100,35 @@ it("repeats tasks with the variables that they had, and refuses if those differ"
     "tasks 1_0 and 1_1 ran with different values of RATE",
   );
   expect(await rerun(1, { failed: true, env: rate("5") })).toBe("5");
+  expect(await rerun(1, { failed: true, set: ["env.RATE=6"] })).toBe("6");
+});
+
+it.each([
+  ["hunter2", /^queued$/],
+  ["another", /different values of KEY; rerun each alone: gpumesh job rerun 1_0$/],
+])("compares the secrets of failed tasks by their values: hunter2 and %s", async (second, outcome) => {
+  const store = await storeOfMesh();
+  await propose(store, { kind: "registerNode", at: NOW, facts: { ...machine("one"), format: FORMAT } });
+  const [context, ann] = [contextOf(store), caller("ann")];
+  const request = jobRequest("request-1", `${JOB_FILE}secrets: {KEY: {secret: mine}}\n`);
+  await submitJob(context, { ...request, array: "0-1", secrets: { mine: "hunter2" } }, ann);
+  for (const [index, value] of ["hunter2", second].entries()) {
+    const id = jobId(2 + index);
+    await changeJob(context, { requestId: `update-${id}`, jobId: id, action: "update", time: "1h" }, ann);
+    const state = store.view() as State;
+    const job = state.liveJob(id);
+    if (!job) throw new Error(`there is no job ${id}`);
+    // A rotation of the CA key seals each value anew.
+    const sealed = seal(authorityKeyOf(store), { owner: "request-1", name: "KEY" }, value);
+    state.putJob({
+      ...job,
+      spec: { ...job.spec, secrets: [{ name: "KEY", sealed }] },
+      state: { kind: "failed", endedAt: NOW, reason: "", exitCode: 1 },
+    });
+  }
+  const said = await resubmitJob(context, { requestId: "request-2", jobId: 1, failed: true }, ann).then(
+    ({ jobId: made }) => (made ? "queued" : "faults"),
+    (error: unknown) => String(error),
+  );
+  expect(said).toMatch(outcome);
 });

@@ -7,15 +7,26 @@ import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobRepl
 import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { warnOfKeptCounts } from "../../../scheduler/jobfile/change-rules.ts";
 import { changeSpec, type ChangedSpec, type SpecChange } from "../../../scheduler/jobfile/change-spec.ts";
-import { listRemovedVariables, SettingError } from "../../../scheduler/jobfile/settings.ts";
+import { listChangedVariables, SettingError } from "../../../scheduler/jobfile/settings.ts";
 import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../scheduler/model/job/alternatives.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
 import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
 import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type { ArrayShape, JobRecord, JobSpec, JobSummary } from "../../../scheduler/model/job/job.ts";
-import { secretsIn, withValues } from "../../../scheduler/model/secrets/secret.ts";
+import type {
+  ArrayShape,
+  JobRecord,
+  JobSpec,
+  JobSummary,
+  NamedValue,
+} from "../../../scheduler/model/job/job.ts";
+import {
+  namesOfSecrets,
+  secretsIn,
+  withValues,
+  type Secret,
+} from "../../../scheduler/model/secrets/secret.ts";
 import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
 import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
 import { describeExpiredUpload, retainedUntil } from "../../../scheduler/state/artifacts/retention.ts";
@@ -226,24 +237,43 @@ async function loadCommonVariables(
   { env, set }: SpecChange = { env: [], set: [] },
 ): Promise<Partial<JobSpec>> {
   if (first === undefined) return {};
-  const changed = new Set([...env.map(({ name }) => name), ...listRemovedVariables(set)]);
+  const changed = new Set([...env.map(({ name }) => name), ...listChangedVariables(set)]);
   const listValues = ({ environment, secrets = [] }: JobSpec) =>
     new Map([...environment, ...secrets].map((one) => [one.name, one]));
+  const isSame = valueComparer(store, array);
   const spec = await loadTaskSpec(store, array, first);
   const common = listValues(spec);
   for (const task of others) {
-    const own = listValues(await loadTaskSpec(store, array, task));
+    const ofTask = await loadTaskSpec(store, array, task);
+    const own = listValues(ofTask);
     const name = [...common.keys(), ...own.keys()].find(
-      (one) => !changed.has(one) && !isDeepStrictEqual(common.get(one), own.get(one)),
+      (one) => !changed.has(one) && !isSame(common.get(one), own.get(one)),
     );
     if (name === undefined) continue;
     const [one, other] = [first, task].map((job) => `${array.id}_${job.spec.member?.index}`);
+    // `--env` would make a secret a plain variable, which `job show` prints.
+    const isSecret = [spec, ofTask].flatMap(namesOfSecrets).includes(name);
+    const setIt = isSecret ? "" : `add --env ${name}=VALUE, or `;
     throw new CallError(
       status.FAILED_PRECONDITION,
-      `tasks ${one} and ${other} ran with different values of ${name}; add --env ${name}=VALUE, or rerun each alone: gpumesh job rerun ${one}`,
+      `tasks ${one} and ${other} ran with different values of ${name}; ${setIt}rerun each alone: gpumesh job rerun ${one}`,
     );
   }
   return defined({ environment: spec.environment, secrets: spec.secrets });
+}
+
+/** Compares the variables or secrets of an array's tasks. After a rotation of the CA key, one value has several sealed texts. */
+function valueComparer(store: Store, array: JobArray) {
+  const owner = ownerOfJob(array.requestId);
+  const opened = new Map<string, string | null>();
+  const open = (one?: NamedValue | Secret) => {
+    if (one === undefined || !("sealed" in one)) return one;
+    const { name, sealed } = one;
+    if (!opened.has(sealed)) opened.set(sealed, unsealInMesh(store.view().mesh, { owner, name }, sealed));
+    return opened.get(sealed);
+  };
+  return (one?: NamedValue | Secret, other?: NamedValue | Secret): boolean =>
+    isDeepStrictEqual(one, other) || isDeepStrictEqual(open(one), open(other));
 }
 
 function selectFailed(array: JobArray, tasks: readonly JobSummary[]): readonly JobSummary[] {
