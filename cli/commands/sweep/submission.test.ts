@@ -129,6 +129,16 @@ describe("a sweep file", () => {
     expect(await submit("sweep create")).not.toBe(first);
   });
 
+  it("makes a new sweep when an option gives a secret another value", async () => {
+    const file = "{name: s, parameters: {N: {values: [1]}}, job: {secrets: [TOKEN], command: ls}}";
+    const create = async (value: string) => {
+      await bench.run(["sweep", "create", "-", "--workdir", project, "--env", `TOKEN=${value}`], file);
+      return sent.requestId;
+    };
+    const first = await create("old");
+    expect([await create("old"), await create("new")].map((id) => id === first)).toEqual([true, false]);
+  });
+
   it("is taken by job submit, with options for the sweep and its trials", async () => {
     const command = "job submit --name other --env A=a";
     expect(await submit(command)).not.toBe(await submit(command));

@@ -33,10 +33,11 @@ export async function submitSweepFile(
 ): Promise<number> {
   const expanded = await expandFileParameters(text, resolve(cli.cwd, dirname(path)));
   return withMesh(cli, options, async (mesh) => {
-    const { file, ...attached } = await prepare(cli, mesh, options, expanded);
+    const { file, typedSecrets = [], ...attached } = await prepare(cli, mesh, options, expanded);
+    const values = [...(cli.envFiles?.values ?? []), ...typedSecrets];
     const makeRequestId = options.again
       ? undefined
-      : (stored: SweepOptions) => fingerprint(file + [...(cli.envFiles?.values ?? [])].join("\n"), stored);
+      : (stored: SweepOptions) => fingerprint(file + values.join("\n"), stored);
     const submitted = await submitWithRegionFallback(cli, file, (sweep) =>
       uploadAndCreateSweep(mesh, sweep, attached, makeRequestId),
     );
@@ -61,7 +62,7 @@ async function prepare(
   mesh: Mesh,
   flags: SubmitFlags,
   text: string,
-): Promise<SweepOptions & { readonly file: string }> {
+): Promise<SweepOptions & { readonly file: string; readonly typedSecrets?: ReadonlyMap<string, string> }> {
   const read = readSweepFile(text);
   if (read.kind === "faults" || !isObject(read.value) || !isObject(read.value["job"])) return { file: text };
   const written = read.value;
@@ -86,7 +87,8 @@ async function prepare(
   const { jobFile, ...attached } = await filePreparer(cli, mesh, flags, job)(firstJob);
   const secrets = { ...attached.secrets, ...Object.fromEntries(hidden) };
   const placed: unknown = JSON.parse(jobFile);
-  return { file: orAsWritten(JSON.stringify({ ...written, name, job: placed })), ...attached, secrets };
+  const file = orAsWritten(JSON.stringify({ ...written, name, job: placed }));
+  return { file, ...attached, secrets, typedSecrets: hidden };
 }
 
 function fingerprint(file: string, { code, uploadedEnvironment, uploadedData }: SweepOptions): string {
