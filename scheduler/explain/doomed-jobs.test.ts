@@ -59,3 +59,10 @@ it("lets a new task stand for the old one, but not for its whole array", () => {
     "job 5 needs its success, and will be cancelled too",
   );
 });
+
+it("does not promise that a job can do without the cancelled one's files, which it may read in place", () => {
+  const on = cluster();
+  const train = on.submit();
+  on.submit(afterOk(train));
+  expect(describeDoomed(on.state, train, false)).toContain("if it needs no files of job 1: gpumesh");
+});

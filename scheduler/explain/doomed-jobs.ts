@@ -44,7 +44,8 @@ export function describeDoomed(view: StateView, id: JobId, isReplaced: boolean):
   const settings = listSettings(view, first, id, isReplaced);
   if (settings.length === 0) return fate;
   const options = settings.map((setting) => `--set ${shellWord(setting)}`).join(" ");
-  const when = isReplaced ? "after the new job" : "all the same";
+  // The inputs of a job that runs in place are stored as a plain dependency.
+  const when = isReplaced ? "after the new job" : `anyway, if it needs no files of job ${nameJob(view, id)}`;
   return `${fate}; to run job ${names[0]} ${when}: gpumesh job rerun ${names[0]} ${options}`;
 }
 
