@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { describeFault, type Fault } from "../model/fault.ts";
-import { poolId } from "../model/ids.ts";
+import { jobId, poolId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
@@ -24,6 +24,13 @@ describe("feasibility", () => {
     c.register("dev2", { sick: [0, 1] });
     c.expire("dev2");
     expect(feasibility(c.state, testSpec({ nodeCount: 2, shape: eight }))).toEqual([]);
+  });
+
+  it("names a dependency on an unknown job in words that follow 'found'", () => {
+    const spec = testSpec({ after: [{ rule: "afterok", job: jobId(999) }] });
+    expect(feasibility(cluster("dev1").state, spec)).toMatchObject([
+      { path: "after", found: "an invalid dependency (there is no job 999)" },
+    ]);
   });
 
   it("names the number of nodes that would be possible", () => {

@@ -36,7 +36,10 @@ const KINDS_LISTED_MAX = 20;
  */
 export function feasibility(view: StateView, spec: JobSpec, submittedBy = ""): Fault[] {
   const broken = brokenDependency(view, spec);
-  if (broken !== null) return [{ path: "after", found: broken, allowed: "jobs that can still end that way" }];
+  if (broken !== null) {
+    const found = `an invalid dependency (${broken})`;
+    return [{ path: "after", found, allowed: "existing jobs that can still end that way" }];
+  }
   const pools = new Set((spec.alternatives ?? [spec]).map(({ pool }) => pool));
   const plans = [...pools].flatMap((pool) => view.cloud.plans.get(pool) ?? []);
   const registered = [
