@@ -1,11 +1,9 @@
-import { dirname, matchesGlob, normalize } from "node:path";
+import { matchesGlob, normalize } from "node:path";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { listChangingDirectory } from "../shared-storage/shared-changes.ts";
-import { isShort } from "../watching/named-marks.ts";
-
-const STEP_FOLDER = /\/[^/]*(?:step|epoch|iter|checkpoint|ckpt|save)[^/]*\d(?:\/.*)?$/i;
+import { looksCutOff } from "../shared-storage/shared-save.ts";
 
 /** The named file of the save from which an attempt resumes, relative to its checkpoint directory; null for none. */
 export async function findMarkedFile(
@@ -40,15 +38,4 @@ function selectOwn<File extends { readonly path: string; readonly mtimeMs: numbe
   // A job that is resumed has written nothing after its end, but a successor may have overwritten its weights.
   const weights = new Set(from.files?.map(([path]) => path));
   return files.filter(({ path, mtimeMs }) => weights.has(path) || Math.floor(mtimeMs) <= from.at);
-}
-
-/** Whether a named file without a mark is shorter than the one before it in its run. Another run may have a larger model. */
-function looksCutOff(
-  file: { readonly path: string; readonly size: number },
-  before: typeof file | undefined,
-): boolean {
-  const findRun = (path: string): string => dirname(`./${path}`).replace(STEP_FOLDER, "");
-  return (
-    before !== undefined && findRun(file.path) === findRun(before.path) && isShort(file.size, before.size)
-  );
 }

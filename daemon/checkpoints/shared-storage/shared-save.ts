@@ -2,7 +2,6 @@ import { basename, dirname, matchesGlob, normalize } from "node:path";
 import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
 import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
 import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
-import { toSeries } from "../../../transfer/save-names.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
 import { describeEnd, checkLastSave } from "../last-save.ts";
@@ -13,6 +12,7 @@ import type { ListedFile } from "./list-files.ts";
 import { mayHaveSaved } from "../../../scheduler/model/job/savers.ts";
 
 const FILES_NAMED_MAX = 5;
+const STEP_FOLDER = /\/[^/]*(?:step|epoch|iter|checkpoint|ckpt|save)[^/]*\d(?:\/.*)?$/i;
 
 type Entry = Pick<AssignedEntry, "spec" | "attempt" | "exits" | "notice" | "savers">;
 
@@ -82,21 +82,33 @@ export function findOwnMatch(
 ): string | undefined {
   const { checkpointMark } = entry.spec;
   if (checkpointMark === undefined) return undefined;
-  const { placedAt, from } = entry.attempt;
   const [newest, older] = listing
-    .filter(({ path, ctimeMs }) => ctimeMs > placedAt || path === from?.markPath)
-    .filter(({ path }) => matchesGlob(path, normalize(checkpointMark)))
+    .filter(
+      ({ path, ctimeMs }) => ctimeMs > entry.attempt.placedAt && matchesGlob(path, normalize(checkpointMark)),
+    )
     .toSorted((a, b) => b.ctimeMs - a.ctimeMs);
-  if (newest === undefined || newest.ctimeMs <= placedAt) return named?.path;
-  if (describeEnd(entry, findLastWrites([], []), 0).ending === "succeeded") return newest.path;
+  if (newest === undefined) return named?.path;
   const hasSettled = newest.path === named?.path && newest.size === named.namedBytes;
-  // A program may outlive its failed save. Within one job, folders that differ only in numbers hold one model.
-  const isSameModel = older !== undefined && toSeries(dirname(older.path)) === toSeries(dirname(newest.path));
-  if (hasSettled) return (isSameModel && isShort(newest.size, older.size) ? older : newest).path;
-  // As for a replicated directory, a file that has not settled must not be short.
-  const bytesBefore = named?.namedBytes ?? older?.size;
-  const isCut = mayBeCut(entry, newest, bytesBefore) || isShort(newest.size, bytesBefore);
+  if (hasSettled) return (looksCutOff(newest, older) ? older : newest)?.path;
+  // As for a replicated directory: unless the job has succeeded, a file that has not settled must not be short.
+  const { ending } = describeEnd(entry, findLastWrites([], []), 0);
+  // No older checkpoint can be restored here, so after a crash the save that the attempt resumed from counts too.
+  const resumed = listing.find(({ path }) => ending === "failed" && path === entry.attempt.from?.markPath);
+  const bytesBefore = named?.namedBytes ?? (older ?? resumed)?.size;
+  const isCut =
+    mayBeCut(entry, newest, bytesBefore) || (ending !== "succeeded" && isShort(newest.size, bytesBefore));
   return (isCut ? (older ?? named) : newest)?.path;
+}
+
+/** Whether a named file without a mark is shorter than the one before it in its run. Another run may have a larger model. */
+export function looksCutOff(
+  file: Pick<ListedFile, "path" | "size">,
+  before: typeof file | undefined,
+): boolean {
+  const findRun = (path: string): string => dirname(`./${path}`).replace(STEP_FOLDER, "");
+  return (
+    before !== undefined && findRun(file.path) === findRun(before.path) && isShort(file.size, before.size)
+  );
 }
 
 /** Whether the named file was being written when its savers failed or were ended, or a handler has left it short. */

@@ -231,17 +231,3 @@ it("compares the first named file with its version from before the save", async 
   directory.play("1");
   expect(directory.marks.observe()).toMatchObject({ path: "last.pt", isShort: true });
 });
-
-it.each([
-  ["step-300/m.pt", 1e6, true],
-  ["step-300/m.pt", 9e6, false],
-  ["student/m.pt", 1e6, false],
-])("after a restored save of 9 MB, a first match %s of %d bytes is short: %s", (path, size, expected) => {
-  const marks = new NamedMarks("*/m.pt");
-  const file = (name: string, bytes: number, ms: number) =>
-    [name, { path: name, kind: "file", size: bytes, mtimeMs: ms, ctimeMs: ms }] as const;
-  const restored = file("step-200/m.pt", 9e6, 1);
-  marks.take(new Map([restored]), 1, []);
-  marks.take(new Map([restored, file(path, size, 2)]), 2, []);
-  expect(marks.observe()).toMatchObject({ path, isShort: expected });
-});

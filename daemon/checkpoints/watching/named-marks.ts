@@ -268,10 +268,7 @@ export class NamedMarks {
   }
 
   #noteMatch(match: Write, wasAway: boolean): void {
-    this.#isShort = isShort(
-      match.size,
-      this.#match?.size ?? match.bytesBefore ?? this.#findEarlierSize(match),
-    );
+    this.#isShort = isShort(match.size, this.#match?.size ?? match.bytesBefore);
     const gapMs = match.ctimeMs - (this.#match?.ctimeMs ?? -Infinity);
     const mayBeSameSave = gapMs < QUIET_MS;
     if (!mayBeSameSave) this.#matchGapMs = gapMs;
@@ -286,16 +283,6 @@ export class NamedMarks {
     this.#quietMsNeeded = quietMsAfter(this.#savedBytes) * (savesNonstop ? SHORT_QUIET_MS / QUIET_MS : 1);
     this.#savedBytes = 0;
     for (const path of this.#edits.keys()) if (!this.isBusy(path)) this.#edits.delete(path);
-  }
-
-  /** Of the smallest other file in the series of an attempt's first match, such as the one that was restored. */
-  #findEarlierSize({ path }: Listed): number | undefined {
-    const series = toSeries(path);
-    let smallest: number | undefined;
-    for (const other of this.#listing?.values() ?? [])
-      if (other.path !== path && toSeries(other.path) === series)
-        smallest = Math.min(smallest ?? Infinity, other.size);
-    return smallest;
   }
 
   #noteLater(write: Write): void {
