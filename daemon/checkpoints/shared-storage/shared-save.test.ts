@@ -82,26 +82,18 @@ it("takes a smaller model's save for whole once a save of it has settled, or the
   expect(resumeFile(0, files, ["teacher/m.pt", 9])).toBe("student/m.pt");
 });
 
-it.each([
-  ["a crash", 1, { code: 1, endedBy: "itself" }, undefined],
-  ["a crash", 9, { code: 1, endedBy: "itself" }, "300/m.pt"],
-  ["a stop", 8, { code: 0, endedBy: "stopped" }, "300/m.pt"],
-])(
-  "after a resume from 9 MB and %s, a first save of %d MB is compared with that",
-  (_, size, exit, expected) => {
-    const entry = {
-      spec: { checkpointMark: "*/m.pt" },
-      attempt: { placedAt: 5, from: { markPath: "200/m.pt" } },
-      exits: [exit],
-    };
-    const listing = [
-      { path: "200/m.pt", size: 9e6, ctimeMs: 1 },
-      { path: "300/m.pt", size: size * 1e6, ctimeMs: 9 },
-    ];
-    // Without a match of its own, the attempt's report keeps the earlier path.
-    expect(findOwnMatch(entry as never, listing as never)).toBe(expected);
-  },
-);
+it("takes an attempt's only save for whole, although it is smaller than the one that it resumed from", () => {
+  const entry = {
+    spec: { checkpointMark: "*/m.pt" },
+    attempt: { placedAt: 5, from: { markPath: "200/m.pt" } },
+    exits: [{ code: 75, endedBy: "itself" }],
+  };
+  const listing = [
+    { path: "200/m.pt", size: 9e6, ctimeMs: 1 },
+    { path: "300/m.pt", size: 8e6, ctimeMs: 9 },
+  ];
+  expect(findOwnMatch(entry as never, listing as never)).toBe("300/m.pt");
+});
 
 it("keeps a smaller model that has settled, although its folder differs only in a number", () => {
   const files = { "resnet50/m.pt": 9, "resnet18/m.pt": 4 };

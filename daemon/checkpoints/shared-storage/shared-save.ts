@@ -91,12 +91,9 @@ export function findOwnMatch(
   const hasSettled = newest.path === named?.path && newest.size === named.namedBytes;
   if (hasSettled) return (looksCutOff(newest, older) ? older : newest)?.path;
   // As for a replicated directory: unless the job has succeeded, a file that has not settled must not be short.
-  const { ending } = describeEnd(entry, findLastWrites([], []), 0);
-  // No older checkpoint can be restored here, so after a crash the save that the attempt resumed from counts too.
-  const resumed = listing.find(({ path }) => ending === "failed" && path === entry.attempt.from?.markPath);
-  const bytesBefore = named?.namedBytes ?? (older ?? resumed)?.size;
-  const isCut =
-    mayBeCut(entry, newest, bytesBefore) || (ending !== "succeeded" && isShort(newest.size, bytesBefore));
+  const bytesBefore = named?.namedBytes ?? older?.size;
+  const hasSucceeded = describeEnd(entry, findLastWrites([], []), 0).ending === "succeeded";
+  const isCut = mayBeCut(entry, newest, bytesBefore) || (!hasSucceeded && isShort(newest.size, bytesBefore));
   return (isCut ? (older ?? named) : newest)?.path;
 }
 
