@@ -35,7 +35,9 @@ describe("a mesh whose folder has a long path with special characters", () => {
       customMpiSettings: { commandLine },
     });
     const attempt = await succeededAttempt(id);
-    const folders = mesh.daemons.map(({ name, folder }, at) => `${at} ${name} ${folder}/jobs/${attempt}`);
+    const folders = mesh.daemons.map(
+      ({ name, folder }, at) => `${at} ${name} ${folder}/jobs/${attempt}/code`,
+    );
     expect((await mesh.log(id)).trimEnd().split("\n").toSorted()).toEqual(folders);
   });
 
