@@ -60,10 +60,10 @@ it("interruptions are no longer counted as in a row once a step was saved betwee
 });
 
 /** Runs a job with snapshots. Each attempt saves some, and then is interrupted or fails. */
-function withSnapshots(format = 3, more: Partial<JobSpec> = {}) {
+function withSnapshots(format = 3) {
   const cluster = new TestCluster();
   for (const name of ["dev1", "dev2", "dev3"]) cluster.register(name, { format });
-  const job = cluster.submit({ ...spec, ...more });
+  const job = cluster.submit(spec);
   const run = (saves: Record<string, "quiet" | "marked" | "minor">, code = 0): string | undefined => {
     cluster.skip(400_000);
     cluster.run(job, "dev1");
@@ -88,16 +88,6 @@ it("keeps the checkpoint that was passed over, and the last one from which the j
   expect(record()).toMatchObject({ failures: 0, state: { because: expect.stringContaining("half a save") } });
   expect(run({ c: "quiet", d: "quiet", e: "quiet" })).toBe("a");
   expect(record().steps?.map(({ name }) => name)).toEqual(["a", "b", "d", "e"]);
-});
-
-it.each([
-  [8, "c"],
-  [9, "a"],
-])("in format %d, a job whose next save does not load either is then tried from %s", (format, expected) => {
-  const { run } = withSnapshots(format, { maxRetries: 2 });
-  run({ a: "quiet", b: "quiet" });
-  expect([run({}, 1), run({ c: "quiet" }, 1), run({}, 1)]).toEqual(["b", "a", "c"]);
-  expect(run({})).toBe(expected);
 });
 
 it("rolls no work back for a bug in the program", () => {

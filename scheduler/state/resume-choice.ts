@@ -154,10 +154,7 @@ export function afterFailedResume(
   const saves = goesFurther ? all.filter(({ at }) => at <= from.at) : all;
   const newest = saves.at(-1);
   if (newest?.verdict === "skipped") return { steps: withVerdict(kept, newest, "cleared"), outcome };
-  // A full disk may cut off one save after another.
-  const older = supports(attempt, "resumeChoice")
-    ? saves.findLast((step) => step !== newest && step.verdict !== "skipped")
-    : saves.at(-2);
+  const older = saves.at(-2);
   const isUnmarked = newest?.snapshot?.kind === "quiet" || newest?.snapshot?.kind === "forced";
   const isSuspect = isUnmarked && newest.verdict === undefined && from.at >= newest.at;
   if (!isSuspect || older === undefined || older.verdict === "skipped" || ranMs > LOAD_MS_MAX) return null;
