@@ -17,7 +17,7 @@ interface Obstacle {
   count: number;
 }
 
-/** What keeps the job off these groups of nodes: each cause once, after the nodes that have it. */
+/** Says why the job cannot run on these groups of nodes. Each cause appears once, after the nodes that have it. */
 export function describeObstacles(
   view: StateView,
   job: JobRecord,

@@ -7,7 +7,7 @@ const CAUSES = { readOnly: / is read-only: /, space: / is full \(/, inodes: / fr
 
 export type DiskCause = keyof typeof CAUSES;
 
-/** What the node has found wrong with its disk; undefined for another fault. */
+/** Returns the cause of a disk fault, or undefined for a fault of another kind. */
 export function findDiskCause({ kind, reason }: Pick<NodeFault, "kind" | "reason">): DiskCause | undefined {
   if (kind !== DISK_FAULT) return undefined;
   return (Object.keys(CAUSES) as DiskCause[]).find((cause) => CAUSES[cause].test(reason));
