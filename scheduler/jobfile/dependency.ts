@@ -39,3 +39,11 @@ export function dependencyOf(text: string): Dependency {
   const member = { array: job, index: Number(index) };
   return { rule, job: memberId(member.array, member.index), member };
 }
+
+/** The sources of `inputsFrom` that a job waits for as a whole. With `aftercorr`, each task waits only for its counterpart. */
+export function listAwaitedSources<Source>(
+  inputsFrom: readonly Source[],
+  after: readonly unknown[] = [],
+): readonly Source[] {
+  return inputsFrom.filter((source) => !after.includes(`aftercorr:${String(source)}`));
+}

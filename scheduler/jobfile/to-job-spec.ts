@@ -7,7 +7,7 @@ import { jobId, poolId } from "../model/ids.ts";
 import { parseInstant } from "../model/text/instant.ts";
 import type { ExitCodeRule, JobSpec, NodeLimits, NodeShape } from "../model/job/job.ts";
 import { jobSpec } from "../model/job/job-spec.ts";
-import { dependencyOf, fullDependency } from "./dependency.ts";
+import { dependencyOf, fullDependency, listAwaitedSources } from "./dependency.ts";
 import { parseGpus } from "./gpu-syntax.ts";
 import { memoryMiB, sizeBytes } from "./memory-size.ts";
 import { patched } from "./merge-patch.ts";
@@ -129,7 +129,7 @@ function exportOf({ export: written, shared }: NormalisedJob): JobSpec["export"]
 
 function dependenciesOf({ after, inputsFrom }: NormalisedJob): JobSpec["after"] {
   if (inputsFrom === undefined) return after?.map(dependencyOf);
-  const awaited = inputsFrom.filter((source) => !after?.includes(`aftercorr:${source}`));
+  const awaited = listAwaitedSources(inputsFrom, after);
   return [...new Set([...(after ?? []), ...awaited.map(fullDependency)])].map(dependencyOf);
 }
 

@@ -1,3 +1,4 @@
+import { listAwaitedSources } from "../../../scheduler/jobfile/dependency.ts";
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
 import { defined } from "../../../scheduler/model/defined.ts";
@@ -163,8 +164,7 @@ export function withPlace(job: Entries, place: WorkingDirectory): Entries {
   if (place.kind !== "there") return placed;
   const { workdir, hasInputs } = place;
   const after = listed("after");
-  // With aftercorr, each task waits only for the task whose files it takes.
-  const awaited = listed("inputsFrom").filter((source) => !after.includes(`aftercorr:${String(source)}`));
+  const awaited = listAwaitedSources(listed("inputsFrom"), after);
   const inputs = hasInputs && { inputsFrom: undefined, after: [...after, ...awaited] };
   if ("workingDirectory" in withLongNames(job)) return { ...placed, ...inputs };
   const mount = ("image" in job || "containerSettings" in job) && {
