@@ -64,6 +64,7 @@ export const RELEASED_COMMITS = {
   "0.5.0": "d699d639096d03f6af2e60268e8b88db1b460e7d",
   "0.6.0": "5c61e856c03aa53a8b75cc81f50977aa59b132a6",
   "0.7.0": "51e38e5d932f1762d4ee61ef0880060984aa8f01",
+  "0.8.0": "71918d886bdcc82d5eabddf4e7fd292ef69185a6",
 };
 
 /** The distribution's Python, which has its mpi4py and numpy; another python3 may stand before it on PATH. */

@@ -6,7 +6,7 @@ import { repositoryRoot } from "../machine.ts";
 import { installRelease, type Release } from "./release.ts";
 
 /** The release that benchmarks compare this checkout with. */
-export const BASELINE: Release = "0.7.0";
+export const BASELINE: Release = "0.8.0";
 
 /** Runs `work` with two equal meshes, both from source: one of the baseline, and one of this checkout. */
 export async function sideBySide(
