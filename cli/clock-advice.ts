@@ -1,5 +1,5 @@
 import { clockAdvice, clockOf } from "../proto/daemon-clock.ts";
-import { parseAddress } from "../scheduler/model/text/address.ts";
+import { parseAddress } from "../model/text/address.ts";
 import { MeshUnreachable, readContext } from "./client/client.ts";
 
 /**

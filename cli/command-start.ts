@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { shellWord } from "../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../model/text/shell-word.ts";
 import { CliError, EXIT } from "./exit-code.ts";
 
 const BOOLEAN = /^(?:true|false|yes|no|on|off|[01])$/i;

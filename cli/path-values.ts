@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { isUrl } from "../scheduler/model/job/locate-path.ts";
+import { isUrl } from "../model/job/locate-path.ts";
 import { CliError, EXIT } from "./exit-code.ts";
 
 const PATH_NAME = /^(?:dir|directory|files?|folder|path)$/;

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { warnOfRepeatedOptions } from "../runtime/repeated-options.ts";
 import { errorMessage, hasErrorCode } from "../runtime/errors.ts";
-import { shellWord } from "../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../model/text/shell-word.ts";
 import { NeedsOwnProcess, note, withMesh, type Action, type Cli, type GlobalOptions } from "./cli.ts";
 import { checkCommandStart } from "./command-start.ts";
 import type { EnvFileFlags } from "./commands/submit/environment/env-files.ts";
@@ -11,7 +11,7 @@ import { EXIT, exitCodeOfError } from "./exit-code.ts";
 import { refusalAsTyped } from "./output/refusal.ts";
 import { refuseUrlsAsPaths } from "./path-values.ts";
 import { addVerbs } from "./verbs.ts";
-import { durationSeconds } from "../scheduler/model/text/duration.ts";
+import { durationSeconds } from "../model/text/duration.ts";
 
 /** Runs `gpumesh` with these arguments and returns its exit code. Errors go to stderr. */
 export async function runCli(cli: Cli, argv: readonly string[]): Promise<number> {

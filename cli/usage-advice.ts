@@ -1,8 +1,8 @@
 import type { Command, Option } from "commander";
 import { COUNTERPARTS, SOURCES, type Counterpart } from "../scheduler/jobfile/advice/counterparts.ts";
 import { findCounterparts, findSynonym, type Entry } from "../scheduler/jobfile/advice/find-counterparts.ts";
-import { shellWord } from "../scheduler/model/text/shell-word.ts";
-import { findMisspelt, plainSpelling } from "../scheduler/model/text/spelling.ts";
+import { shellWord } from "../model/text/shell-word.ts";
+import { findMisspelt, plainSpelling } from "../model/text/spelling.ts";
 
 /** Commands that are named for one unknown word. */
 const COMMANDS_NAMED_MAX = 3;

@@ -1,7 +1,7 @@
 import { h, type ComponentChild } from "preact";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
-import { OPTIONAL_DIRECTORY } from "../scheduler/model/job/describe-command.ts";
-import type { JobSpec } from "../scheduler/model/job/job.ts";
+import { OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { call } from "./calls.ts";
 import { loading, empty } from "./controls.ts";
 import { JobLog } from "./job-log.ts";

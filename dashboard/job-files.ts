@@ -1,5 +1,5 @@
 import { h, type ComponentChild } from "preact";
-import { foldText } from "../scheduler/model/text/search.ts";
+import { foldText } from "../model/text/search.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
 import type { JobFile__Output as JobFile } from "../proto/gen/gpumesh/v1/JobFile.ts";
 import type { JobFiles__Output as Listing } from "../proto/gen/gpumesh/v1/JobFiles.ts";

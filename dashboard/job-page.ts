@@ -1,9 +1,9 @@
 import { h, type ComponentChild } from "preact";
 import type { Explanation__Output as Explanation } from "../proto/gen/gpumesh/v1/Explanation.ts";
 import type { Job__Output as Job } from "../proto/gen/gpumesh/v1/Job.ts";
-import type { JobSpec } from "../scheduler/model/job/job.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import type { ListPoolsReply__Output as PoolList } from "../proto/gen/gpumesh/v1/ListPoolsReply.ts";
-import { formatJobFile } from "../scheduler/model/job/to-job-file.ts";
+import { formatJobFile } from "../model/job/to-job-file.ts";
 import { actionButton } from "./actions.ts";
 import { ArrayTasks } from "./array-tasks.ts";
 import { call } from "./calls.ts";

@@ -1,6 +1,6 @@
 import { h, type ComponentChild } from "preact";
 import type { JobSummary__Output as JobSummary } from "../proto/gen/gpumesh/v1/JobSummary.ts";
-import { reasonWithWarnings } from "../scheduler/model/text/reason-with-warnings.ts";
+import { reasonWithWarnings } from "../model/text/reason-with-warnings.ts";
 import { ago } from "./amounts.ts";
 import { linkTo, withLinks, userLink } from "./links.ts";
 import { arrayProgress, sweepProgress } from "./progress.ts";

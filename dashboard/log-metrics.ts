@@ -1,5 +1,5 @@
-import type { MetricPoint } from "../scheduler/model/metrics/metric.ts";
-import { countMetricNames, OutputReader } from "../scheduler/model/metrics/output-reader.ts";
+import type { MetricPoint } from "../model/metrics/metric.ts";
+import { countMetricNames, OutputReader } from "../model/metrics/output-reader.ts";
 
 export interface Curve {
   readonly name: string;

@@ -19,7 +19,7 @@ import { Chart } from "./chart.ts";
 import { titleBar, type Period } from "./choice.ts";
 import { GpuMap } from "./gpu-map.ts";
 import { GpuTimeline } from "./gpu-timeline.ts";
-import { describeExemptJobs, describeResumableShare } from "../scheduler/model/text/busy-gpus.ts";
+import { describeExemptJobs, describeResumableShare } from "../model/text/busy-gpus.ts";
 
 /** A pool: its nodes, and the machines that the mesh makes for it. */
 export class PoolPage {

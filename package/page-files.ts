@@ -5,9 +5,7 @@ import { fileURLToPath } from "node:url";
 
 const folder = join(import.meta.dirname, "../dashboard");
 /** The page shares modules of these folders with the daemon. A checkout serves them beside its own, so their names must differ. */
-const SHARED = ["metrics", "job", "text", "data", "command-line", "."].map(
-  (name) => `../scheduler/model/${name}`,
-);
+const SHARED = ["metrics", "job", "text", "data", "command-line", "."].map((name) => `../model/${name}`);
 
 const TYPES: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",

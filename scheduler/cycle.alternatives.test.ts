@@ -4,9 +4,9 @@ import { cycle } from "./cycle.ts";
 import { Forecast } from "./explain/decision.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
-import { withAlternatives } from "./model/job/alternatives.ts";
-import { DEFAULT_POOL } from "./model/ids.ts";
-import { activeAttempt, type JobSpec } from "./model/job/job.ts";
+import { withAlternatives } from "../model/job/alternatives.ts";
+import { DEFAULT_POOL } from "../model/ids.ts";
+import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { cycle } from "./cycle.ts";
-import { formatIndexes } from "./model/index-set.ts";
-import { jobId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
-import { memberId } from "./model/job/job-array.ts";
+import { formatIndexes } from "../model/index-set.ts";
+import { jobId } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { memberId } from "../model/job/job-array.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { recordsOf, restoreState } from "./state/records.ts";
 

@@ -2,10 +2,10 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { gpus, runFor, step } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
 import { describeTurn } from "./explain/turn.ts";
-import { jobId, poolId, type JobId } from "./model/ids.ts";
-import { memberId } from "./model/job/job-array.ts";
-import { requeueOf, type JobChange, type JobUpdate } from "./model/job/job-change.ts";
-import { inShort } from "./model/job/removal.ts";
+import { jobId, poolId, type JobId } from "../model/ids.ts";
+import { memberId } from "../model/job/job-array.ts";
+import { requeueOf, type JobChange, type JobUpdate } from "../model/job/job-change.ts";
+import { inShort } from "../model/job/removal.ts";
 import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
 
 const HOUR = 3_600_000;

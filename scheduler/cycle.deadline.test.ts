@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
-import type { Command } from "./model/command.ts";
-import { formatInstant } from "./model/text/instant.ts";
-import { jobId } from "./model/ids.ts";
-import { memberId } from "./model/job/job-array.ts";
+import type { Command } from "../model/command.ts";
+import { formatInstant } from "../model/text/instant.ts";
+import { jobId } from "../model/ids.ts";
+import { memberId } from "../model/job/job-array.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;

@@ -3,8 +3,8 @@ import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycl
 import { plan } from "./cycle.fixture.ts";
 import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
-import { FORMAT } from "./model/format.ts";
-import { SBATCH_SIGNAL_START } from "./model/job/saves-on-notice.ts";
+import { FORMAT } from "../model/format.ts";
+import { SBATCH_SIGNAL_START } from "../model/job/saves-on-notice.ts";
 import { chooseCheckpoint } from "./state/resume-choice.ts";
 import { backfillsFor, mayBackfill, whyNeverPreempted } from "./state/protection.ts";
 import { testExit } from "./state/testing/cluster.fixture.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { explainWait } from "./explain/wait.ts";
-import { jobId, type JobId } from "./model/ids.ts";
-import { memberId } from "./model/job/job-array.ts";
-import type { Dependency } from "./model/job/job.ts";
+import { jobId, type JobId } from "../model/ids.ts";
+import { memberId } from "../model/job/job-array.ts";
+import type { Dependency } from "../model/job/job.ts";
 import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
 
 function cluster(): TestCluster {

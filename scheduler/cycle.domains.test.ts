@@ -5,8 +5,8 @@ import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
-import { DEFAULT_POOL } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import { DEFAULT_POOL } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { testSpec, TestCluster } from "./state/testing/cluster.fixture.ts";
 

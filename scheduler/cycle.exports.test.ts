@@ -1,11 +1,11 @@
 import { assert, beforeEach, expect, it } from "vitest";
 import { lastHolders } from "./autoscale/spared.ts";
 import { describeExport, describeGroupExport } from "./explain/export-status.ts";
-import { defined } from "./model/defined.ts";
-import { FORMAT } from "./model/format.ts";
-import type { JobId } from "./model/ids.ts";
-import { EXPORT_KIND, type ExportTask } from "./model/job/export.ts";
-import { memberId } from "./model/job/job-array.ts";
+import { defined } from "../model/defined.ts";
+import { FORMAT } from "../model/format.ts";
+import type { JobId } from "../model/ids.ts";
+import { EXPORT_KIND, type ExportTask } from "../model/job/export.ts";
+import { memberId } from "../model/job/job-array.ts";
 import { EventWatch } from "./state/events/event-watch.ts";
 import { findResultsTask, labelCopy, nextExportTask } from "./state/files/exports.ts";
 import { recordsOf, restoreRecord, restoreState } from "./state/records.ts";

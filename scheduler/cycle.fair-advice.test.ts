@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FairPool } from "./cycle.fair-pool.fixture.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { adviseDeclaringSaves } from "./explain/undeclared-saves.ts";
 
 const checkpoint = { path: "out", savedBy: "everyNode", automatic: true } as const;

@@ -4,9 +4,9 @@ import { gpus } from "./cycle.fixture.ts";
 import { asSubmitted } from "./explain/decision.ts";
 import { announceTurn } from "./explain/fair-preemption.ts";
 import { startTimesOf } from "./explain/start/start-times.ts";
-import { FORMAT } from "./model/format.ts";
-import type { JobId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import { FORMAT } from "../model/format.ts";
+import type { JobId } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
 
 const FOUR_HOURS = { maxRunSeconds: 14_400 };
 

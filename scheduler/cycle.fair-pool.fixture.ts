@@ -1,9 +1,9 @@
 import { gpus, plan } from "./cycle.fixture.ts";
-import type { Preempt } from "./model/command.ts";
-import { FORMAT } from "./model/format.ts";
-import { poolId, type JobId } from "./model/ids.ts";
-import type { CheckpointRecord } from "./model/job/checkpoint.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import type { Preempt } from "../model/command.ts";
+import { FORMAT } from "../model/format.ts";
+import { poolId, type JobId } from "../model/ids.ts";
+import type { CheckpointRecord } from "../model/job/checkpoint.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 export const MINUTE_MS = 60_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 import { lagsAt } from "./state/fair-share.ts";
 

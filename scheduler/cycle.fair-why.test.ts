@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { FairPool, ON_NOTICE, ON_TIMER } from "./cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
 import { describeUnsavedWork } from "./explain/unsaved-work.ts";
-import type { JobId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import type { JobId } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { Visibility } from "./state/visibility.ts";
 
 function why(pool: FairPool, job: JobId, workspace: string | null = null): string | null {

@@ -4,17 +4,17 @@ import { after, plan, secrets } from "./cycle.fixture.ts";
 import { cycle } from "./cycle.ts";
 import { changesThatStart, type Change } from "./explain/changes.ts";
 import { Forecast, respecified } from "./explain/decision.ts";
-import { preferredWay, specBy } from "./model/job/alternatives.ts";
-import type { Command } from "./model/command.ts";
-import { gpuPartOf, WHOLE_GPU } from "./model/job/gpu-part.ts";
-import { poolId } from "./model/ids.ts";
+import { preferredWay, specBy } from "../model/job/alternatives.ts";
+import type { Command } from "../model/command.ts";
+import { gpuPartOf, WHOLE_GPU } from "../model/job/gpu-part.ts";
+import { poolId } from "../model/ids.ts";
 import {
   activeAttempt,
   priorityPoints,
   type JobRecord,
   type JobSpec,
   type NodeShape,
-} from "./model/job/job.ts";
+} from "../model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { movingJobs } from "./preempt/move-up.ts";
 import { apply } from "./state/apply.ts";

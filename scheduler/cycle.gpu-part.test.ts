@@ -5,8 +5,8 @@ import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
 import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
-import { DEFAULT_POOL } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import { DEFAULT_POOL } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster, testFacts, testSpec, type TestMachine } from "./state/testing/cluster.fixture.ts";
 
 function part(thousandths: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {

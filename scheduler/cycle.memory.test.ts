@@ -4,8 +4,8 @@ import { cycle } from "./cycle.ts";
 import { changesThatStart } from "./explain/changes.ts";
 import { Forecast } from "./explain/decision.ts";
 import { explainWait } from "./explain/wait.ts";
-import type { JobSpec } from "./model/job/job.ts";
-import { memoryForJobs } from "./model/node/node.ts";
+import type { JobSpec } from "../model/job/job.ts";
+import { memoryForJobs } from "../model/node/node.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { nextDue } from "./cycle.ts";
-import type { Command } from "./model/command.ts";
-import { formatInstant } from "./model/text/instant.ts";
-import { NOTICE_MS } from "./model/job/job.ts";
+import type { Command } from "../model/command.ts";
+import { formatInstant } from "../model/text/instant.ts";
+import { NOTICE_MS } from "../model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 function cluster(format: number): TestCluster {

@@ -6,10 +6,10 @@ import {
   warnOfPlannedStop,
   warnUpdatedJobOfStop,
 } from "./explain/planned-stops.ts";
-import { nodeId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import { nodeId } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster, testFacts } from "./state/testing/cluster.fixture.ts";
-import { FORMAT } from "./model/format.ts";
+import { FORMAT } from "../model/format.ts";
 
 const HOUR = 3_600_000;
 

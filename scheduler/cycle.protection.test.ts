@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "./cycle.fair-pool.fixture.ts";
-import { FORMAT } from "./model/format.ts";
-import { poolId } from "./model/ids.ts";
-import type { JobRecord } from "./model/job/job.ts";
-import { DETACHED_SHELL_START } from "./model/job/preemption.ts";
+import { FORMAT } from "../model/format.ts";
+import { poolId } from "../model/ids.ts";
+import type { JobRecord } from "../model/job/job.ts";
+import { DETACHED_SHELL_START } from "../model/job/preemption.ts";
 import { mayBackfill, protectedUntil, whyProtected } from "./state/protection.ts";
 import { testExit } from "./state/testing/cluster.fixture.ts";
 import { testPlan } from "./state/testing/machines.fixture.ts";

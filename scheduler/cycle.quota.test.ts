@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
-import { DEFAULT_POOL, type JobId } from "./model/ids.ts";
-import type { ApplyResult } from "./model/command.ts";
-import type { Quota } from "./model/queueing/quota.ts";
+import { DEFAULT_POOL, type JobId } from "../model/ids.ts";
+import type { ApplyResult } from "../model/command.ts";
+import type { Quota } from "../model/queueing/quota.ts";
 import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
 
 function clusterWith(limits: Limits): TestCluster {

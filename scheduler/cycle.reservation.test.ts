@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { plan, secrets } from "./cycle.fixture.ts";
 import { cycle, nextDue } from "./cycle.ts";
 import { explainWait } from "./explain/wait.ts";
-import type { Command } from "./model/command.ts";
-import type { JobId } from "./model/ids.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import type { Command } from "../model/command.ts";
+import type { JobId } from "../model/ids.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 
 const whole = { shape: { kind: "wholeNode", gpusAtLeast: 1 } } as const;

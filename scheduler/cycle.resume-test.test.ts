@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
-import type { JobSpec } from "./model/job/job.ts";
+import type { JobSpec } from "../model/job/job.ts";
 import { whyNeverPreempted } from "./state/protection.ts";
 import { inheritedCheckpoints } from "./state/source-jobs.ts";
 

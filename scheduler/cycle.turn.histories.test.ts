@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
-import type { ApplyResult, Command } from "./model/command.ts";
-import { DEFAULT_POOL } from "./model/ids.ts";
-import { activeAttempt, PRIORITIES, type JobSpec } from "./model/job/job.ts";
-import { needOf, ageingLimitMs, QUEUE_ORDERS, type QueueOrder } from "./model/queueing/need.ts";
-import { STEP_MS } from "./model/queueing/queue-position.ts";
+import type { ApplyResult, Command } from "../model/command.ts";
+import { DEFAULT_POOL } from "../model/ids.ts";
+import { activeAttempt, PRIORITIES, type JobSpec } from "../model/job/job.ts";
+import { needOf, ageingLimitMs, QUEUE_ORDERS, type QueueOrder } from "../model/queueing/need.ts";
+import { STEP_MS } from "../model/queueing/queue-position.ts";
 import { apply } from "./state/apply.ts";
 import { TestCluster } from "./state/testing/cluster.fixture.ts";
 

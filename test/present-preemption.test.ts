@@ -5,8 +5,8 @@ import { FairPool, ON_NOTICE, ON_TIMER } from "../scheduler/cycle.fair-pool.fixt
 import { eventsOf } from "../scheduler/state/events/events.fixture.ts";
 import { presentBusyGpus } from "../daemon/api/pools/busy-gpus.ts";
 import { meshMetrics } from "../daemon/http/metrics/mesh-metrics.ts";
-import { FAILURE_EVENTS, isAbout, OWN_JOB_EVENTS } from "../scheduler/model/events/subscription.ts";
-import { formatInstant } from "../scheduler/model/text/instant.ts";
+import { FAILURE_EVENTS, isAbout, OWN_JOB_EVENTS } from "../model/events/subscription.ts";
+import { formatInstant } from "../model/text/instant.ts";
 import { withEarlierWorkLost } from "../scheduler/state/unread-checkpoint.ts";
 import { Visibility } from "../scheduler/state/visibility.ts";
 

@@ -30,7 +30,7 @@ const SHARED_MESH = [
   "test/cluster/jobs/sweep.test.ts",
 ];
 
-const CODE_FOLDERS = "{scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
+const CODE_FOLDERS = "{model,scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
 const UNIT_FOLDERS = [
   `${CODE_FOLDERS}/**`,
   "test",

@@ -1,5 +1,5 @@
 import { checkServerIdentity, connect, type SecureContextOptions, type TLSSocket } from "node:tls";
-import { parseAddress } from "../scheduler/model/text/address.ts";
+import { parseAddress } from "../model/text/address.ts";
 import { Interrupted, toError, type Fault } from "./faults.ts";
 import { Frames, NO_DATA, type Frame } from "./frames.ts";
 import type { Throttles } from "./throttle.ts";

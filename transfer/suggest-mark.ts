@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path";
-import { NO_SAVE_BYTES_MAX } from "../scheduler/model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX } from "../model/job/checkpoint.ts";
 import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "./save-names.ts";
 
 /** Two saves are further apart, and the ranks of one are mostly closer. */

@@ -14,7 +14,7 @@ import type { Quota__Output } from "../../proto/gen/gpumesh/v1/Quota.ts";
 import type { Share__Output } from "../../proto/gen/gpumesh/v1/Share.ts";
 import type { Sweep__Output } from "../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
-import type { Fault } from "../../scheduler/model/fault.ts";
+import type { Fault } from "../../model/fault.ts";
 import { caRotationCalls, type CaRotationCalls } from "./calls/ca-rotation-calls.ts";
 import { Connection } from "./connection.ts";
 import { contextFolder, holderOf, readContext, type ClientContext } from "./context.ts";

@@ -2,7 +2,7 @@ import { createPrivateKey, randomUUID, X509Certificate } from "node:crypto";
 import { open, readFile, rename, rm, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 
 /** How a client reaches a mesh: the authority that it trusts, its own credentials, and the daemons to try. */
 export interface ClientContext {

@@ -4,7 +4,7 @@ import * as grpc from "@grpc/grpc-js";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import { loadApi } from "../../proto/load.ts";
 import { noteReach, reachedForMs } from "../../runtime/channel-reach.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import type { ClientContext } from "./context.ts";
 import { ABORTABLE_DNS } from "../../runtime/abortable-dns.ts";
 

@@ -1,8 +1,8 @@
-import { partOfSetup, setupCommand } from "../../scheduler/model/job/setup-command.ts";
+import { partOfSetup, setupCommand } from "../../model/job/setup-command.ts";
 import type { Attempt__Output as Attempt } from "../../proto/gen/gpumesh/v1/Attempt.ts";
 import type { Job__Output as Job } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { ReadLogRequest } from "../../proto/gen/gpumesh/v1/ReadLogRequest.ts";
-import { defined } from "../../scheduler/model/defined.ts";
+import { defined } from "../../model/defined.ts";
 import { ApiError } from "./api-error.ts";
 import type { Connection } from "./connection.ts";
 import type { LogPiece, LogStreamName } from "./log-piece.ts";

@@ -7,10 +7,10 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { formatBytes } from "../../runtime/byte-size.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
-import { NAME_PATTERN, NAME_ALLOWED } from "../../scheduler/model/text/resource-name.ts";
+import { NAME_PATTERN, NAME_ALLOWED } from "../../model/text/resource-name.ts";
 import { FOLLOW_LINKS_HELP } from "./submit/common-options.ts";
 import { PLACEHOLDER } from "./submit/pending-upload.ts";
-import { defined } from "../../scheduler/model/defined.ts";
+import { defined } from "../../model/defined.ts";
 
 const JOBS_SHOWN = 4;
 

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { isIPv6 } from "node:net";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { keepAddresses } from "./node/keep-addresses.ts";

@@ -10,7 +10,7 @@ import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant, span } from "../output/times.ts";
 import { spanOf } from "./time-flags.ts";
-import { durationSeconds } from "../../scheduler/model/text/duration.ts";
+import { durationSeconds } from "../../model/text/duration.ts";
 import { addStorageCommand } from "./storage.ts";
 
 /** `gpumesh mesh voters|promote|demote|unpin|transfer-leader|set|storage|rotate-ca|find|upgrade|backup|backup-schedule|restore|recover|record` */

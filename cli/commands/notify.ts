@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { warnOfScript } from "../../scheduler/jobfile/script-warning.ts";
-import { FAILURE_EVENTS, OWN_JOB_EVENTS } from "../../scheduler/model/events/subscription.ts";
-import { personalName } from "../../scheduler/model/users/user.ts";
+import { FAILURE_EVENTS, OWN_JOB_EVENTS } from "../../model/events/subscription.ts";
+import { personalName } from "../../model/users/user.ts";
 import type { SubscriptionWish } from "../client/calls/subscription-calls.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";

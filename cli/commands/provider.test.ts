@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { PROVIDER_TASKS } from "../../scheduler/model/pool/provider.ts";
+import { PROVIDER_TASKS } from "../../model/pool/provider.ts";
 import { TestBench } from "../cli.fixture.ts";
 
 const bench = new TestBench();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { collect } from "../../runtime/repeated-options.ts";
 import type { Provider } from "../../proto/gen/gpumesh/v1/Provider.ts";
-import { AZURE_SECRET, PROVIDER_TASKS } from "../../scheduler/model/pool/provider.ts";
+import { AZURE_SECRET, PROVIDER_TASKS } from "../../model/pool/provider.ts";
 import { present, withMesh, type Bind, type Cli } from "../cli.ts";
 import type { Mesh } from "../client/client.ts";
 import { CliError, EXIT } from "../exit-code.ts";

@@ -1,4 +1,4 @@
-import { describeChange, listChanges } from "../../scheduler/model/text/setting-changes.ts";
+import { describeChange, listChanges } from "../../model/text/setting-changes.ts";
 import { note, type Cli } from "../cli.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { durationAllowed } from "../../scheduler/model/text/duration.ts";
-import { instantAllowed, parseInstant } from "../../scheduler/model/text/instant.ts";
+import { durationAllowed } from "../../model/text/duration.ts";
+import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { parseSpan } from "../output/times.ts";
 

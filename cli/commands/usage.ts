@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { UsageLine__Output } from "../../proto/gen/gpumesh/v1/UsageLine.ts";
-import { usefulShare } from "../../scheduler/model/metrics/goodput.ts";
+import { usefulShare } from "../../model/metrics/goodput.ts";
 import { note, present, print, withMesh, type Bind } from "../cli.ts";
 import { EXIT } from "../exit-code.ts";
 import { csv } from "../output/csv.ts";

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { Person__Output } from "../../proto/gen/gpumesh/v1/Person.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
-import { USER_ROLES } from "../../scheduler/model/users/user.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
+import { USER_ROLES } from "../../model/users/user.ts";
 import { note, present, withMesh, type Bind } from "../cli.ts";
 import type { PersonOptions } from "../client/calls/user-calls.ts";
 import { CliError, EXIT } from "../exit-code.ts";

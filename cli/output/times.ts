@@ -1,7 +1,7 @@
-import { durationSeconds } from "../../scheduler/model/text/duration.ts";
-import { formatInstant } from "../../scheduler/model/text/instant.ts";
+import { durationSeconds } from "../../model/text/duration.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 
-export { span } from "../../scheduler/model/text/span.ts";
+export { span } from "../../model/text/span.ts";
 
 /** An instant in UTC, e.g. `2026-05-01T12:00:00Z`; `-` for one that is not set (0). */
 export function instant(unixMs: number): string {

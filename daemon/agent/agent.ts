@@ -1,15 +1,10 @@
 import { join } from "node:path";
-import { NODE_FAULTS_MAX, type NodeFacts } from "../../scheduler/model/node/node.ts";
-import type { PartReport } from "../../scheduler/model/job/part-report.ts";
-import { jobId, type JobId, type Session } from "../../scheduler/model/ids.ts";
-import type { Fence } from "../../scheduler/model/job/job.ts";
-import { stopGraceMs } from "../../scheduler/model/job/time-limits.ts";
-import {
-  parseAttempt,
-  parseInterfaces,
-  parseJobSpec,
-  parsePoolSettings,
-} from "../../scheduler/model/schemas.ts";
+import { NODE_FAULTS_MAX, type NodeFacts } from "../../model/node/node.ts";
+import type { PartReport } from "../../model/job/part-report.ts";
+import { jobId, type JobId, type Session } from "../../model/ids.ts";
+import type { Fence } from "../../model/job/job.ts";
+import { stopGraceMs } from "../../model/job/time-limits.ts";
+import { parseAttempt, parseInterfaces, parseJobSpec, parsePoolSettings } from "../../model/schemas.ts";
 import type { FromLeader__Output } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { PrepareOrder__Output } from "../../proto/gen/gpumesh/v1/PrepareOrder.ts";
 import type { ReportSettled__Output } from "../../proto/gen/gpumesh/v1/ReportSettled.ts";

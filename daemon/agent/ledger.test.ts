@@ -2,7 +2,7 @@ import { readdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { DamagedFileError } from "../../runtime/node-files.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import { assignedEntry, attemptOf, cleanUp, jobSpec, temporaryFolder } from "./testing/agent.fixture.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { entryKey, Ledger } from "./ledger.ts";

@@ -3,14 +3,14 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as pause } from "node:timers/promises";
 import { z } from "zod";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { readDurable, writeDurablyInline } from "../../runtime/node-files.ts";
-import type { Attempt, ReportedExit, Fence, JobSpec } from "../../scheduler/model/job/job.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
-import { parseAttempt, parseJobSpec, parsePartReport } from "../../scheduler/model/schemas.ts";
-import { metricReading, type MetricReading } from "../../scheduler/model/metrics/metric.ts";
-import { SAVERS_ENDS, type SaversEnd } from "../../scheduler/model/job/savers.ts";
+import type { Attempt, ReportedExit, Fence, JobSpec } from "../../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import { jobId } from "../../model/ids.ts";
+import { parseAttempt, parseJobSpec, parsePartReport } from "../../model/schemas.ts";
+import { metricReading, type MetricReading } from "../../model/metrics/metric.ts";
+import { SAVERS_ENDS, type SaversEnd } from "../../model/job/savers.ts";
 
 /**
  * How many entries the ledger reads when it opens: the node must renew its lease meanwhile. The oldest finished

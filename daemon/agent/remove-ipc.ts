@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { runCommand } from "../../runtime/run-command.ts";
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import type { NodeFault } from "../../model/node/node.ts";
 import { systemPath } from "../executor/processes/system-programs.ts";
 import { findUser } from "../executor/run-as.ts";
 

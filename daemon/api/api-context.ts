@@ -1,14 +1,14 @@
 import { status } from "@grpc/grpc-js";
 import type { PrefetchStatus } from "../orders/prefetch-status.ts";
-import type { ApplyResult, RefusalCode } from "../../scheduler/model/command.ts";
-import { supports, type Feature } from "../../scheduler/model/format.ts";
-import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
-import type { TestResume } from "../../scheduler/model/job/resume-test.ts";
-import type { Finding } from "../../scheduler/model/node/finding.ts";
+import type { ApplyResult, RefusalCode } from "../../model/command.ts";
+import { supports, type Feature } from "../../model/format.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import type { TestResume } from "../../model/job/resume-test.ts";
+import type { Finding } from "../../model/node/finding.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
-import type { ProviderCheck, ProviderSetup } from "../../scheduler/model/pool/provider.ts";
-import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
+import type { ProviderCheck, ProviderSetup } from "../../model/pool/provider.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../installer/join-line.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { Peers } from "../mesh/peers.ts";
@@ -17,7 +17,7 @@ import type { AdmittingStore, Store } from "../state-store/store.ts";
 import { StoreError } from "../state-store/store.ts";
 import { CallError } from "../mesh/call-error.ts";
 import type { GpuReading__Output as GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
-import type { GpuTime } from "../../scheduler/model/job/gpu-time.ts";
+import type { GpuTime } from "../../model/job/gpu-time.ts";
 
 /** What the handlers of users' calls need from their daemon. */
 export interface ApiContext {

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { ApiClient } from "../../proto/gen/gpumesh/v1/Api.ts";
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import type { SubmitJobReply__Output } from "../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import type { Member } from "../mesh/members/directory.ts";
 import { makeMesh } from "../mesh/tls/listener.fixture.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";

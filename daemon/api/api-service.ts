@@ -22,7 +22,7 @@ import { heldUntil, LeaderWait } from "./middleware/leader-wait.ts";
 import { COMMAND_ON_NODE, needRole, withRoles } from "./middleware/roles.ts";
 import { authorizeRequest } from "./middleware/workspace-scope.ts";
 import { addressHeader } from "../../proto/address-header.ts";
-import { isConfined } from "../../scheduler/model/users/principal.ts";
+import { isConfined } from "../../model/users/principal.ts";
 import { entryAddresses } from "../mesh/members/entry-addresses.ts";
 import { authenticate } from "./middleware/authenticate.ts";
 

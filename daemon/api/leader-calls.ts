@@ -2,7 +2,7 @@ import { leaderCallNames, methodName, type LeaderCallName, type RequestOf } from
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { EventTrail } from "../state-store/event-trail.ts";
 import type { ApiHandlers } from "../../proto/gen/gpumesh/v1/Api.ts";
-import type { Principal } from "../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../model/users/principal.ts";
 import type { ApiContext, Cancellable } from "./api-context.ts";
 import { listEventsOf } from "./events/event-calls.ts";
 import { historyCalls } from "./events/history-calls.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { errorMessage } from "../../runtime/errors.ts";
-import type { Code } from "../../scheduler/model/job/job.ts";
+import type { Code } from "../../model/job/job.ts";
 import { toFault } from "../../transfer/faults.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Directory } from "../mesh/members/directory.ts";

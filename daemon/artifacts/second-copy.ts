@@ -1,7 +1,7 @@
 import type { RequestOf } from "../../proto/unary.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { supports } from "../../scheduler/model/format.ts";
+import { supports } from "../../model/format.ts";
 import { callPeer, type MemberCalls } from "../mesh/call-peer.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 import type { Directory } from "../mesh/members/directory.ts";

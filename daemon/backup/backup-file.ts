@@ -15,7 +15,7 @@ import {
   encodePublicKey,
   type PassphraseKey,
 } from "../../runtime/passphrase-key.ts";
-import { FORMAT } from "../../scheduler/model/format.ts";
+import { FORMAT } from "../../model/format.ts";
 
 /*
  * A backup file is the line `gpumesh-backup FORMAT SALT EPHEMERAL-KEY CHECK`, then JSON lines in gzip under AES-256-GCM,

@@ -1,5 +1,5 @@
 import type { PassphraseKey } from "../../runtime/passphrase-key.ts";
-import type { JobSummary } from "../../scheduler/model/job/job.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import { recordKey, recordsOf, type StateRecord } from "../../scheduler/state/records.ts";
 import type { Mesh, StateView } from "../../scheduler/state/state-view.ts";

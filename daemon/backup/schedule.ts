@@ -5,7 +5,7 @@ import { writeDurably } from "../../runtime/node-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { BackupSchedule } from "../../scheduler/model/backup.ts";
+import type { BackupSchedule } from "../../model/backup.ts";
 import { files } from "../guarded-fs/files.ts";
 import type { Store } from "../state-store/store.ts";
 import { createBackup } from "./backup.ts";

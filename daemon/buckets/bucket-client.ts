@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import { proxyVariables } from "../../runtime/proxy-variables.ts";
 import { installAdvice } from "../../runtime/system-packages.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import { Interrupted } from "../../transfer/faults.ts";
 import { adminPath } from "../executor/processes/system-programs.ts";
 import { isOutage } from "./outage.ts";

@@ -1,5 +1,5 @@
-import { nameCheckpointCopy, type CopyLabel } from "../../scheduler/model/job/export.ts";
-import { pickSaves, SAVE_KINDS, type SaveKind } from "../../scheduler/model/job/saves.ts";
+import { nameCheckpointCopy, type CopyLabel } from "../../model/job/export.ts";
+import { pickSaves, SAVE_KINDS, type SaveKind } from "../../model/job/saves.ts";
 
 // The order of a bucket's checkpoints follows from its listing alone, because a key may lack the right to read.
 

@@ -1,6 +1,6 @@
 import type { SecureContextOptions } from "node:tls";
 import type { BucketReply } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
-import type { BucketOrder } from "../../scheduler/model/job/export.ts";
+import type { BucketOrder } from "../../model/job/export.ts";
 import { Interrupted, toError, type Fault } from "../../transfer/faults.ts";
 import { TransferStream, type Grant } from "../../transfer/stream.ts";
 import { BlockSources } from "../artifacts/streams/block-sources.ts";

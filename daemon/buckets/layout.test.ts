@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { nameCheckpointCopy, type CopyLabel } from "../../scheduler/model/job/export.ts";
-import { SAVE_KINDS } from "../../scheduler/model/job/saves.ts";
+import { nameCheckpointCopy, type CopyLabel } from "../../model/job/export.ts";
+import { SAVE_KINDS } from "../../model/job/saves.ts";
 import type { BucketClient } from "./bucket-client.ts";
 import { listCheckpoints, placeCheckpoint } from "./checkpoint-order.ts";
 import { exportCopy } from "./export-copy.ts";

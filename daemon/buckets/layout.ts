@@ -1,7 +1,7 @@
 import { basename, dirname } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
-import { bucketUrl } from "../../scheduler/model/job/export.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import { bucketUrl } from "../../model/job/export.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import type { BucketClient } from "./bucket-client.ts";
 import {
   findKind,

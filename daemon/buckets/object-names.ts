@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { isReservedPath } from "../../scheduler/model/job/bucket-path.ts";
+import { isReservedPath } from "../../model/job/bucket-path.ts";
 import { shownPath, storedPath, type Entry } from "../../transfer/manifest.ts";
 
 /** In a copy, the folder of the objects that cannot have their own path. */

@@ -1,6 +1,6 @@
-import { defined } from "../../scheduler/model/defined.ts";
-import { collapseSlashes } from "../../scheduler/model/job/bucket-path.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import { defined } from "../../model/defined.ts";
+import { collapseSlashes } from "../../model/job/bucket-path.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import { accountSignature } from "./azure-blob.ts";
 
 /** A mount cannot get a new signature, so this outlasts the longest time limit. It ends with the account key. */

@@ -1,4 +1,4 @@
-import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 
 /** A download that reads nothing for so long is over. */
 const IDLE_MS_MAX = 300_000;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../runtime/errors.ts";
-import { supports } from "../../scheduler/model/format.ts";
-import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import { supports } from "../../model/format.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import { entryKey, type AssignedEntry } from "../agent/ledger.ts";
 import type { CheckpointLocation, JobCheckpoints, RestoreProgress } from "../agent/part/job-storage.ts";
 import type { NamedMark } from "../agent/part/checkpoint-watch.ts";

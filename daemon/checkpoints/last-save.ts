@@ -1,6 +1,6 @@
 /** The verdict on the save with which an attempt ends: after a stop or a crash, and on either kind of storage. */
-import { mayHaveSaved, type SaversEnd } from "../../scheduler/model/job/savers.ts";
-import { declaresSaveOnNotice, endsOnPreemptWithSave } from "../../scheduler/model/job/saves-on-notice.ts";
+import { mayHaveSaved, type SaversEnd } from "../../model/job/savers.ts";
+import { declaresSaveOnNotice, endsOnPreemptWithSave } from "../../model/job/saves-on-notice.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
 import { SHORT_QUIET_MS } from "./watching/quiet-times.ts";
 import { isAfterNotice, type LastWrites } from "./watching/save-on-notice.ts";

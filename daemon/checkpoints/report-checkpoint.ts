@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { hasErrorCode } from "../../runtime/errors.ts";
-import type { CheckpointRecord } from "../../scheduler/model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
 import type { AssignedEntry } from "../agent/ledger.ts";
 import { LeaderClient, NoLeader, type MeshAccess } from "../mesh/leader-client.ts";
 

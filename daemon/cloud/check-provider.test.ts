@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import type { PoolPlan } from "../../scheduler/model/pool/pool-plan.ts";
+import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import { checkProvider } from "./check-provider.ts";
 import { failed, type Provider } from "./providers/provider.ts";
 import { readExample } from "./providers/testing/examples.fixture.ts";

@@ -1,5 +1,5 @@
-import { listChoices, type ChosenPlan } from "../../scheduler/model/pool/choice.ts";
-import type { ProviderCheck, ProviderSetup } from "../../scheduler/model/pool/provider.ts";
+import { listChoices, type ChosenPlan } from "../../model/pool/choice.ts";
+import type { ProviderCheck, ProviderSetup } from "../../model/pool/provider.ts";
 import type { Done, Listing, Provider } from "./providers/provider.ts";
 
 type Outcome = Pick<ProviderCheck, "result" | "message">;

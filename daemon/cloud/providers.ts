@@ -1,5 +1,5 @@
-import type { AzureAccount } from "../../scheduler/model/pool/azure-account.ts";
-import { AZURE_SECRET, LOCAL_PROVIDER, type ProviderRecord } from "../../scheduler/model/pool/provider.ts";
+import type { AzureAccount } from "../../model/pool/azure-account.ts";
+import { AZURE_SECRET, LOCAL_PROVIDER, type ProviderRecord } from "../../model/pool/provider.ts";
 import { CommandProvider } from "./providers/command-provider.ts";
 import { LocalProvider } from "./providers/local-provider.ts";
 import { failed, type Provider } from "./providers/provider.ts";

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
 import { loadMesh } from "../../proto/load.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { parseAddress } from "../../model/text/address.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { ChannelError, fetchAuthority, openJoiningChannel, unusedCredentials } from "../mesh/tls/channels.ts";
 import { createKeyAndRequest } from "../security/ca.ts";
 import { writeClientContext } from "../security/credentials-store.ts";

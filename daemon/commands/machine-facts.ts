@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
 import { dirname, resolve } from "node:path";
-import { defined } from "../../scheduler/model/defined.ts";
+import { defined } from "../../model/defined.ts";
 import { hasContainerEngine, hasContainerToolkit } from "../executor/containers/toolkit.ts";
 import { findCgroup1, findCgroup2 } from "../executor/processes/cgroup.ts";
 import { askNvidiaSmi, gpuModelOf } from "../hardware/gpu-model.ts";

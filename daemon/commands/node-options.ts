@@ -2,11 +2,11 @@ import { isIPv6 } from "node:net";
 import { homedir, hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { indexesOf } from "../../scheduler/model/index-set.ts";
+import { indexesOf } from "../../model/index-set.ts";
 import { collect } from "../../runtime/repeated-options.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import { defined } from "../../scheduler/model/defined.ts";
-import { durationAllowed, durationSeconds } from "../../scheduler/model/text/duration.ts";
+import { defined } from "../../model/defined.ts";
+import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 import type { DataFolder } from "../setup/data-folder.ts";
 import {

@@ -6,7 +6,7 @@ import { warnOfRepeatedOptions } from "../../runtime/repeated-options.ts";
 import { DamagedFileError } from "../../runtime/node-files.ts";
 import { createLogger, summariseRepeats } from "../../runtime/logger.ts";
 import { Lease } from "../agent/link/lease.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { ChannelError } from "../mesh/tls/channels.ts";
 import { listenAddress } from "../setup/listen-address.ts";
 import { formatExamples } from "./examples.ts";

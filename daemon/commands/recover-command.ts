@@ -1,4 +1,4 @@
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { DataFolder } from "../setup/data-folder.ts";
 import { readHolding, recoverMember } from "./recover.ts";
 import type { Holding } from "./recover.ts";

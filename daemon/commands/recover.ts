@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import type { RecoverMesh } from "../../scheduler/model/command.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import type { RecoverMesh } from "../../model/command.ts";
+import { nodeId } from "../../model/ids.ts";
 import { LevelLog } from "../raft/log/level-log.ts";
 import { PROPOSAL_ID_BYTES } from "../raft/proposals.ts";
 import type { RaftLog } from "../raft/log/raft-log.ts";

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { Command } from "commander";
-import { inOneLine } from "../../scheduler/model/node/finding.ts";
+import { inOneLine } from "../../model/node/finding.ts";
 import { findUser, type User } from "../executor/run-as.ts";
 import { readClientContext, writeClientContext } from "../security/credentials-store.ts";
 import { parseJoinToken } from "../security/join-token.ts";

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { findMisspelt } from "../../scheduler/model/text/spelling.ts";
+import { findMisspelt } from "../../model/text/spelling.ts";
 
 /** Commander suggests any name that is spelt alike, such as `--gpus` for `--cpus`. This keeps only those for a slip of the hand. */
 export function dropFarSuggestions(command: Command): void {

@@ -1,5 +1,5 @@
 import { statfs } from "node:fs/promises";
-import { logsKey } from "../../scheduler/model/copies.ts";
+import { logsKey } from "../../model/copies.ts";
 import type { LogCopies } from "../artifacts/logs/log-copies.ts";
 import type { KeptResults } from "../artifacts/results/kept-results.ts";
 import { findExpiredResults, selectCopiesForDeletion, type LogsCopy } from "./copy-retention.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { hasErrorCode } from "../../runtime/errors.ts";
-import type { StoredFiles, Verdict } from "../../scheduler/model/verdict.ts";
+import type { StoredFiles, Verdict } from "../../model/verdict.ts";
 import { reportHoldings } from "../artifacts/audit.ts";
 import { LeaderClient, type MeshAccess } from "../mesh/leader-client.ts";
 

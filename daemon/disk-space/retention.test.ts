@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { jobId } from "../../scheduler/model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import { Ledger } from "../agent/ledger.ts";
 import { Retention } from "./retention.ts";
 import { DEFAULT_RETENTION_POLICY, type RetentionPolicy } from "./retention-policy.ts";

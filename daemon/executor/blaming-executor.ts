@@ -1,4 +1,4 @@
-import { DISK_FILLED_BY } from "../../scheduler/model/job/part-report.ts";
+import { DISK_FILLED_BY } from "../../model/job/part-report.ts";
 import type { CommandExit, PartHandle } from "./executor.ts";
 import { tokenEntry } from "./part-folder.ts";
 import { ProcessExecutor } from "./process-executor.ts";

@@ -3,7 +3,7 @@ import { lstat, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import type { NodeFault } from "../../model/node/node.ts";
 import { findGroupNames, findGroups, type Group } from "./accounts.ts";
 import type { User } from "./run-as.ts";
 

@@ -1,8 +1,8 @@
 import type { FolderMount } from "./containers/folder-mount.ts";
 import type { JobView } from "./job-view.ts";
-import type { BindMount } from "../../scheduler/model/pool/job-settings.ts";
-import type { ResolvedImage } from "../../scheduler/model/job/resolved-image.ts";
-import type { SaverExit } from "../../scheduler/model/job/savers.ts";
+import type { BindMount } from "../../model/pool/job-settings.ts";
+import type { ResolvedImage } from "../../model/job/resolved-image.ts";
+import type { SaverExit } from "../../model/job/savers.ts";
 
 /**
  * The port behind which a node runs the commands of a job attempt.

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { placeholderTest } from "../../scheduler/model/command-line/placeholder.ts";
+import { placeholderTest } from "../../model/command-line/placeholder.ts";
 import { asUser, runAs } from "./run-as.ts";
 import { files } from "../guarded-fs/files.ts";
 

@@ -30,7 +30,7 @@ import {
 import { limitMark } from "./processes/tagged-processes.ts";
 import { isAlive, isGone } from "./processes/processes.ts";
 import { setTimeout as sleep } from "node:timers/promises";
-import { SIGKILL_EXIT_CODE, type SaverExit } from "../../scheduler/model/job/savers.ts";
+import { SIGKILL_EXIT_CODE, type SaverExit } from "../../model/job/savers.ts";
 
 const END_MS_MAX = 10_000;
 

@@ -1,10 +1,5 @@
 import { findPasswdEntry, type PasswdEntry } from "../../runtime/passwd.ts";
-import {
-  formatAccount,
-  isMeshUid,
-  parseMeshAccount,
-  type Account,
-} from "../../scheduler/model/users/account.ts";
+import { formatAccount, isMeshUid, parseMeshAccount, type Account } from "../../model/users/account.ts";
 import { withoutInheritedFiles } from "./processes/inherited-files.ts";
 import { needProgram } from "./processes/system-programs.ts";
 

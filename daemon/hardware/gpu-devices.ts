@@ -1,8 +1,8 @@
 import { existsSync, globSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand } from "../../runtime/run-command.ts";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import type { Gpu } from "../../model/node/inventory.ts";
+import type { NodeFault } from "../../model/node/node.ts";
 import type { GpuInventory } from "./gpu-inventory.ts";
 
 const MODPROBE_MS_MAX = 10_000;

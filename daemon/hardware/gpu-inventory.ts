@@ -1,6 +1,6 @@
 import { totalmem } from "node:os";
-import { defined } from "../../scheduler/model/defined.ts";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
+import { defined } from "../../model/defined.ts";
+import type { Gpu } from "../../model/node/inventory.ts";
 import { checkFabricManager, checkMps } from "./nvidia-services.ts";
 import { readMigFiles } from "./mig-files.ts";
 import { LOST_REASON } from "./nvidia-smi-parser/health.ts";

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { availableParallelism, hostname, type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 import { promisify } from "node:util";
-import type { NetworkInterface } from "../../scheduler/model/node/inventory.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
 import { isLinkLocalV6, subnetOf } from "./interfaces.ts";
 import { type RdmaReading, readRdmaPorts } from "./rdma.ts";
 

@@ -1,7 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { networkInterfaces } from "node:os";
-import type { NetworkInterface } from "../../scheduler/model/node/inventory.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
 import { interfacesOf, reachable } from "./host.ts";
 
 /**

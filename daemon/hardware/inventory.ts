@@ -1,4 +1,4 @@
-import type { Gpu, Inventory } from "../../scheduler/model/node/inventory.ts";
+import type { Gpu, Inventory } from "../../model/node/inventory.ts";
 import {
   type GpuInventory,
   type ReadGpuInventoryOptions,

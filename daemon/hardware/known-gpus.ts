@@ -1,8 +1,8 @@
 /** A disposable file with the GPUs of this boot. nvidia-smi cannot tell the uuid of one that was lost while no daemon ran. */
 import { z } from "zod";
 import { readDisposable, writeDisposable } from "../../runtime/node-files.ts";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
-import { gpu } from "../../scheduler/model/schemas.ts";
+import type { Gpu } from "../../model/node/inventory.ts";
+import { gpu } from "../../model/schemas.ts";
 import type { GpuInventory } from "./gpu-inventory.ts";
 
 const knownGpus = z.object({ bootId: z.string(), gpus: z.array(gpu) });

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import type { NodeFault } from "../../model/node/node.ts";
 import {
   type Disk,
   hasNvidiaGpu,

@@ -1,8 +1,8 @@
 import { access, constants, readdir, readFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { hasErrorCode } from "../../runtime/errors.ts";
-import { DISK_FAULT, findDiskCause } from "../../scheduler/model/node/disk-fault.ts";
-import { SCRATCH_FAULT, type NodeFault } from "../../scheduler/model/node/node.ts";
+import { DISK_FAULT, findDiskCause } from "../../model/node/disk-fault.ts";
+import { SCRATCH_FAULT, type NodeFault } from "../../model/node/node.ts";
 
 /** The readings that show whether a machine as a whole can run jobs. */
 export interface MachineReadings {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
+import type { Gpu } from "../../model/node/inventory.ts";
 import { files } from "../guarded-fs/files.ts";
 
 /** NVIDIA's daemon for virtual machines writes this file, and NCCL looks for it at this path by itself. */

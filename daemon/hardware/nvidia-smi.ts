@@ -1,4 +1,4 @@
-import type { LinkStrengths } from "../../scheduler/model/node/inventory.ts";
+import type { LinkStrengths } from "../../model/node/inventory.ts";
 import { whyNothing } from "./nvidia-smi-answer.ts";
 import type { GpuReading } from "./nvidia-smi-output.ts";
 import { joinMigUuids } from "./nvidia-smi-parser/list.ts";

@@ -1,4 +1,4 @@
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import type { NodeFault } from "../../model/node/node.ts";
 import { portName, type RdmaReading } from "./rdma.ts";
 
 const REPORTED_MS = 3_600_000;

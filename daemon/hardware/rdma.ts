@@ -1,6 +1,6 @@
 import { readdir, readFile, readlink, realpath } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { RdmaKind, RdmaPort } from "../../scheduler/model/node/rdma.ts";
+import type { RdmaKind, RdmaPort } from "../../model/node/rdma.ts";
 
 /** A port of an adapter for remote direct memory access, as the kernel describes it. */
 export interface RdmaReading {

@@ -1,5 +1,5 @@
 import { runCommand } from "../../runtime/run-command.ts";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
+import type { Gpu } from "../../model/node/inventory.ts";
 import { isComplete, whyNothing } from "./nvidia-smi-answer.ts";
 import { normalPciBusId } from "./nvidia-smi-parser/pci.ts";
 import { readGpus } from "./nvidia-smi.ts";

@@ -6,7 +6,7 @@ import type { PeerClient } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import type { AuditTrail } from "../api/audit/audit-trail.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import { CallError, callErrorOf } from "../mesh/call-error.ts";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
 import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { Boots, LeftBehind } from "./boots.ts";
 

@@ -1,6 +1,6 @@
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import { whyCloneIsRefused } from "../../scheduler/model/node/clone.ts";
-import type { NodeFacts, NodeRecord } from "../../scheduler/model/node/node.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { whyCloneIsRefused } from "../../model/node/clone.ts";
+import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
 import type { Leases } from "./leases.ts";
 import { KILL_MS, SILENCE_MS } from "./timing.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
+import { nodeId } from "../../model/ids.ts";
 import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { startBootstrap } from "./bootstrap.ts";
 import { NOW, propose } from "./leader.fixture.ts";

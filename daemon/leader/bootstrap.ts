@@ -1,5 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
-import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
+import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 

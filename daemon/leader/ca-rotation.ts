@@ -1,12 +1,8 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
-import {
-  trustedAuthorities,
-  type KeyHolder,
-  type MeshKeys,
-} from "../../scheduler/model/secrets/ca-rotation.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
+import { trustedAuthorities, type KeyHolder, type MeshKeys } from "../../model/secrets/ca-rotation.ts";
 import { pendingNodes } from "../../scheduler/state/ca-rotation.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Peers } from "../mesh/peers.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withJump } from "../../scheduler/model/clock-jump.ts";
+import { withJump } from "../../model/clock-jump.ts";
 import { MeshClock } from "../mesh/mesh-clock.ts";
 import { waitForJumpMs } from "./clock-jumps.ts";
 

@@ -1,7 +1,7 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { durationText } from "../../scheduler/explain/turn.ts";
-import { supports } from "../../scheduler/model/format.ts";
+import { supports } from "../../model/format.ts";
 import { CLOCKS_AGREE_MS, type ClockSample, type MeshClock } from "../mesh/mesh-clock.ts";
 import type { Store } from "../state-store/store.ts";
 

@@ -1,10 +1,10 @@
 import { beforeEach, expect, it, vi } from "vitest";
 import { parsePoolFile } from "../../scheduler/jobfile/pool-file.ts";
 import { toBucket } from "../../scheduler/jobfile/volumes/volumes.ts";
-import { FORMAT } from "../../scheduler/model/format.ts";
-import { nodeId, poolId } from "../../scheduler/model/ids.ts";
-import { EXPORT_KIND } from "../../scheduler/model/job/export.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import { FORMAT } from "../../model/format.ts";
+import { nodeId, poolId } from "../../model/ids.ts";
+import { EXPORT_KIND } from "../../model/job/export.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import { exporterFaults, identityFaults, listExporters } from "../../scheduler/state/files/exports.ts";
 import { TestCluster, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";

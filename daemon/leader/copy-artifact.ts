@@ -1,10 +1,10 @@
 import { status, type ServiceError } from "@grpc/grpc-js";
 import type { CopyResultsRequest } from "../../proto/gen/gpumesh/v1/CopyResultsRequest.ts";
 import type { KeepResultsReply__Output } from "../../proto/gen/gpumesh/v1/KeepResultsReply.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import { supports } from "../../scheduler/model/format.ts";
-import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
-import { RESULT_BYTES_MAX, type ResultPart } from "../../scheduler/model/job/results.ts";
+import type { Command } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
+import { nodeId, type NodeId } from "../../model/ids.ts";
+import { RESULT_BYTES_MAX, type ResultPart } from "../../model/job/results.ts";
 import { holdersOf, logsOnNodes } from "../../scheduler/state/artifacts/catalogue.ts";
 import { sourcesOf } from "../../scheduler/state/artifacts/plan.ts";
 import type { PlannedCopy } from "../../scheduler/state/artifacts/repair-queue.ts";

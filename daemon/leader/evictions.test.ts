@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { NodeFault } from "../../scheduler/model/node/node.ts";
+import type { NodeFault } from "../../model/node/node.ts";
 import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { drainFor } from "./evictions.ts";
 

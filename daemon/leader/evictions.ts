@@ -1,8 +1,8 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { DrainNodes } from "../../scheduler/model/node/drain-command.ts";
-import { copyReserveMs, evictionDeadlineOf } from "../../scheduler/model/node/notice.ts";
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
+import type { DrainNodes } from "../../model/node/drain-command.ts";
+import { copyReserveMs, evictionDeadlineOf } from "../../model/node/notice.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { FairPool } from "../../scheduler/cycle.fair-pool.fixture.ts";
-import { FORMAT } from "../../scheduler/model/format.ts";
-import { nodeId, type JobId } from "../../scheduler/model/ids.ts";
+import { FORMAT } from "../../model/format.ts";
+import { nodeId, type JobId } from "../../model/ids.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { findSessionChange } from "./exec-sessions.ts";
 

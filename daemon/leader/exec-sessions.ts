@@ -1,8 +1,8 @@
-import { supports } from "../../scheduler/model/format.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import type { NoteExecSession } from "../../scheduler/model/job/exec-session.ts";
-import type { JobRecord } from "../../scheduler/model/job/job.ts";
-import { fairPreemptionOf } from "../../scheduler/model/pool/pool-rules.ts";
+import { supports } from "../../model/format.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { NoteExecSession } from "../../model/job/exec-session.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 
 /** Whether a user has an ssh or exec session in this part; null until its node has renewed its lease here. */

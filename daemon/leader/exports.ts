@@ -1,9 +1,9 @@
 import { backoffMs } from "../../runtime/backoff.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { JobId, NodeId, PoolId } from "../../scheduler/model/ids.ts";
-import { findExportTarget, type ExportTarget, type ExportTask } from "../../scheduler/model/job/export.ts";
-import { isTerminal, type JobSummary } from "../../scheduler/model/job/job.ts";
+import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
+import { findExportTarget, type ExportTarget, type ExportTask } from "../../model/job/export.ts";
+import { isTerminal, type JobSummary } from "../../model/job/job.ts";
 import {
   exportFolder,
   findResultsTask,
@@ -15,9 +15,9 @@ import {
 import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";
-import { supports } from "../../scheduler/model/format.ts";
-import { defined } from "../../scheduler/model/defined.ts";
-import { remainsOf } from "../../scheduler/model/job/removal.ts";
+import { supports } from "../../model/format.ts";
+import { defined } from "../../model/defined.ts";
+import { remainsOf } from "../../model/job/removal.ts";
 
 const CHECK_INTERVAL_MS = 1_000;
 /** For each node. A check of credentials must not wait for a copy. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
 import { GpuMeter } from "./gpu-meter.ts";
 
 it("adds up an attempt's idle time, and leaves out gaps and GPUs that report no utilization", () => {

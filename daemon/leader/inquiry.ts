@@ -1,5 +1,5 @@
-import { nodeId } from "../../scheduler/model/ids.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { NodeId } from "../../model/ids.ts";
 import type { Testimony__Output } from "../../proto/gen/gpumesh/v1/Testimony.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { Witness } from "../mesh/witness/witness.ts";

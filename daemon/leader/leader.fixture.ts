@@ -1,11 +1,11 @@
 import * as grpc from "@grpc/grpc-js";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import { activeAttempt } from "../../scheduler/model/job/job.ts";
-import type { Attempt, Fence, JobSpec } from "../../scheduler/model/job/job.ts";
-import type { PartReport } from "../../scheduler/model/job/part-report.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { jobId, nodeId } from "../../scheduler/model/ids.ts";
+import type { Command } from "../../model/command.ts";
+import { activeAttempt } from "../../model/job/job.ts";
+import type { Attempt, Fence, JobSpec } from "../../model/job/job.ts";
+import type { PartReport } from "../../model/job/part-report.ts";
+import type { JobId } from "../../model/ids.ts";
+import { jobId, nodeId } from "../../model/ids.ts";
 import type { TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { FromAgent } from "../../proto/gen/gpumesh/v1/FromAgent.ts";

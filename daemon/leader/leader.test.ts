@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
 import { Directory } from "../mesh/members/directory.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { NOW, register, SessionServer, storeOfMesh, submit, until } from "./leader.fixture.ts";

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { Prefetching, prefetchThrough } from "./prefetch.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
-import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
+import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { MeshClock } from "../mesh/mesh-clock.ts";
 import type { Leadership, Store } from "../state-store/store.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import type { NodeId, Session } from "../../scheduler/model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { NodeId, Session } from "../../model/ids.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { StoreError } from "../state-store/store.ts";
 import { NOW, propose, register, storeOfMesh } from "./leader.fixture.ts";

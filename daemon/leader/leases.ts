@@ -1,7 +1,7 @@
 import type { Logger } from "../../runtime/logger.ts";
-import type { NodeId, Session } from "../../scheduler/model/ids.ts";
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
-import { standing } from "../../scheduler/model/node/witnesses.ts";
+import type { NodeId, Session } from "../../model/ids.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
+import { standing } from "../../model/node/witnesses.ts";
 import type { Store } from "../state-store/store.ts";
 import { StoreError } from "../state-store/store.ts";
 import type { Answers } from "./inquiry.ts";

@@ -1,5 +1,5 @@
-import type { ProviderOptions } from "../../scheduler/model/pool/choice.ts";
-import { troubleAfter, type Problem, type Trouble } from "../../scheduler/model/pool/pool-plan.ts";
+import type { ProviderOptions } from "../../model/pool/choice.ts";
+import { troubleAfter, type Problem, type Trouble } from "../../model/pool/pool-plan.ts";
 import { failed, type Failure, type ListedMachine, type Listing } from "../cloud/providers/provider.ts";
 
 type List = (places: readonly ProviderOptions[]) => Promise<Listing>;

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { cycle } from "../../scheduler/cycle.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import { nodeId, poolId, type JobId } from "../../scheduler/model/ids.ts";
-import type { JobSpec } from "../../scheduler/model/job/job.ts";
+import type { Command } from "../../model/command.ts";
+import { nodeId, poolId, type JobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { recordsOf, restoreState } from "../../scheduler/state/records.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";

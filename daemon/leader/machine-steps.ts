@@ -1,9 +1,9 @@
-import { supports } from "../../scheduler/model/format.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import { isShortage } from "../../scheduler/model/pool/choice.ts";
-import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../scheduler/model/pool/cloud-command.ts";
-import { machineNumber, type Machine } from "../../scheduler/model/pool/machine.ts";
-import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
+import { supports } from "../../model/format.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { isShortage } from "../../model/pool/choice.ts";
+import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../model/pool/cloud-command.ts";
+import { machineNumber, type Machine } from "../../model/pool/machine.ts";
+import type { Problem } from "../../model/pool/pool-plan.ts";
 import { decideDeletion } from "../../scheduler/state/artifacts/gate.ts";
 import { CatalogueLookup } from "../../scheduler/state/artifacts/lookup.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";

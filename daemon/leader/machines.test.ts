@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { listFailureFindings } from "../../scheduler/explain/findings/list-failures.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import { FORMAT } from "../../scheduler/model/format.ts";
+import type { Command } from "../../model/command.ts";
+import { FORMAT } from "../../model/format.ts";
 import { eventsOf } from "../../scheduler/state/events/events.fixture.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";

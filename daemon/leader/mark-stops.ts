@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import type { MarkRequest } from "../../proto/gen/gpumesh/v1/MarkRequest.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
-import { AT_MARK_MS, lastDeclaredAt } from "../../scheduler/model/job/declared-saves.ts";
-import { activeAttempt, type JobRecord } from "../../scheduler/model/job/job.ts";
+import type { Command } from "../../model/command.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { AT_MARK_MS, lastDeclaredAt } from "../../model/job/declared-saves.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";

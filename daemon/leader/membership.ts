@@ -1,5 +1,5 @@
-import { indexesOf, indexSet } from "../../scheduler/model/index-set.ts";
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
+import { indexesOf, indexSet } from "../../model/index-set.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Directory, Member } from "../mesh/members/directory.ts";
 import type { PersonOfMesh } from "../mesh/members/users.ts";
@@ -7,8 +7,8 @@ import type { Removed } from "../mesh/members/removed.ts";
 import type { Members, Store } from "../state-store/store.ts";
 import { stageOfRemoval } from "../voters/removal.ts";
 import { LEASE_MS } from "./timing.ts";
-import { formatAccount } from "../../scheduler/model/users/account.ts";
-import { accountOfUser } from "../../scheduler/model/users/principal.ts";
+import { formatAccount } from "../../model/users/account.ts";
+import { accountOfUser } from "../../model/users/principal.ts";
 
 /**
  * The members of the mesh according to the state and to raft. A node that has not registered yet keeps the address that

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import { REGISTRY_PASSWORD } from "../../scheduler/model/secrets/secret.ts";
+import { nodeId } from "../../model/ids.ts";
+import { REGISTRY_PASSWORD } from "../../model/secrets/secret.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { KEPT_OWNER, seal } from "../security/sealing.ts";
 import { secretsOfJob, settingsForNodes } from "../orders/open-secrets.ts";

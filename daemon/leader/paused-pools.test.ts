@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { autoscale } from "../../scheduler/autoscale/autoscale.ts";
-import { nodeId, poolId } from "../../scheduler/model/ids.ts";
-import { machineName } from "../../scheduler/model/pool/machine.ts";
+import { nodeId, poolId } from "../../model/ids.ts";
+import { machineName } from "../../model/pool/machine.ts";
 import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
 import { machineSteps } from "./machine-steps.ts";

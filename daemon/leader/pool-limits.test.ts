@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../scheduler/model/format.ts";
-import { poolId } from "../../scheduler/model/ids.ts";
-import { findIdleWarning } from "../../scheduler/model/job/idle-limit.ts";
-import type { PoolLimits } from "../../scheduler/model/pool/pool-rules.ts";
+import { FORMAT } from "../../model/format.ts";
+import { poolId } from "../../model/ids.ts";
+import { findIdleWarning } from "../../model/job/idle-limit.ts";
+import type { PoolLimits } from "../../model/pool/pool-rules.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { GpuMeter } from "./gpu-meter.ts";
 import { IdleWatch, PreparationWatch } from "./pool-limits.ts";

@@ -1,15 +1,10 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { EndOverdue } from "../../scheduler/model/command.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import {
-  canBeIdle,
-  findIdleWarning,
-  type IdleWarning,
-  type NoteIdle,
-} from "../../scheduler/model/job/idle-limit.ts";
-import type { Attempt, JobRecord } from "../../scheduler/model/job/job.ts";
-import { poolRules } from "../../scheduler/model/pool/pool-rules.ts";
+import type { EndOverdue } from "../../model/command.ts";
+import type { JobId } from "../../model/ids.ts";
+import { canBeIdle, findIdleWarning, type IdleWarning, type NoteIdle } from "../../model/job/idle-limit.ts";
+import type { Attempt, JobRecord } from "../../model/job/job.ts";
+import { poolRules } from "../../model/pool/pool-rules.ts";
 import { preparationLimitMs } from "../../scheduler/state/overdue.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";

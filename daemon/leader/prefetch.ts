@@ -5,7 +5,7 @@ import type { PrefetchRequest } from "../../proto/gen/gpumesh/v1/PrefetchRequest
 import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
 import { listItems, type PrefetchItem } from "../../scheduler/prefetch/items.ts";
 import { guessNextNodes, type NextNodes } from "../../scheduler/prefetch/next-nodes.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";

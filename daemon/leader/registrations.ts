@@ -1,7 +1,7 @@
-import { FORMAT, supports } from "../../scheduler/model/format.ts";
-import type { NodeId, Session } from "../../scheduler/model/ids.ts";
-import type { NodeFacts } from "../../scheduler/model/node/node.ts";
-import { parseNodeFacts } from "../../scheduler/model/schemas.ts";
+import { FORMAT, supports } from "../../model/format.ts";
+import type { NodeId, Session } from "../../model/ids.ts";
+import type { NodeFacts } from "../../model/node/node.ts";
+import { parseNodeFacts } from "../../model/schemas.ts";
 import { withChoice } from "../../scheduler/state/cloud/expected-node.ts";
 import { formatOf } from "../../scheduler/state/format.ts";
 import type { Store } from "../state-store/store.ts";

@@ -1,6 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
+import type { Command } from "../../model/command.ts";
+import type { NodeId } from "../../model/ids.ts";
 import { nextCleanUp } from "../../scheduler/state/artifacts/clean-up.ts";
 import { RepairQueue, type PlannedCopy } from "../../scheduler/state/artifacts/repair-queue.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";

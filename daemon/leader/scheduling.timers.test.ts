@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { FairPool, MINUTE_MS, ON_TIMER } from "../../scheduler/cycle.fair-pool.fixture.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
-import { activeAttempt } from "../../scheduler/model/job/job.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import type { PartReport } from "../../scheduler/model/job/part-report.ts";
+import type { JobId } from "../../model/ids.ts";
+import { jobId } from "../../model/ids.ts";
+import { activeAttempt } from "../../model/job/job.ts";
+import type { Command } from "../../model/command.ts";
+import type { PartReport } from "../../model/job/part-report.ts";
 import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { StoreError } from "../state-store/store.ts";
 import { NOW, propose, register, storeOfMesh, submit, until } from "./leader.fixture.ts";

@@ -1,13 +1,13 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { scalingPlanOf } from "../../scheduler/autoscale/scaling-plan.ts";
-import type { Command, Preempt } from "../../scheduler/model/command.ts";
+import type { Command, Preempt } from "../../model/command.ts";
 import { cycle, nextDue } from "../../scheduler/cycle.ts";
 import type { Decide, PlanScaling } from "../../scheduler/explain/decision.ts";
 import type { Store } from "../state-store/store.ts";
-import type { JobId, NodeId } from "../../scheduler/model/ids.ts";
-import { stopsOnlyAtMark } from "../../scheduler/model/job/declared-saves.ts";
-import { activeAttempt, type JobRecord } from "../../scheduler/model/job/job.ts";
-import { ruleOf } from "../../scheduler/model/job/preemption.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { stopsOnlyAtMark } from "../../model/job/declared-saves.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { ruleOf } from "../../model/job/preemption.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { MarkStops } from "./mark-stops.ts";
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { Attempt } from "../../scheduler/model/job/job.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import type { Attempt } from "../../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
 import { testExit, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { Directory } from "../mesh/members/directory.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";

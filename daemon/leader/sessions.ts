@@ -1,10 +1,10 @@
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { jobId, nodeId } from "../../scheduler/model/ids.ts";
-import type { JobId, NodeId, Session } from "../../scheduler/model/ids.ts";
-import { activeAttempt } from "../../scheduler/model/job/job.ts";
-import { parseMetricReading, parsePartReport } from "../../scheduler/model/schemas.ts";
+import { jobId, nodeId } from "../../model/ids.ts";
+import type { JobId, NodeId, Session } from "../../model/ids.ts";
+import { activeAttempt } from "../../model/job/job.ts";
+import { parseMetricReading, parsePartReport } from "../../model/schemas.ts";
 import type { FromAgent__Output } from "../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { Hello__Output } from "../../proto/gen/gpumesh/v1/Hello.ts";
@@ -18,9 +18,9 @@ import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { Boots, LeftBehind, type OnClone } from "./boots.ts";
 import { Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
-import { hasRecentCheckpoint } from "../../scheduler/model/job/hang.ts";
+import { hasRecentCheckpoint } from "../../model/job/hang.ts";
 import { reachesRung } from "../../scheduler/state/apply/early-stopping.ts";
-import { sumGpuTimes } from "../../scheduler/model/job/gpu-time.ts";
+import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 import { findSessionChange, type SessionReports } from "./exec-sessions.ts";
 import { GpuMeter } from "./gpu-meter.ts";
 

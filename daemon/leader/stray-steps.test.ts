@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { explainStays } from "../../scheduler/autoscale/stays.ts";
-import { poolId } from "../../scheduler/model/ids.ts";
-import { machineName } from "../../scheduler/model/pool/machine.ts";
-import type { Problem } from "../../scheduler/model/pool/pool-plan.ts";
+import { poolId } from "../../model/ids.ts";
+import { machineName } from "../../model/pool/machine.ts";
+import type { Problem } from "../../model/pool/pool-plan.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
 import { straySteps } from "./stray-steps.ts";

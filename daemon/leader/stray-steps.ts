@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import { supports } from "../../scheduler/model/format.ts";
-import { nodeId, type PoolId } from "../../scheduler/model/ids.ts";
-import { listChoices } from "../../scheduler/model/pool/choice.ts";
-import type { NoteStrays } from "../../scheduler/model/pool/cloud-command.ts";
-import { machineName, machineNumber } from "../../scheduler/model/pool/machine.ts";
+import { supports } from "../../model/format.ts";
+import { nodeId, type PoolId } from "../../model/ids.ts";
+import { listChoices } from "../../model/pool/choice.ts";
+import type { NoteStrays } from "../../model/pool/cloud-command.ts";
+import { machineName, machineNumber } from "../../model/pool/machine.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Survey } from "./machine-places.ts";
 

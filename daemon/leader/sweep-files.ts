@@ -1,6 +1,6 @@
 import { parseSweepFile } from "../../scheduler/jobfile/sweep/sweep-file.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
+import type { JobId } from "../../model/ids.ts";
+import { hasTrialsLeft, type Sweep } from "../../model/job/sweep.ts";
 
 type Parsed = ReturnType<typeof parseSweepFile>;
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { jobId } from "../../scheduler/model/ids.ts";
-import type { Sweep } from "../../scheduler/model/job/sweep.ts";
+import { jobId } from "../../model/ids.ts";
+import type { Sweep } from "../../model/job/sweep.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { NOW, propose, storeOfMesh, until } from "./leader.fixture.ts";
 import { SweepFiles } from "./sweep-files.ts";

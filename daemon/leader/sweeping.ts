@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import type { Logger } from "../../runtime/logger.ts";
 import { Admission, describeLostAccess, type Verdict } from "../../scheduler/admission/admission.ts";
-import { describeFault } from "../../scheduler/model/fault.ts";
-import { hasTrialsLeft, type Sweep } from "../../scheduler/model/job/sweep.ts";
+import { describeFault } from "../../model/fault.ts";
+import { hasTrialsLeft, type Sweep } from "../../model/job/sweep.ts";
 import { StoreError, type AdmittingStore, type Store } from "../state-store/store.ts";
 import { SweepFiles } from "./sweep-files.ts";
-import { findSubmitterRights } from "../../scheduler/model/users/confinement.ts";
+import { findSubmitterRights } from "../../model/users/confinement.ts";
 
 export interface SweepingOptions {
   readonly store: AdmittingStore;

@@ -1,5 +1,5 @@
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import { standing, type WitnessSets } from "../../scheduler/model/node/witnesses.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { standing, type WitnessSets } from "../../model/node/witnesses.ts";
 import { LEASE_MS } from "./timing.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import { nodeId } from "../../model/ids.ts";
 import type { MemberProgress } from "../state-store/store.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { NOW, propose, register, storeOfMesh } from "./leader.fixture.ts";

@@ -1,6 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import type { Command } from "../../scheduler/model/command.ts";
+import type { Command } from "../../model/command.ts";
 import { reliesOnWitnesses } from "../../scheduler/state/apply/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Store } from "../state-store/store.ts";

@@ -1,5 +1,5 @@
 import { loadMesh } from "../../proto/load.ts";
-import { whyCloneIsRefused } from "../../scheduler/model/node/clone.ts";
+import { whyCloneIsRefused } from "../../model/node/clone.ts";
 import { readBootId } from "../executor/boot-clock.ts";
 import { whoAnswers } from "../mesh/members/who-answers.ts";
 import { openChannel, unusedCredentials } from "../mesh/tls/channels.ts";

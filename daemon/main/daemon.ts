@@ -7,7 +7,7 @@ import { writeDisposable } from "../../runtime/node-files.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { Agent } from "../agent/agent.ts";
 import { excludeGpus, type OfferGpus } from "../agent/gpus/excluded-gpus.ts";
 import { GpuResets } from "../agent/gpus/gpu-resets.ts";

@@ -1,6 +1,6 @@
-import { JOIN_MS_MAX } from "../../scheduler/model/pool/machine.ts";
-import type { VmOptions } from "../../scheduler/model/pool/vm-options.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { JOIN_MS_MAX } from "../../model/pool/machine.ts";
+import type { VmOptions } from "../../model/pool/vm-options.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import type { InstallerEndpoint } from "../installer/join-line.ts";
 
 const PAUSE_SECONDS = 10;

@@ -1,9 +1,5 @@
 import { join } from "node:path";
-import {
-  LOCAL_PROVIDER,
-  type ProviderCheck,
-  type ProviderSetup,
-} from "../../scheduler/model/pool/provider.ts";
+import { LOCAL_PROVIDER, type ProviderCheck, type ProviderSetup } from "../../model/pool/provider.ts";
 import type { ApiContext } from "../api/api-context.ts";
 import type { Providers } from "../cloud/providers.ts";
 import { firstBootScript } from "./first-boot.ts";

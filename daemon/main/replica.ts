@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { Logger, LogLevel } from "../../runtime/logger.ts";
-import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import { eventOfLead } from "../../scheduler/model/events/mesh-event.ts";
+import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
+import { nodeId } from "../../model/ids.ts";
+import { eventOfLead } from "../../model/events/mesh-event.ts";
 import { leaderCalls, type LeaderCalls } from "../api/leader-calls.ts";
 import type { InquiryOptions } from "../leader/inquiry.ts";
 import { inquire } from "../leader/inquiry.ts";

@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import type { DialReply__Output } from "../../proto/gen/gpumesh/v1/DialReply.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { callPeer } from "./call-peer.ts";
 import type { Peers } from "./peers.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import type { JobWarningKind } from "../../scheduler/model/job/job-warning.ts";
+import type { JobWarningKind } from "../../model/job/job-warning.ts";
 import { isUnanswered, LeaderClient, type MeshAccess } from "./leader-client.ts";
 
 const CALL_MS_MAX = 10_000;

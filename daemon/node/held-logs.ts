@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { HeldLogChunk } from "../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { ReadHeldLogRequest } from "../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import { readHeldLog } from "../agent/output/held-log.ts";
 import { LogIsGone } from "../api/jobs/read-log.ts";

@@ -2,7 +2,7 @@ import { accessSync, chmodSync, constants, mkdirSync, readFileSync } from "node:
 import { homedir, tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { writeDisposable } from "../../runtime/node-files.ts";
-import { HANG_MODULES_NAME } from "../../scheduler/model/job/hang.ts";
+import { HANG_MODULES_NAME } from "../../model/job/hang.ts";
 import { activeLinks } from "../agent/network/active-links.ts";
 import type { PartContext } from "../agent/part/part-context.ts";
 import { findTmpfs } from "../executor/shim/deadline-file.ts";

@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { writeDisposable } from "../../runtime/node-files.ts";
 import type { DialRequest__Output } from "../../proto/gen/gpumesh/v1/DialRequest.ts";
-import { FIRST_SITE } from "../../scheduler/model/node/node.ts";
+import { FIRST_SITE } from "../../model/node/node.ts";
 import { askToDial, dial } from "../mesh/dial.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import type { DialReply } from "../../proto/gen/gpumesh/v1/DialReply.ts";

@@ -1,6 +1,6 @@
 import type { MarkRequest__Output } from "../../proto/gen/gpumesh/v1/MarkRequest.ts";
 import type { PeerHandlers } from "../../proto/gen/gpumesh/v1/Peer.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import type { PartRunner } from "../agent/part/part-runner.ts";
 import {

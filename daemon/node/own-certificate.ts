@@ -3,7 +3,7 @@ import { certificatesIn, trustDigest, type Certified } from "../../runtime/certi
 import { lifeOf } from "../../proto/renewal-due.ts";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { trustedAuthorities } from "../../scheduler/model/secrets/ca-rotation.ts";
+import { trustedAuthorities } from "../../model/secrets/ca-rotation.ts";
 import { renewFrom } from "../api/nodes/renew-service.ts";
 import { askForRenewal, type RenewalAnswer } from "../mesh/tls/ask-renewal.ts";
 import { openChannel } from "../mesh/tls/channels.ts";

@@ -3,18 +3,18 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { areLabels } from "../../scheduler/model/node/node-label.ts";
-import { FORMAT } from "../../scheduler/model/format.ts";
-import { nodeId, poolId } from "../../scheduler/model/ids.ts";
-import type { Gpu } from "../../scheduler/model/node/inventory.ts";
+import { areLabels } from "../../model/node/node-label.ts";
+import { FORMAT } from "../../model/format.ts";
+import { nodeId, poolId } from "../../model/ids.ts";
+import type { Gpu } from "../../model/node/inventory.ts";
 import {
   FIRST_SITE,
   UNREACHABLE_FAULT,
   type NodeFacts,
   type VolumeSupport,
   type NodeFault,
-} from "../../scheduler/model/node/node.ts";
-import { parsePoolSettings } from "../../scheduler/model/schemas.ts";
+} from "../../model/node/node.ts";
+import { parsePoolSettings } from "../../model/schemas.ts";
 import type { NoticeWatch } from "../cloud/notices/notice-watch.ts";
 import type { PoolTasks } from "../agent/pool/pool-tasks.ts";
 import { readBootId } from "../executor/boot-clock.ts";
@@ -42,7 +42,7 @@ import { RdmaFlaps } from "../hardware/rdma-flaps.ts";
 import type { GpuReading } from "../../proto/gen/gpumesh/v1/GpuReading.ts";
 import { toGpuReading } from "./gpu-reading.ts";
 import type { Links } from "./link-watch.ts";
-import { CONTAINER_KIND } from "../../scheduler/model/job/needed-tools.ts";
+import { CONTAINER_KIND } from "../../model/job/needed-tools.ts";
 import { installAdvice } from "../../runtime/system-packages.ts";
 import { hasContainerEngine } from "../executor/containers/toolkit.ts";
 

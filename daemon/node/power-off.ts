@@ -3,8 +3,8 @@ import { promisify } from "node:util";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import { machineNumber } from "../../scheduler/model/pool/machine.ts";
-import { span } from "../../scheduler/model/text/span.ts";
+import { machineNumber } from "../../model/pool/machine.ts";
+import { span } from "../../model/text/span.ts";
 import type { DaemonConfig } from "../setup/data-folder.ts";
 
 const TICK_MS = 10_000;

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, it } from "vitest";
 import { serve, useProxy } from "../../runtime/http-server.fixture.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
-import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
+import { jobId } from "../../model/ids.ts";
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { mailOf, deliver } from "./deliver.ts";
 
 const hostile = "job 7 ($(touch x)\r\nBcc: eve@example.com\n.\n) failed: <!channel> & 'more'";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { jobId } from "../../scheduler/model/ids.ts";
-import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
-import type { Subscription } from "../../scheduler/model/events/subscription.ts";
+import { jobId } from "../../model/ids.ts";
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
+import type { Subscription } from "../../model/events/subscription.ts";
 import { messageFor } from "./message.ts";
 
 const place = { way: "webhook", sealed: "", shown: "", setBy: "ann", setAt: 0 } as const;

@@ -1,6 +1,6 @@
 import { backoffMs } from "../../runtime/backoff.ts";
-import { isLater, type MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
-import { isAbout, type Subscription } from "../../scheduler/model/events/subscription.ts";
+import { isLater, type MeshEvent } from "../../model/events/mesh-event.ts";
+import { isAbout, type Subscription } from "../../model/events/subscription.ts";
 
 /** Several events in one message. */
 export interface Message {

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import type { Subscription } from "../../scheduler/model/events/subscription.ts";
+import type { Subscription } from "../../model/events/subscription.ts";
 import { SUBSCRIPTION_OWNER, unsealInMesh } from "../security/sealing.ts";
 import type { EventTrail } from "../state-store/event-trail.ts";
 import type { Store } from "../state-store/store.ts";

@@ -1,11 +1,11 @@
 import type { BucketReply__Output } from "../../proto/gen/gpumesh/v1/BucketReply.ts";
 import { callUnary } from "../../proto/unary.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import { describeFault } from "../../scheduler/model/fault.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import type { BucketOrder } from "../../scheduler/model/job/export.ts";
-import type { JobSummary } from "../../scheduler/model/job/job.ts";
-import { checkIdentityUse } from "../../scheduler/model/pool/cloud-identity.ts";
+import { describeFault } from "../../model/fault.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { BucketOrder } from "../../model/job/export.ts";
+import type { JobSummary } from "../../model/job/job.ts";
+import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
 import { whyNoExporter } from "../../scheduler/state/files/exports.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Peers } from "../mesh/peers.ts";

@@ -1,6 +1,6 @@
-import type { JobSummary } from "../../scheduler/model/job/job.ts";
-import type { ProviderRecord } from "../../scheduler/model/pool/provider.ts";
-import type { PoolSettings } from "../../scheduler/model/pool/pool.ts";
+import type { JobSummary } from "../../model/job/job.ts";
+import type { ProviderRecord } from "../../model/pool/provider.ts";
+import type { PoolSettings } from "../../model/pool/pool.ts";
 import {
   isVolumeSecret,
   listStorage,
@@ -8,7 +8,7 @@ import {
   secretsIn,
   volumeSecretName,
   type Secret,
-} from "../../scheduler/model/secrets/secret.ts";
+} from "../../model/secrets/secret.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
 import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";

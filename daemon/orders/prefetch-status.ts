@@ -1,4 +1,4 @@
-import type { NodeId } from "../../scheduler/model/ids.ts";
+import type { NodeId } from "../../model/ids.ts";
 
 /** How far one node is with one thing that a job will need there. */
 export interface PrefetchStatus {

@@ -9,7 +9,7 @@ import {
 import { isIP } from "node:net";
 import type * as X509 from "@peculiar/x509";
 import { certificatesIn } from "../../runtime/certificate-chain.ts";
-import type { MeshAuthority } from "../../scheduler/model/secrets/ca-rotation.ts";
+import type { MeshAuthority } from "../../model/secrets/ca-rotation.ts";
 import {
   ANY_DAEMON_SERVER_NAME,
   daemonServerName,

@@ -1,4 +1,4 @@
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 
 /** The way to recover for a node that has lost its identity or its votes. It deletes none of the node's files. */
 export function rejoinAdvice(dataFolder: string): string {

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { certificatesIn, isIssuedBy, nextTrust } from "../../runtime/certificate-chain.ts";
-import type { MeshAuthority } from "../../scheduler/model/secrets/ca-rotation.ts";
+import type { MeshAuthority } from "../../model/secrets/ca-rotation.ts";
 import { CERTIFICATE_DAYS, certifyKey } from "./ca.ts";
 import type { Credentials } from "./credentials-store.ts";
 import { identityOf, type Identity } from "./identity.ts";

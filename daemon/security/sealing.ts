@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
-import { formerKeys, type MeshKeys } from "../../scheduler/model/secrets/ca-rotation.ts";
+import { formerKeys, type MeshKeys } from "../../model/secrets/ca-rotation.ts";
 
 /** The owner and the name of a sealed value. It can only be opened with the same owner and name. */
 export interface Label {

@@ -1,5 +1,5 @@
-import type { AddJoinToken, InitialiseMesh } from "../../scheduler/model/command.ts";
-import { nodeId } from "../../scheduler/model/ids.ts";
+import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
+import { nodeId } from "../../model/ids.ts";
 import type { DaemonConfig, Bootstrap } from "./data-folder.ts";
 
 /** The first commands of a new mesh. The token comes last: once it is committed, the others are too. */

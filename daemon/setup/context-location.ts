@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { getSystemErrorMessage } from "node:util";
 import { certificatesIn } from "../../runtime/certificate-chain.ts";
 import { ifExists } from "../../runtime/if-exists.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { spkiDigestOf } from "../security/ca.ts";
 import type { Directory } from "../mesh/members/directory.ts";
 import { readClientContext } from "../security/credentials-store.ts";

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { rejoinAdvice } from "../security/rejoin-advice.ts";
 import {
   DamagedFileError,
@@ -12,10 +12,10 @@ import {
   writeDurably,
   writeDurablySync,
 } from "../../runtime/node-files.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
-import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../scheduler/model/node/node-label.ts";
-import { USER_ROLES } from "../../scheduler/model/users/user.ts";
-import { NAME_ALLOWED, NAME_PATTERN } from "../../scheduler/model/text/resource-name.ts";
+import { parseAddress } from "../../model/text/address.ts";
+import { areLabels, LABEL_ALLOWED, LABELS_MAX } from "../../model/node/node-label.ts";
+import { USER_ROLES } from "../../model/users/user.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
 import { Directory, RAFT_ROLES } from "../mesh/members/directory.ts";
 import { nodeNameSchema } from "../security/ca.ts";
 

@@ -3,7 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { writeDisposable, writeDurablySync } from "../../runtime/node-files.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { DataFolder, SetupError } from "./data-folder.ts";
 import { countFakeGpus, writeFakeGpus } from "./fake-gpus.ts";
 import { checkAddress, freeAddress } from "./free-address.ts";

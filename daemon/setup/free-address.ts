@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 import { errorMessage, hasErrorCode } from "../../runtime/errors.ts";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { SetupError } from "./data-folder.ts";
 
 const WHY: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import {
   CERTIFICATE_DAYS,
   createAuthority,

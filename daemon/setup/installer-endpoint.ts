@@ -1,4 +1,4 @@
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { installedFolder } from "../installer/installed-folder.ts";
 import { joinLine, urlOf, type InstallerEndpoint } from "../installer/join-line.ts";
 import { portIdentity } from "../installer/port-identity.ts";

@@ -1,5 +1,5 @@
 import { lookup } from "node:dns/promises";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import type { DaemonConfig } from "./data-folder.ts";
 import { addressTowards } from "./own-address.ts";
 

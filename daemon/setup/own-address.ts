@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import { SetupError } from "./data-folder.ts";
 
 /** The addresses of an interface, as `networkInterfaces` of `node:os` gives them. */

@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { parseAddress } from "../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../model/text/address.ts";
 import type { DaemonConfig, DataFolder } from "./data-folder.ts";
 import { chooseAddress, ownAddress } from "./own-address.ts";
 

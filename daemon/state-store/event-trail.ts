@@ -1,5 +1,5 @@
 import type { Logger } from "../../runtime/logger.ts";
-import { isLater, type MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
+import { isLater, type MeshEvent } from "../../model/events/mesh-event.ts";
 import { LineFile } from "./line-file.ts";
 
 /** These stay in memory, and after a restart. */

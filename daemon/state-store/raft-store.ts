@@ -1,6 +1,6 @@
-import type { ApplyResult, Command } from "../../scheduler/model/command.ts";
-import { isWholeJob, type JobRecord, type JobSummary } from "../../scheduler/model/job/job.ts";
-import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
+import type { ApplyResult, Command } from "../../model/command.ts";
+import { isWholeJob, type JobRecord, type JobSummary } from "../../model/job/job.ts";
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { recordKey } from "../../scheduler/state/records.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import { RaftDriver } from "../raft/driver.ts";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Command } from "../../scheduler/model/command.ts";
-import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
-import { jobId, nodeId } from "../../scheduler/model/ids.ts";
-import type { JobSummary } from "../../scheduler/model/job/job.ts";
+import type { Command } from "../../model/command.ts";
+import { FORMAT, WHY_OUTDATED } from "../../model/format.ts";
+import { jobId, nodeId } from "../../model/ids.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { canonicalState } from "../../scheduler/state/digest.ts";
 import { ReplicatedState, storedJob } from "./replicated-state.ts";

@@ -1,9 +1,9 @@
-import type { ApplyResult } from "../../scheduler/model/command.ts";
-import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { isTerminal, type JobSummary, type SpecSummary } from "../../scheduler/model/job/job.ts";
-import { inShort } from "../../scheduler/model/job/removal.ts";
-import type { MeshEvent } from "../../scheduler/model/events/mesh-event.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import { FORMAT, WHY_OUTDATED } from "../../model/format.ts";
+import type { JobId } from "../../model/ids.ts";
+import { isTerminal, type JobSummary, type SpecSummary } from "../../model/job/job.ts";
+import { inShort } from "../../model/job/removal.ts";
+import type { MeshEvent } from "../../model/events/mesh-event.ts";
 import { apply } from "../../scheduler/state/apply.ts";
 import { EventWatch } from "../../scheduler/state/events/event-watch.ts";
 import { formatOf } from "../../scheduler/state/format.ts";

@@ -1,6 +1,6 @@
-import type { Proposal } from "../../scheduler/model/admitted.ts";
-import type { ApplyResult, Command } from "../../scheduler/model/command.ts";
-import type { JobRecord, JobSummary } from "../../scheduler/model/job/job.ts";
+import type { Proposal } from "../../model/admitted.ts";
+import type { ApplyResult, Command } from "../../model/command.ts";
+import type { JobRecord, JobSummary } from "../../model/job/job.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { MemberChange, MemberProgress, Members } from "../voters/members.ts";
 

@@ -1,4 +1,4 @@
-import { isOfPool } from "../../scheduler/model/job/volume.ts";
+import { isOfPool } from "../../model/job/volume.ts";
 import { runAs } from "../executor/run-as.ts";
 import type { Tool } from "./tool.ts";
 

@@ -1,4 +1,4 @@
-import { FIRST_PART_FOLDER } from "../../scheduler/model/job/volume.ts";
+import { FIRST_PART_FOLDER } from "../../model/job/volume.ts";
 import { SEQUENTIAL_KIB } from "./sftp/read-ahead.ts";
 import type { Tool } from "./tool.ts";
 

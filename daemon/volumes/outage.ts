@@ -1,4 +1,4 @@
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../model/job/volume.ts";
 
 type Address = Pick<Volume, "source" | "path" | "endpoint">;
 

@@ -1,7 +1,7 @@
 import * as http from "node:http";
 import * as https from "node:https";
 import { connect } from "node:net";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import { smbServerOf } from "./smb.ts";
 
 const CONNECT_MS_MAX = 10_000;

@@ -1,5 +1,5 @@
 import type { SystemPackage } from "../../runtime/system-packages.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../model/job/volume.ts";
 
 /** A program of the node that mounts volumes of one kind. */
 export interface Tool {

@@ -3,10 +3,10 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync } from
 import { dirname, join } from "node:path";
 import { errorMessage } from "../../runtime/errors.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import type { PartVolumes, VolumeMounts } from "../agent/part/hooks/volumes.ts";
 import { readyUnless, type Readiness } from "../agent/part/hooks/hook.ts";
-import { FIRST_PART_FOLDER, isOfPool } from "../../scheduler/model/job/volume.ts";
+import { FIRST_PART_FOLDER, isOfPool } from "../../model/job/volume.ts";
 import { setDeadlineIfOpen, type Executor, type PartHandle } from "../executor/executor.ts";
 import { runAs } from "../executor/run-as.ts";
 import { mayEnter } from "../executor/may-enter.ts";

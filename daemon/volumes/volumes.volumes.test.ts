@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import type { Volume } from "../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../model/job/volume.ts";
 import type { PartVolumes } from "../agent/part/hooks/volumes.ts";
 import { ProcessExecutor } from "../executor/process-executor.ts";
 import { mountsBelow } from "./mount-point.ts";

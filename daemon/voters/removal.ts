@@ -1,5 +1,5 @@
-import type { NodeRecord } from "../../scheduler/model/node/node.ts";
-import { NO_WITNESSES, standing } from "../../scheduler/model/node/witnesses.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
+import { NO_WITNESSES, standing } from "../../model/node/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import { faultOfChange, describeQuorumFault } from "./quorum.ts";
 import type { Members } from "./members.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { VoteWish } from "../../scheduler/model/node/node.ts";
+import type { VoteWish } from "../../model/node/node.ts";
 import { quorumFault } from "./quorum.ts";
 import { TestMembers } from "./voters.fixture.ts";
 import type { TestNode } from "./voters.fixture.ts";

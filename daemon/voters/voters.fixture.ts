@@ -1,12 +1,12 @@
-import { nodeId } from "../../scheduler/model/ids.ts";
-import type { VotersMax } from "../../scheduler/model/command.ts";
-import type { VoteWish } from "../../scheduler/model/node/node.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { VotersMax } from "../../model/command.ts";
+import type { VoteWish } from "../../model/node/node.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { MemberChange, Members, MemberProgress } from "./members.ts";
 import { nextStep } from "./next-step.ts";
 import type { VotersAtHand, VoterStep } from "./next-step.ts";
 import { wantedVoters } from "./wanted-voters.ts";
-import { FORMAT } from "../../scheduler/model/format.ts";
+import { FORMAT } from "../../model/format.ts";
 
 const REPLACE_AFTER_MS = 60_000;
 

@@ -1,5 +1,5 @@
-import { supports } from "../../scheduler/model/format.ts";
-import { isUnreachable, type NodeRecord, type VoteWish } from "../../scheduler/model/node/node.ts";
+import { supports } from "../../model/format.ts";
+import { isUnreachable, type NodeRecord, type VoteWish } from "../../model/node/node.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 import type { Members } from "./members.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeId, type NodeId } from "../../scheduler/model/ids.ts";
+import { nodeId, type NodeId } from "../../model/ids.ts";
 import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
 import { wantedWitnesses } from "./wanted-witnesses.ts";

@@ -1,7 +1,7 @@
-import { supports } from "../../scheduler/model/format.ts";
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import { isUnreachable, type NodeRecord } from "../../scheduler/model/node/node.ts";
-import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
+import { supports } from "../../model/format.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { isUnreachable, type NodeRecord } from "../../model/node/node.ts";
+import { WITNESSES_MAX } from "../../model/node/witnesses.ts";
 import type { StateView } from "../../scheduler/state/state-view.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../../scheduler/model/ids.ts";
-import type { VoteWish } from "../../scheduler/model/node/node.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { VoteWish } from "../../model/node/node.ts";
 import type { Members } from "./members.ts";
 import { TestMembers } from "./voters.fixture.ts";
 import type { TestNode } from "./voters.fixture.ts";

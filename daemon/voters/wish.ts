@@ -1,5 +1,5 @@
-import type { NodeId } from "../../scheduler/model/ids.ts";
-import type { NodeRecord, VoteWish } from "../../scheduler/model/node/node.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { NodeRecord, VoteWish } from "../../model/node/node.ts";
 import { answers } from "./members.ts";
 import { nameOf } from "./next-step.ts";
 import type { VotersAtHand } from "./next-step.ts";

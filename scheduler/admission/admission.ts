@@ -1,22 +1,27 @@
 import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../jobfile/sweep/sweep-file.ts";
-import type { Admitted } from "../model/admitted.ts";
-import { defined } from "../model/defined.ts";
-import type { Fault } from "../model/fault.ts";
-import { supports } from "../model/format.ts";
-import { updatedSpec, type JobUpdate } from "../model/job/job-change.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import type { Sweep, SweepRules } from "../model/job/sweep.ts";
-import { lookUpDefaults, withLongestTime } from "../model/pool/pool-rules.ts";
-import { withSealed } from "../model/secrets/secret.ts";
-import { confine, confinementOf, findSubmitterRights, type Confinement } from "../model/users/confinement.ts";
-import { isConfined, type Principal } from "../model/users/principal.ts";
+import type { Admitted } from "../../model/admitted.ts";
+import { defined } from "../../model/defined.ts";
+import type { Fault } from "../../model/fault.ts";
+import { supports } from "../../model/format.ts";
+import { updatedSpec, type JobUpdate } from "../../model/job/job-change.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import type { Sweep, SweepRules } from "../../model/job/sweep.ts";
+import { lookUpDefaults, withLongestTime } from "../../model/pool/pool-rules.ts";
+import { withSealed } from "../../model/secrets/secret.ts";
+import {
+  confine,
+  confinementOf,
+  findSubmitterRights,
+  type Confinement,
+} from "../../model/users/confinement.ts";
+import { isConfined, type Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
 import { CAPACITY_RULES, missingSecrets, RIGHTS, RULES, type Review } from "./rules.ts";
-import { withUploadedData } from "../model/data/project-data.ts";
-import { hasOwnFiles, type ExportTarget } from "../model/job/export.ts";
-import { remainsOf } from "../model/job/removal.ts";
+import { withUploadedData } from "../../model/data/project-data.ts";
+import { hasOwnFiles, type ExportTarget } from "../../model/job/export.ts";
+import { remainsOf } from "../../model/job/removal.ts";
 import { exporterFaults, identityFaults } from "../state/files/exports.ts";
 import { blameDefault } from "../explain/pool-defaults.ts";
 

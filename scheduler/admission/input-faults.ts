@@ -1,9 +1,9 @@
-import type { Fault } from "../model/fault.ts";
-import type { JobId } from "../model/ids.ts";
-import { countIndexes } from "../model/index-set.ts";
-import type { ArrayShape, JobSpec } from "../model/job/job.ts";
-import type { Sweep } from "../model/job/sweep.ts";
-import { bestTrial } from "../model/job/trial-ranking.ts";
+import type { Fault } from "../../model/fault.ts";
+import type { JobId } from "../../model/ids.ts";
+import { countIndexes } from "../../model/index-set.ts";
+import type { ArrayShape, JobSpec } from "../../model/job/job.ts";
+import type { Sweep } from "../../model/job/sweep.ts";
+import { bestTrial } from "../../model/job/trial-ranking.ts";
 import type { StateView } from "../state/state-view.ts";
 import { isOver } from "../state/sweep-outcome.ts";
 

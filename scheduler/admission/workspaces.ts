@@ -1,8 +1,8 @@
 import { workspaceInSweep } from "../jobfile/sweep/sweep-file.ts";
-import { poolId, type JobId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { secretsIn } from "../model/secrets/secret.ts";
-import { seenBy, type Principal } from "../model/users/principal.ts";
+import { poolId, type JobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { secretsIn } from "../../model/secrets/secret.ts";
+import { seenBy, type Principal } from "../../model/users/principal.ts";
 import type { StateView } from "../state/state-view.ts";
 import { Visibility } from "../state/visibility.ts";
 

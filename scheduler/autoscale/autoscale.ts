@@ -1,14 +1,14 @@
-import { defined } from "../model/defined.ts";
-import type { DrainNodes } from "../model/node/drain-command.ts";
-import type { AskMachine, GiveUpMachine, NoteMachine } from "../model/pool/cloud-command.ts";
+import { defined } from "../../model/defined.ts";
+import type { DrainNodes } from "../../model/node/drain-command.ts";
+import type { AskMachine, GiveUpMachine, NoteMachine } from "../../model/pool/cloud-command.ts";
 import {
   EVACUATION_MS_MAX,
   JOIN_MS_MAX,
   PROBATION_MS,
   takesPlace,
   type Machine,
-} from "../model/pool/machine.ts";
-import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
+} from "../../model/pool/machine.ts";
+import { backOffUntil, type PoolPlan } from "../../model/pool/pool-plan.ts";
 import { silenceEndsAt } from "../state/artifacts/gate.ts";
 import { decideFates, type Decision } from "./fate.ts";
 import { isInShortage } from "./shortage.ts";

@@ -1,5 +1,5 @@
-import { defined, given } from "../model/defined.ts";
-import { alternativesOf } from "../model/job/alternatives.ts";
+import { defined, given } from "../../model/defined.ts";
+import { alternativesOf } from "../../model/job/alternatives.ts";
 import {
   findPlan,
   isReserved,
@@ -7,11 +7,11 @@ import {
   recentTrouble,
   type Choice,
   type ChosenPlan,
-} from "../model/pool/choice.ts";
-import type { Machine } from "../model/pool/machine.ts";
-import { backOffUntil, type PoolPlan } from "../model/pool/pool-plan.ts";
-import { nodeId, type JobId, type NodeId, type PoolId } from "../model/ids.ts";
-import { activeAttempt, type JobRecord, type JobSpec } from "../model/job/job.ts";
+} from "../../model/pool/choice.ts";
+import type { Machine } from "../../model/pool/machine.ts";
+import { backOffUntil, type PoolPlan } from "../../model/pool/pool-plan.ts";
+import { nodeId, type JobId, type NodeId, type PoolId } from "../../model/ids.ts";
+import { activeAttempt, type JobRecord, type JobSpec } from "../../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { countNodes, findPlacement } from "../placement/gang.ts";
@@ -27,7 +27,7 @@ import { nextAttempt } from "../state/numbering.ts";
 import { accessIn } from "../state/reservation.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import { listHeldNodes, type HeldNodes } from "../state/held-nodes.ts";
-import { mayFitNewMachine } from "../model/job/disk-shortage.ts";
+import { mayFitNewMachine } from "../../model/job/disk-shortage.ts";
 
 /** What the waiting jobs would start on. */
 export interface Demand {

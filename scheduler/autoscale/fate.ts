@@ -1,9 +1,9 @@
-import { supports } from "../model/format.ts";
-import type { JobId, NodeId } from "../model/ids.ts";
-import { isReady } from "../model/node/node.ts";
-import type { GiveUpMachine } from "../model/pool/cloud-command.ts";
-import { EVACUATION_MS_MAX, JOIN_MS_MAX, type Machine } from "../model/pool/machine.ts";
-import type { PoolPlan } from "../model/pool/pool-plan.ts";
+import { supports } from "../../model/format.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { isReady } from "../../model/node/node.ts";
+import type { GiveUpMachine } from "../../model/pool/cloud-command.ts";
+import { EVACUATION_MS_MAX, JOIN_MS_MAX, type Machine } from "../../model/pool/machine.ts";
+import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import { decideDeletion } from "../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import { findDeadEngine } from "../state/cloud/engine-outage.ts";

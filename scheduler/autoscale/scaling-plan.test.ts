@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
-import type { ScalingPlan } from "../model/pool/scaling-plan.ts";
-import { jobId, nodeId, poolId, type JobId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import type { ScalingPlan } from "../../model/pool/scaling-plan.ts";
+import { jobId, nodeId, poolId, type JobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { newJob, submissionOf } from "../state/new-job.ts";
 import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 import { autoscale } from "./autoscale.ts";

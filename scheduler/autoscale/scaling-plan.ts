@@ -1,7 +1,7 @@
-import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../model/pool/scaling-plan.ts";
-import type { PoolPlan } from "../model/pool/pool-plan.ts";
-import type { JobId, PoolId } from "../model/ids.ts";
-import type { JobRecord } from "../model/job/job.ts";
+import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../../model/pool/scaling-plan.ts";
+import type { PoolPlan } from "../../model/pool/pool-plan.ts";
+import type { JobId, PoolId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import { overlay, type PlanView } from "../state/planning/what-if.ts";
 import { autoscale } from "./autoscale.ts";

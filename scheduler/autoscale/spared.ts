@@ -1,12 +1,12 @@
-import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
-import { isTerminal } from "../model/job/job.ts";
+import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
+import { isTerminal } from "../../model/job/job.ts";
 import { durability, DURABILITY } from "../state/artifacts/placement.ts";
 import { located } from "../state/artifacts/holders.ts";
 import { hasCheckpointToExport, listExporters } from "../state/files/exports.ts";
 import { neededInputs, resultParts } from "../state/files/results.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 import type { StateView } from "../state/state-view.ts";
-import { findExportTarget, isExportStopped } from "../model/job/export.ts";
+import { findExportTarget, isExportStopped } from "../../model/job/export.ts";
 
 /**
  * The nodes that scale-down must spare, each with a job that needs it: the most durable holder of each input and of

@@ -1,9 +1,9 @@
-import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
-import type { Finding } from "../model/node/finding.ts";
-import { machinePrice, planFor } from "../model/pool/choice.ts";
-import type { Machine } from "../model/pool/machine.ts";
-import type { PoolPlan } from "../model/pool/pool-plan.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
+import type { Finding } from "../../model/node/finding.ts";
+import { machinePrice, planFor } from "../../model/pool/choice.ts";
+import type { Machine } from "../../model/pool/machine.ts";
+import type { PoolPlan } from "../../model/pool/pool-plan.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import { decideDeletion, hasUnreadableOn, mayHaveUnknownFiles } from "../state/artifacts/gate.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import { findDeadEngine } from "../state/cloud/engine-outage.ts";

@@ -1,4 +1,4 @@
-import type { Outage } from "../model/job/job.ts";
+import type { Outage } from "../../model/job/job.ts";
 
 /** What a job waits for that meets an outage. */
 export const AWAITED: Readonly<Record<Outage, string>> = {

@@ -1,5 +1,5 @@
-import type { Code, JobSummary } from "../model/job/job.ts";
-import { CACHE_MS } from "../model/job/retention.ts";
+import type { Code, JobSummary } from "../../model/job/job.ts";
+import { CACHE_MS } from "../../model/job/retention.ts";
 import { CatalogueLookup } from "../state/artifacts/lookup.ts";
 import type { StateView } from "../state/state-view.ts";
 

@@ -1,9 +1,9 @@
-import { preferredWay, specBy } from "../model/job/alternatives.ts";
-import { WHOLE_GPU } from "../model/job/gpu-part.ts";
-import { poolId, type JobId, type PoolId } from "../model/ids.ts";
-import { priorityPoints, PRIORITY_POINTS_MAX, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { pointsToPass, queuePositionOf } from "../model/queueing/queue-position.ts";
-import { memoryHeldBy, type NodeRecord } from "../model/node/node.ts";
+import { preferredWay, specBy } from "../../model/job/alternatives.ts";
+import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import { poolId, type JobId, type PoolId } from "../../model/ids.ts";
+import { priorityPoints, PRIORITY_POINTS_MAX, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { pointsToPass, queuePositionOf } from "../../model/queueing/queue-position.ts";
+import { memoryHeldBy, type NodeRecord } from "../../model/node/node.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { shape as shapeFilter } from "../placement/filters/shape.ts";
 import { isEnoughFor, isLargeEnough, memoryRequestedBy, type Allocation } from "../state/capacity.ts";

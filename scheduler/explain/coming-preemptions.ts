@@ -1,9 +1,9 @@
-import type { JobId, NodeId } from "../model/ids.ts";
-import { stopsOnlyAtMark } from "../model/job/declared-saves.ts";
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
-import type { FairRule } from "../model/job/preemption.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { stopsOnlyAtMark } from "../../model/job/declared-saves.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import type { FairRule } from "../../model/job/preemption.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
+import { gpusRequestedBy } from "../../model/queueing/quota.ts";
 import { Draft } from "../placement/draft.ts";
 import { isInFairPool, type Planning } from "../preempt/planning.ts";
 import { JobReservations } from "../preempt/job-reservations.ts";

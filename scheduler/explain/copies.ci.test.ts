@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { logsKey } from "../model/copies.ts";
-import { nodeId, type JobId, type NodeId } from "../model/ids.ts";
-import { resultsKey } from "../model/job/results.ts";
-import { RETENTION_MS } from "../model/job/retention.ts";
+import { logsKey } from "../../model/copies.ts";
+import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
+import { resultsKey } from "../../model/job/results.ts";
+import { RETENTION_MS } from "../../model/job/retention.ts";
 import { indexExpected } from "../state/artifacts/audit.ts";
 import { keepsContent } from "../state/artifacts/plan.fixture.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { JobSpec } from "../model/job/job.ts";
-import { RETENTION_MS } from "../model/job/retention.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { RETENTION_MS } from "../../model/job/retention.ts";
 import { catalogue } from "../state/artifacts/catalogue.ts";
 import { describeExpiredUpload } from "../state/artifacts/retention.ts";
 import { saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";

@@ -1,8 +1,8 @@
-import type { Fault } from "../model/fault.ts";
-import type { JobData, JobSpec } from "../model/job/job.ts";
+import type { Fault } from "../../model/fault.ts";
+import type { JobData, JobSpec } from "../../model/job/job.ts";
 import type { StateView } from "../state/state-view.ts";
-import { covers, isInProject } from "../model/data/project-data.ts";
-import { shellWord } from "../model/text/shell-word.ts";
+import { covers, isInProject } from "../../model/data/project-data.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 
 /** A fault for each data set of the job that its workspace cannot read. */
 export function missingDataSets(

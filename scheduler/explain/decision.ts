@@ -1,8 +1,8 @@
-import { choiceOf } from "../model/job/alternatives.ts";
-import type { Command, PlannedPart } from "../model/command.ts";
-import type { ScalingPlan } from "../model/pool/scaling-plan.ts";
-import type { JobId, NodeId, PoolId } from "../model/ids.ts";
-import type { JobRecord, JobSpec } from "../model/job/job.ts";
+import { choiceOf } from "../../model/job/alternatives.ts";
+import type { Command, PlannedPart } from "../../model/command.ts";
+import type { ScalingPlan } from "../../model/pool/scaling-plan.ts";
+import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
+import type { JobRecord, JobSpec } from "../../model/job/job.ts";
 import { findWaits } from "../state/dependencies.ts";
 import { newJob, submissionOf } from "../state/new-job.ts";
 import type { StateView } from "../state/state-view.ts";

@@ -1,6 +1,6 @@
-import { gpuPartOf, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import { describeMemory } from "../model/node/inventory.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { gpuPartOf, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import { describeMemory } from "../../model/node/inventory.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { memoryRequestedBy } from "../state/capacity.ts";
 import { describeRequestedKind } from "../state/nodes/node-kind.ts";
 

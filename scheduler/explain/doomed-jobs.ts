@@ -1,10 +1,10 @@
-import { given } from "../model/defined.ts";
-import type { JobId } from "../model/ids.ts";
-import { contains, indexesOf } from "../model/index-set.ts";
-import { listOwnDependencies, memberId } from "../model/job/job-array.ts";
-import type { Wait } from "../model/job/job.ts";
-import { NEW_JOB } from "../model/job/rerun-line.ts";
-import { shellWord } from "../model/text/shell-word.ts";
+import { given } from "../../model/defined.ts";
+import type { JobId } from "../../model/ids.ts";
+import { contains, indexesOf } from "../../model/index-set.ts";
+import { listOwnDependencies, memberId } from "../../model/job/job-array.ts";
+import type { Wait } from "../../model/job/job.ts";
+import { NEW_JOB } from "../../model/job/rerun-line.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import type { StateView } from "../state/state-view.ts";
 import { endOf } from "../state/dependencies.ts";
 

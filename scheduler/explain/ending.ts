@@ -1,4 +1,4 @@
-import { isLive, type JobSummary } from "../model/job/job.ts";
+import { isLive, type JobSummary } from "../../model/job/job.ts";
 import { isGone } from "../state/finish.ts";
 
 interface Ending {

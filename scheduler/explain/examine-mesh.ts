@@ -1,7 +1,7 @@
-import { whyNotSharing } from "../model/job/volume.ts";
-import type { Finding } from "../model/node/finding.ts";
-import type { VolumeSupport } from "../model/node/node.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import { whyNotSharing } from "../../model/job/volume.ts";
+import type { Finding } from "../../model/node/finding.ts";
+import type { VolumeSupport } from "../../model/node/node.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import { count } from "./demand.ts";
 import { nextStep, type NodeStatus } from "./node-next-step.ts";
 

@@ -1,5 +1,5 @@
-import { defined } from "../model/defined.ts";
-import type { JobId } from "../model/ids.ts";
+import { defined } from "../../model/defined.ts";
+import type { JobId } from "../../model/ids.ts";
 import {
   bucketUrl,
   describeExportFailure,
@@ -8,11 +8,11 @@ import {
   hasOwnFiles,
   isExportStopped,
   type JobExport,
-} from "../model/job/export.ts";
-import { isTerminal, type JobSpec, type JobSummary } from "../model/job/job.ts";
+} from "../../model/job/export.ts";
+import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
 import { exportFolder } from "../state/files/exports.ts";
 import type { StateView } from "../state/state-view.ts";
-import { lookUpDefaults } from "../model/pool/pool-rules.ts";
+import { lookUpDefaults } from "../../model/pool/pool-rules.ts";
 
 /** As `ExportStatus` in exports.proto describes it; undefined for a job without an export. */
 export function describeExport(view: StateView, job: JobSummary) {

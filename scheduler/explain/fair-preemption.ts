@@ -1,10 +1,10 @@
-import type { JobRecord } from "../model/job/job.ts";
-import { RULE_NAMES, type FairRule } from "../model/job/preemption.ts";
-import { hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
-import { fairPreemptionOf, MIN_RUN_SECONDS_DEFAULT, poolRules } from "../model/pool/pool-rules.ts";
-import { ownerOf } from "../model/queueing/need.ts";
-import { formatInstant } from "../model/text/instant.ts";
-import { span } from "../model/text/span.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { RULE_NAMES, type FairRule } from "../../model/job/preemption.ts";
+import { hasShortLimit, SHORT_MS_MAX } from "../../model/job/short-job.ts";
+import { fairPreemptionOf, MIN_RUN_SECONDS_DEFAULT, poolRules } from "../../model/pool/pool-rules.ts";
+import { ownerOf } from "../../model/queueing/need.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { span } from "../../model/text/span.ts";
 import { ATTEMPT_MS_MIN, hasOutrun } from "../preempt/long-runners.ts";
 import type { Victim } from "../preempt/pending-releases.ts";
 import { holdingOf, Shares } from "../preempt/shares.ts";
@@ -22,7 +22,7 @@ import {
   type ComingPreemption,
 } from "./coming-preemptions.ts";
 import { explainSparedJobs, findObstacles, whyNotOutranked } from "./spared-jobs.ts";
-import { preemptionBackoffUntil } from "../model/job/vain-preemptions.ts";
+import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
 
 const REASONS_NAMED_MAX = 3;
 const VICTIMS_NAMED_MAX = 3;

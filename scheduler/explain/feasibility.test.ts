@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { describeFault, type Fault } from "../model/fault.ts";
-import { jobId, poolId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { describeFault, type Fault } from "../../model/fault.ts";
+import { jobId, poolId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { testSpec, TestCluster } from "../state/testing/cluster.fixture.ts";

@@ -1,9 +1,9 @@
-import type { Fault } from "../model/fault.ts";
-import { supports } from "../model/format.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
-import { findS3Setting } from "../model/job/volume.ts";
-import { listStorage } from "../model/secrets/secret.ts";
+import type { Fault } from "../../model/fault.ts";
+import { supports } from "../../model/format.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { PROPERTY_ROWS } from "../../model/job/job-properties.ts";
+import { findS3Setting } from "../../model/job/volume.ts";
+import { listStorage } from "../../model/secrets/secret.ts";
 import type { StateView } from "../state/state-view.ts";
 
 /** A fault for each field of the job that older daemons would ignore, while the mesh has such daemons. */

@@ -1,4 +1,4 @@
-import type { JobRecord } from "../model/job/job.ts";
+import type { JobRecord } from "../../model/job/job.ts";
 import type { Filter } from "../placement/filter.ts";
 import { describeUse, shape } from "../placement/filters/shape.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";

@@ -1,5 +1,5 @@
-import type { Fault } from "../model/fault.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import type { Fault } from "../../model/fault.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 
 /** The default of its pool from which the job has the value at the fault's path; undefined for a value of its own. */
 export function findDefaultAt({ fromPool = {} }: JobSpec, { path }: Fault): string | undefined {

@@ -1,5 +1,5 @@
-import type { JobSummary } from "../model/job/job.ts";
-import { findRequeuingPreemption, isPreemption } from "../model/job/preemption.ts";
+import type { JobSummary } from "../../model/job/job.ts";
+import { findRequeuingPreemption, isPreemption } from "../../model/job/preemption.ts";
 
 /** Tells the user of a job that has not ended of its preemptions; empty for none. */
 export function describePreempted(job: JobSummary): string {

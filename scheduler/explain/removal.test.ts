@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { jobId, type JobId } from "../model/ids.ts";
+import { jobId, type JobId } from "../../model/ids.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { nodesOf, removableJobs } from "./removal.ts";
 

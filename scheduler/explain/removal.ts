@@ -1,7 +1,7 @@
-import { indexesOf } from "../model/index-set.ts";
-import type { JobId } from "../model/ids.ts";
-import { memberId, type JobArray } from "../model/job/job-array.ts";
-import type { JobSummary } from "../model/job/job.ts";
+import { indexesOf } from "../../model/index-set.ts";
+import type { JobId } from "../../model/ids.ts";
+import { memberId, type JobArray } from "../../model/job/job-array.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import { whyNeeded, whyNotRemovable } from "../state/apply/job-removal.ts";
 import { nodesWithLogs } from "../state/artifacts/catalogue.ts";
 import { namedNodes } from "../state/artifacts/holders.ts";

@@ -1,5 +1,5 @@
-import { holderKey, holdersOf, type Holder, type Spent } from "../model/queueing/account.ts";
-import { WHOLE_GPU } from "../model/job/gpu-part.ts";
+import { holderKey, holdersOf, type Holder, type Spent } from "../../model/queueing/account.ts";
+import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { lagBy, spentBy } from "../state/fair-share.ts";
 import type { StateView } from "../state/state-view.ts";
 

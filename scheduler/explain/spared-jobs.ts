@@ -1,7 +1,7 @@
-import { supports } from "../model/format.ts";
-import { priorityPoints, type JobRecord } from "../model/job/job.ts";
-import type { PreemptionRule } from "../model/job/preemption.ts";
-import { hasShortLimit } from "../model/job/short-job.ts";
+import { supports } from "../../model/format.ts";
+import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
+import type { PreemptionRule } from "../../model/job/preemption.ts";
+import { hasShortLimit } from "../../model/job/short-job.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { PreemptionCandidates } from "../preempt/candidates.ts";
 import { holdsFew, isShort, leavesFewIdle } from "../preempt/idle-gpus.ts";
@@ -16,7 +16,7 @@ import { isPreemptible, isPreemptibleBy } from "../state/preemption.ts";
 import { backfillsFor, whyNeverPreempted, whyProtected } from "../state/protection.ts";
 import { letsSmallerGo } from "../state/queue-order.ts";
 import { whyNoReturn } from "../preempt/returns.ts";
-import { hasMissedStart } from "../model/job/vain-preemptions.ts";
+import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
 
 interface Search {
   /** The waiting job. */

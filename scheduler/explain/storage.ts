@@ -1,6 +1,6 @@
-import { nodeId, type NodeId } from "../model/ids.ts";
-import type { Finding } from "../model/node/finding.ts";
-import { EVACUATION_MS_MAX } from "../model/pool/machine.ts";
+import { nodeId, type NodeId } from "../../model/ids.ts";
+import type { Finding } from "../../model/node/finding.ts";
+import { EVACUATION_MS_MAX } from "../../model/pool/machine.ts";
 import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
 import { isWorthKeeping } from "../state/artifacts/gate.ts";
 import { canHold, isPermanent, isServing } from "../state/artifacts/placement.ts";

@@ -1,22 +1,28 @@
-import { dayOf } from "../model/job/day-sums.ts";
-import { listChoices, machinePrice, planFor, recentTrouble, type ChosenPlan } from "../model/pool/choice.ts";
-import type { Machine } from "../model/pool/machine.ts";
+import { dayOf } from "../../model/job/day-sums.ts";
+import {
+  listChoices,
+  machinePrice,
+  planFor,
+  recentTrouble,
+  type ChosenPlan,
+} from "../../model/pool/choice.ts";
+import type { Machine } from "../../model/pool/machine.ts";
 import {
   describeFailures,
   describeLack,
   describeListFailure,
   usualJoinMs,
   type PoolPlan,
-} from "../model/pool/pool-plan.ts";
-import type { PoolId } from "../model/ids.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { formatInstant } from "../model/text/instant.ts";
+} from "../../model/pool/pool-plan.ts";
+import type { PoolId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import { waitsForSpotUntil } from "../placement/spot-fallback.ts";
 import { isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
 import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
 import type { StateView } from "../state/state-view.ts";
 import { count } from "./demand.ts";
-import { mayFitNewMachine } from "../model/job/disk-shortage.ts";
+import { mayFitNewMachine } from "../../model/job/disk-shortage.ts";
 
 /** Says when the job falls back to dedicated machines, and how its pool is scaling up. Each clause follows a `; `. */
 export function describeSupply(view: StateView, job: JobRecord, now: number): string {

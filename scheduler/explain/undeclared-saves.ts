@@ -1,6 +1,6 @@
-import { isOnSharedStorage } from "../model/job/declared-saves.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
+import { isOnSharedStorage } from "../../model/job/declared-saves.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { whyNotRestarted } from "../state/protection.ts";
 import type { StateView } from "../state/state-view.ts";
 

@@ -1,4 +1,4 @@
-import type { JobId, NodeId } from "../model/ids.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
 import { listUnreported, mayLackCheckpoint } from "../state/artifacts/awaited-reports.ts";
 import { findTarget } from "../state/change-target.ts";
 import type { StateView } from "../state/state-view.ts";

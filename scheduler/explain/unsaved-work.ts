@@ -1,8 +1,8 @@
-import type { JobId } from "../model/ids.ts";
-import { lastDeclaredAt, takesSnapshots } from "../model/job/declared-saves.ts";
-import { isLive, type JobSummary } from "../model/job/job.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { span } from "../model/text/span.ts";
+import type { JobId } from "../../model/ids.ts";
+import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
+import { isLive, type JobSummary } from "../../model/job/job.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
+import { span } from "../../model/text/span.ts";
 import type { StateView } from "../state/state-view.ts";
 import type { Visibility } from "../state/visibility.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobId } from "../model/ids.ts";
+import type { JobId } from "../../model/ids.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { usageBy } from "./usage.ts";
 

@@ -1,13 +1,13 @@
-import { poolId } from "../model/ids.ts";
-import { dayOf, sumOf, type JobSum } from "../model/job/day-sums.ts";
-import { sumGoodput } from "../model/metrics/goodput.ts";
-import type { JobSummary } from "../model/job/job.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import { poolId } from "../../model/ids.ts";
+import { dayOf, sumOf, type JobSum } from "../../model/job/day-sums.ts";
+import { sumGoodput } from "../../model/metrics/goodput.ts";
+import type { JobSummary } from "../../model/job/job.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
 import { spentInAttempt } from "../state/fair-share.ts";
 import { goodputUntil } from "../state/goodput.ts";
 import type { StateView } from "../state/state-view.ts";
-import { sumGpuTimes, type GpuTime } from "../model/job/gpu-time.ts";
+import { sumGpuTimes, type GpuTime } from "../../model/job/gpu-time.ts";
 
 /** By what use can be added up. The days, weeks and months are those of UTC; a week begins on Monday. */
 export const USAGE_WORDS = ["user", "workspace", "pool", "name", "day", "week", "month"] as const;

@@ -1,4 +1,4 @@
-import type { NodeId } from "../model/ids.ts";
+import type { NodeId } from "../../model/ids.ts";
 
 /** Why a job does not run. `summary` is one line for users; the other fields hold the same facts as data. */
 export type WaitReason =

@@ -1,8 +1,8 @@
 import { describeAwaitedReports } from "./unreported-nodes.ts";
-import { alternativesOf } from "../model/job/alternatives.ts";
-import { DEFAULT_POOL, type JobId, type NodeId } from "../model/ids.ts";
-import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import { alternativesOf } from "../../model/job/alternatives.ts";
+import { DEFAULT_POOL, type JobId, type NodeId } from "../../model/ids.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import type {
   Attempt,
   Dependency,
@@ -11,10 +11,10 @@ import type {
   JobState,
   ReservedPart,
   PartProgress,
-} from "../model/job/job.ts";
-import { describeNeed } from "../model/job/link.ts";
-import { REPORT_HOLD, RESTORE_HOLD, type JobHold } from "../model/job/job-change.ts";
-import { runsUntil, startsBefore } from "../model/job/time-limits.ts";
+} from "../../model/job/job.ts";
+import { describeNeed } from "../../model/job/link.ts";
+import { REPORT_HOLD, RESTORE_HOLD, type JobHold } from "../../model/job/job-change.ts";
+import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
 import {
   describeHolder,
   gpusRequestedBy,
@@ -22,8 +22,8 @@ import {
   quotaKey,
   quotasOf,
   type Quota,
-} from "../model/queueing/quota.ts";
-import { standsSince } from "../model/queueing/queue-position.ts";
+} from "../../model/queueing/quota.ts";
+import { standsSince } from "../../model/queueing/queue-position.ts";
 import { Draft } from "../placement/draft.ts";
 import type { Filter } from "../placement/filter.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
@@ -44,7 +44,7 @@ import { describeSupply } from "./supply.ts";
 import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
 import { pauseStatus } from "../state/pause-status.ts";
-import { preemptionBackoffUntil } from "../model/job/vain-preemptions.ts";
+import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */
 export const NODES_LISTED_MAX = 20;

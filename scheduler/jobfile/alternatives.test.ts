@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { describeFault } from "../../model/fault.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { parseJobDocument } from "./parse-job-file.ts";
 import { toJobSpec } from "./to-job-spec.ts";
 

@@ -1,5 +1,5 @@
-import { describeCommand } from "../model/job/describe-command.ts";
-import type { DefaultsLookup, JobDefaults } from "../model/pool/pool-rules.ts";
+import { describeCommand } from "../../model/job/describe-command.ts";
+import type { DefaultsLookup, JobDefaults } from "../../model/pool/pool-rules.ts";
 import { notSupportedYet } from "./batch-ai/not-supported.ts";
 import { faultsOfRules } from "./job-rules.ts";
 import { normalise } from "./normalise.ts";
@@ -8,7 +8,7 @@ import type { NativeProperties } from "./schema/job-file-schema.ts";
 import { expandShorthands } from "./shorthands.ts";
 import { toolkitOf } from "./to-toolkit.ts";
 import { withDefaultAccess } from "./volumes/default-access.ts";
-import { describeProperties } from "../model/text/properties.ts";
+import { describeProperties } from "../../model/text/properties.ts";
 import { isObject } from "./merge-patch.ts";
 
 const SIZE = ["wholeNodes", "gpusPerNode", "slotsPerNode", "totalGpus"];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatIndexes } from "../model/index-set.ts";
+import { formatIndexes } from "../../model/index-set.ts";
 import { parseArray } from "./array-syntax.ts";
 
 describe("parseArray", () => {

@@ -1,6 +1,6 @@
-import { indexSet } from "../model/index-set.ts";
-import { ARRAY_INDEX_MAX } from "../model/job/job-array.ts";
-import type { ArrayShape } from "../model/job/job.ts";
+import { indexSet } from "../../model/index-set.ts";
+import { ARRAY_INDEX_MAX } from "../../model/job/job-array.ts";
+import type { ArrayShape } from "../../model/job/job.ts";
 
 /** Slurm's syntax: indexes and ranges, optionally with a step, and after `%` how many run at the same time. */
 const ARRAY_PATTERN = /^\d+(?:-\d+(?::\d+)?)?(?:,\d+(?:-\d+(?::\d+)?)?)*(?:%\d+)?$/;

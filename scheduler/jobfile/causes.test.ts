@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeFault, type Fault } from "../model/fault.ts";
+import { describeFault, type Fault } from "../../model/fault.ts";
 import { parseJobFile } from "./parse-job-file.ts";
 import { parsePoolFile } from "./pool-file.ts";
 import { fileToKeep } from "./sweep/sweep-file.ts";

@@ -1,6 +1,6 @@
-import { findLauncher } from "../model/command-line/find-launcher.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import type { Toolkit } from "../model/job/toolkit.ts";
+import { findLauncher } from "../../model/command-line/find-launcher.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import type { Toolkit } from "../../model/job/toolkit.ts";
 import { launchWith } from "./command/launch-of.ts";
 import type { Entries } from "./merge-patch.ts";
 

@@ -1,7 +1,7 @@
-import type { Fault } from "../model/fault.ts";
-import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { BATCH_COMMAND } from "../model/job/no-requeue.ts";
+import type { Fault } from "../../model/fault.ts";
+import { describeCommand, OPTIONAL_DIRECTORY } from "../../model/job/describe-command.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { BATCH_COMMAND } from "../../model/job/no-requeue.ts";
 import { PROCESS_COUNTS } from "./alternatives.ts";
 
 /** These come with keys from the submitter's shell, or decide what the job is and which files it has. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { jobId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { withLinks } from "../model/job/link.ts";
+import { jobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { withLinks } from "../../model/job/link.ts";
 import { warnOfKeptCounts } from "./change-rules.ts";
 import { changeSpec } from "./change-spec.ts";
 import { parseJobFileInSteps } from "./parse-job-file.ts";

@@ -1,6 +1,6 @@
-import { jobId } from "../model/ids.ts";
-import { memberId } from "../model/job/job-array.ts";
-import { DEPENDENCY_RULES, type Dependency } from "../model/job/job.ts";
+import { jobId } from "../../model/ids.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import { DEPENDENCY_RULES, type Dependency } from "../../model/job/job.ts";
 
 /**
  * `12`, `12_7` for task 7 of array 12, or a name. The command line replaces a name by the job's number. Digits, `-` and

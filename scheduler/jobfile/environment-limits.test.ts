@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { VARIABLES_LENGTH_MAX, VARIABLES_MAX } from "../model/text/environment-limits.ts";
-import { describeFault } from "../model/fault.ts";
-import { parseJobSpec } from "../model/schemas.ts";
+import { VARIABLES_LENGTH_MAX, VARIABLES_MAX } from "../../model/text/environment-limits.ts";
+import { describeFault } from "../../model/fault.ts";
+import { parseJobSpec } from "../../model/schemas.ts";
 import { parseJobDocument } from "./parse-job-file.ts";
 import { fileToKeep, parseSweepFile } from "./sweep/sweep-file.ts";
 import { toJobSpec } from "./to-job-spec.ts";

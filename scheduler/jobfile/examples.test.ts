@@ -1,9 +1,9 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { rankCount } from "../model/job/ranks.ts";
+import { describeFault } from "../../model/fault.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { rankCount } from "../../model/job/ranks.ts";
 import { parseJobFile } from "./parse-job-file.ts";
 import { toJobSpec } from "./to-job-spec.ts";
 

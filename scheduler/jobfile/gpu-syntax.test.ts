@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
-import { areOfKind, describeGpuKind, gpuTraitsOf } from "../model/job/gpu-kind.ts";
+import { describeFault } from "../../model/fault.ts";
+import { areOfKind, describeGpuKind, gpuTraitsOf } from "../../model/job/gpu-kind.ts";
 import { parseGpus } from "./gpu-syntax.ts";
 import { parseJobDocument } from "./parse-job-file.ts";
 import { toJobSpec } from "./to-job-spec.ts";

@@ -1,4 +1,4 @@
-import type { GpuKind } from "../model/job/gpu-kind.ts";
+import type { GpuKind } from "../../model/job/gpu-kind.ts";
 
 const oneName = String.raw`[A-Za-z][-\w /]{0,63}`;
 const name = String.raw`${oneName}(?: ?\| ?${oneName}){0,7}`;

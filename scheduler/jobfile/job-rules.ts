@@ -1,7 +1,7 @@
-import { dataVariable } from "../model/data/data-set.ts";
-import { durationSeconds, isoDuration } from "../model/text/duration.ts";
-import type { Fault } from "../model/fault.ts";
-import { NAME_ALLOWED, NAME_PATTERN } from "../model/text/resource-name.ts";
+import { dataVariable } from "../../model/data/data-set.ts";
+import { durationSeconds, isoDuration } from "../../model/text/duration.ts";
+import type { Fault } from "../../model/fault.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
 import { PROCESS_COUNTS } from "./alternatives.ts";
 import { parseArray } from "./array-syntax.ts";
 import { gpuPattern, parseGpus, type RequestedGpus } from "./gpu-syntax.ts";

@@ -1,7 +1,7 @@
-import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
-import { isDetachedShell } from "../model/job/preemption.ts";
-import type { DefaultsLookup, JobDefaults } from "../model/pool/pool-rules.ts";
-import { durationSeconds } from "../model/text/duration.ts";
+import { describeCommand, OPTIONAL_DIRECTORY } from "../../model/job/describe-command.ts";
+import { isDetachedShell } from "../../model/job/preemption.ts";
+import type { DefaultsLookup, JobDefaults } from "../../model/pool/pool-rules.ts";
+import { durationSeconds } from "../../model/text/duration.ts";
 import { patched } from "./merge-patch.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import { warnOfScript } from "./script-warning.ts";

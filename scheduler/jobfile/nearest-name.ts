@@ -1,4 +1,4 @@
-import { findMisspelt } from "../model/text/spelling.ts";
+import { findMisspelt } from "../../model/text/spelling.ts";
 
 /** Names to list for an unknown one; the others are only counted. */
 const NAMES_LISTED_MAX = 20;

@@ -1,5 +1,5 @@
-import { defined } from "../model/defined.ts";
-import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type PyTorchBackend } from "../model/job/toolkit.ts";
+import { defined } from "../../model/defined.ts";
+import { FRAMEWORK_LAUNCHERS, PYTORCH_BACKENDS, type PyTorchBackend } from "../../model/job/toolkit.ts";
 import type {
   NormalisedCaffe,
   NormalisedLaunch,

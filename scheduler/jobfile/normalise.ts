@@ -1,9 +1,9 @@
-import { locatePath } from "../model/job/locate-path.ts";
-import { durationSeconds, isoDuration } from "../model/text/duration.ts";
-import { defined, given } from "../model/defined.ts";
-import { describeGpuKind } from "../model/job/gpu-kind.ts";
-import { formatInstant, parseInstant } from "../model/text/instant.ts";
-import type { NamedValue } from "../model/job/job.ts";
+import { locatePath } from "../../model/job/locate-path.ts";
+import { durationSeconds, isoDuration } from "../../model/text/duration.ts";
+import { defined, given } from "../../model/defined.ts";
+import { describeGpuKind } from "../../model/job/gpu-kind.ts";
+import { formatInstant, parseInstant } from "../../model/text/instant.ts";
+import type { NamedValue } from "../../model/job/job.ts";
 import { fullDependency } from "./dependency.ts";
 import { parseGpus, type RequestedGpus } from "./gpu-syntax.ts";
 import type { BatchAiJobFile, NativeProperties } from "./schema/job-file-schema.ts";
@@ -14,7 +14,7 @@ import { NAME_LENGTH_MAX, WALL_CLOCK_SECONDS_MAX } from "./limits.ts";
 import { volumesOf } from "./volumes/volumes.ts";
 import { NO_TIME_LIMIT } from "./schema/schema-parts.ts";
 import { TOOLKIT_NAMES, type ToolkitProperties } from "./schema/toolkit-schema.ts";
-import { trimPath } from "../model/data/project-data.ts";
+import { trimPath } from "../../model/data/project-data.ts";
 
 /** A Batch AI document in the native form. The job's name is the one beside `properties`. */
 export function nativeFormOf(file: BatchAiJobFile): NativeProperties {

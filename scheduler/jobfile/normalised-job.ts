@@ -1,7 +1,13 @@
-import type { Defined } from "../model/defined.ts";
-import type { InputDirectory, JobData, NamedValue, OutputDirectory, PRIORITIES } from "../model/job/job.ts";
-import type { ClusterFramework, FRAMEWORK_LAUNCHERS, PyTorchBackend } from "../model/job/toolkit.ts";
-import type { JobDefaults } from "../model/pool/pool-rules.ts";
+import type { Defined } from "../../model/defined.ts";
+import type {
+  InputDirectory,
+  JobData,
+  NamedValue,
+  OutputDirectory,
+  PRIORITIES,
+} from "../../model/job/job.ts";
+import type { ClusterFramework, FRAMEWORK_LAUNCHERS, PyTorchBackend } from "../../model/job/toolkit.ts";
+import type { JobDefaults } from "../../model/pool/pool-rules.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 import type { NormalisedContainer, NormalisedSecret } from "./secrets.ts";
 import type { NormalisedVolume } from "./volumes/volumes.ts";

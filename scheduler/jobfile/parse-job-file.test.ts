@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
+import { describeFault } from "../../model/fault.ts";
 import { jobFileJsonSchema } from "./schema/job-file-schema.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import { parseJobFile } from "./parse-job-file.ts";

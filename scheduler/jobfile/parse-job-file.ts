@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { DefaultsLookup } from "../model/pool/pool-rules.ts";
-import { faultOfEnvironment } from "../model/text/environment-limits.ts";
-import type { Fault } from "../model/fault.ts";
+import type { DefaultsLookup } from "../../model/pool/pool-rules.ts";
+import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
+import type { Fault } from "../../model/fault.ts";
 import { applyDefaults, describeDroppedDefaults } from "./apply-defaults.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { documentsOfAlternatives, spelledOut } from "./alternatives.ts";

@@ -1,7 +1,7 @@
 // A pipeline is several jobs of one submit that name each other in `after` and `inputsFrom`.
-import { defined } from "../model/defined.ts";
-import type { Fault } from "../model/fault.ts";
-import type { Link } from "../model/job/link.ts";
+import { defined } from "../../model/defined.ts";
+import type { Fault } from "../../model/fault.ts";
+import type { Link } from "../../model/job/link.ts";
 import { namedDependency } from "./dependency.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 

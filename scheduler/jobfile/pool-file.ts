@@ -1,9 +1,9 @@
-import type { SetPool } from "../model/command.ts";
-import { priorityPoints } from "../model/job/job.ts";
-import { MIN_RUN_SECONDS_DEFAULT, type PoolRules } from "../model/pool/pool-rules.ts";
-import { QUEUE_ORDERS } from "../model/queueing/need.ts";
-import type { Fault } from "../model/fault.ts";
-import { durationSeconds } from "../model/text/duration.ts";
+import type { SetPool } from "../../model/command.ts";
+import { priorityPoints } from "../../model/job/job.ts";
+import { MIN_RUN_SECONDS_DEFAULT, type PoolRules } from "../../model/pool/pool-rules.ts";
+import { QUEUE_ORDERS } from "../../model/queueing/need.ts";
+import type { Fault } from "../../model/fault.ts";
+import { durationSeconds } from "../../model/text/duration.ts";
 import { jobDefaults, poolLimits } from "./schema/pool-rules-schema.ts";
 import { asMeant } from "./text/as-meant.ts";
 import { faultOfKind } from "./text/file-kind.ts";
@@ -18,9 +18,9 @@ import { faultsOfVolumes, toVolumes, volumePasswordsOf, volumesOf } from "./volu
 import { warnOfVolumes } from "./volumes/volume-warnings.ts";
 import { warnOfScript } from "./script-warning.ts";
 import { z } from "zod";
-import { defined, given } from "../model/defined.ts";
-import type { BindMount, JobSettings, PoolCommand } from "../model/pool/job-settings.ts";
-import { expander } from "../model/text/expand.ts";
+import { defined, given } from "../../model/defined.ts";
+import type { BindMount, JobSettings, PoolCommand } from "../../model/pool/job-settings.ts";
+import { expander } from "../../model/text/expand.ts";
 
 const SECONDS_MAX = 86_400;
 const HEALTH_CHECKS_MAX = 10;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
+import { describeFault } from "../../model/fault.ts";
 import { faultOfUnsupported } from "./batch-ai/not-supported.ts";
 import { parseJobFile } from "./parse-job-file.ts";
 import { toJobSpec } from "./to-job-spec.ts";

@@ -1,4 +1,4 @@
-import { locatePath } from "../model/job/locate-path.ts";
+import { locatePath } from "../../model/job/locate-path.ts";
 import type { NormalisedJob } from "./normalised-job.ts";
 import type { DocumentView, Report } from "./text/document-view.ts";
 import { shownText } from "./text/odd-character.ts";

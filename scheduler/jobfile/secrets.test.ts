@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
-import { REGISTRY_PASSWORD } from "../model/secrets/secret.ts";
+import { describeFault } from "../../model/fault.ts";
+import { REGISTRY_PASSWORD } from "../../model/secrets/secret.ts";
 import { parseJobFile } from "./parse-job-file.ts";
 import { parsePoolFile } from "./pool-file.ts";
 import { parseSweepFile } from "./sweep/sweep-file.ts";

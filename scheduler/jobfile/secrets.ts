@@ -1,4 +1,4 @@
-import { REGISTRY_PASSWORD } from "../model/secrets/secret.ts";
+import { REGISTRY_PASSWORD } from "../../model/secrets/secret.ts";
 import { volumePasswordsOf, type GivenVolumes } from "./volumes/volumes.ts";
 import type { NativeProperties } from "./schema/job-file-schema.ts";
 

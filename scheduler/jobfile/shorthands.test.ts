@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { describeFault } from "../model/fault.ts";
+import { describeFault } from "../../model/fault.ts";
 import { parseJobDocument, parseJobFile } from "./parse-job-file.ts";
 
 const once = "customToolkitSettings: {commandLine: ls}";

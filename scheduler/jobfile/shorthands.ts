@@ -1,6 +1,6 @@
-import { defined } from "../model/defined.ts";
-import type { Fault } from "../model/fault.ts";
-import { shellWord } from "../model/text/shell-word.ts";
+import { defined } from "../../model/defined.ts";
+import type { Fault } from "../../model/fault.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { everyNode, launchOf, launchWith } from "./command/launch-of.ts";
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "./command/node-range.ts";
 import { isObject, type Entries } from "./merge-patch.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
-import { formatJobFile } from "../model/job/to-job-file.ts";
+import { PROPERTY_ROWS } from "../../model/job/job-properties.ts";
+import { formatJobFile } from "../../model/job/to-job-file.ts";
 import { parseJobFile, parseJobFileInSteps } from "./parse-job-file.ts";
 import { nativeJobFile } from "./schema/job-file-schema.ts";
 import { atOnce } from "./text/pausable.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeChange } from "../model/text/setting-changes.ts";
+import { describeChange } from "../../model/text/setting-changes.ts";
 import { parsePoolFile, poolFile } from "./pool-file.ts";
 import { comparePoolFiles, formatPoolFile, toPoolFile } from "./to-pool-file.ts";
 

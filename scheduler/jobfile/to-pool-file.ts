@@ -1,10 +1,10 @@
 import { stringify } from "yaml";
-import { defined, given } from "../model/defined.ts";
-import type { NamedValue } from "../model/job/job.ts";
-import type { Volume } from "../model/job/volume.ts";
-import type { PoolCommand } from "../model/pool/job-settings.ts";
-import { exactSpan, MIN_RUN_SECONDS_DEFAULT, writeLimits } from "../model/pool/pool-rules.ts";
-import { listChanges, type SettingChange } from "../model/text/setting-changes.ts";
+import { defined, given } from "../../model/defined.ts";
+import type { NamedValue } from "../../model/job/job.ts";
+import type { Volume } from "../../model/job/volume.ts";
+import type { PoolCommand } from "../../model/pool/job-settings.ts";
+import { exactSpan, MIN_RUN_SECONDS_DEFAULT, writeLimits } from "../../model/pool/pool-rules.ts";
+import { listChanges, type SettingChange } from "../../model/text/setting-changes.ts";
 import type { Entries } from "./merge-patch.ts";
 import {
   CHECK_INTERVAL_DEFAULT,

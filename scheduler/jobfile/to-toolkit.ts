@@ -1,4 +1,4 @@
-import { FRAMEWORK_LAUNCHERS, type PythonScript, type Toolkit } from "../model/job/toolkit.ts";
+import { FRAMEWORK_LAUNCHERS, type PythonScript, type Toolkit } from "../../model/job/toolkit.ts";
 import type {
   NormalisedCaffe,
   NormalisedLaunch,

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Toolkit } from "../model/job/toolkit.ts";
+import type { Toolkit } from "../../model/job/toolkit.ts";
 import { accelerateCall, type AccelerateChoice } from "./accelerate.ts";
 import { saidByTool } from "./tool.fixture.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { JobSpec } from "../model/job/job.ts";
-import { CHECKPOINT_SAVERS } from "../model/job/checkpoint.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
 import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart, type LaunchResult } from "./launch.ts";
 

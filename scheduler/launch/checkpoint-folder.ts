@@ -1,4 +1,4 @@
-import type { Expander } from "../model/text/expand.ts";
+import type { Expander } from "../../model/text/expand.ts";
 import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { isWithin } from "./layout.ts";
 

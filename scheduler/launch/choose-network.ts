@@ -5,7 +5,7 @@ import {
   NCCL_ADDRESSES,
   type NetworkSurvey,
   type SurveyedNetwork,
-} from "../model/node/network-survey.ts";
+} from "../../model/node/network-survey.ts";
 import type { Network, Networks, NodeInterfaces } from "./networks.ts";
 import type { Pair } from "./probe-plan.ts";
 

@@ -1,7 +1,7 @@
-import type { JobData, JobSpec } from "../model/job/job.ts";
+import type { JobData, JobSpec } from "../../model/job/job.ts";
 import type { NodePaths } from "./launch-input.ts";
 import { dataFolderOf, PRIVATE_FOLDER_NAME } from "./layout.ts";
-import { isInProject } from "../model/data/project-data.ts";
+import { isInProject } from "../../model/data/project-data.ts";
 
 /** Where the node unpacks a data set, and where the job finds it. */
 export function placeOfData(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../model/ids.ts";
-import type { Toolkit } from "../model/job/toolkit.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { Toolkit } from "../../model/job/toolkit.ts";
 import { deepspeedCall } from "./deepspeed.ts";
 import { saidByTool } from "./tool.fixture.ts";
 

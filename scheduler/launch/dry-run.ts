@@ -1,8 +1,8 @@
-import { FORMAT } from "../model/format.ts";
-import { jobId, nodeId, session } from "../model/ids.ts";
-import type { Attempt, JobSpec } from "../model/job/job.ts";
-import { ranksOfPart } from "../model/job/ranks.ts";
-import { namesOfSecrets } from "../model/secrets/secret.ts";
+import { FORMAT } from "../../model/format.ts";
+import { jobId, nodeId, session } from "../../model/ids.ts";
+import type { Attempt, JobSpec } from "../../model/job/job.ts";
+import { ranksOfPart } from "../../model/job/ranks.ts";
+import { namesOfSecrets } from "../../model/secrets/secret.ts";
 import type { LaunchRefused, PartLaunch, TaskLaunch } from "./launch-input.ts";
 import { launchPart } from "./launch.ts";
 

@@ -1,4 +1,4 @@
-import type { Attempt, JobSpec } from "../model/job/job.ts";
+import type { Attempt, JobSpec } from "../../model/job/job.ts";
 import { hostOf, isOnLoopback } from "./gang.ts";
 
 /** The addresses of a gang's host names and node names. Programs such as c10d's rendezvous send each other these. */

@@ -1,6 +1,6 @@
-import { supports } from "../model/format.ts";
-import { parseAddress } from "../model/text/address.ts";
-import type { Attempt, Part } from "../model/job/job.ts";
+import { supports } from "../../model/format.ts";
+import { parseAddress } from "../../model/text/address.ts";
+import type { Attempt, Part } from "../../model/job/job.ts";
 import type { LaunchInput } from "./launch-input.ts";
 import { isLoopback } from "./networks.ts";
 

@@ -1,6 +1,6 @@
-import { describeGpuPart, gpuPartOf } from "../model/job/gpu-part.ts";
-import type { JobSpec, NodeShape, Part } from "../model/job/job.ts";
-import { isOn } from "../model/node/inventory.ts";
+import { describeGpuPart, gpuPartOf } from "../../model/job/gpu-part.ts";
+import type { JobSpec, NodeShape, Part } from "../../model/job/job.ts";
+import { isOn } from "../../model/node/inventory.ts";
 import { partAt } from "./gang.ts";
 import type { LaunchInput } from "./launch-input.ts";
 

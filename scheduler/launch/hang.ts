@@ -1,4 +1,4 @@
-import { HANG_MODULES_NAME } from "../model/job/hang.ts";
+import { HANG_MODULES_NAME } from "../../model/job/hang.ts";
 import type { NodeEnvironment } from "./environment.ts";
 import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { layoutOf } from "./layout.ts";

@@ -1,6 +1,6 @@
-import type { JobId } from "../model/ids.ts";
-import type { Attempt, JobSpec } from "../model/job/job.ts";
-import type { Gpu, NetworkInterface } from "../model/node/inventory.ts";
+import type { JobId } from "../../model/ids.ts";
+import type { Attempt, JobSpec } from "../../model/job/job.ts";
+import type { Gpu, NetworkInterface } from "../../model/node/inventory.ts";
 import type { RdmaLink } from "./rdma.ts";
 
 /** One node's part of a placed gang, and the paths on that node. */

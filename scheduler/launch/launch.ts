@@ -1,5 +1,5 @@
-import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../model/job/ranks.ts";
-import { usesFramework } from "../model/job/toolkit.ts";
+import { isUnderMpirun, rankCount, ranksOfPart, tasksOfPart } from "../../model/job/ranks.ts";
+import { usesFramework } from "../../model/job/toolkit.ts";
 import { nodeEnvironment } from "./environment.ts";
 import type { NodeEnvironment } from "./environment.ts";
 import { gpuNumberWords } from "./gpu.ts";
@@ -18,7 +18,7 @@ import { setupTask } from "./setup.ts";
 import { quoteWord, userLine } from "./shell.ts";
 import { excessOfWorkers, tensorFlowPorts, tensorFlowTasks } from "./tensorflow.ts";
 import { rankEnvironment } from "./torch.ts";
-import { supports } from "../model/format.ts";
+import { supports } from "../../model/format.ts";
 
 export type { LaunchInput, LaunchRefused, NodePaths, PartLaunch, TaskLaunch } from "./launch-input.ts";
 

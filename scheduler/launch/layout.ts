@@ -1,6 +1,6 @@
-import { supports } from "../model/format.ts";
+import { supports } from "../../model/format.ts";
 import type { LaunchInput, NodePaths } from "./launch-input.ts";
-import { startsEmpty } from "../model/job/code-folder.ts";
+import { startsEmpty } from "../../model/job/code-folder.ts";
 
 /** The folders and files of an attempt on one node. */
 export interface Layout {

@@ -1,5 +1,5 @@
-import { batchSize, FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME } from "../model/job/items.ts";
-import type { Items } from "../model/job/job.ts";
+import { batchSize, FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME } from "../../model/job/items.ts";
+import type { Items } from "../../model/job/job.ts";
 import type { LaunchInput } from "./launch-input.ts";
 import { layoutOf, TMP_FOLDER_NAME } from "./layout.ts";
 import { quoteWord, userLine } from "./shell.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../model/ids.ts";
-import type { Part } from "../model/job/job.ts";
-import type { Toolkit } from "../model/job/toolkit.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { Part } from "../../model/job/job.ts";
+import type { Toolkit } from "../../model/job/toolkit.ts";
 import { launchInput, network } from "./testing/launch-scenario.ts";
 import type { Scenario } from "./testing/launch-scenario.ts";
 import { hostFiles, hostNames, mpiEnvironment, partOfHost } from "./mpi.ts";

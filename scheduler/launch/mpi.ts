@@ -1,6 +1,6 @@
-import type { NetworkInterface } from "../model/node/inventory.ts";
-import type { JobSpec, Part } from "../model/job/job.ts";
-import { isUnderMpirun, ranksOfPart } from "../model/job/ranks.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
+import type { JobSpec, Part } from "../../model/job/job.ts";
+import { isUnderMpirun, ranksOfPart } from "../../model/job/ranks.ts";
 import { hostOf, partAt } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
 import { layoutOf, RANK_MARK_NAME } from "./layout.ts";

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { hostname, networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { nodeId } from "../model/ids.ts";
-import type { NetworkInterface } from "../model/node/inventory.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
 import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import { LOST_RACE } from "./lost-race.fixture.ts";

@@ -1,4 +1,4 @@
-import type { NetworkInterface } from "../model/node/inventory.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
 import type { Network, NodeInterfaces } from "./networks.ts";
 
 /** NCCL reads no more names than this (`MAX_IFS`). */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { launchInput, network } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { ncclEnvironment, ncclFiles, oldNcclWords } from "./nccl.ts";
 
 it("lets the ranks meet and communicate on the network that was found", () => {

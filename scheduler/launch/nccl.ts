@@ -1,6 +1,6 @@
 import { partAt } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
-import type { GangInterface } from "../model/node/network-survey.ts";
+import type { GangInterface } from "../../model/node/network-survey.ts";
 import { selectForNccl } from "./nccl-interface.ts";
 import { networkNeed } from "./needs-network.ts";
 import { chooseRdma, gidIndexForAll } from "./rdma.ts";

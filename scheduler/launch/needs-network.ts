@@ -1,4 +1,4 @@
-import type { Attempt, JobSpec } from "../model/job/job.ts";
+import type { Attempt, JobSpec } from "../../model/job/job.ts";
 import { isOnLoopback } from "./gang.ts";
 
 /** A job that sets one of these variables has chosen its network. */

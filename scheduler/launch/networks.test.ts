@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { NetworkInterface } from "../model/node/inventory.ts";
-import { chosenNetwork, cutOffPart } from "../model/node/network-survey.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
+import { chosenNetwork, cutOffPart } from "../../model/node/network-survey.ts";
 import { chooseNetwork, surveyWithoutAnswer, whyNoNetwork } from "./choose-network.ts";
 import { networksOf, type NodeInterfaces } from "./networks.ts";
 import { askingPlan, detours, OTHERS_MAX, probePlan } from "./probe-plan.ts";

@@ -1,5 +1,5 @@
-import type { NetworkInterface } from "../model/node/inventory.ts";
-import { MESH_ADDRESSES, NAT_ADDRESSES, type SurveyedNetwork } from "../model/node/network-survey.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
+import { MESH_ADDRESSES, NAT_ADDRESSES, type SurveyedNetwork } from "../../model/node/network-survey.ts";
 
 /** A node of a gang, and its current addresses. */
 export interface NodeInterfaces {

@@ -1,5 +1,5 @@
-import { supports } from "../model/format.ts";
-import { usesFramework, type NodeLauncher, type PythonScript } from "../model/job/toolkit.ts";
+import { supports } from "../../model/format.ts";
+import { usesFramework, type NodeLauncher, type PythonScript } from "../../model/job/toolkit.ts";
 import { accelerateCall } from "./accelerate.ts";
 import { deepspeedCall, deepspeedEnvironment } from "./deepspeed.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
@@ -8,7 +8,7 @@ import { rayEnvironment, rayLine } from "./ray.ts";
 import { quoteWord, withArguments } from "./shell.ts";
 import { mirroredEnvironment } from "./tensorflow.ts";
 import { threadSettings } from "./threads.ts";
-import { PAUSE_MS_MAX } from "../model/job/pause.ts";
+import { PAUSE_MS_MAX } from "../../model/job/pause.ts";
 
 /** What the launchers of all frameworks need to know about one node. */
 interface LauncherNode {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PythonScript, Toolkit } from "../model/job/toolkit.ts";
+import type { PythonScript, Toolkit } from "../../model/job/toolkit.ts";
 import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 import type { PartLaunch } from "./launch.ts";

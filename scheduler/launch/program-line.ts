@@ -1,9 +1,9 @@
-import { usesFramework, type ConfigFile, type PythonScript } from "../model/job/toolkit.ts";
-import type { Expander } from "../model/text/expand.ts";
+import { usesFramework, type ConfigFile, type PythonScript } from "../../model/job/toolkit.ts";
+import type { Expander } from "../../model/text/expand.ts";
 import { horovodCheck } from "./horovod.ts";
 import type { LaunchInput, LaunchRefused } from "./launch-input.ts";
 import { launcherLine } from "./node-launchers.ts";
-import { placeholderGuard } from "../model/command-line/placeholder.ts";
+import { placeholderGuard } from "../../model/command-line/placeholder.ts";
 import { rayLine } from "./ray.ts";
 import { quoteWord, userLine, withArguments } from "./shell.ts";
 import { mapLine } from "./map.ts";

@@ -1,6 +1,6 @@
-import { supports } from "../model/format.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { isUnderMpirun } from "../model/job/ranks.ts";
+import { supports } from "../../model/format.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { isUnderMpirun } from "../../model/job/ranks.ts";
 import type { LaunchInput } from "./launch-input.ts";
 import { CODE_FOLDER_NAME } from "./layout.ts";
 import { quoteWord } from "./shell.ts";

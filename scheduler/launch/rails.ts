@@ -1,4 +1,4 @@
-import { FIREWALL_CURE, type NetworkSurvey } from "../model/node/network-survey.ts";
+import { FIREWALL_CURE, type NetworkSurvey } from "../../model/node/network-survey.ts";
 import { objection, type TriedNetwork } from "./choose-network.ts";
 import type { Network, NodeInterfaces } from "./networks.ts";
 import { PROBES_MAX } from "./probe-plan.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobSpec } from "../model/job/job.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { rayLine } from "./ray.ts";
 import { launchInput } from "./testing/launch-scenario.ts";
 

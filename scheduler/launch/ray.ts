@@ -1,6 +1,6 @@
-import { supports } from "../model/format.ts";
-import type { Attempt, JobSpec, Part } from "../model/job/job.ts";
-import { PAUSE_MS_MAX } from "../model/job/pause.ts";
+import { supports } from "../../model/format.ts";
+import type { Attempt, JobSpec, Part } from "../../model/job/job.ts";
+import { PAUSE_MS_MAX } from "../../model/job/pause.ts";
 import { hostAndPort, hostOf, isOnLoopback, partAt, privatePorts } from "./gang.ts";
 import type { LaunchFile, LaunchInput } from "./launch-input.ts";
 import { quoteWord } from "./shell.ts";

@@ -1,5 +1,5 @@
-import type { NetworkSurvey } from "../model/node/network-survey.ts";
-import { RDMA_KINDS, totalRateGbps, type RdmaKind } from "../model/node/rdma.ts";
+import type { NetworkSurvey } from "../../model/node/network-survey.ts";
+import { RDMA_KINDS, totalRateGbps, type RdmaKind } from "../../model/node/rdma.ts";
 
 /** A port of an RDMA adapter whose link is up. */
 export interface RdmaLink {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Attempt } from "../model/job/job.ts";
-import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { FRAMEWORK_LAUNCHERS, type Toolkit } from "../model/job/toolkit.ts";
+import type { Attempt } from "../../model/job/job.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { FRAMEWORK_LAUNCHERS, type Toolkit } from "../../model/job/toolkit.ts";
 import { launchInput } from "./testing/launch-scenario.ts";
 import { launchPart } from "./launch.ts";
 

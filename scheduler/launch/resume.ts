@@ -1,5 +1,5 @@
-import { supports } from "../model/format.ts";
-import type { Toolkit } from "../model/job/toolkit.ts";
+import { supports } from "../../model/format.ts";
+import type { Toolkit } from "../../model/job/toolkit.ts";
 import { appendArguments } from "./append-arguments.ts";
 import type { CheckpointFolder, LaunchInput } from "./launch-input.ts";
 import { RESUMED_FILE_NAME } from "./layout.ts";

@@ -1,5 +1,5 @@
-import type { JobSpec } from "../model/job/job.ts";
-import { setupCommand } from "../model/job/setup-command.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { setupCommand } from "../../model/job/setup-command.ts";
 import { failFast } from "./fail-fast.ts";
 import { partAt } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";

@@ -1,4 +1,4 @@
-import type { Attempt, JobSpec } from "../model/job/job.ts";
+import type { Attempt, JobSpec } from "../../model/job/job.ts";
 import { CODE_FOLDER_NAME, hasEmptyFolder } from "./layout.ts";
 
 /** The folder's name in the attempt's folder. */

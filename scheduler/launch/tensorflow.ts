@@ -1,6 +1,6 @@
-import { supports } from "../model/format.ts";
-import type { TensorFlow } from "../model/job/toolkit.ts";
-import { ranksOfPart, serversOfPart } from "../model/job/ranks.ts";
+import { supports } from "../../model/format.ts";
+import type { TensorFlow } from "../../model/job/toolkit.ts";
+import { ranksOfPart, serversOfPart } from "../../model/job/ranks.ts";
 import { hostAndPort, hostOf, isOnLoopback, partAt, privatePorts } from "./gang.ts";
 import type { LaunchInput, TaskLaunch } from "./launch-input.ts";
 import { withArguments } from "./shell.ts";

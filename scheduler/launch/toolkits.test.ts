@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { FRAMEWORK_LAUNCHERS, PythonScript, TensorFlow, Toolkit } from "../model/job/toolkit.ts";
+import type { FRAMEWORK_LAUNCHERS, PythonScript, TensorFlow, Toolkit } from "../../model/job/toolkit.ts";
 import { launchInput, type Scenario } from "./testing/launch-scenario.ts";
 import { launchPart, type TaskLaunch } from "./launch.ts";
 

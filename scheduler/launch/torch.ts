@@ -1,5 +1,5 @@
-import { supports } from "../model/format.ts";
-import { rankCount, ranksOfPart } from "../model/job/ranks.ts";
+import { supports } from "../../model/format.ts";
+import { rankCount, ranksOfPart } from "../../model/job/ranks.ts";
 import { hostAndPort, hostOf, partAt } from "./gang.ts";
 import type { LaunchInput } from "./launch-input.ts";
 

@@ -1,6 +1,6 @@
-import { isReservedPath } from "../model/job/bucket-path.ts";
-import { BUCKET_KINDS, isOfPool, type Volume } from "../model/job/volume.ts";
-import { expander } from "../model/text/expand.ts";
+import { isReservedPath } from "../../model/job/bucket-path.ts";
+import { BUCKET_KINDS, isOfPool, type Volume } from "../../model/job/volume.ts";
+import { expander } from "../../model/text/expand.ts";
 import type { LaunchRefused } from "./launch-input.ts";
 
 /** Azure's own containers, whose names look like variables. */

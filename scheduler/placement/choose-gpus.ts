@@ -1,6 +1,6 @@
-import { gpuPartOf } from "../model/job/gpu-part.ts";
-import type { Gpu, LinkStrengths } from "../model/node/inventory.ts";
-import type { NodeShape } from "../model/job/job.ts";
+import { gpuPartOf } from "../../model/job/gpu-part.ts";
+import type { Gpu, LinkStrengths } from "../../model/node/inventory.ts";
+import type { NodeShape } from "../../model/job/job.ts";
 import { gpusFor, type FreeCapacity } from "../state/planning/free-capacity.ts";
 
 /**

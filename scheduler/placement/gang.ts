@@ -1,8 +1,8 @@
-import type { PlannedPart } from "../model/command.ts";
-import type { NodeId } from "../model/ids.ts";
-import type { JobRecord, JobSpec } from "../model/job/job.ts";
-import { needsSharing } from "../model/job/volume.ts";
-import { LEVELS } from "../model/node/node-label.ts";
+import type { PlannedPart } from "../../model/command.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { JobRecord, JobSpec } from "../../model/job/job.ts";
+import { needsSharing } from "../../model/job/volume.ts";
+import { LEVELS } from "../../model/node/node-label.ts";
 import { demandOn } from "../state/capacity.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";

@@ -1,4 +1,4 @@
-import type { LinkStrengths } from "../model/node/inventory.ts";
+import type { LinkStrengths } from "../../model/node/inventory.ts";
 
 /** Links of GPUs that are near to the GPUs of their own group, and far from all others. */
 export function linksWithin(...groups: readonly (readonly number[])[]): LinkStrengths {

@@ -1,6 +1,6 @@
-import { covers, gpuPartOf, thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import type { PoolId } from "../model/ids.ts";
-import type { JobSpec, NodeShape } from "../model/job/job.ts";
+import { covers, gpuPartOf, thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import type { PoolId } from "../../model/ids.ts";
+import type { JobSpec, NodeShape } from "../../model/job/job.ts";
 import { isEnoughFor } from "../state/capacity.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";

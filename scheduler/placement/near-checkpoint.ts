@@ -1,6 +1,6 @@
-import { nodeId, type NodeId } from "../model/ids.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { needsSharing } from "../model/job/volume.ts";
+import { nodeId, type NodeId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { needsSharing } from "../../model/job/volume.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { Draft } from "./draft.ts";
 

@@ -1,7 +1,7 @@
-import { alternativesOf } from "../model/job/alternatives.ts";
-import { findDiskShortage, mayFitNewMachine, type FailForSpace } from "../model/job/disk-shortage.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { memoize } from "../model/memoize.ts";
+import { alternativesOf } from "../../model/job/alternatives.ts";
+import { findDiskShortage, mayFitNewMachine, type FailForSpace } from "../../model/job/disk-shortage.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { memoize } from "../../model/memoize.ts";
 import { possibleNodes } from "../state/cloud/expected-node.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { byDomain } from "../state/nodes/domains.ts";

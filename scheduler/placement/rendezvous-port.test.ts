@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { jobId } from "../model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { firstObjection } from "./filters.ts";
 import { RENDEZVOUS_PORTS_MAX, freeCapacityOf, type FreeCapacity } from "../state/planning/free-capacity.ts";

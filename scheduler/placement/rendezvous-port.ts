@@ -1,4 +1,4 @@
-import type { JobId } from "../model/ids.ts";
+import type { JobId } from "../../model/ids.ts";
 import { RENDEZVOUS_PORTS_MAX, type FreeCapacity } from "../state/planning/free-capacity.ts";
 
 /** Below the ephemeral ports of Linux (32768 and up), so that no outgoing connection uses one. */

@@ -1,4 +1,4 @@
-import type { JobSpec } from "../model/job/job.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import type { Traits } from "../state/planning/free-capacity.ts";
 
 /**

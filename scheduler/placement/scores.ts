@@ -1,4 +1,4 @@
-import type { JobSpec } from "../model/job/job.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import type { NodeGroup } from "../state/indexes/node-index.ts";
 import type { Draft } from "./draft.ts";
 import type { Score } from "./score.ts";

@@ -1,10 +1,10 @@
-import { mayLeaveSpot, specBy, wayFromSpot } from "../model/job/alternatives.ts";
-import { usualJoinMs } from "../model/pool/pool-plan.ts";
-import type { LeaveSpot } from "../model/command.ts";
-import { nodeId } from "../model/ids.ts";
-import type { JobRecord, JobSpec } from "../model/job/job.ts";
-import { isInLastAttempt } from "../model/job/no-requeue.ts";
-import { startsBefore, stopGraceMs } from "../model/job/time-limits.ts";
+import { mayLeaveSpot, specBy, wayFromSpot } from "../../model/job/alternatives.ts";
+import { usualJoinMs } from "../../model/pool/pool-plan.ts";
+import type { LeaveSpot } from "../../model/command.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { JobRecord, JobSpec } from "../../model/job/job.ts";
+import { isInLastAttempt } from "../../model/job/no-requeue.ts";
+import { startsBefore, stopGraceMs } from "../../model/job/time-limits.ts";
 import { expectedNode } from "../state/cloud/expected-node.ts";
 import { representatives } from "../state/indexes/order-index.ts";
 import { allowsName, kindOf, suits } from "../state/nodes/node-kind.ts";

@@ -1,10 +1,10 @@
-import type { PlaceGang } from "../model/command.ts";
-import { supports } from "../model/format.ts";
-import type { NodeId } from "../model/ids.ts";
-import { findReservation } from "../model/job/job-reservation.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import type { JobAttempt } from "../model/job/preemption.ts";
-import { ownerOf } from "../model/queueing/need.ts";
+import type { PlaceGang } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import type { JobAttempt } from "../../model/job/preemption.ts";
+import { ownerOf } from "../../model/queueing/need.ts";
 import { findPlacement, type Placement } from "../placement/gang.ts";
 import { isLessUrgent } from "../state/preemption.ts";
 import { isResumable, mayBackfill } from "../state/protection.ts";
@@ -14,7 +14,7 @@ import type { Victim } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import type { Lender, ReservationLedger } from "./reservation-ledger.ts";
 import { outranksRunningJob, type SearchRule } from "./victim-rules.ts";
-import { hasMissedStart } from "../model/job/vain-preemptions.ts";
+import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
 
 /** With `backfills`, the job is preempted when one of those jobs can start. */
 export type BackfillPlacement = Placement & Pick<PlaceGang, "backfills" | "isOnReturn">;

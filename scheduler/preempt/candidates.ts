@@ -1,7 +1,7 @@
 import sortedBTree from "sorted-btree";
-import type { JobId, NodeId } from "../model/ids.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { standsSince } from "../model/queueing/queue-position.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { standsSince } from "../../model/queueing/queue-position.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { shape as shapeFilter } from "../placement/filters/shape.ts";
 import { byDomain } from "../state/nodes/domains.ts";

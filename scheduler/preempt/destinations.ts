@@ -1,6 +1,6 @@
-import { gpuPartOf } from "../model/job/gpu-part.ts";
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
-import { gpusNeeded } from "../model/queueing/need.ts";
+import { gpuPartOf } from "../../model/job/gpu-part.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { gpusNeeded } from "../../model/queueing/need.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";

@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { plan } from "../cycle.fixture.ts";
-import { FORMAT } from "../model/format.ts";
-import type { JobId } from "../model/ids.ts";
-import { findReservation } from "../model/job/job-reservation.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import { FORMAT } from "../../model/format.ts";
+import type { JobId } from "../../model/ids.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { gpusRequestedBy } from "../../model/queueing/quota.ts";
 import { PreemptionCandidates } from "./candidates.ts";
 
 // No job here ends by itself, so no fault is hidden by the mere passing of time.

@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER } from "../cycle.fair-pool.fixture.ts";
 import { plan } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
-import type { Command } from "../model/command.ts";
-import { DEFAULT_POOL, type JobId } from "../model/ids.ts";
-import { indexSet } from "../model/index-set.ts";
-import { withAlternatives } from "../model/job/alternatives.ts";
-import { isLive, type JobRecord, type JobSpec, type NodeShape } from "../model/job/job.ts";
+import type { Command } from "../../model/command.ts";
+import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
+import { indexSet } from "../../model/index-set.ts";
+import { withAlternatives } from "../../model/job/alternatives.ts";
+import { isLive, type JobRecord, type JobSpec, type NodeShape } from "../../model/job/job.ts";
 import { testSpec } from "../state/testing/cluster.fixture.ts";
 import { PreemptionAudit } from "../state/testing/preemption-audit.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { DEFAULT_POOL } from "../model/ids.ts";
+import { DEFAULT_POOL } from "../../model/ids.ts";
 import { FairPool, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { gpus } from "../cycle.fixture.ts";
-import { withAlternatives } from "../model/job/alternatives.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { withAlternatives } from "../../model/job/alternatives.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { testSpec } from "../state/testing/cluster.fixture.ts";
 
 const WHOLE_NODE: Partial<JobSpec> = { shape: { kind: "wholeNode", gpusAtLeast: 1 } };

@@ -1,6 +1,6 @@
-import type { FutureReservation } from "../model/job/job-reservation.ts";
-import type { JobRecord, ReservedPart } from "../model/job/job.ts";
-import { runsUntil } from "../model/job/time-limits.ts";
+import type { FutureReservation } from "../../model/job/job-reservation.ts";
+import type { JobRecord, ReservedPart } from "../../model/job/job.ts";
+import { runsUntil } from "../../model/job/time-limits.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { areTogether, byDomain } from "../state/nodes/domains.ts";
 import type { FreeCapacity, Traits } from "../state/planning/free-capacity.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { clusterOf, gpus, runFor, step } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
 import { explainWait } from "../explain/wait.ts";
-import { DEFAULT_POOL, jobId } from "../model/ids.ts";
+import { DEFAULT_POOL, jobId } from "../../model/ids.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
 import type { TestCluster } from "../state/testing/cluster.fixture.ts";
 

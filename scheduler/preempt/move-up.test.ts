@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
 import { clusterOf, gpus, plan, step } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
-import { withAlternatives } from "../model/job/alternatives.ts";
-import type { JobId } from "../model/ids.ts";
-import { activeAttempt, type JobSpec } from "../model/job/job.ts";
+import { withAlternatives } from "../../model/job/alternatives.ts";
+import type { JobId } from "../../model/ids.ts";
+import { activeAttempt, type JobSpec } from "../../model/job/job.ts";
 import { testSpec, type TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
-import { specBy } from "../model/job/alternatives.ts";
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
+import { specBy } from "../../model/job/alternatives.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import type { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";

@@ -1,8 +1,8 @@
-import { gpuPartOf } from "../model/job/gpu-part.ts";
-import type { JobId, NodeId } from "../model/ids.ts";
-import { activeAttempt, type JobRecord, type ReservedPart, type NodeShape } from "../model/job/job.ts";
-import type { PreemptedAttempt, PreemptionRule } from "../model/job/preemption.ts";
-import { memoryHeldBy } from "../model/node/node.ts";
+import { gpuPartOf } from "../../model/job/gpu-part.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { activeAttempt, type JobRecord, type ReservedPart, type NodeShape } from "../../model/job/job.ts";
+import type { PreemptedAttempt, PreemptionRule } from "../../model/job/preemption.ts";
+import { memoryHeldBy } from "../../model/node/node.ts";
 import { isEnoughFor, isLargeEnough, type Allocation } from "../state/capacity.ts";
 import { gpusFor, gpusLeftBy, freeCapacityOf, type FreeCapacity } from "../state/planning/free-capacity.ts";
 

@@ -1,5 +1,5 @@
-import type { JobRecord, JobSpec, ReservedPart } from "../model/job/job.ts";
-import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
+import type { JobRecord, JobSpec, ReservedPart } from "../../model/job/job.ts";
+import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import type { Draft } from "../placement/draft.ts";
 import { demandOn } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";

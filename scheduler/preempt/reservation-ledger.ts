@@ -1,6 +1,10 @@
-import type { JobId, PoolId } from "../model/ids.ts";
-import type { FutureReservation, JobReservation, ReturnReservation } from "../model/job/job-reservation.ts";
-import type { JobRecord, ReservedPart } from "../model/job/job.ts";
+import type { JobId, PoolId } from "../../model/ids.ts";
+import type {
+  FutureReservation,
+  JobReservation,
+  ReturnReservation,
+} from "../../model/job/job-reservation.ts";
+import type { JobRecord, ReservedPart } from "../../model/job/job.ts";
 import type { Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
 import { listHeldParts } from "../state/last-preemption.ts";

@@ -1,5 +1,5 @@
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
-import { permits, quotaKey, quotasOf } from "../model/queueing/quota.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import { permits, quotaKey, quotasOf } from "../../model/queueing/quota.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { RETURN_OVERDUE_MS } from "../state/held-nodes.ts";
 import { usageWith } from "../state/indexes/usage-index.ts";

@@ -1,8 +1,8 @@
-import type { PoolId } from "../model/ids.ts";
-import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
-import { holderKey } from "../model/queueing/account.ts";
-import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import type { PoolId } from "../../model/ids.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/job/job.ts";
+import { holderKey } from "../../model/queueing/account.ts";
+import { gpusRequestedBy } from "../../model/queueing/quota.ts";
 import type { PlanView } from "../state/planning/what-if.ts";
 
 /** An amount of a pool. */

@@ -4,9 +4,9 @@ import { gpus, plan } from "../cycle.fixture.ts";
 import { nextDue } from "../cycle.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import { explainWait } from "../explain/wait.ts";
-import type { JobId } from "../model/ids.ts";
+import type { JobId } from "../../model/ids.ts";
 import { Visibility } from "../state/visibility.ts";
-import { memberId } from "../model/job/job-array.ts";
+import { memberId } from "../../model/job/job-array.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";
 const FIVE_MINUTES = { maxRunSeconds: 300 };

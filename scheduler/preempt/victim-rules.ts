@@ -1,9 +1,9 @@
-import type { PoolId } from "../model/ids.ts";
-import { priorityPoints, type JobRecord } from "../model/job/job.ts";
-import type { FairRule } from "../model/job/preemption.ts";
-import { gpusNeeded } from "../model/queueing/need.ts";
-import { standsSince } from "../model/queueing/queue-position.ts";
-import { gpusRequestedBy } from "../model/queueing/quota.ts";
+import type { PoolId } from "../../model/ids.ts";
+import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
+import type { FairRule } from "../../model/job/preemption.ts";
+import { gpusNeeded } from "../../model/queueing/need.ts";
+import { standsSince } from "../../model/queueing/queue-position.ts";
+import { gpusRequestedBy } from "../../model/queueing/quota.ts";
 import type { Allocation } from "../state/capacity.ts";
 import type { FreeCapacity } from "../state/planning/free-capacity.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";

@@ -1,8 +1,8 @@
-import type { JobId, PoolId } from "../model/ids.ts";
-import { findReservation } from "../model/job/job-reservation.ts";
-import { priorityPoints, type JobRecord } from "../model/job/job.ts";
-import { listPreemptors } from "../model/job/preemption.ts";
-import { ownerOf } from "../model/queueing/need.ts";
+import type { JobId, PoolId } from "../../model/ids.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
+import { listPreemptors } from "../../model/job/preemption.ts";
+import { ownerOf } from "../../model/queueing/need.ts";
 import { requestOf } from "../state/indexes/job-index.ts";
 import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
 import { stopCostMs } from "../state/preemption.ts";
@@ -12,7 +12,7 @@ import { isOfShortKind, isShort } from "./idle-gpus.ts";
 import type { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 import { buildRule, outranksRunningJob, type SearchRule, type Unprotected } from "./victim-rules.ts";
-import { nameDiskShortages } from "../model/job/disk-shortage.ts";
+import { nameDiskShortages } from "../../model/job/disk-shortage.ts";
 
 /** Each chain costs a search of all nodes. Beyond so many in one plan, a victim has only its own price. */
 const CHAINS_MAX = 32;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../model/ids.ts";
-import { uploadedEnvironment } from "../model/job/job-spec.ts";
+import { nodeId } from "../../model/ids.ts";
+import { uploadedEnvironment } from "../../model/job/job-spec.ts";
 import { TestCluster } from "../state/testing/cluster.fixture.ts";
 import { listItems } from "./items.ts";
 

@@ -1,7 +1,7 @@
-import type { NodeId } from "../model/ids.ts";
-import type { Code, JobRecord } from "../model/job/job.ts";
-import { needsSharing } from "../model/job/volume.ts";
-import { hasNotice } from "../model/node/node.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { Code, JobRecord } from "../../model/job/job.ts";
+import { needsSharing } from "../../model/job/volume.ts";
+import { hasNotice } from "../../model/node/node.ts";
 import { findPinnedImage } from "../state/apply/pin-image.ts";
 import { located } from "../state/artifacts/holders.ts";
 import { isServing } from "../state/artifacts/placement.ts";

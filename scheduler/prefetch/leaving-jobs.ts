@@ -1,8 +1,8 @@
-import { specBy } from "../model/job/alternatives.ts";
-import { activeAttempt, type JobRecord, type PastAttempt } from "../model/job/job.ts";
-import { isInLastAttempt } from "../model/job/no-requeue.ts";
-import { pausedParts } from "../model/job/pause.ts";
-import { runsUntil } from "../model/job/time-limits.ts";
+import { specBy } from "../../model/job/alternatives.ts";
+import { activeAttempt, type JobRecord, type PastAttempt } from "../../model/job/job.ts";
+import { isInLastAttempt } from "../../model/job/no-requeue.ts";
+import { pausedParts } from "../../model/job/pause.ts";
+import { runsUntil } from "../../model/job/time-limits.ts";
 import type { Draft } from "../placement/draft.ts";
 import { destinationOf } from "../state/last-preemption.ts";
 import { nodeToLeave } from "../state/nodes/drain.ts";

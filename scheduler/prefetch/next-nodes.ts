@@ -1,8 +1,8 @@
 import { demandOf, type Demand } from "../autoscale/demand.ts";
-import type { JobId, NodeId, PoolId } from "../model/ids.ts";
-import { alternativesOf } from "../model/job/alternatives.ts";
-import { findReservation } from "../model/job/job-reservation.ts";
-import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
+import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
+import { alternativesOf } from "../../model/job/alternatives.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/job/job.ts";
 import { byName } from "../preempt/planning.ts";
 import { Draft } from "../placement/draft.ts";
 import { firstObjection, isOpenTo } from "../placement/filters.ts";

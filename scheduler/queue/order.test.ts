@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { jobId } from "../model/ids.ts";
+import { jobId } from "../../model/ids.ts";
 import {
   PRIORITIES,
   priorityPoints,
@@ -8,7 +8,7 @@ import {
   type JobRecord,
   type NodeShape,
   type Priority,
-} from "../model/job/job.ts";
+} from "../../model/job/job.ts";
 import { testSpec } from "../state/testing/cluster.fixture.ts";
 import { JobIndex } from "../state/indexes/job-index.ts";
 import { Queue } from "./order.ts";

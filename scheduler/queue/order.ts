@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
-import { priorityPoints, type JobRecord } from "../model/job/job.ts";
-import { standsSince } from "../model/queueing/queue-position.ts";
+import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
+import { standsSince } from "../../model/queueing/queue-position.ts";
 import type { LineGroup, QueueBranch } from "../state/indexes/order-index.ts";
 
 const { default: BTree } = sortedBTree;

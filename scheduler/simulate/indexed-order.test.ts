@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { cycle, nextDue } from "../cycle.ts";
-import { jobId } from "../model/ids.ts";
-import { UNTRIED, type JobRecord } from "../model/job/job.ts";
+import { jobId } from "../../model/ids.ts";
+import { UNTRIED, type JobRecord } from "../../model/job/job.ts";
 import { Queue } from "../queue/order.ts";
 import { simulate } from "./simulate.ts";
 import { lagsAt } from "../state/fair-share.ts";

@@ -1,5 +1,5 @@
-import { DEFAULT_POOL } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { DEFAULT_POOL } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 
 /** What simulated jobs have in common: nothing of them runs, so only their size and time matter. */
 export const PLACEHOLDER_JOB = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { withAlternatives } from "../model/job/alternatives.ts";
+import { withAlternatives } from "../../model/job/alternatives.ts";
 import { testFacts, testSpec } from "../state/testing/cluster.fixture.ts";
 import { simulate, type SimulatedJob } from "./simulate.ts";
 

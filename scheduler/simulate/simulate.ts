@@ -1,19 +1,19 @@
 import { cycle, nextDue, type CycleOptions } from "../cycle.ts";
-import type { Command, Preempt } from "../model/command.ts";
-import { defined } from "../model/defined.ts";
-import type { PartReport } from "../model/job/part-report.ts";
-import { DEFAULT_POOL, nodeId, type JobId, type NodeId } from "../model/ids.ts";
+import type { Command, Preempt } from "../../model/command.ts";
+import { defined } from "../../model/defined.ts";
+import type { PartReport } from "../../model/job/part-report.ts";
+import { DEFAULT_POOL, nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import {
   activeAttempt,
   priorityPoints,
   type Attempt,
   type JobSpec,
   type JobSummary,
-} from "../model/job/job.ts";
-import type { JobAttempt } from "../model/job/preemption.ts";
-import type { QueueOrder } from "../model/queueing/need.ts";
-import type { NodeFacts } from "../model/node/node.ts";
-import type { FairPreemption } from "../model/pool/pool-rules.ts";
+} from "../../model/job/job.ts";
+import type { JobAttempt } from "../../model/job/preemption.ts";
+import type { QueueOrder } from "../../model/queueing/need.ts";
+import type { NodeFacts } from "../../model/node/node.ts";
+import type { FairPreemption } from "../../model/pool/pool-rules.ts";
 import { apply } from "../state/apply.ts";
 import { SAVE_GAP_MIN_MS } from "../state/apply/reports.ts";
 import { createState } from "../state/state.ts";

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Command } from "../model/command.ts";
-import { isTerminal } from "../model/job/job.ts";
-import { inShort } from "../model/job/removal.ts";
+import type { Command } from "../../model/command.ts";
+import { isTerminal } from "../../model/job/job.ts";
+import { inShort } from "../../model/job/removal.ts";
 import { apply } from "./apply.ts";
 import { canonicalState } from "./digest.ts";
 import { checkInvariants } from "./testing/invariants.ts";

@@ -1,6 +1,6 @@
-import { inPresentTime } from "../model/clock-jump.ts";
-import type { ApplyResult, Command } from "../model/command.ts";
-import { WHY_OUTDATED } from "../model/format.ts";
+import { inPresentTime } from "../../model/clock-jump.ts";
+import type { ApplyResult, Command } from "../../model/command.ts";
+import { WHY_OUTDATED } from "../../model/format.ts";
 import { createApiToken, openLink, revokeApiToken } from "./apply/api-tokens.ts";
 import { applyCaRotation } from "./apply/ca-rotation.ts";
 import { noteClockJump } from "./apply/clock-jump.ts";

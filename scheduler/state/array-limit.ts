@@ -1,4 +1,4 @@
-import type { JobSummary } from "../model/job/job.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import type { PlanView } from "./planning/what-if.ts";
 
 /** True while an array task has to wait for other members to end before it may start. */

@@ -1,5 +1,5 @@
-import type { ApplyResult } from "../model/command.ts";
-import type { BeginDue } from "../model/job/job-change.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import type { BeginDue } from "../../model/job/job-change.ts";
 import type { PlanView } from "./planning/what-if.ts";
 import { APPLIED, stale } from "./refusal.ts";
 import type { State } from "./state.ts";

@@ -1,4 +1,4 @@
-import type { NodeRecord } from "../model/node/node.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Something that still depends on the old key of the mesh's authority. */

@@ -1,8 +1,8 @@
-import { gpuPartOf, WHOLE_GPU, type GpuPart } from "../model/job/gpu-part.ts";
-import type { JobId, NodeId } from "../model/ids.ts";
-import { isOffered, type Gpu } from "../model/node/inventory.ts";
-import { priorityPoints, type JobSpec, type ReservedPart, type NodeShape } from "../model/job/job.ts";
-import { memoryForJobs, type NodeRecord } from "../model/node/node.ts";
+import { gpuPartOf, WHOLE_GPU, type GpuPart } from "../../model/job/gpu-part.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { isOffered, type Gpu } from "../../model/node/inventory.ts";
+import { priorityPoints, type JobSpec, type ReservedPart, type NodeShape } from "../../model/job/job.ts";
+import { memoryForJobs, type NodeRecord } from "../../model/node/node.ts";
 
 /** What one active attempt holds on one node, from its placement until the whole attempt is proven gone. */
 export interface Allocation {

@@ -1,9 +1,9 @@
-import type { JobId } from "../model/ids.ts";
-import { indexesOf } from "../model/index-set.ts";
-import { memberId, type JobArray } from "../model/job/job-array.ts";
-import { isByOperator, type ChangeJob, type JobHold } from "../model/job/job-change.ts";
-import { isLive, type JobRecord } from "../model/job/job.ts";
-import { hasTrialsLeft, type Sweep } from "../model/job/sweep.ts";
+import type { JobId } from "../../model/ids.ts";
+import { indexesOf } from "../../model/index-set.ts";
+import { memberId, type JobArray } from "../../model/job/job-array.ts";
+import { isByOperator, type ChangeJob, type JobHold } from "../../model/job/job-change.ts";
+import { isLive, type JobRecord } from "../../model/job/job.ts";
+import { hasTrialsLeft, type Sweep } from "../../model/job/sweep.ts";
 import type { StateView } from "./state-view.ts";
 
 /** The unended work that one number names. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isAbout } from "../model/events/subscription.ts";
+import { isAbout } from "../../model/events/subscription.ts";
 import { describeProblem, failsOnGuess, listCheckpointWarnings } from "./checkpoint-warnings.ts";
 import { eventsOf } from "./events/events.fixture.ts";
 import { runningJob, saveCheckpoint } from "./testing/checkpoint.fixture.ts";

@@ -1,12 +1,12 @@
-import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { findMarking, isDeclared } from "../model/job/declared-saves.ts";
-import { activeAttempt, isTerminal, type JobRecord } from "../model/job/job.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { LAST_WORD_MS, STOP_GRACE_SECONDS_MAX, stopGraceMs } from "../model/job/time-limits.ts";
-import { span } from "../model/text/span.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { findMarking, isDeclared } from "../../model/job/declared-saves.ts";
+import { activeAttempt, isTerminal, type JobRecord } from "../../model/job/job.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
+import { LAST_WORD_MS, STOP_GRACE_SECONDS_MAX, stopGraceMs } from "../../model/job/time-limits.ts";
+import { span } from "../../model/text/span.ts";
 import { isSave } from "./checkpoints.ts";
 import type { StateView } from "./state-view.ts";
-import { shellWord } from "../model/text/shell-word.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 
 /** The warnings about the job's checkpoints and its shared folder, each one line. */
 export function listCheckpointWarnings(view: Pick<StateView, "nodes">, job: JobRecord): readonly string[] {

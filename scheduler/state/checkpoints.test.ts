@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { JobId } from "../model/ids.ts";
-import { activeAttempt, type JobSpec } from "../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import { activeAttempt, type JobSpec } from "../../model/job/job.ts";
 import { preemptionCostOf } from "./planning/preemption-cost.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 

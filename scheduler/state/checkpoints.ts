@@ -1,8 +1,8 @@
-import { supports } from "../model/format.ts";
-import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import type { CheckpointChange, CheckpointRecord } from "../model/job/checkpoint.ts";
-import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
-import { classifySave, NEWEST_KEPT, pickSaves } from "../model/job/saves.ts";
+import { supports } from "../../model/format.ts";
+import type { Attempt, JobRecord, Outcome } from "../../model/job/job.ts";
+import type { CheckpointChange, CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { compareAges, isDeclared, isPassedOver } from "../../model/job/declared-saves.ts";
+import { classifySave, NEWEST_KEPT, pickSaves } from "../../model/job/saves.ts";
 
 const UNUSED_BY_MAX = 20;
 /** A job that cannot load its checkpoint fails within this time. */

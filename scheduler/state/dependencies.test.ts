@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { JobId } from "../model/ids.ts";
-import { memberId } from "../model/job/job-array.ts";
-import { DEPENDENCY_RULES, type Dependency } from "../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import { DEPENDENCY_RULES, type Dependency } from "../../model/job/job.ts";
 import { TestCluster, testSpec } from "./testing/cluster.fixture.ts";
 
 type Rule = Dependency["rule"];

@@ -1,7 +1,7 @@
-import { supports } from "../model/format.ts";
-import type { JobId } from "../model/ids.ts";
-import { contains, indexesOf, indexSet, without } from "../model/index-set.ts";
-import { memberId, memberOf, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
+import { supports } from "../../model/format.ts";
+import type { JobId } from "../../model/ids.ts";
+import { contains, indexesOf, indexSet, without } from "../../model/index-set.ts";
+import { memberId, memberOf, toTaskDependency, type JobArray } from "../../model/job/job-array.ts";
 import {
   isTerminal,
   isYetToStart,
@@ -10,8 +10,8 @@ import {
   type JobSpec,
   type Submission,
   type Wait,
-} from "../model/job/job.ts";
-import type { Sweep } from "../model/job/sweep.ts";
+} from "../../model/job/job.ts";
+import type { Sweep } from "../../model/job/sweep.ts";
 import { findNamesake } from "./singleton.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";

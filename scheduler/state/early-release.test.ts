@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeId, type JobId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { nodeId, type JobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { mayReleaseEarly } from "./early-release.ts";
 import { TestCluster, type TestMachine } from "./testing/cluster.fixture.ts";
 

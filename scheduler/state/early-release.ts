@@ -1,8 +1,8 @@
-import { supports } from "../model/format.ts";
-import type { NodeId } from "../model/ids.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { isResumeTest } from "../model/job/preemption.ts";
-import { hasNotice } from "../model/node/node.ts";
+import { supports } from "../../model/format.ts";
+import type { NodeId } from "../../model/ids.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { isResumeTest } from "../../model/job/preemption.ts";
+import { hasNotice } from "../../model/node/node.ts";
 import { representatives } from "./indexes/order-index.ts";
 import type { StateView } from "./state-view.ts";
 

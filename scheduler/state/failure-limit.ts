@@ -1,7 +1,7 @@
-import type { JobId } from "../model/ids.ts";
-import { indexesOf } from "../model/index-set.ts";
-import { memberId } from "../model/job/job-array.ts";
-import { isLive, type JobRecord, type JobSummary } from "../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import { indexesOf } from "../../model/index-set.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { letFollow } from "./dependencies.ts";
 import type { State } from "./state.ts";
 

@@ -7,13 +7,13 @@ import {
   type Account,
   type Holder,
   type Spent,
-} from "../model/queueing/account.ts";
-import { WHOLE_GPU } from "../model/job/gpu-part.ts";
-import { findReservation } from "../model/job/job-reservation.ts";
-import type { JobRecord, JobSummary } from "../model/job/job.ts";
-import { ownerOf } from "../model/queueing/need.ts";
-import { NO_USAGE, type Usage } from "../model/queueing/quota.ts";
-import { STEP_MS } from "../model/queueing/queue-position.ts";
+} from "../../model/queueing/account.ts";
+import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import type { JobRecord, JobSummary } from "../../model/job/job.ts";
+import { ownerOf } from "../../model/queueing/need.ts";
+import { NO_USAGE, type Usage } from "../../model/queueing/quota.ts";
+import { STEP_MS } from "../../model/queueing/queue-position.ts";
 import type { State } from "./state.ts";
 import { needLags } from "./queue-order.ts";
 import type { StateView } from "./state-view.ts";

@@ -1,4 +1,4 @@
-import { idleTimesOf } from "../model/job/idle-times.ts";
+import { idleTimesOf } from "../../model/job/idle-times.ts";
 import {
   concludePreemption,
   destinationOf,
@@ -7,11 +7,11 @@ import {
   withdrawUnprovenSave,
   withLoss,
 } from "./last-preemption.ts";
-import { defined } from "../model/defined.ts";
-import { supports } from "../model/format.ts";
-import { secondsOf } from "../model/queueing/account.ts";
-import { choiceOf, specBy } from "../model/job/alternatives.ts";
-import type { Used } from "../model/job/day-sums.ts";
+import { defined } from "../../model/defined.ts";
+import { supports } from "../../model/format.ts";
+import { secondsOf } from "../../model/queueing/account.ts";
+import { choiceOf, specBy } from "../../model/job/alternatives.ts";
+import type { Used } from "../../model/job/day-sums.ts";
 import type {
   Attempt,
   JobRecord,
@@ -21,7 +21,7 @@ import type {
   PartProgress,
   PastAttempt,
   ReservedPart,
-} from "../model/job/job.ts";
+} from "../../model/job/job.ts";
 import { beginIdleTime } from "./cloud/idle-cost.ts";
 import { charge, spentInAttempt } from "./fair-share.ts";
 import { goodputUntil } from "./goodput.ts";
@@ -29,17 +29,17 @@ import { endOfBackoff, outageOf } from "./interruption.ts";
 import { partToBlame, stalledAtTimeLimit, vainLaunch } from "./outcome.ts";
 import { afterRefusedDirectory, isProgress } from "./checkpoints.ts";
 import { afterFailedResume, concludeChoice } from "./resume-choice.ts";
-import { isPassedOver } from "../model/job/declared-saves.ts";
+import { isPassedOver } from "../../model/job/declared-saves.ts";
 import type { State } from "./state.ts";
 import { learnFrom, noteFailure } from "./nodes/suspicion.ts";
 import { moveJob } from "./transition.ts";
 import { passProbation } from "./cloud/probation.ts";
 import { noteResultsAtRisk } from "./files/results.ts";
 import { tallyItems } from "./item-tally.ts";
-import { isInLastAttempt } from "../model/job/no-requeue.ts";
+import { isInLastAttempt } from "../../model/job/no-requeue.ts";
 import { withoutRetry } from "./last-attempt.ts";
 import { reviewAbsences } from "./pause.ts";
-import { isResumeTest } from "../model/job/preemption.ts";
+import { isResumeTest } from "../../model/job/preemption.ts";
 import { withStopEvidence } from "./resume-test.ts";
 import { warnOfDroppedSave } from "./last-save.ts";
 import { countPreemption } from "./preemption-sums.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../model/ids.ts";
-import { parseNodeFacts } from "../model/schemas.ts";
+import { nodeId } from "../../model/ids.ts";
+import { parseNodeFacts } from "../../model/schemas.ts";
 import { TestCluster, testFacts } from "./testing/cluster.fixture.ts";
 import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "./apply/voting.ts";
 import { formatOf } from "./format.ts";

@@ -1,5 +1,5 @@
-import { supports } from "../model/format.ts";
-import type { QueueOrders } from "../model/queueing/need.ts";
+import { supports } from "../../model/format.ts";
+import type { QueueOrders } from "../../model/queueing/need.ts";
 import { recordAllHolders } from "./artifacts/record-holders.ts";
 import type { State } from "./state.ts";
 import type { StateView } from "./state-view.ts";

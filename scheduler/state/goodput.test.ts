@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeGoodput } from "../model/metrics/goodput.ts";
+import { describeGoodput } from "../../model/metrics/goodput.ts";
 import { goodputUntil } from "./goodput.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 

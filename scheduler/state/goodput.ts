@@ -1,8 +1,8 @@
-import { supports } from "../model/format.ts";
-import { sumGoodput, type Goodput } from "../model/metrics/goodput.ts";
-import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import type { JobSummary, Part } from "../model/job/job.ts";
-import { machinePrice } from "../model/pool/choice.ts";
+import { supports } from "../../model/format.ts";
+import { sumGoodput, type Goodput } from "../../model/metrics/goodput.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import type { JobSummary, Part } from "../../model/job/job.ts";
+import { machinePrice } from "../../model/pool/choice.ts";
 import type { StateView } from "./state-view.ts";
 
 /**

@@ -1,10 +1,10 @@
-import { findReservation } from "../model/job/job-reservation.ts";
-import { activeAttempt, type JobRecord, type ReservedPart } from "../model/job/job.ts";
-import { hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
+import { findReservation } from "../../model/job/job-reservation.ts";
+import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/job/job.ts";
+import { hasShortLimit, SHORT_MS_MAX } from "../../model/job/short-job.ts";
 import { representatives } from "./indexes/order-index.ts";
 import type { PlanView } from "./planning/what-if.ts";
 import { isLessUrgent } from "./preemption.ts";
-import { supports } from "../model/format.ts";
+import { supports } from "../../model/format.ts";
 
 /** So long after its time, a return becomes an ordinary future reservation. */
 export const RETURN_OVERDUE_MS = 30 * 60_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { JobId } from "../model/ids.ts";
-import type { Outage } from "../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import type { Outage } from "../../model/job/job.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 import { HISTORY_LENGTH_MAX } from "./finish.ts";
 import { INTERRUPTIONS_MAX, STEADY_RUN_MS } from "./interruption.ts";

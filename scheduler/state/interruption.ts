@@ -1,7 +1,7 @@
 import { backoffMs, type Backoff } from "../../runtime/backoff.ts";
-import type { NodeId } from "../model/ids.ts";
+import type { NodeId } from "../../model/ids.ts";
 import { hasAdvanced } from "./checkpoints.ts";
-import type { Attempt, JobRecord, Outage, Outcome, PastAttempt, RetryCause } from "../model/job/job.ts";
+import type { Attempt, JobRecord, Outage, Outcome, PastAttempt, RetryCause } from "../../model/job/job.ts";
 
 /** The exit code of a job that failed although none of its commands did. `docker run` uses the same code for this. */
 export const INFRASTRUCTURE_EXIT_CODE = 125;

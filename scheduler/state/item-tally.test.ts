@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { jobId } from "../model/ids.ts";
-import { indexSet } from "../model/index-set.ts";
-import { memberId } from "../model/job/job-array.ts";
-import { requeueOf } from "../model/job/job-change.ts";
+import { jobId } from "../../model/ids.ts";
+import { indexSet } from "../../model/index-set.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import { requeueOf } from "../../model/job/job-change.ts";
 import { TestCluster, testExit, testSpec } from "./testing/cluster.fixture.ts";
 
 /** 25 items in three tasks, of which two items may fail. */

@@ -1,5 +1,5 @@
-import { batchSize } from "../model/job/items.ts";
-import type { Attempt, JobRecord, PastAttempt } from "../model/job/job.ts";
+import { batchSize } from "../../model/job/items.ts";
+import type { Attempt, JobRecord, PastAttempt } from "../../model/job/job.ts";
 import type { State } from "./state.ts";
 
 /** Adds the last attempt of a map's task to the tally of its array. Returns the fields for the task's record. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobWarningKind } from "../model/job/job-warning.ts";
+import type { JobWarningKind } from "../../model/job/job-warning.ts";
 import { listCheckpointWarnings } from "./checkpoint-warnings.ts";
 import { listWarnings } from "./job-warnings.ts";
 import { runningJob } from "./testing/checkpoint.fixture.ts";

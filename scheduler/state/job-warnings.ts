@@ -1,4 +1,4 @@
-import { activeAttempt, type JobRecord, type JobSummary } from "../model/job/job.ts";
+import { activeAttempt, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import { listCheckpointWarnings } from "./checkpoint-warnings.ts";
 import { networkWarning } from "./network-warning.ts";
 import type { StateView } from "./state-view.ts";

@@ -1,5 +1,5 @@
-import type { Outcome, Part } from "../model/job/job.ts";
-import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
+import type { Outcome, Part } from "../../model/job/job.ts";
+import { OVERDUE_EXIT_CODE } from "../../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE } from "./interruption.ts";
 
 const NOT_REQUEUED = "not requeued (requeue: false)";

@@ -1,26 +1,26 @@
-import { supports } from "../model/format.ts";
+import { supports } from "../../model/format.ts";
 import {
   findMarking,
   isPassedOver,
   isDeclared,
   lastDeclaredAt,
   takesSnapshots,
-} from "../model/job/declared-saves.ts";
-import type { ReturnReservation } from "../model/job/job-reservation.ts";
-import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../model/job/job.ts";
-import { isReturning } from "../model/job/short-job.ts";
+} from "../../model/job/declared-saves.ts";
+import type { ReturnReservation } from "../../model/job/job-reservation.ts";
+import { activeAttempt, type JobRecord, type Outcome, type ReservedPart } from "../../model/job/job.ts";
+import { isReturning } from "../../model/job/short-job.ts";
 import { isStopAtMark } from "./preemption.ts";
-import type { LastPreemption } from "../model/job/preemption.ts";
-import type { ResumeTest } from "../model/job/resume-test.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { formatInstant } from "../model/text/instant.ts";
-import { span } from "../model/text/span.ts";
+import type { LastPreemption } from "../../model/job/preemption.ts";
+import type { ResumeTest } from "../../model/job/resume-test.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { span } from "../../model/text/span.ts";
 import { memoryRequestedBy } from "./capacity.ts";
 import { isProgress } from "./checkpoints.ts";
 import { concludeBefore8, describeLossBefore8 } from "./legacy/preemption-loss.ts";
 import type { StateView } from "./state-view.ts";
 import { chooseBefore9, hasSavedOnNoticeBefore9 } from "./legacy/stops.ts";
-import { findWorstEnd, mayHaveSaved, type SaversEnd } from "../model/job/savers.ts";
+import { findWorstEnd, mayHaveSaved, type SaversEnd } from "../../model/job/savers.ts";
 
 type View = Pick<StateView, "mesh">;
 

@@ -1,9 +1,9 @@
 /** The save that a stopping attempt makes in its grace period, and what the loss of a node means for it. From format 8 on. */
-import { supports } from "../model/format.ts";
-import { takesSnapshots } from "../model/job/declared-saves.ts";
-import { withWarning } from "../model/job/job-warning.ts";
-import type { JobRecord, JobSpec, JobState } from "../model/job/job.ts";
-import { savesItsWork, stopGraceMs } from "../model/job/time-limits.ts";
+import { supports } from "../../model/format.ts";
+import { takesSnapshots } from "../../model/job/declared-saves.ts";
+import { withWarning } from "../../model/job/job-warning.ts";
+import type { JobRecord, JobSpec, JobState } from "../../model/job/job.ts";
+import { savesItsWork, stopGraceMs } from "../../model/job/time-limits.ts";
 import { hasSavedOnNotice } from "./last-preemption.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;

@@ -1,5 +1,5 @@
-import type { Attempt } from "../model/job/job.ts";
-import { chosenNetwork, FIREWALL_CURE, NAT_ADDRESSES, NAT_WARNING } from "../model/node/network-survey.ts";
+import type { Attempt } from "../../model/job/job.ts";
+import { chosenNetwork, FIREWALL_CURE, NAT_ADDRESSES, NAT_WARNING } from "../../model/node/network-survey.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Why the ranks of a gang may be slow to reach each other, or fail to; undefined if nothing is known. */

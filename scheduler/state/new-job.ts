@@ -1,9 +1,9 @@
-import type { SubmitJob } from "../model/command.ts";
-import { supports } from "../model/format.ts";
-import { onFileServers } from "../model/data/file-server.ts";
-import { UNTRIED, type JobRecord, type JobSpec, type Submission, type Wait } from "../model/job/job.ts";
-import { findDataSet } from "../model/data/data-set.ts";
-import { confineByName } from "../model/users/legacy-confinement.ts";
+import type { SubmitJob } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
+import { onFileServers } from "../../model/data/file-server.ts";
+import { UNTRIED, type JobRecord, type JobSpec, type Submission, type Wait } from "../../model/job/job.ts";
+import { findDataSet } from "../../model/data/data-set.ts";
+import { confineByName } from "../../model/users/legacy-confinement.ts";
 import { nextJob } from "./numbering.ts";
 import type { StateView } from "./state-view.ts";
 

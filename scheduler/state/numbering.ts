@@ -1,6 +1,6 @@
-import { jobId, type JobId } from "../model/ids.ts";
-import { ARRAY_INDEX_MAX } from "../model/job/job-array.ts";
-import type { JobSummary } from "../model/job/job.ts";
+import { jobId, type JobId } from "../../model/ids.ts";
+import { ARRAY_INDEX_MAX } from "../../model/job/job-array.ts";
+import type { JobSummary } from "../../model/job/job.ts";
 import type { Mesh, StateView } from "./state-view.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { ApplyResult } from "../model/command.ts";
+import type { ApplyResult } from "../../model/command.ts";
 import type { State } from "./state.ts";
 
 /**

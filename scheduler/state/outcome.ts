@@ -1,4 +1,4 @@
-import type { NodeId } from "../model/ids.ts";
+import type { NodeId } from "../../model/ids.ts";
 import type {
   Attempt,
   ReportedExit,
@@ -7,8 +7,8 @@ import type {
   Outcome,
   Part,
   PastAttempt,
-} from "../model/job/job.ts";
-import { OVERDUE_EXIT_CODE } from "../model/job/time-limits.ts";
+} from "../../model/job/job.ts";
+import { OVERDUE_EXIT_CODE } from "../../model/job/time-limits.ts";
 import { INFRASTRUCTURE_EXIT_CODE, interrupted } from "./interruption.ts";
 import { findNewerWeights, hasAdvanced } from "./checkpoints.ts";
 

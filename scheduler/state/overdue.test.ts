@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobId } from "../model/ids.ts";
+import type { JobId } from "../../model/ids.ts";
 import { runningJob, saveCheckpoint } from "./testing/checkpoint.fixture.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 

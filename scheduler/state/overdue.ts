@@ -1,10 +1,10 @@
-import type { ApplyResult, EndOverdue } from "../model/command.ts";
-import { supports } from "../model/format.ts";
-import type { JobRecord, JobSpec, Outcome } from "../model/job/job.ts";
-import { poolRules } from "../model/pool/pool-rules.ts";
-import { span } from "../model/text/span.ts";
-import { formatInstant } from "../model/text/instant.ts";
-import { OVERDUE_EXIT_CODE, runsUntil, stopGraceMs, stopsAt } from "../model/job/time-limits.ts";
+import type { ApplyResult, EndOverdue } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
+import type { JobRecord, JobSpec, Outcome } from "../../model/job/job.ts";
+import { poolRules } from "../../model/pool/pool-rules.ts";
+import { span } from "../../model/text/span.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { OVERDUE_EXIT_CODE, runsUntil, stopGraceMs, stopsAt } from "../../model/job/time-limits.ts";
 import { settle, terminating } from "./finish.ts";
 import { formatOf } from "./format.ts";
 import { APPLIED, stale } from "./refusal.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
-import type { JobSpec } from "../model/job/job.ts";
+import { FORMAT } from "../../model/format.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
 import { whyNeverPreempted } from "./protection.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";

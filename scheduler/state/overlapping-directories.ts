@@ -1,8 +1,8 @@
-import { supports } from "../model/format.ts";
-import type { JobId } from "../model/ids.ts";
-import { isOnSharedStorage } from "../model/job/declared-saves.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { maySeeSavesOf } from "../model/job/shared-directory.ts";
+import { supports } from "../../model/format.ts";
+import type { JobId } from "../../model/ids.ts";
+import { isOnSharedStorage } from "../../model/job/declared-saves.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { maySeeSavesOf } from "../../model/job/shared-directory.ts";
 import type { State } from "./state.ts";
 import { moveJob } from "./transition.ts";
 

@@ -1,7 +1,7 @@
-import type { NodeId } from "../model/ids.ts";
-import { activeAttempt, type JobSummary } from "../model/job/job.ts";
-import { pausedParts } from "../model/job/pause.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import type { NodeId } from "../../model/ids.ts";
+import { activeAttempt, type JobSummary } from "../../model/job/job.ts";
+import { pausedParts } from "../../model/job/pause.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Why a job is paused, and until when. Instants are Unix ms. */

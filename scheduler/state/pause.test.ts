@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../model/ids.ts";
-import { activeAttempt, type JobSpec } from "../model/job/job.ts";
-import { pausedParts } from "../model/job/pause.ts";
-import { runsUntil } from "../model/job/time-limits.ts";
+import { nodeId } from "../../model/ids.ts";
+import { activeAttempt, type JobSpec } from "../../model/job/job.ts";
+import { pausedParts } from "../../model/job/pause.ts";
+import { runsUntil } from "../../model/job/time-limits.ts";
 import { eventsOf } from "./events/events.fixture.ts";
 import { pauseStatus } from "./pause-status.ts";
 import { TestCluster, testFacts, type TestMachine } from "./testing/cluster.fixture.ts";

@@ -1,9 +1,9 @@
 /** The rules for attempts whose nodes are away: see docs/internals/fencing.md. They hold for attempts of format 4 or later. */
-import { supports } from "../model/format.ts";
-import type { Absences, Attempt, JobRecord, JobSpec, JobState, Part } from "../model/job/job.ts";
-import { nodeTimeoutMs, pausedParts } from "../model/job/pause.ts";
-import type { NodeRecord } from "../model/node/node.ts";
-import { NOTICE_FAULTS } from "../model/node/notice.ts";
+import { supports } from "../../model/format.ts";
+import type { Absences, Attempt, JobRecord, JobSpec, JobState, Part } from "../../model/job/job.ts";
+import { nodeTimeoutMs, pausedParts } from "../../model/job/pause.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
+import { NOTICE_FAULTS } from "../../model/node/notice.ts";
 import { afterNodeLoss, interrupted } from "./interruption.ts";
 import { awaitsLastSave, lastSaveMs } from "./last-save.ts";
 import { partToBlame } from "./outcome.ts";

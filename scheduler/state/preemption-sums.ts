@@ -1,7 +1,7 @@
-import { supports } from "../model/format.ts";
-import { thousandthsEach, WHOLE_GPU } from "../model/job/gpu-part.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import { isPreemption } from "../model/job/preemption.ts";
+import { supports } from "../../model/format.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import { isPreemption } from "../../model/job/preemption.ts";
 import type { StateView } from "./state-view.ts";
 
 type Sums = Pick<JobRecord, "preemptionSums">;

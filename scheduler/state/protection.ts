@@ -1,4 +1,4 @@
-import { supports } from "../model/format.ts";
+import { supports } from "../../model/format.ts";
 import {
   AT_MARK_MS,
   UNSAVED_MS_MAX,
@@ -6,20 +6,20 @@ import {
   promisesSaves,
   saysItResumes,
   stopsOnlyAtMark,
-} from "../model/job/declared-saves.ts";
-import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { findReturnTime, hasShortLimit, SHORT_MS_MAX } from "../model/job/short-job.ts";
+} from "../../model/job/declared-saves.ts";
+import { activeAttempt, priorityPoints, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { findReturnTime, hasShortLimit, SHORT_MS_MAX } from "../../model/job/short-job.ts";
 import {
   isDetachedShell,
   listPreemptors,
   type FairRule,
   type PreemptionRule,
-} from "../model/job/preemption.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
-import { stopGraceMs } from "../model/job/time-limits.ts";
-import { memoize } from "../model/memoize.ts";
-import { fairPreemptionOf } from "../model/pool/pool-rules.ts";
-import { gpusNeeded, ownerOf } from "../model/queueing/need.ts";
+} from "../../model/job/preemption.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
+import { stopGraceMs } from "../../model/job/time-limits.ts";
+import { memoize } from "../../model/memoize.ts";
+import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
+import { gpusNeeded, ownerOf } from "../../model/queueing/need.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
 import { mayBackfillBefore8, mayPreemptBefore8 } from "./legacy/protection.ts";
 import { stopCostMs, isOnReservationOf, isPreemptible, isPreemptibleBy, ranUntil } from "./preemption.ts";

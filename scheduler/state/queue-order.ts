@@ -1,4 +1,4 @@
-import type { JobRecord, JobSummary } from "../model/job/job.ts";
+import type { JobRecord, JobSummary } from "../../model/job/job.ts";
 import {
   LENDING_FACTOR,
   needOf,
@@ -8,7 +8,7 @@ import {
   gpusNeeded,
   workOf,
   type Need,
-} from "../model/queueing/need.ts";
+} from "../../model/queueing/need.ts";
 import type { IndexedQueue } from "./indexes/order-index.ts";
 import type { StateView } from "./state-view.ts";
 

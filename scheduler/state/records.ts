@@ -1,20 +1,20 @@
-import type { JobExport } from "../model/job/export.ts";
-import { holderKey, type Account } from "../model/queueing/account.ts";
-import { jobId, type NodeId } from "../model/ids.ts";
-import type { JoinToken } from "../model/tokens/join-token.ts";
-import type { JobArray } from "../model/job/job-array.ts";
-import type { DaySums } from "../model/job/day-sums.ts";
-import type { JobSummary } from "../model/job/job.ts";
-import type { JobResults } from "../model/job/results.ts";
-import { quotaKey, type Quota } from "../model/queueing/quota.ts";
-import type { Resource } from "../model/resource.ts";
-import type { Sweep } from "../model/job/sweep.ts";
-import type { NodeRecord } from "../model/node/node.ts";
+import type { JobExport } from "../../model/job/export.ts";
+import { holderKey, type Account } from "../../model/queueing/account.ts";
+import { jobId, type NodeId } from "../../model/ids.ts";
+import type { JoinToken } from "../../model/tokens/join-token.ts";
+import type { JobArray } from "../../model/job/job-array.ts";
+import type { DaySums } from "../../model/job/day-sums.ts";
+import type { JobSummary } from "../../model/job/job.ts";
+import type { JobResults } from "../../model/job/results.ts";
+import { quotaKey, type Quota } from "../../model/queueing/quota.ts";
+import type { Resource } from "../../model/resource.ts";
+import type { Sweep } from "../../model/job/sweep.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
 import { cloudKey, cloudRecordAt, cloudRecordsOf, type CloudRecord } from "./cloud/cloud-records.ts";
 import { createState, placeOf } from "./state.ts";
 import type { Answer, Mesh, RecordKey, StateView } from "./state-view.ts";
 import type { State } from "./state.ts";
-import type { Copies } from "../model/copies.ts";
+import type { Copies } from "../../model/copies.ts";
 
 /** One stored piece of the state, as plain JSON data. All records together with the version are the whole state. */
 export type StateRecord =

@@ -1,4 +1,4 @@
-import type { ApplyResult, RefusalCode } from "../model/command.ts";
+import type { ApplyResult, RefusalCode } from "../../model/command.ts";
 
 /** The command changed something, or its change had already been made. */
 export const APPLIED: ApplyResult = { kind: "applied" };

@@ -1,7 +1,7 @@
-import type { TurnReservation } from "../model/node/drain-command.ts";
-import type { JobRecord } from "../model/job/job.ts";
-import type { NodeRecord } from "../model/node/node.ts";
-import type { Reservation } from "../model/node/reservation.ts";
+import type { TurnReservation } from "../../model/node/drain-command.ts";
+import type { JobRecord } from "../../model/job/job.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
+import type { Reservation } from "../../model/node/reservation.ts";
 import type { PlanView } from "./planning/what-if.ts";
 
 /** Who asks for nodes, and what for. */

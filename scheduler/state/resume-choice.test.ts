@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
-import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { findMarking } from "../model/job/declared-saves.ts";
+import { FORMAT } from "../../model/format.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { findMarking } from "../../model/job/declared-saves.ts";
 import { describeProblem } from "./checkpoint-warnings.ts";
 import { hasAdvanced } from "./checkpoints.ts";
 import { chooseCheckpoint } from "./resume-choice.ts";

@@ -1,13 +1,13 @@
 /** The checkpoint from which a job resumes. The cause of its stop does not matter. */
-import { supports } from "../model/format.ts";
-import { nodeId } from "../model/ids.ts";
-import type { Attempt, JobRecord, Outcome } from "../model/job/job.ts";
-import { isMarked, NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../model/job/checkpoint.ts";
-import { compareAges, isDeclared, isPassedOver } from "../model/job/declared-saves.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import { supports } from "../../model/format.ts";
+import { nodeId } from "../../model/ids.ts";
+import type { Attempt, JobRecord, Outcome } from "../../model/job/job.ts";
+import { isMarked, NO_SAVE_BYTES_MAX, type CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { compareAges, isDeclared, isPassedOver } from "../../model/job/declared-saves.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import type { StateView } from "./state-view.ts";
 import { locatedCheckpoint } from "./artifacts/holders.ts";
-import { withWarning } from "../model/job/job-warning.ts";
+import { withWarning } from "../../model/job/job-warning.ts";
 import {
   findNewerWeights,
   hasAdvanced,
@@ -19,8 +19,8 @@ import {
   withUnused,
   withVerdict,
 } from "./checkpoints.ts";
-import type { SaversEnd } from "../model/job/savers.ts";
-import { declaresSaveOnNotice } from "../model/job/saves-on-notice.ts";
+import type { SaversEnd } from "../../model/job/savers.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { findSaversEnd } from "./last-preemption.ts";
 
 /** Why the promised save at SIGTERM does not count. */

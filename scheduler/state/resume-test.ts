@@ -1,23 +1,23 @@
 /** When a resume test may stop a job, and the evidence that the state collects. */
-import { defined } from "../model/defined.ts";
-import type { CheckpointChange } from "../model/job/checkpoint.ts";
+import { defined } from "../../model/defined.ts";
+import type { CheckpointChange } from "../../model/job/checkpoint.ts";
 import {
   declaredTime,
   isDeclared,
   lastDeclaredAt,
   saysItResumes,
   stopsOnlyAtMark,
-} from "../model/job/declared-saves.ts";
-import { activeAttempt, type JobRecord } from "../model/job/job.ts";
-import type { ResumeTest, ResumeTestStop } from "../model/job/resume-test.ts";
+} from "../../model/job/declared-saves.ts";
+import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
+import type { ResumeTest, ResumeTestStop } from "../../model/job/resume-test.ts";
 import { isProgress } from "./checkpoints.ts";
 import { findSaversEnd, hasSavedOnNotice } from "./last-preemption.ts";
 import { ranUntil } from "./preemption.ts";
 import { whyNotRestarted, whyUnsaved } from "./protection.ts";
 import { reservedForOthers } from "./reservation.ts";
 import type { StateView } from "./state-view.ts";
-import { supports } from "../model/format.ts";
-import type { SaversEnd } from "../model/job/savers.ts";
+import { supports } from "../../model/format.ts";
+import type { SaversEnd } from "../../model/job/savers.ts";
 import { findEndingBefore9 } from "./legacy/stops.ts";
 
 /** Follows the job's name in a sentence; null if the job may be tested at `now` (Unix ms). */

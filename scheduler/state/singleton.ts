@@ -1,5 +1,5 @@
-import type { JobId } from "../model/ids.ts";
-import type { Submission, Wait } from "../model/job/job.ts";
+import type { JobId } from "../../model/ids.ts";
+import type { Submission, Wait } from "../../model/job/job.ts";
 import type { StateView } from "./state-view.ts";
 
 /**

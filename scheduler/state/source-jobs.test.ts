@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { JobId } from "../model/ids.ts";
-import { RETENTION_MS } from "../model/job/retention.ts";
+import type { JobId } from "../../model/ids.ts";
+import { RETENTION_MS } from "../../model/job/retention.ts";
 import { runningJob, saveCheckpoint } from "./testing/checkpoint.fixture.ts";
 import type { TestCluster } from "./testing/cluster.fixture.ts";
 

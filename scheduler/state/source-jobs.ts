@@ -1,8 +1,8 @@
 // A new job may start from the files of earlier ones. An ended job may be in memory only in short (see `inShort`), so
 // these checks read none of its details.
-import type { CheckpointRecord } from "../model/job/checkpoint.ts";
-import { isLive, isTerminal, type JobRecord, type JobSpec } from "../model/job/job.ts";
-import { formatInstant } from "../model/text/instant.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { isLive, isTerminal, type JobRecord, type JobSpec } from "../../model/job/job.ts";
+import { formatInstant } from "../../model/text/instant.ts";
 import { awaitsReports, listUnreported } from "./artifacts/awaited-reports.ts";
 import { retainedUntil } from "./artifacts/retention.ts";
 import type { StateView } from "./state-view.ts";

@@ -1,6 +1,6 @@
-import type { ApplyResult } from "../model/command.ts";
-import type { DaySums } from "../model/job/day-sums.ts";
-import type { JobId, NodeId, PoolId } from "../model/ids.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import type { DaySums } from "../../model/job/day-sums.ts";
+import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
 import {
   activeAttempt,
   isLive,
@@ -11,18 +11,18 @@ import {
   type JobSummary,
   type Submission,
   type Attempt,
-} from "../model/job/job.ts";
-import type { JoinToken } from "../model/tokens/join-token.ts";
-import { contains, without } from "../model/index-set.ts";
-import { holdsWithout, lastMemberId, withHolds, type JobArray } from "../model/job/job-array.ts";
-import type { NodeRecord } from "../model/node/node.ts";
-import { holderKey, type Account } from "../model/queueing/account.ts";
-import { quotaKey, type Quota, type Usage } from "../model/queueing/quota.ts";
-import type { Sweep } from "../model/job/sweep.ts";
+} from "../../model/job/job.ts";
+import type { JoinToken } from "../../model/tokens/join-token.ts";
+import { contains, without } from "../../model/index-set.ts";
+import { holdsWithout, lastMemberId, withHolds, type JobArray } from "../../model/job/job-array.ts";
+import type { NodeRecord } from "../../model/node/node.ts";
+import { holderKey, type Account } from "../../model/queueing/account.ts";
+import { quotaKey, type Quota, type Usage } from "../../model/queueing/quota.ts";
+import type { Sweep } from "../../model/job/sweep.ts";
 import { allocationsBy, withAllocation, type Allocation } from "./capacity.ts";
 import { CloudRecords } from "./cloud/cloud-records.ts";
 import { ArrayIndex, type MemberCounts } from "./indexes/array-index.ts";
-import { startsBefore } from "../model/job/time-limits.ts";
+import { startsBefore } from "../../model/job/time-limits.ts";
 import { DueIndex } from "./indexes/due-index.ts";
 import { DurationIndex } from "./indexes/duration-index.ts";
 import { ResourceRecords } from "./resources/resource-records.ts";

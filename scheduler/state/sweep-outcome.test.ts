@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { jobId, type JobId } from "../model/ids.ts";
-import { memberId } from "../model/job/job-array.ts";
-import type { Dependency } from "../model/job/job.ts";
-import type { SweepRules } from "../model/job/sweep.ts";
+import { jobId, type JobId } from "../../model/ids.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import type { Dependency } from "../../model/job/job.ts";
+import type { SweepRules } from "../../model/job/sweep.ts";
 import { dueResults } from "./artifacts/plan.fixture.ts";
 import { neededInputs } from "./files/results.ts";
 import { TestCluster, testSpec } from "./testing/cluster.fixture.ts";

@@ -1,6 +1,6 @@
-import type { JobId } from "../model/ids.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { hasTrialsLeft, type Sweep } from "../model/job/sweep.ts";
+import type { JobId } from "../../model/ids.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { hasTrialsLeft, type Sweep } from "../../model/job/sweep.ts";
 import type { StateView } from "./state-view.ts";
 
 /** Whether all trials have ended, and no more will be submitted. */

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../model/format.ts";
-import type { JobId } from "../model/ids.ts";
-import { memberId } from "../model/job/job-array.ts";
-import { requeueOf } from "../model/job/job-change.ts";
-import type { Dependency } from "../model/job/job.ts";
+import { FORMAT } from "../../model/format.ts";
+import type { JobId } from "../../model/ids.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import { requeueOf } from "../../model/job/job-change.ts";
+import type { Dependency } from "../../model/job/job.ts";
 import { endOf } from "./dependencies.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { JobState } from "../model/job/job.ts";
+import type { JobState } from "../../model/job/job.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 import { enterJob, moveJob } from "./transition.ts";
 

@@ -1,4 +1,4 @@
-import { activeAttempt, isTerminal, type JobRecord, type JobState } from "../model/job/job.ts";
+import { activeAttempt, isTerminal, type JobRecord, type JobState } from "../../model/job/job.ts";
 import { letFollow } from "./dependencies.ts";
 import { nextAttempt } from "./numbering.ts";
 import type { State } from "./state.ts";

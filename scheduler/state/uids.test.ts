@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { findPrincipal } from "../model/users/principal.ts";
-import type { JobSpec } from "../model/job/job.ts";
-import { formatAccount, isMeshUid, nextUid, parseMeshAccount } from "../model/users/account.ts";
-import { whyNotAs } from "../model/users/confinement.ts";
-import type { SetPerson } from "../model/users/user-command.ts";
-import type { UserRole } from "../model/users/user.ts";
+import { findPrincipal } from "../../model/users/principal.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { formatAccount, isMeshUid, nextUid, parseMeshAccount } from "../../model/users/account.ts";
+import { whyNotAs } from "../../model/users/confinement.ts";
+import type { SetPerson } from "../../model/users/user-command.ts";
+import type { UserRole } from "../../model/users/user.ts";
 import { submissionOf } from "./new-job.ts";
 import { TestCluster } from "./testing/cluster.fixture.ts";
 

@@ -1,4 +1,4 @@
-import { nextUid } from "../model/users/account.ts";
+import { nextUid } from "../../model/users/account.ts";
 import type { Mesh } from "./state-view.ts";
 
 /** With user isolation, gives a uid to each user and API token that lacks one. */

@@ -1,7 +1,7 @@
-import type { Used } from "../model/job/day-sums.ts";
-import { isDeclared } from "../model/job/declared-saves.ts";
-import type { JobRecord, PastAttempt } from "../model/job/job.ts";
-import { span } from "../model/text/span.ts";
+import type { Used } from "../../model/job/day-sums.ts";
+import { isDeclared } from "../../model/job/declared-saves.ts";
+import type { JobRecord, PastAttempt } from "../../model/job/job.ts";
+import { span } from "../../model/text/span.ts";
 import { partToBlame } from "./outcome.ts";
 import { countAllAsLost } from "./preemption-sums.ts";
 

@@ -1,5 +1,5 @@
-import type { Attempt, JobRecord, PastAttempt } from "../model/job/job.ts";
-import { countVainPreemption } from "../model/job/vain-preemptions.ts";
+import type { Attempt, JobRecord, PastAttempt } from "../../model/job/job.ts";
+import { countVainPreemption } from "../../model/job/vain-preemptions.ts";
 import { findTarget } from "./change-target.ts";
 import type { State } from "./state.ts";
 import { moveJob } from "./transition.ts";

@@ -1,6 +1,6 @@
-import { nodeId, poolId } from "../model/ids.ts";
-import type { Reservation } from "../model/node/reservation.ts";
-import type { Access } from "../model/users/principal.ts";
+import { nodeId, poolId } from "../../model/ids.ts";
+import type { Reservation } from "../../model/node/reservation.ts";
+import type { Access } from "../../model/users/principal.ts";
 import type { StateView } from "./state-view.ts";
 
 type View = Pick<StateView, "mesh" | "cloud" | "nodes">;

@@ -1,6 +1,6 @@
-import { defined } from "../../scheduler/model/defined.ts";
+import { defined } from "../../model/defined.ts";
 import { parseArray } from "../../scheduler/jobfile/array-syntax.ts";
-import { indexesOf } from "../../scheduler/model/index-set.ts";
+import { indexesOf } from "../../model/index-set.ts";
 import type { Variables } from "./exports.ts";
 import type { Options } from "./options.ts";
 import { CLUSTER_NAME } from "./queries/cluster.ts";

@@ -1,9 +1,9 @@
-import { defined, given } from "../../scheduler/model/defined.ts";
-import { describeFault, type Fault } from "../../scheduler/model/fault.ts";
-import { isUrl } from "../../scheduler/model/job/locate-path.ts";
-import type { JobDefaults } from "../../scheduler/model/pool/pool-rules.ts";
-import { formatInstant } from "../../scheduler/model/text/instant.ts";
-import { shellWord } from "../../scheduler/model/text/shell-word.ts";
+import { defined, given } from "../../model/defined.ts";
+import { describeFault, type Fault } from "../../model/fault.ts";
+import { isUrl } from "../../model/job/locate-path.ts";
+import type { JobDefaults } from "../../model/pool/pool-rules.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { shellWord } from "../../model/text/shell-word.ts";
 import { ALTERNATIVES_MAX } from "../../scheduler/jobfile/limits.ts";
 import { NODE_OPTIONS } from "./allocation.ts";
 import type { PlannedScript } from "./container/job-container.ts";
@@ -16,9 +16,9 @@ import { nodeCounts, nodeNeeds, readResources, taskCount } from "./resources.ts"
 import { parseSignalOption } from "./signal-option.ts";
 import { distributionOf } from "./step.ts";
 import { parseTimeLimit, TIME_FORMATS } from "./time-limit.ts";
-import { STOP_GRACE_SECONDS_MAX } from "../../scheduler/model/job/time-limits.ts";
-import { SBATCH_SIGNAL_START } from "../../scheduler/model/job/saves-on-notice.ts";
-import { PRIORITY_POINTS_MAX } from "../../scheduler/model/job/job.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../model/job/time-limits.ts";
+import { SBATCH_SIGNAL_START } from "../../model/job/saves-on-notice.ts";
+import { PRIORITY_POINTS_MAX } from "../../model/job/job.ts";
 
 /** A node of an earlier release has no such variable. */
 const BATCH = 'exec "${GPUMESH_BIN:?upgrade gpumesh on this node}/slurm/batch"';

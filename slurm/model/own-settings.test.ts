@@ -1,8 +1,8 @@
 import { assert, expect, it } from "vitest";
 import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../scheduler/jobfile/to-job-spec.ts";
-import { forbidsRequeue } from "../../scheduler/model/job/no-requeue.ts";
-import { declaresSaveOnNotice } from "../../scheduler/model/job/saves-on-notice.ts";
+import { forbidsRequeue } from "../../model/job/no-requeue.ts";
+import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { readBatchScript } from "./batch-script.ts";
 import { nativeJob } from "./native-job.ts";
 import { withOwnSettings } from "./own-settings.ts";

@@ -1,5 +1,5 @@
 import type { Entries } from "../../scheduler/jobfile/merge-patch.ts";
-import { SBATCH_SIGNAL_START } from "../../scheduler/model/job/saves-on-notice.ts";
+import { SBATCH_SIGNAL_START } from "../../model/job/saves-on-notice.ts";
 
 /**
  * Applies the options of `gpumesh job submit` to a script's job. The mesh knows `--signal` and an older `--no-requeue`

@@ -1,4 +1,4 @@
-import { DEFAULT_POOL } from "../../scheduler/model/ids.ts";
+import { DEFAULT_POOL } from "../../model/ids.ts";
 
 /** The pool of jobs that name no partition: the only one, or else `default`. */
 export function defaultPartition(pools: readonly { readonly name: string }[]): string {

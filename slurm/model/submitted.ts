@@ -1,6 +1,6 @@
 import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../scheduler/jobfile/limits.ts";
-import { secretOfVariable } from "../../scheduler/model/job/batch-variables.ts";
-import { VARIABLES_LENGTH_MAX } from "../../scheduler/model/text/environment-limits.ts";
+import { secretOfVariable } from "../../model/job/batch-variables.ts";
+import { VARIABLES_LENGTH_MAX } from "../../model/text/environment-limits.ts";
 import type { Environment } from "./batch-script.ts";
 import { CONTAINER_VARIABLE, type PlannedScript } from "./container/job-container.ts";
 import { OF_NODE, parseExport, pick, SHELL_NAME, type Variables } from "./exports.ts";

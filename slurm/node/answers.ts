@@ -1,6 +1,6 @@
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
 import { errorMessage } from "../../runtime/errors.ts";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { SlurmError } from "../model/getopt.ts";
 import { answerInJob } from "../model/own-job.ts";
 import { batchCode } from "./batch.ts";

@@ -1,4 +1,4 @@
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { jobTasks, jobVariables } from "../model/allocation.ts";
 import { defaultOutput } from "../model/file-pattern.ts";
 import { callsModule, moduleHomes } from "../model/modules.ts";

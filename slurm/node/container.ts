@@ -1,4 +1,4 @@
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { enterScript, enterStep, type ContainerEntry } from "../model/container/entry.ts";
 import { CONTAINER_VARIABLE, type JobContainer } from "../model/container/job-container.ts";
 import type { Options } from "../model/options.ts";

@@ -1,5 +1,5 @@
 import { isLoopback } from "../../scheduler/launch/networks.ts";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 
 /** As in `srun -w "$head" hostname --ip-address`, and `MASTER_ADDR=$(hostname)`. */
 const ADDRESS_BY_NAME = /\bhostname +(?:-i|--ip-address)\b|="?(?:\$\(|`)hostname\b(?! +-I)/;

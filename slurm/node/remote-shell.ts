@@ -1,4 +1,4 @@
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import type { Call } from "./call.ts";
 import { assign, carryVariables, enterCode } from "./shell-code.ts";
 

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import type { AllocatedNode } from "../model/allocation.ts";
 import { OF_NODE, SHELL_NAME, type Variables } from "../model/exports.ts";
 import { fillPattern, type FileOwner } from "../model/file-pattern.ts";

@@ -1,6 +1,6 @@
 import type { Job__Output } from "../../proto/gen/gpumesh/v1/Job.ts";
-import type { JobSpec } from "../../scheduler/model/job/job.ts";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import type { JobSpec } from "../../model/job/job.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { SlurmError } from "../model/getopt.ts";
 import { parseSignalOption, type SignalOption } from "../model/signal-option.ts";
 import type { Call } from "./call.ts";

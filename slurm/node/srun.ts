@@ -1,5 +1,5 @@
 import { isLoopback } from "../../scheduler/launch/networks.ts";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { asText } from "../model/allocation.ts";
 import { parseExport, pick, type Variables } from "../model/exports.ts";
 import { SlurmError } from "../model/getopt.ts";

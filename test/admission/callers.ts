@@ -1,6 +1,6 @@
-import type { ApiToken } from "../../scheduler/model/tokens/api-token.ts";
-import type { Credential } from "../../scheduler/model/users/principal.ts";
-import type { UserRole } from "../../scheduler/model/users/user.ts";
+import type { ApiToken } from "../../model/tokens/api-token.ts";
+import type { Credential } from "../../model/users/principal.ts";
+import type { UserRole } from "../../model/users/user.ts";
 
 /** One of each kind of credential, with the rights that the manual gives it. Tokens are made by `by`. */
 export interface Caller {

@@ -3,8 +3,8 @@ import { RUN_OPTIONS } from "../../cli/commands/submit/run-options.ts";
 import { patched, type Entries } from "../../scheduler/jobfile/merge-patch.ts";
 import { START_NAMES } from "../../scheduler/jobfile/shorthands.ts";
 import { nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
-import { PROPERTY_ROWS } from "../../scheduler/model/job/job-properties.ts";
-import type { JobSpec } from "../../scheduler/model/job/job.ts";
+import { PROPERTY_ROWS } from "../../model/job/job-properties.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 import { Entrances, type Outcome } from "./entrances.ts";
 import { FORMS, type Form } from "./forms.ts";
 

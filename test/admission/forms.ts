@@ -1,6 +1,6 @@
 import type { Entries } from "../../scheduler/jobfile/merge-patch.ts";
-import type { PropertyWith } from "../../scheduler/model/job/job-properties.ts";
-import type { JobSpec } from "../../scheduler/model/job/job.ts";
+import type { PropertyWith } from "../../model/job/job-properties.ts";
+import type { JobSpec } from "../../model/job/job.ts";
 
 /** One value of a property as a job file has it, and the same in the entrances that have words of their own for it. */
 export interface Form {

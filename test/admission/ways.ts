@@ -1,8 +1,8 @@
 import { NOW } from "../../daemon/api/api.fixture.ts";
 import type { LeaderCallName } from "../../proto/api-calls.ts";
 import { listFixed } from "../../scheduler/jobfile/change-rules.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
-import { indexSet } from "../../scheduler/model/index-set.ts";
+import type { JobId } from "../../model/ids.ts";
+import { indexSet } from "../../model/index-set.ts";
 import { readBatchScript } from "../../slurm/model/batch-script.ts";
 import { nativeJob } from "../../slurm/model/native-job.ts";
 import type { Caller } from "./callers.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { FAIR_PREEMPTION } from "../../scheduler/simulate/sharing/compare.ts";
-import { DEFAULT_AGEING_FACTOR } from "../../scheduler/model/queueing/need.ts";
+import { DEFAULT_AGEING_FACTOR } from "../../model/queueing/need.ts";
 import type { DurationRule, QueuePolicy } from "../../scheduler/simulate/queue/choices.ts";
 import { simulateQueue } from "../../scheduler/simulate/queue/queue.ts";
 import { readTrace } from "../../scheduler/simulate/traces/formats.ts";

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { bestSaveIntervalMs, type Past } from "../../scheduler/model/job/save-interval.ts";
+import { bestSaveIntervalMs, type Past } from "../../model/job/save-interval.ts";
 import { readSpotTrace, type SpotTrace } from "../../scheduler/simulate/testing/spot/availability.ts";
 import type { Market } from "../../scheduler/simulate/testing/spot/pool.ts";
 import { keptMs } from "../../scheduler/simulate/testing/spot/saving.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { isLive } from "../../scheduler/model/job/job.ts";
+import { isLive } from "../../model/job/job.ts";
 import { startTimesOf, type Interval, type StartTimes } from "../../scheduler/explain/start/start-times.ts";
-import { jobId, type JobId } from "../../scheduler/model/ids.ts";
+import { jobId, type JobId } from "../../model/ids.ts";
 import { runInMesh } from "../../scheduler/simulate/queue/mesh.ts";
 import { tasksOf } from "../../scheduler/simulate/queue/task.ts";
 import { readTrace } from "../../scheduler/simulate/traces/formats.ts";

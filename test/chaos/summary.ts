@@ -1,4 +1,4 @@
-import { RULE_NAMES } from "../../scheduler/model/job/preemption.ts";
+import { RULE_NAMES } from "../../model/job/preemption.ts";
 import { findInterruptions, findNeedlessRestarts, medianMebibytes } from "./checker.ts";
 import { FAULTS, POWER_CUTS } from "./faults.ts";
 import type { History } from "./history.ts";

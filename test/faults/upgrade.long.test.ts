@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { FORMAT, WHY_OUTDATED } from "../../scheduler/model/format.ts";
+import { FORMAT, WHY_OUTDATED } from "../../model/format.ts";
 import { installSources } from "../harness/install.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { Versions } from "../harness/versions.ts";
@@ -61,7 +61,7 @@ function submit(name: string, commandLine: string): Promise<number> {
  * files.
  */
 function makeLater(folder: string): void {
-  change(join(folder, "scheduler/model/format.ts"), `FORMAT = ${FORMAT}`, `FORMAT = ${FORMAT + 1}`);
+  change(join(folder, "model/format.ts"), `FORMAT = ${FORMAT}`, `FORMAT = ${FORMAT + 1}`);
   const writers = ["agent/ledger.ts", "agent/link/link.ts", "agent/part/part-status.ts", "leader/orders.ts"];
   for (const path of writers) change(join(folder, "daemon", path), "JSON.stringify(", "withMore(");
 }

@@ -24,6 +24,7 @@ export function installSources(folder: string, version: string): string {
     "package",
     "proto",
     "runtime",
+    "model",
     "scheduler",
     "slurm",
     "transfer",

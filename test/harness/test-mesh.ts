@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { connectMesh, type Job, type LogStreamName, type Mesh } from "../../cli/client/client.ts";
 import { mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
 import { LOST_RACE } from "../../scheduler/launch/lost-race.fixture.ts";
-import { WITNESSES_MAX } from "../../scheduler/model/node/witnesses.ts";
+import { WITNESSES_MAX } from "../../model/node/witnesses.ts";
 import { TestDaemon, untilOrThrow } from "./test-daemon.ts";
 
 /** The port of every daemon. Their addresses differ. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ProviderPrograms, ProviderTask } from "../../scheduler/model/pool/provider.ts";
+import type { ProviderPrograms, ProviderTask } from "../../model/pool/provider.ts";
 import { repositoryRoot } from "../machine.ts";
 import type { Hosts } from "./hosts.ts";
 

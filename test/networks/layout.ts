@@ -1,4 +1,4 @@
-import type { NetworkInterface } from "../../scheduler/model/node/inventory.ts";
+import type { NetworkInterface } from "../../model/node/inventory.ts";
 import { Random } from "../sim/random.ts";
 
 /** How the hosts of a gang are connected, and which interfaces only seem to connect them. */

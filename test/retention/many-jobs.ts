@@ -20,8 +20,8 @@ import { Retention } from "../../daemon/disk-space/retention.ts";
 import { DEFAULT_RETENTION_POLICY } from "../../daemon/disk-space/retention-policy.ts";
 import { ReplicatedState } from "../../daemon/state-store/replicated-state.ts";
 import { encodeCommand } from "../../daemon/state-store/store.ts";
-import type { Command } from "../../scheduler/model/command.ts";
-import { jobId } from "../../scheduler/model/ids.ts";
+import type { Command } from "../../model/command.ts";
+import { jobId } from "../../model/ids.ts";
 import { PoolHooks } from "../../daemon/agent/pool/pool-hooks.ts";
 
 export interface ManyJobs {

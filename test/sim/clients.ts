@@ -1,6 +1,6 @@
 import { testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
-import type { ApplyResult } from "../../scheduler/model/command.ts";
-import type { JobId } from "../../scheduler/model/ids.ts";
+import type { ApplyResult } from "../../model/command.ts";
+import type { JobId } from "../../model/ids.ts";
 import { StoreError } from "../../daemon/state-store/store.ts";
 import { isLinearizable } from "./checks/history.ts";
 import type { Operation, Seen } from "./checks/history.ts";

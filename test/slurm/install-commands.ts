@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { cliProgram } from "../../package/programs.fixture.ts";
 
 /** Puts Slurm's commands into a folder. The tests' bundle has no start script for them to call, so it adds `gpumesh`. */

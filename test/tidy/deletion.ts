@@ -50,6 +50,6 @@ export function deletionComplaints({ path, text }: SourceFile): readonly Complai
     return [];
   const found = (STORAGE.test(path) ? DELETES : /\.deleteStored\(/).exec(text);
   if (found === null) return [];
-  const remedy = `Give the files a kind in scheduler/model/verdict.ts, and delete them in ${COLLECTOR}`;
+  const remedy = `Give the files a kind in model/verdict.ts, and delete them in ${COLLECTOR}`;
   return [{ path, line: lineAt(text, found.index), what: `deletes files: ${found[0]}`, remedy }];
 }

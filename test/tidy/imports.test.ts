@@ -5,9 +5,9 @@ import { layerOf, layers } from "./layers.ts";
 describe("importComplaints", () => {
   it.each([
     [
-      "scheduler/model/job/job.ts",
-      "../../state/records.ts",
-      "scheduler/model may not import scheduler/state/records.ts",
+      "model/job/job.ts",
+      "../../scheduler/state/records.ts",
+      "model may not import scheduler/state/records.ts",
     ],
     ["scheduler/queue/order.ts", "../preempt/victims.ts", "scheduler/queue may not import scheduler/preempt"],
     [
@@ -106,7 +106,7 @@ describe("importComplaints", () => {
       text: `\n\nimport { x } from "../mesh/x.ts";`,
     });
     expect(complaint).toMatchObject({ line: 3 });
-    expect(complaint?.remedy).toContain("only daemon/raft, daemon/voters, scheduler/model, scheduler/state");
+    expect(complaint?.remedy).toContain("only daemon/raft, daemon/voters, model, scheduler/state");
   });
 
   it("complains about a file in no layer", () => {

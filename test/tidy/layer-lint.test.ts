@@ -8,7 +8,7 @@ describe("importPatterns", () => {
     ["daemon/agent", "../../state-store/store.ts"],
     ["daemon/agent", "../../scheduler/cycle.ts"],
     ["daemon/agent", "../../../scheduler/queue/order.ts"],
-    ["scheduler/model", "../state/records.ts"],
+    ["model", "../scheduler/state/records.ts"],
     ["scheduler/state", "../../proto/load.ts"],
     ["cli", "../daemon/main.ts"],
     ["daemon/main", "../cli/main.ts"],

@@ -17,23 +17,23 @@ export type Layer = {
 export const PURE_RUNTIME: readonly string[] = ["runtime/backoff", "runtime/byte-size", "runtime/errors"];
 
 const schedulerLayers: readonly Layer[] = [
-  pure("scheduler/model", []),
-  pure("scheduler/state", ["scheduler/model"]),
-  pure("scheduler/placement", ["scheduler/model", "scheduler/state"]),
-  pure("scheduler/queue", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+  pure("model", []),
+  pure("scheduler/state", ["model"]),
+  pure("scheduler/placement", ["model", "scheduler/state"]),
+  pure("scheduler/queue", ["model", "scheduler/state", "scheduler/placement"]),
   {
-    ...pure("scheduler/preempt", ["scheduler/model", "scheduler/state", "scheduler/placement"]),
+    ...pure("scheduler/preempt", ["model", "scheduler/state", "scheduler/placement"]),
     testsMayImport: ["scheduler/cycle", "scheduler/explain"],
   },
   pure("scheduler/autoscale", [
-    "scheduler/model",
+    "model",
     "scheduler/state",
     "scheduler/placement",
     "scheduler/queue",
     "scheduler/preempt",
   ]),
   pure("scheduler/prefetch", [
-    "scheduler/model",
+    "model",
     "scheduler/state",
     "scheduler/placement",
     "scheduler/queue",
@@ -41,24 +41,19 @@ const schedulerLayers: readonly Layer[] = [
     "scheduler/autoscale",
   ]),
   pure("scheduler/explain", [
-    "scheduler/model",
+    "model",
     "scheduler/state",
     "scheduler/placement",
     "scheduler/queue",
     "scheduler/preempt",
   ]),
-  pure("scheduler/jobfile", ["scheduler/model", "scheduler/launch"]),
-  pure("scheduler/admission", [
-    "scheduler/model",
-    "scheduler/state",
-    "scheduler/explain",
-    "scheduler/jobfile",
-  ]),
-  pure("scheduler/launch", ["scheduler/model"]),
+  pure("scheduler/jobfile", ["model", "scheduler/launch"]),
+  pure("scheduler/admission", ["model", "scheduler/state", "scheduler/explain", "scheduler/jobfile"]),
+  pure("scheduler/launch", ["model"]),
 ];
 const belowCycle = schedulerLayers.map((layer) => layer.name);
 const wholeScheduler = [...belowCycle, "scheduler/cycle", "scheduler/simulate"];
-const VIEW_OF_THE_SCHEDULER = ["scheduler/model", "scheduler/jobfile", "scheduler/explain"];
+const VIEW_OF_THE_SCHEDULER = ["model", "scheduler/jobfile", "scheduler/explain"];
 
 const BELOW_ARTIFACTS = [
   "daemon/executor",
@@ -67,25 +62,25 @@ const BELOW_ARTIFACTS = [
   "daemon/security",
   "daemon/workers",
   "proto",
-  "scheduler/model",
+  "model",
   "transfer",
 ];
 
 const daemonLayers: readonly Layer[] = [
   layer("daemon/guarded-fs", ["package"]),
   { name: "daemon/raft/consensus", mayImport: [], pure: true },
-  pure("daemon/hardware/nvidia-smi-parser", ["scheduler/model"]),
+  pure("daemon/hardware/nvidia-smi-parser", ["model"]),
   layer("daemon/raft", ["daemon/raft/consensus", "daemon/mesh", "proto"]),
-  layer("daemon/mesh", ["daemon/security", "proto", "transfer", "scheduler/model"]),
-  pure("daemon/voters", ["scheduler/model", "scheduler/state"]),
-  layer("daemon/state-store", ["daemon/raft", "daemon/voters", "scheduler/model", "scheduler/state"]),
-  layer("daemon/backup", ["daemon/guarded-fs", "daemon/state-store", "scheduler/model", "scheduler/state"]),
-  layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "scheduler/model"]),
+  layer("daemon/mesh", ["daemon/security", "proto", "transfer", "model"]),
+  pure("daemon/voters", ["model", "scheduler/state"]),
+  layer("daemon/state-store", ["daemon/raft", "daemon/voters", "model", "scheduler/state"]),
+  layer("daemon/backup", ["daemon/guarded-fs", "daemon/state-store", "model", "scheduler/state"]),
+  layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "model"]),
   layer("daemon/notify", [
     "daemon/executor",
     "daemon/security",
     "daemon/state-store",
-    "scheduler/model",
+    "model",
     "scheduler/state",
   ]),
   layer("daemon/leader", [
@@ -100,8 +95,8 @@ const daemonLayers: readonly Layer[] = [
     "proto",
     ...wholeScheduler,
   ]),
-  layer("daemon/executor", ["daemon/guarded-fs", "scheduler/model"]),
-  layer("daemon/hardware", ["daemon/guarded-fs", "scheduler/model", "daemon/hardware/nvidia-smi-parser"]),
+  layer("daemon/executor", ["daemon/guarded-fs", "model"]),
+  layer("daemon/hardware", ["daemon/guarded-fs", "model", "daemon/hardware/nvidia-smi-parser"]),
   layer("daemon/agent", [
     "daemon/artifacts",
     "transfer",
@@ -110,7 +105,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/executor",
     "daemon/hardware",
     "proto",
-    "scheduler/model",
+    "model",
     "scheduler/launch",
   ]),
   layer("daemon/api", [
@@ -147,8 +142,8 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/checkpoints/snapshots/lane-main", ["daemon/checkpoints", "package"]),
   layer("daemon/volumes", ["daemon/buckets", "daemon/agent", "scheduler/launch", ...BELOW_ARTIFACTS]),
   layer("daemon/buckets", ["daemon/artifacts", ...BELOW_ARTIFACTS]),
-  layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "scheduler/model", "scheduler/state"]),
-  layer("daemon/security", ["scheduler/model"]),
+  layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "model", "scheduler/state"]),
+  layer("daemon/security", ["model"]),
   layer("daemon/installer", ["daemon/security", "package"]),
   layer("daemon/http", [
     "daemon/api",
@@ -175,7 +170,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/setup",
     "proto",
     "scheduler/launch",
-    "scheduler/model",
+    "model",
   ]),
   layer("daemon/node", [
     "daemon/disk-space",
@@ -197,9 +192,9 @@ const daemonLayers: readonly Layer[] = [
     "transfer",
     "daemon/state-store",
     "proto",
-    "scheduler/model",
+    "model",
   ]),
-  layer("daemon/setup", ["daemon/installer", "daemon/mesh", "daemon/security", "proto", "scheduler/model"]),
+  layer("daemon/setup", ["daemon/installer", "daemon/mesh", "daemon/security", "proto", "model"]),
 ];
 
 const codeOfTheProject: readonly Layer[] = [
@@ -211,7 +206,7 @@ const codeOfTheProject: readonly Layer[] = [
     "slurm/node",
     "package",
     ...daemonLayers.map(({ name }) => name),
-    "scheduler/model",
+    "model",
     "scheduler/simulate",
     "proto",
   ]),
@@ -219,18 +214,18 @@ const codeOfTheProject: readonly Layer[] = [
     "daemon/main",
     "package",
     ...daemonLayers.map(({ name }) => name),
-    "scheduler/model",
+    "model",
     "scheduler/simulate",
     "proto",
   ]),
   { name: "runtime", mayImport: PURE_RUNTIME, pure: false },
   ...PURE_RUNTIME.map((name) => ({ name, mayImport: [], pure: true })),
   layer("proto", []),
-  layer("transfer", ["scheduler/model"]),
+  layer("transfer", ["model"]),
   layer("package", []),
   { name: "site", mayImport: [], pure: false },
   // Its code runs in browsers: of the wire it may take only types, and of the model only the reader of metrics.
-  { name: "dashboard", mayImport: ["proto", "scheduler/model"], pure: false },
+  { name: "dashboard", mayImport: ["proto", "model"], pure: false },
   layer("cli", [
     "package",
     ...VIEW_OF_THE_SCHEDULER,
@@ -240,7 +235,7 @@ const codeOfTheProject: readonly Layer[] = [
     "transfer",
     "slurm/model",
   ]),
-  layer("slurm/model", ["proto", "scheduler/model", "scheduler/jobfile", "scheduler/launch"]),
+  layer("slurm/model", ["proto", "model", "scheduler/jobfile", "scheduler/launch"]),
   layer("slurm/node", [
     "daemon/artifacts",
     "slurm/model",
@@ -250,7 +245,7 @@ const codeOfTheProject: readonly Layer[] = [
     "daemon/mesh",
     "proto",
     "scheduler/launch",
-    "scheduler/model",
+    "model",
   ]),
 ];
 

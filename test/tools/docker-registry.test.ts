@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { describeJob } from "../../cli/commands/job/describe-job.ts";
 import { PrivateEngine } from "../../daemon/executor/testing/engine.fixture.ts";
-import { blamesImage } from "../../scheduler/model/job/blame.ts";
+import { blamesImage } from "../../model/job/blame.ts";
 import { TestMesh } from "../harness/test-mesh.ts";
 import { REGISTRY } from "../machine.ts";
 import { getNewerDockerd } from "./cdi-engine.ts";

@@ -5,7 +5,7 @@ import { createConnection, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { quote } from "../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../model/text/shell-word.ts";
 import { vmImage, type VmImage } from "./image.ts";
 
 /** Every instruction is emulated, so a busy machine takes minutes for a boot. This only ends what hangs. */

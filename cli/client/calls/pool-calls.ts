@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import type { Node__Output } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { PlanPoolDeletionReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolDeletionReply.ts";
 import type { PlanPoolReply__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
@@ -8,7 +8,7 @@ import type { Provider, Provider__Output } from "../../../proto/gen/gpumesh/v1/P
 import type { ProviderCheck__Output } from "../../../proto/gen/gpumesh/v1/ProviderCheck.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { SetPoolReply__Output } from "../../../proto/gen/gpumesh/v1/SetPoolReply.ts";
-import type { SettingChange } from "../../../scheduler/model/text/setting-changes.ts";
+import type { SettingChange } from "../../../model/text/setting-changes.ts";
 import type { Connection } from "../connection.ts";
 import { BrokenCall } from "../broken-call.ts";
 import { Retrying } from "../retrying.ts";

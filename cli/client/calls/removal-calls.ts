@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { KeptUpload__Output } from "../../../proto/gen/gpumesh/v1/KeptUpload.ts";
 import type { Leftovers__Output } from "../../../proto/gen/gpumesh/v1/Leftovers.ts";
-import { REMOVED_AT_ONCE_MAX } from "../../../scheduler/model/job/removal-command.ts";
+import { REMOVED_AT_ONCE_MAX } from "../../../model/job/removal-command.ts";
 import type { Connection } from "../connection.ts";
 
 export interface EndedJobsOptions {

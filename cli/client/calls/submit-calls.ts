@@ -4,7 +4,7 @@ import type { Content__Output as StoredContent } from "../../../proto/gen/gpumes
 import type { SubmitJobReply__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import type { UploadedData__Output as UploadedData } from "../../../proto/gen/gpumesh/v1/UploadedData.ts";
 import type { UploadedEnvironment__Output as UploadedEnvironment } from "../../../proto/gen/gpumesh/v1/UploadedEnvironment.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 

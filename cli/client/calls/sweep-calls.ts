@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Sweep__Output as Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { ApiError } from "../api-error.ts";
 import type { Connection } from "../connection.ts";
 import { pause } from "../pause.ts";

@@ -1,5 +1,5 @@
 import type { Command, Option } from "commander";
-import { PRIORITIES } from "../../../scheduler/model/job/job.ts";
+import { PRIORITIES } from "../../../model/job/job.ts";
 
 /** What may come next on a command line. */
 export interface NextWord {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { findingSchema } from "../../../scheduler/model/node/finding.ts";
+import { findingSchema } from "../../../model/node/finding.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { outputOfDaemonProgram } from "../daemon-program.ts";
 

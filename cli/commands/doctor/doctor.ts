@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { Finding } from "../../../scheduler/model/node/finding.ts";
+import type { Finding } from "../../../model/node/finding.ts";
 import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { namedDependency } from "../../../scheduler/jobfile/dependency.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import { note, type Bind } from "../../cli.ts";
 import type { JobUpdate, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

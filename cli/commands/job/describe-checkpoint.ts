@@ -1,4 +1,4 @@
-import { NO_EXPIRY } from "../../../scheduler/model/job/retention.ts";
+import { NO_EXPIRY } from "../../../model/job/retention.ts";
 import type { Job } from "../../client/client.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { instant, span } from "../../output/times.ts";

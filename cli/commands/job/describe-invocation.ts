@@ -1,5 +1,5 @@
-import { OPTIONAL_DIRECTORY } from "../../../scheduler/model/job/describe-command.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { OPTIONAL_DIRECTORY } from "../../../model/job/describe-command.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import type { Job } from "../../client/client.ts";
 import { shownPath } from "../submit/file-path.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { NO_GOODPUT } from "../../../scheduler/model/metrics/goodput.ts";
+import { NO_GOODPUT } from "../../../model/metrics/goodput.ts";
 import { attempt, job } from "../../client/test-mesh.fixture.ts";
 import { describeJob } from "./describe-job.ts";
 

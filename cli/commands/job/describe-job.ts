@@ -1,6 +1,6 @@
-import { describeGoodput, measureLostWork } from "../../../scheduler/model/metrics/goodput.ts";
+import { describeGoodput, measureLostWork } from "../../../model/metrics/goodput.ts";
 import type { Attempt, Job } from "../../client/client.ts";
-import { bestSaveIntervalMs } from "../../../scheduler/model/job/save-interval.ts";
+import { bestSaveIntervalMs } from "../../../model/job/save-interval.ts";
 import { facts, table } from "../../output/table.ts";
 import { checkpointFacts } from "./describe-checkpoint.ts";
 import { invocationFacts } from "./describe-invocation.ts";

@@ -1,8 +1,8 @@
 import type { Attempt, Job } from "../../client/client.ts";
 import { table } from "../../output/table.ts";
 import { visible } from "../../output/visible.ts";
-import { NCCL_ADDRESSES } from "../../../scheduler/model/node/network-survey.ts";
-import { RDMA_KINDS } from "../../../scheduler/model/node/rdma.ts";
+import { NCCL_ADDRESSES } from "../../../model/node/network-survey.ts";
+import { RDMA_KINDS } from "../../../model/node/rdma.ts";
 
 /**
  * Describes the network of the newest attempt, why it does not use the others, and which nodes do not reach each other.

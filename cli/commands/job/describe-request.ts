@@ -1,7 +1,7 @@
 import { count } from "../../../scheduler/explain/demand.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { describeProperties } from "../../../scheduler/model/text/properties.ts";
-import { span } from "../../../scheduler/model/text/span.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { describeProperties } from "../../../model/text/properties.ts";
+import { span } from "../../../model/text/span.ts";
 import type { Job } from "../../client/client.ts";
 
 const readSpec = ({ specJson }: Job): Partial<JobSpec> => JSON.parse(specJson || "{}") as Partial<JobSpec>;

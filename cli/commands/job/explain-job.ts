@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { describeNeed } from "../../../scheduler/model/job/link.ts";
+import { describeNeed } from "../../../model/job/link.ts";
 import type { Explanation, Mesh } from "../../client/client.ts";
 import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

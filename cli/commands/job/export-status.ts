@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { span } from "../../../scheduler/model/text/span.ts";
+import { span } from "../../../model/text/span.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Job } from "../../client/client.ts";
 import { EXIT } from "../../exit-code.ts";

@@ -17,7 +17,7 @@ export function addExportCommand(group: Command, bind: Bind): void {
     .option("-d, --detach", "do not wait");
   bind<{ readonly detach?: true }>(command, async (cli, options, [word, url]) => {
     checkOneJob(word);
-    const { toExportFile } = await import("../../../scheduler/model/job/export.ts");
+    const { toExportFile } = await import("../../../model/job/export.ts");
     const to = url === undefined ? undefined : parseStorage(withAwsVariables(cli, url));
     const secrets = to ? await ownSecrets(cli, toExportFile(to)) : {};
     return withMesh(cli, options, async (mesh) => {

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { Option, type Command } from "commander";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { defined } from "../../../model/defined.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { note, present, print, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { FETCHED_MARK } from "../submit/code/file-names.ts";

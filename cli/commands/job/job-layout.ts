@@ -3,7 +3,7 @@ import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
 import type { DryNode, DryProcess } from "../../../scheduler/launch/dry-run.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { addFile, FILE_HELP, fileOf, readJobFile, type FileOption } from "../submit/read-job-file.ts";
 import { printFaults } from "../submit/print-faults.ts";
 
@@ -24,7 +24,7 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
     const { dryRun } = await import("../../../scheduler/launch/dry-run.ts");
     const parsed = parseJobFile(await readJobFile(cli, fileOf(options, words)));
     if (parsed.kind === "faults") return printFaults(cli, options, { faults: parsed.faults });
-    const { specBy } = await import("../../../scheduler/model/job/alternatives.ts");
+    const { specBy } = await import("../../../model/job/alternatives.ts");
     const preferred = toJobSpec(runnablePartOf(parsed.job));
     const nodes = given ?? nodesFor(preferred);
     const fitting = preferred.alternatives?.findIndex(({ nodeCount }) => nodeCount <= nodes.length);

@@ -94,8 +94,8 @@ interface Chosen {
 
 /** Where mpirun starts the ranks, they have no output of their own. */
 async function checkRank({ id, specJson }: Job, rank: number): Promise<void> {
-  const { isUnderMpirun } = await import("../../../scheduler/model/job/ranks.ts");
-  const { parseJobSpec } = await import("../../../scheduler/model/schemas.ts");
+  const { isUnderMpirun } = await import("../../../model/job/ranks.ts");
+  const { parseJobSpec } = await import("../../../model/schemas.ts");
   const spec = parseJobSpec(specJson);
   if (spec.kind === "malformed" || !isUnderMpirun(spec.value)) return;
   throw new CliError(

@@ -1,5 +1,5 @@
 import type { JobSummary__Output } from "../../../proto/gen/gpumesh/v1/JobSummary.ts";
-import { reasonWithWarnings } from "../../../scheduler/model/text/reason-with-warnings.ts";
+import { reasonWithWarnings } from "../../../model/text/reason-with-warnings.ts";
 import type { Job } from "../../client/client.ts";
 import { cutLines, fitted, table } from "../../output/table.ts";
 import { span } from "../../output/times.ts";

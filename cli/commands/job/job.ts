@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
+import { NOTICE_MS } from "../../../model/job/job.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";

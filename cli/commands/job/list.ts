@@ -1,8 +1,8 @@
 import { Option, type Command } from "commander";
 import { collect } from "../../../runtime/repeated-options.ts";
-import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
+import { foldCommand, foldText } from "../../../model/text/search.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
-import { defined, given } from "../../../scheduler/model/defined.ts";
+import { defined, given } from "../../../model/defined.ts";
 import { jobNumber, print, terminalWidth, withMesh, type Bind, type Cli } from "../../cli.ts";
 import type { Job, JobList, JobsOptions, Mesh } from "../../client/client.ts";
 import { EXIT } from "../../exit-code.ts";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { Option, type Command } from "commander";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { NEW_JOB, RESUME_FLAG } from "../../../scheduler/model/job/rerun-line.ts";
+import { defined } from "../../../model/defined.ts";
+import { NEW_JOB, RESUME_FLAG } from "../../../model/job/rerun-line.ts";
 import { note, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { ApiError } from "../../client/api-error.ts";
 import type { Mesh, RerunOptions, Submitted } from "../../client/client.ts";

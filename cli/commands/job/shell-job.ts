@@ -1,4 +1,4 @@
-import { DETACHED_SHELL_START } from "../../../scheduler/model/job/preemption.ts";
+import { DETACHED_SHELL_START } from "../../../model/job/preemption.ts";
 import { interruptibleLine, quoteWord, userLine } from "../../../scheduler/launch/shell.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";

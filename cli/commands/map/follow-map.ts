@@ -1,6 +1,6 @@
 import { text } from "node:stream/consumers";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { FAILED_ITEMS_NAME } from "../../../scheduler/model/job/items.ts";
+import { FAILED_ITEMS_NAME } from "../../../model/job/items.ts";
 import { note, present, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";

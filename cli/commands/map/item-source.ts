@@ -1,6 +1,6 @@
 import { relative, resolve } from "node:path";
-import { dataVariable } from "../../../scheduler/model/data/data-set.ts";
-import { ITEMS_MAX } from "../../../scheduler/model/job/items.ts";
+import { dataVariable } from "../../../model/data/data-set.ts";
+import { ITEMS_MAX } from "../../../model/job/items.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { parsePattern, type Pattern } from "./pattern.ts";
 

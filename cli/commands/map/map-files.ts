@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { rename } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME, LEFT_ITEMS_NAME } from "../../../scheduler/model/job/items.ts";
+import { FAILED_ITEMS_NAME, ITEMS_STDOUT_NAME, LEFT_ITEMS_NAME } from "../../../model/job/items.ts";
 import { note, requireOwnProcess, type Cli } from "../../cli.ts";
 import type { JobFile, Mesh } from "../../client/client.ts";
 import { pathBelow, type PlacedFile } from "../job/place-files.ts";

@@ -1,4 +1,4 @@
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 const ITEMS = "{items}";

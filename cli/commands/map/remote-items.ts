@@ -1,4 +1,4 @@
-import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../../model/text/shell-word.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { OFFSET_BYTES } from "../../../scheduler/model/job/items.ts";
+import { OFFSET_BYTES } from "../../../model/job/items.ts";
 import type { Cli } from "../../cli.ts";
 import type { Mesh, StoredContent } from "../../client/client.ts";
 import { Progress } from "../../output/progress.ts";

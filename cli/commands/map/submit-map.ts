@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { normalize, relative, resolve } from "node:path";
-import { defined } from "../../../scheduler/model/defined.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
-import { ARRAY_OF_BATCHES, countBatches } from "../../../scheduler/model/job/items.ts";
-import { ARRAY_INDEX_MAX } from "../../../scheduler/model/job/job-array.ts";
+import { defined } from "../../../model/defined.ts";
+import type { Fault } from "../../../model/fault.ts";
+import { ARRAY_OF_BATCHES, countBatches } from "../../../model/job/items.ts";
+import { ARRAY_INDEX_MAX } from "../../../model/job/job-array.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
 import type { Mesh } from "../../client/client.ts";

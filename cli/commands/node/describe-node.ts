@@ -1,5 +1,5 @@
-import { formatIndexes, indexSet } from "../../../scheduler/model/index-set.ts";
-import { describeReservation } from "../../../scheduler/model/node/reservation.ts";
+import { formatIndexes, indexSet } from "../../../model/index-set.ts";
+import { describeReservation } from "../../../model/node/reservation.ts";
 import type { Gpu, HeldShare, Leftovers, Node } from "../../client/client.ts";
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { facts, table } from "../../output/table.ts";

@@ -4,9 +4,9 @@ import { count } from "../../../scheduler/explain/demand.ts";
 import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
-import { defined, given } from "../../../scheduler/model/defined.ts";
-import type { JobDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
-import { describeProperties } from "../../../scheduler/model/text/properties.ts";
+import { defined, given } from "../../../model/defined.ts";
+import type { JobDefaults } from "../../../model/pool/pool-rules.ts";
+import { describeProperties } from "../../../model/text/properties.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
@@ -18,7 +18,7 @@ import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { addDeleteCommand } from "./delete.ts";
 import { addVmFlags, describeVm, parseVmFlags, type VmFlags } from "./vm-flags.ts";
-import { describeExemptJobs, describeResumableShare } from "../../../scheduler/model/text/busy-gpus.ts";
+import { describeExemptJobs, describeResumableShare } from "../../../model/text/busy-gpus.ts";
 
 interface ShapeFlags {
   readonly provider?: string;

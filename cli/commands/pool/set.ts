@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { collect } from "../../../runtime/repeated-options.ts";
-import { describeChange, type SettingChange } from "../../../scheduler/model/text/setting-changes.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { describeChange, type SettingChange } from "../../../model/text/setting-changes.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
-import { given } from "../../../scheduler/model/defined.ts";
+import { given } from "../../../model/defined.ts";
 import { spanOf } from "../time-flags.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { note, type Cli } from "../../cli.ts";

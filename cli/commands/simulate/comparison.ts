@@ -1,4 +1,4 @@
-import { span } from "../../../scheduler/model/text/span.ts";
+import { span } from "../../../model/text/span.ts";
 import { simulateSharing, type SharingPolicy } from "../../../scheduler/simulate/sharing/compare.ts";
 import {
   isWideByNodes,

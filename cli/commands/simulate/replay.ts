@@ -1,5 +1,5 @@
 import type { Command as Verb } from "commander";
-import type { Command } from "../../../scheduler/model/command.ts";
+import type { Command } from "../../../model/command.ts";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { facts } from "../../output/table.ts";

@@ -1,4 +1,4 @@
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 

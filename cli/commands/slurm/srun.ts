@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { overrideDefaults, queueProperties } from "../../../slurm/model/native-job.ts";
 import { readStep } from "../../../slurm/model/step.ts";

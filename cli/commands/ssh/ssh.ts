@@ -2,7 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";
 import { jobNamed } from "../job/choice/job-words.ts";

@@ -1,6 +1,6 @@
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { findReferences, withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import type { Mesh } from "../../client/client.ts";
 import { findJobOrSweep } from "../job/choice/job-words.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";

@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../runtime/errors.ts";
-import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
+import { NOTICE_MS } from "../../../model/job/job.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { EXIT, exitCodeOfJob } from "../../exit-code.ts";

@@ -1,5 +1,5 @@
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 
 /** The words of a command as one shell command line. A single word is already such a line. */
 export function commandLineOf(words: readonly string[]): string {

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
-import { defined, given } from "../../../scheduler/model/defined.ts";
-import type { NamedValue, Priority } from "../../../scheduler/model/job/job.ts";
-import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
-import { beginTimeAllowed, parseBeginTime } from "../../../scheduler/model/text/begin-time.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { parsePriority, PRIORITY_ALLOWED } from "../../../scheduler/model/text/priority.ts";
+import { defined, given } from "../../../model/defined.ts";
+import type { NamedValue, Priority } from "../../../model/job/job.ts";
+import { isUrl } from "../../../model/job/locate-path.ts";
+import { beginTimeAllowed, parseBeginTime } from "../../../model/text/begin-time.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { parsePriority, PRIORITY_ALLOWED } from "../../../model/text/priority.ts";
 import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { JobOption } from "./declare-options.ts";

@@ -1,8 +1,8 @@
 import { isAbsolute, normalize } from "node:path";
 import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
-import { dataVariable } from "../../../scheduler/model/data/data-set.ts";
-import { isInProject, trimPath, type ProjectData } from "../../../scheduler/model/data/project-data.ts";
-import type { JobData } from "../../../scheduler/model/job/job.ts";
+import { dataVariable } from "../../../model/data/data-set.ts";
+import { isInProject, trimPath, type ProjectData } from "../../../model/data/project-data.ts";
+import type { JobData } from "../../../model/job/job.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** No name of a data set starts with a dot, or has a slash. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { expander } from "../../../scheduler/model/text/expand.ts";
+import { expander } from "../../../model/text/expand.ts";
 import { filePath, shownPath, variablesOf } from "./file-path.ts";
 
 const here = "/a $HOME/${x} 5$";

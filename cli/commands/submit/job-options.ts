@@ -1,4 +1,4 @@
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { expandHostlist } from "../../../slurm/model/hostlist.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

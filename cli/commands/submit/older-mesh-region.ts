@@ -1,4 +1,4 @@
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import type { Cli } from "../../cli.ts";
 
 /**

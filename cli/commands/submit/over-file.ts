@@ -1,8 +1,8 @@
 import { listAwaitedSources } from "../../../scheduler/jobfile/dependency.ts";
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import type { NamedValue } from "../../../scheduler/model/job/job.ts";
+import { defined } from "../../../model/defined.ts";
+import type { NamedValue } from "../../../model/job/job.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
 import { variablesOf } from "./file-path.ts";
 import {

@@ -1,8 +1,8 @@
 import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
-import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import { secretsIn } from "../../../model/secrets/secret.ts";
 
 /** Values from the caller's env files or environment for the secrets that have no value in the job file. */
 export async function ownSecrets(

@@ -1,6 +1,6 @@
 import { findReferences, resolvePipeline } from "../../../scheduler/jobfile/pipeline.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
-import type { Link } from "../../../scheduler/model/job/link.ts";
+import type { Fault } from "../../../model/fault.ts";
+import type { Link } from "../../../model/job/link.ts";
 
 /** The place of a job file among those that are submitted together. */
 export interface PipelineFile {

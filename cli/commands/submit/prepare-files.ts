@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
-import { given } from "../../../scheduler/model/defined.ts";
+import { given } from "../../../model/defined.ts";
 import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

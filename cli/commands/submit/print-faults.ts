@@ -2,7 +2,7 @@ import { note, present, print, type Cli, type GlobalOptions } from "../../cli.ts
 import { EXIT } from "../../exit-code.ts";
 import { jsonDocument } from "../../output/json.ts";
 import { placeOfFault } from "./typed-options.ts";
-import { describeFaultForTerminal, type Fault } from "../../../scheduler/model/fault.ts";
+import { describeFaultForTerminal, type Fault } from "../../../model/fault.ts";
 
 /** Prints every fault, for users one on each line of stderr. Returns the exit code. */
 export async function printFaults(

@@ -1,7 +1,7 @@
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
 import { mergeSettings } from "../../../scheduler/jobfile/settings.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import type { JobFlags } from "./job-options.ts";
 
 /** The options of `run` that replace the property of the same name in a job file. */

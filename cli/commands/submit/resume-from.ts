@@ -1,7 +1,7 @@
-import { defined } from "../../../scheduler/model/defined.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { isUrl } from "../../../scheduler/model/job/locate-path.ts";
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
+import { defined } from "../../../model/defined.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { isUrl } from "../../../model/job/locate-path.ts";
+import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { jobNamed } from "../job/choice/job-words.ts";

@@ -1,4 +1,4 @@
-import { COMMAND_LAUNCHERS } from "../../../scheduler/model/job/toolkit.ts";
+import { COMMAND_LAUNCHERS } from "../../../model/job/toolkit.ts";
 import { RESUME_OPTIONS } from "./common-options.ts";
 import type { JobOption } from "./declare-options.ts";
 import { DOWNLOAD_OPTIONS } from "./download.ts";

@@ -8,8 +8,8 @@ import {
 } from "../../../scheduler/jobfile/command/launch-of.ts";
 import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
 import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import type { CommandLauncher } from "../../../scheduler/model/job/toolkit.ts";
+import { defined } from "../../../model/defined.ts";
+import type { CommandLauncher } from "../../../model/job/toolkit.ts";
 import type { Mesh } from "../../client/client.ts";
 import {
   callerPath,

@@ -1,5 +1,5 @@
 import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
-import { locatePath } from "../../../scheduler/model/job/locate-path.ts";
+import { locatePath } from "../../../model/job/locate-path.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
 

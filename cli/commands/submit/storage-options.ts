@@ -1,5 +1,5 @@
-import { defined } from "../../../scheduler/model/defined.ts";
-import { findMisspelt } from "../../../scheduler/model/text/spelling.ts";
+import { defined } from "../../../model/defined.ts";
+import { findMisspelt } from "../../../model/text/spelling.ts";
 import { note, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 

@@ -1,4 +1,4 @@
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { KEEP_OPTION } from "./job-options.ts";
 import { RUN_OPTIONS } from "./run-options.ts";
 import { placeInSettings } from "./settings.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
-import { describeFault } from "../../../scheduler/model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import { validate } from "./validate.ts";
 
 const example = (name: string): string =>

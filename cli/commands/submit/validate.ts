@@ -3,7 +3,7 @@ import { kindOfFile } from "../../../scheduler/jobfile/text/file-kind.ts";
 import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
 import { fileToKeep, parseSweepFile, readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { expandFileParameters } from "./file-parameters.ts";
 import { readPipeline, type PipelineFile } from "./pipeline-files.ts";
 import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";

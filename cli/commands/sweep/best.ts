@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { isPattern } from "../../../scheduler/model/metrics/output-reader.ts";
+import { isPattern } from "../../../model/metrics/output-reader.ts";
 import type { Job, Mesh, Sweep } from "../../client/client.ts";
 import { note, present, withMesh, type Bind, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../runtime/errors.ts";
-import { OutputReader } from "../../../scheduler/model/metrics/output-reader.ts";
+import { OutputReader } from "../../../model/metrics/output-reader.ts";
 import type { Job, Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { describeLoss } from "../job/copy-logs.ts";

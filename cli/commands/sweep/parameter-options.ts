@@ -1,6 +1,6 @@
 import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
 import { literalParameter } from "../../../scheduler/jobfile/sweep/literal-values.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { another, type CommonFlags } from "../submit/common-options.ts";
 import type { JobOption } from "../submit/declare-options.ts";

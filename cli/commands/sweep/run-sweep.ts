@@ -1,5 +1,5 @@
 import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import type { Mesh, SweepOptions } from "../../client/client.ts";
 import { note, type Cli, type GlobalOptions } from "../../cli.ts";
 import { EXIT } from "../../exit-code.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import type { Mesh } from "../../client/client.ts";
 
 const INSTALLED = "/opt/gpumesh/current";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
-import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
 
 const record = z.object({ indexes: z.string(), uuids: z.array(z.string()) });
 

@@ -1,7 +1,7 @@
 import type { ResetGpusReply } from "../../../proto/gen/gpumesh/v1/ResetGpusReply.ts";
 import type { ResetGpusRequest__Output } from "../../../proto/gen/gpumesh/v1/ResetGpusRequest.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
-import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
 import type { OfferGpus } from "./excluded-gpus.ts";
 import type { GpuWatch } from "./gpu-watch.ts";
 

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";
 import { environmentOf } from "../../executor/processes/part-of-process.ts";

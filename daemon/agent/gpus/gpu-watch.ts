@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { WHOLE_GPU, type GpuPart } from "../../../scheduler/model/job/gpu-part.ts";
-import { isOn, type Gpu, type Withheld } from "../../../scheduler/model/node/inventory.ts";
-import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
+import { WHOLE_GPU, type GpuPart } from "../../../model/job/gpu-part.ts";
+import { isOn, type Gpu, type Withheld } from "../../../model/node/inventory.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
 import type { GpuUser, GpuUsers } from "./gpu-users.ts";
 
 /** How long the driver may take to release a GPU after a process on it has died. */

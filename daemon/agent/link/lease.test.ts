@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { session } from "../../../scheduler/model/ids.ts";
+import { session } from "../../../model/ids.ts";
 import { Lease } from "./lease.ts";
 
 const LEASE_MS = 6_000;

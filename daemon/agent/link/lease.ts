@@ -1,4 +1,4 @@
-import type { Session } from "../../../scheduler/model/ids.ts";
+import type { Session } from "../../../model/ids.ts";
 
 const RENEWALS_OUTSTANDING_MAX = 64;
 /** An instant of the boot clock that no machine reaches: a hundred years. */

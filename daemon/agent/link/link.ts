@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
 import type { Logger } from "../../../runtime/logger.ts";
-import { session } from "../../../scheduler/model/ids.ts";
-import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
+import { session } from "../../../model/ids.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
 import type { Directory__Output } from "../../../proto/gen/gpumesh/v1/Directory.ts";
 import type { FromAgent } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader__Output } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
@@ -18,7 +18,7 @@ import type { Lease } from "./lease.ts";
 import type { Report } from "./reports.ts";
 import { Reports } from "./reports.ts";
 import type { GpuReading } from "../../../proto/gen/gpumesh/v1/GpuReading.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 
 /** As often as GPUs are sampled. */
 export const READINGS_EVERY_MS = 5_000;

@@ -1,4 +1,4 @@
-import type { Session } from "../../../scheduler/model/ids.ts";
+import type { Session } from "../../../model/ids.ts";
 import { NEVER_MS, type Lease } from "./lease.ts";
 
 /** A part's right to run. */

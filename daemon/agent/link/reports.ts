@@ -1,4 +1,4 @@
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { ReportSettled__Output } from "../../../proto/gen/gpumesh/v1/ReportSettled.ts";
 

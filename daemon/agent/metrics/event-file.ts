@@ -1,6 +1,6 @@
 // TensorBoard's event files. Sources: record_writer.py, event.proto, summary.proto and tensor.proto in TensorBoard 2.20.
 import protobuf from "protobufjs/light.js";
-import type { MetricPoint } from "../../../scheduler/model/metrics/metric.ts";
+import type { MetricPoint } from "../../../model/metrics/metric.ts";
 
 /** A record is a length of 8 bytes, a checksum, the event, and another checksum. */
 const HEADER_BYTES = 12;

@@ -1,6 +1,6 @@
 import { PatternReader } from "../../../runtime/pattern-reader.ts";
-import type { Metric, MetricPoint } from "../../../scheduler/model/metrics/metric.ts";
-import { isPattern, OutputReader } from "../../../scheduler/model/metrics/output-reader.ts";
+import type { Metric, MetricPoint } from "../../../model/metrics/metric.ts";
+import { isPattern, OutputReader } from "../../../model/metrics/output-reader.ts";
 
 /** The daemon does nothing else meanwhile. */
 const SEARCH_MS_MAX = 100;

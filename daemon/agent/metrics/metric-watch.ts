@@ -2,14 +2,14 @@ import { basename, dirname, join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { every } from "../../../runtime/periodic.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
-import { LearningCurve } from "../../../scheduler/model/metrics/learning-curve.ts";
-import { OTHER_NAMES_MAX } from "../../../scheduler/model/metrics/limits.ts";
+import { LearningCurve } from "../../../model/metrics/learning-curve.ts";
+import { OTHER_NAMES_MAX } from "../../../model/metrics/limits.ts";
 import {
   type EarlyStopping,
   type Metric,
   type MetricPoint,
   type MetricReading,
-} from "../../../scheduler/model/metrics/metric.ts";
+} from "../../../model/metrics/metric.ts";
 import { findFiles } from "../../artifacts/results/find-files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 import type { WrittenFolder } from "../../artifacts/results/made-results.ts";

@@ -1,7 +1,7 @@
 import { Server } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import { assignedEntry, attemptOf, jobSpec } from "../testing/agent.fixture.ts";
 import type { Readiness } from "../part/hooks/hook.ts";

@@ -2,16 +2,16 @@ import type { Logger } from "../../../runtime/logger.ts";
 import { surveyWithoutAnswer, whyNoNetwork } from "../../../scheduler/launch/choose-network.ts";
 import { hostOf } from "../../../scheduler/launch/gang.ts";
 import { mustTalk, networkNeed } from "../../../scheduler/launch/needs-network.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import type { Attempt } from "../../../scheduler/model/job/job.ts";
-import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
+import { supports } from "../../../model/format.ts";
+import type { Attempt } from "../../../model/job/job.ts";
+import { isUnderMpirun } from "../../../model/job/ranks.ts";
 import {
   chosenNetwork,
   NAT_ADDRESSES,
   NAT_WARNING,
   type GangInterface,
-} from "../../../scheduler/model/node/network-survey.ts";
-import { parseAddress } from "../../../scheduler/model/text/address.ts";
+} from "../../../model/node/network-survey.ts";
+import { parseAddress } from "../../../model/text/address.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { connect, createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
-import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
+import type { NetworkInterface } from "../../../model/node/inventory.ts";
 import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
 import { readInterfacesNow } from "../../hardware/interfaces-now.ts";
 import { readRdmaPorts } from "../../hardware/rdma.ts";

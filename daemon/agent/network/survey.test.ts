@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { chosenNetwork, cutOffPart } from "../../../scheduler/model/node/network-survey.ts";
+import { chosenNetwork, cutOffPart } from "../../../model/node/network-survey.ts";
 import type { ProbeCall } from "./prober.ts";
 import { surveyNetworks, surveyRdma, type SurveyedNode } from "./survey.ts";
 

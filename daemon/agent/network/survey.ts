@@ -13,11 +13,7 @@ import {
 import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
 import { chooseTestedRdma, findRails } from "../../../scheduler/launch/rails.ts";
 import { gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
-import {
-  NAT_ADDRESSES,
-  type GangInterface,
-  type NetworkSurvey,
-} from "../../../scheduler/model/node/network-survey.ts";
+import { NAT_ADDRESSES, type GangInterface, type NetworkSurvey } from "../../../model/node/network-survey.ts";
 import type { NodeProber, ProbeCall } from "./prober.ts";
 
 /** A node of a gang that takes part in the search for its network. */

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobFilesRequest.ts";
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import type { PartRunner } from "../part/part-runner.ts";
 import type { Agent } from "../agent.ts";

@@ -14,8 +14,8 @@ import {
   tmpFolderName,
   USAGE_FOLDER_NAME,
 } from "../../../scheduler/launch/layout.ts";
-import { hasCodeFolder } from "../../../scheduler/model/job/code-folder.ts";
-import { supports } from "../../../scheduler/model/format.ts";
+import { hasCodeFolder } from "../../../model/job/code-folder.ts";
+import { supports } from "../../../model/format.ts";
 import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";

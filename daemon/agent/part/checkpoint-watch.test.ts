@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
 import { CheckpointWatch } from "./checkpoint-watch.ts";
 
 let folder: string;

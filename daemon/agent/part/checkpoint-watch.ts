@@ -1,8 +1,8 @@
 import { watch } from "node:fs";
 import { join } from "node:path";
 import { CHECKPOINT_MARK_NAME, SAVE_BEGIN_NAME } from "../../../scheduler/launch/layout.ts";
-import { AT_MARK_MS } from "../../../scheduler/model/job/declared-saves.ts";
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import { AT_MARK_MS } from "../../../model/job/declared-saves.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
 import { files } from "../../guarded-fs/files.ts";
 
 /** The time between two looks. A prompt watch also reports one mark in that time at once. Each report is an entry in raft's log. */

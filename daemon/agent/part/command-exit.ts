@@ -1,6 +1,6 @@
 import { errorMessage, hasErrorCode } from "../../../runtime/errors.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import { IO_ERROR_EXIT_CODE } from "../../../scheduler/model/job/part-report.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
+import { IO_ERROR_EXIT_CODE } from "../../../model/job/part-report.ts";
 import { OutageError } from "../../executor/containers/outage.ts";
 import { ExecutorError, type CommandExit } from "../../executor/executor.ts";
 import { causeIn } from "./cause-in.ts";

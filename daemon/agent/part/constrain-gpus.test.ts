@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Attempt } from "../../../scheduler/model/job/job.ts";
+import type { Attempt } from "../../../model/job/job.ts";
 import { canMount } from "../../executor/processes/own-mounts.ts";
 import { ProcessHarness } from "../../executor/testing/process-executor-harness.ts";
 import { assignedEntry, gpu } from "../testing/agent.fixture.ts";

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { LaunchInput } from "../../../scheduler/launch/launch-input.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import type { Attempt } from "../../../scheduler/model/job/job.ts";
-import { cudaIndexes, isOn, type Gpu } from "../../../scheduler/model/node/inventory.ts";
+import { supports } from "../../../model/format.ts";
+import type { Attempt } from "../../../model/job/job.ts";
+import { cudaIndexes, isOn, type Gpu } from "../../../model/node/inventory.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
 import { lostDevices } from "../../hardware/gpu-devices.ts";
 import type { AssignedEntry } from "../ledger.ts";

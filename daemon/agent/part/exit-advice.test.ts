@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { jobSpec } from "../testing/agent.fixture.ts";
 import { withAdvice } from "./exit-advice.ts";
 

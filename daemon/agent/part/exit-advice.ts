@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from "node:path";
 import { isWithin } from "../../../scheduler/launch/layout.ts";
-import { describeCommand, OPTIONAL_DIRECTORY } from "../../../scheduler/model/job/describe-command.ts";
-import type { JobSpec, ReportedExit } from "../../../scheduler/model/job/job.ts";
+import { describeCommand, OPTIONAL_DIRECTORY } from "../../../model/job/describe-command.ts";
+import type { JobSpec, ReportedExit } from "../../../model/job/job.ts";
 import { findAccount } from "../../executor/run-as.ts";
 
 /** ssh's "Permission denied (publickey)" is about another account. */

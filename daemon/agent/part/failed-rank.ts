@@ -1,4 +1,4 @@
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { exceptionAtEnd } from "./cause-in.ts";
 import { readTail, type Stderr } from "./command-exit.ts";
 

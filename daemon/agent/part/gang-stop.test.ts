@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import type { Executor } from "../../executor/executor.ts";
 import { assignedEntry, cleanUp, jobSpec, temporaryFolder } from "../testing/agent.fixture.ts";
 import { GangStop } from "./gang-stop.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { supports } from "../../../scheduler/model/format.ts";
-import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
+import { supports } from "../../../model/format.ts";
+import { isUnderMpirun } from "../../../model/job/ranks.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { PartCommands } from "./part-commands.ts";
 import type { PartContext } from "./part-context.ts";

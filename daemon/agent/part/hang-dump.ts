@@ -4,7 +4,7 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { readStacksScript } from "../../../runtime/stacks.ts";
 import { quoteWord } from "../../../scheduler/launch/shell.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { userCommandName } from "./part-plan.ts";
 

@@ -1,4 +1,4 @@
-import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
+import { isUnderMpirun } from "../../../model/job/ranks.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { measureWork } from "./command-work.ts";
 import { FailedRank } from "./failed-rank.ts";
@@ -6,7 +6,7 @@ import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { isUserCommand } from "./part-plan.ts";
 import { IdleDetector, type GpuActivity, type PartIdleness, type Work } from "./idle-detector.ts";
-import { hangAfterMs } from "../../../scheduler/model/job/hang.ts";
+import { hangAfterMs } from "../../../model/job/hang.ts";
 
 /** The resolution of the boot clock. */
 const CLOCK_STEP_MS = 10;

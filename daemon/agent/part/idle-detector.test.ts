@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { jobSpec } from "../testing/agent.fixture.ts";
 import { IdleDetector, type Work } from "./idle-detector.ts";
 

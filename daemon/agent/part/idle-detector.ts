@@ -1,5 +1,5 @@
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { isUnderMpirun, ranksOfPart } from "../../../scheduler/model/job/ranks.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { isUnderMpirun, ranksOfPart } from "../../../model/job/ranks.ts";
 import type { AssignedEntry } from "../ledger.ts";
 
 /** Share of one CPU. Threads that only check from time to time whether there is work use less. */

@@ -4,8 +4,8 @@
  */
 import { join } from "node:path";
 import { REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { quote } from "../../../model/text/shell-word.ts";
 import type { ImageConfig } from "../../executor/executor.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 

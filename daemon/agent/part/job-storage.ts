@@ -1,11 +1,11 @@
-import type { Code, Items } from "../../../scheduler/model/job/job.ts";
-import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import type { JobWarningKind } from "../../../scheduler/model/job/job-warning.ts";
+import type { Code, Items } from "../../../model/job/job.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import type { JobWarningKind } from "../../../model/job/job-warning.ts";
 import type { MadeResults } from "../../artifacts/results/made-results.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { Readiness } from "./hooks/hook.ts";
 import type { VolumeMounts } from "./hooks/volumes.ts";
-import type { JobResults } from "../../../scheduler/model/job/results.ts";
+import type { JobResults } from "../../../model/job/results.ts";
 import type { NamedMark } from "./checkpoint-watch.ts";
 import type { CheckpointFolder } from "./checkpoint-folder.ts";
 

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import { every } from "../../../runtime/periodic.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
 import type { PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { PartContext } from "./part-context.ts";

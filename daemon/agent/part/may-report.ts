@@ -1,4 +1,4 @@
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
 import type { AssignedEntry } from "../ledger.ts";
 
 interface Situation {

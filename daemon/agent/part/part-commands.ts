@@ -1,4 +1,4 @@
-import type { JobSpec, ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { JobSpec, ReportedExit } from "../../../model/job/job.ts";
 import type { LaunchResult, PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
 import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
@@ -11,7 +11,7 @@ import { isUserCommand, outputFilesOf, type OutputFiles, type PartPlan } from ".
 import type { PartSecrets } from "./part-secrets.ts";
 import { withAdvice } from "./exit-advice.ts";
 import { countFailedItems } from "./map/item-list.ts";
-import { classifySavers, type SaversEnd } from "../../../scheduler/model/job/savers.ts";
+import { classifySavers, type SaversEnd } from "../../../model/job/savers.ts";
 import { ON_PREEMPT } from "./on-preempt.ts";
 
 const WATCH_RETRY_MS = 1_000;

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import type { Toolkit } from "../../../scheduler/model/job/toolkit.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
+import type { Toolkit } from "../../../model/job/toolkit.ts";
 import { assignedEntry, attemptOf, cleanUp, jobSpec } from "../testing/agent.fixture.ts";
 import { PartExits } from "./part-exits.ts";
 

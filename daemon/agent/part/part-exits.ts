@@ -1,7 +1,7 @@
 import type { TaskLaunch } from "../../../scheduler/launch/launch.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import { hasFailedSince, type PartReport } from "../../../scheduler/model/job/part-report.ts";
-import { isUnderMpirun, partHasTasks } from "../../../scheduler/model/job/ranks.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
+import { hasFailedSince, type PartReport } from "../../../model/job/part-report.ts";
+import { isUnderMpirun, partHasTasks } from "../../../model/job/ranks.ts";
 import { saysPeerIsLost } from "./cause-in.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { ON_PREEMPT } from "./on-preempt.ts";

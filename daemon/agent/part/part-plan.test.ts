@@ -1,8 +1,8 @@
 import { chmodSync, chownSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { jobId } from "../../../model/ids.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { assignedEntry, cleanUp, jobSpec, temporaryFolder } from "../testing/agent.fixture.ts";
 import { planPart } from "./part-plan.ts";
 

@@ -20,18 +20,18 @@ import {
 } from "../../../scheduler/launch/shared-folder.ts";
 import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
 import { isLabel } from "../../../scheduler/launch/nccl-interface.ts";
-import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
+import type { NetworkInterface } from "../../../model/node/inventory.ts";
 import { interfacesOf, reachable } from "../../hardware/host.ts";
 import { absolutePath, isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import {
   FIRST_PART_FOLDER,
   GANG_FOLDER,
   isOfPool,
   POOL_FOLDER,
   type Volume,
-} from "../../../scheduler/model/job/volume.ts";
+} from "../../../model/job/volume.ts";
 import type { PartHandle, PartSetup } from "../../executor/executor.ts";
 import { mountFor, type FolderMount } from "../../executor/containers/folder-mount.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";

@@ -18,7 +18,7 @@ import {
 import { RUNS } from "../testing/agent.fixture.ts";
 import { exitsOf, FAILS, nodeWith, pass, runningOf, startingWith } from "../testing/part.fixture.ts";
 import { PartRunner } from "./part-runner.ts";
-import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
+import { PAUSE_MS_MAX } from "../../../model/job/pause.ts";
 
 const STUCK: FakeProgram = { runsForMs: null, code: 0, onTerm: "ignore", isStuck: true };
 

@@ -1,5 +1,5 @@
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { secretsIn } from "../../../model/secrets/secret.ts";
 import type { Secrets__Output } from "../../../proto/gen/gpumesh/v1/Secrets.ts";
 import type { RegistryLogin } from "../../executor/executor.ts";
 

@@ -1,11 +1,11 @@
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
-import type { Attempt, Fence } from "../../../scheduler/model/job/job.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
+import type { JobId } from "../../../model/ids.ts";
+import type { Attempt, Fence } from "../../../model/job/job.ts";
 import type { PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 import type { PartStatus } from "../../../proto/gen/gpumesh/v1/PartStatus.ts";
 import type { AssignedEntry, LedgerEntry } from "../ledger.ts";
 import type { PartRunner } from "./part-runner.ts";
-import { supports } from "../../../scheduler/model/format.ts";
+import { supports } from "../../../model/format.ts";
 
 /** Limit in characters for the reports on stopped attempts in a hello. The leader asks for the others. */
 const HELLO_STOPPED_LENGTH_MAX = 131_072;

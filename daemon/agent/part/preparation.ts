@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
-import { isWorthReporting } from "../../../scheduler/model/job/idle-times.ts";
+import { isWorthReporting } from "../../../model/job/idle-times.ts";
 import { FetchTime } from "./fetch-time.ts";
-import { listStorage } from "../../../scheduler/model/secrets/secret.ts";
+import { listStorage } from "../../../model/secrets/secret.ts";
 import { restoreShortPath } from "../../executor/short-path.ts";
 import type { GpuHolder } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry } from "../ledger.ts";

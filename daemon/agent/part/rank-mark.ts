@@ -1,8 +1,8 @@
 import { constants } from "node:fs";
 import { join } from "node:path";
 import { RANK_MARK_NAME } from "../../../scheduler/launch/layout.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { isUnderMpirun } from "../../../scheduler/model/job/ranks.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { isUnderMpirun } from "../../../model/job/ranks.ts";
 import type { OpenFile } from "../../guarded-fs/files.ts";
 import { openOutput } from "../../artifacts/logs/output-file.ts";
 

@@ -1,11 +1,11 @@
 import { basename, dirname, join } from "node:path";
-import { supports } from "../../../scheduler/model/format.ts";
+import { supports } from "../../../model/format.ts";
 import type { LaunchInput, LaunchResult } from "../../../scheduler/launch/launch.ts";
 import { launchPart } from "../../../scheduler/launch/launch.ts";
 import { isWithin } from "../../../scheduler/launch/layout.ts";
-import { hasCodeFolder } from "../../../scheduler/model/job/code-folder.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { POOL_FOLDER } from "../../../scheduler/model/job/volume.ts";
+import { hasCodeFolder } from "../../../model/job/code-folder.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { POOL_FOLDER } from "../../../model/job/volume.ts";
 import type { JobView } from "../../executor/job-view.ts";
 import { canMount, mountsPropagate } from "../../executor/processes/own-mounts.ts";
 import { LAYERS_FOLDER_NAME, mountPointOf } from "./code-setup/setup-layer.ts";

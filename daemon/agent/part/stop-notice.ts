@@ -1,4 +1,4 @@
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
+import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import type { AssignedEntry, StopNotice } from "../ledger.ts";
 import { listWritable } from "./writable-files.ts";
 

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { open } from "node:fs/promises";
 import { homedir } from "node:os";
-import type { PoolCommand } from "../../../scheduler/model/pool/job-settings.ts";
+import type { PoolCommand } from "../../../model/pool/job-settings.ts";
 import { adminPath, needProgram } from "../../executor/processes/system-programs.ts";
 import { lastLineOf } from "./last-line.ts";
 

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { PoolSettings } from "../../../scheduler/model/pool/pool.ts";
+import type { PoolSettings } from "../../../model/pool/pool.ts";
 import { until } from "../../executor/testing/process-executor-harness.ts";
 import { PoolTasks } from "./pool-tasks.ts";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { readDisposable, writeDisposable } from "../../../runtime/node-files.ts";
 import { errorMessage } from "../../../runtime/errors.ts";
-import type { SetupTask } from "../../../scheduler/model/pool/pool.ts";
+import type { SetupTask } from "../../../model/pool/pool.ts";
 import { runPoolCommand } from "./pool-command.ts";
 
 const doneSchema = z.object({ bootId: z.string(), version: z.number() });

@@ -1,6 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import { send } from "../../../runtime/streams.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { ShellInput__Output } from "../../../proto/gen/gpumesh/v1/ShellInput.ts";
 import type { ShellOpen__Output } from "../../../proto/gen/gpumesh/v1/ShellOpen.ts";
 import type { ShellOutput } from "../../../proto/gen/gpumesh/v1/ShellOutput.ts";

@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import type { Attempt } from "../../../scheduler/model/job/job.ts";
+import type { Attempt } from "../../../model/job/job.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { ProcessHarness, until } from "../../executor/testing/process-executor-harness.ts";
 import type { Directory } from "../../mesh/members/directory.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
+import { jobId, nodeId } from "../../../model/ids.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { PeerServers } from "../../mesh/peer-server.fixture.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";

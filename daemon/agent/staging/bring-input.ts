@@ -3,7 +3,7 @@ import { chown, mkdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { errorMessage } from "../../../runtime/errors.ts";
-import type { ResultPart } from "../../../scheduler/model/job/results.ts";
+import type { ResultPart } from "../../../model/job/results.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { LIST_TREE, TREE_CHANGES_NAME } from "../../artifacts/results/find-files.ts";
 import type { JobStorage, WantedInput } from "../part/job-storage.ts";

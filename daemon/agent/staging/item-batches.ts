@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
-import { countBatches, OFFSET_BYTES } from "../../../scheduler/model/job/items.ts";
+import { countBatches, OFFSET_BYTES } from "../../../model/job/items.ts";
 import { unpackedMark } from "../output/job-files.ts";
 import { READY, type Readiness } from "../part/hooks/hook.ts";
 import type { WantedBatch } from "../part/job-storage.ts";

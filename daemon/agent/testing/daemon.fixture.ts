@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HANG_MS } from "../../../runtime/testing/hang.ts";
-import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import type { Member } from "../../mesh/members/directory.ts";
 import { Agent } from "../agent.ts";

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Withheld } from "../../../scheduler/model/node/inventory.ts";
-import type { Attempt, NodeLimits } from "../../../scheduler/model/job/job.ts";
-import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
+import type { Withheld } from "../../../model/node/inventory.ts";
+import type { Attempt, NodeLimits } from "../../../model/job/job.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { partOfProcess } from "../../executor/processes/part-of-process.ts";
 import { until, type ProcessHarness } from "../../executor/testing/process-executor-harness.ts";

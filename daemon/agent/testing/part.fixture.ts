@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { HANG_MS } from "../../../runtime/testing/hang.ts";
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
 import type { CommandSpec, Executor, PartHandle } from "../../executor/executor.ts";
 import type { FakeExecutor, FakeProgram } from "../../executor/testing/fake-executor.ts";
 import type { ManualClock } from "../../executor/testing/manual-clock.ts";

@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import type { Attempt, JobSpec } from "../../../scheduler/model/job/job.ts";
+import type { Attempt, JobSpec } from "../../../model/job/job.ts";
 import type { FromAgent__Output } from "../../../proto/gen/gpumesh/v1/FromAgent.ts";
 import type { FromLeader } from "../../../proto/gen/gpumesh/v1/FromLeader.ts";
 import type { Hello__Output } from "../../../proto/gen/gpumesh/v1/Hello.ts";

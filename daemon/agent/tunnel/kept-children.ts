@@ -3,7 +3,7 @@ import { readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { quoteWord } from "../../../scheduler/launch/shell.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
 import { stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
 
 const POLL_MS = 100;

@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "../../../runtime/logger.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
 import type { Executor, PartHandle } from "../../executor/executor.ts";
 import { adminPath } from "../../executor/processes/system-programs.ts";
 import { files } from "../../guarded-fs/files.ts";

@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { parseAddress } from "../../../scheduler/model/text/address.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { parseAddress } from "../../../model/text/address.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import type { TunnelOpen__Output } from "../../../proto/gen/gpumesh/v1/TunnelOpen.ts";
 import { joinStream } from "../../mesh/relay.ts";

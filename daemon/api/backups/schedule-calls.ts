@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { BackupSchedule } from "../../../proto/gen/gpumesh/v1/BackupSchedule.ts";
 import type { SetBackupScheduleReply } from "../../../proto/gen/gpumesh/v1/SetBackupScheduleReply.ts";
 import type { SetBackupScheduleRequest__Output } from "../../../proto/gen/gpumesh/v1/SetBackupScheduleRequest.ts";
-import type { SetBackupSchedule } from "../../../scheduler/model/backup.ts";
+import type { SetBackupSchedule } from "../../../model/backup.ts";
 import {
   checkRequestId,
   freshStore,

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
-import { supports } from "../../../scheduler/model/format.ts";
-import type { Code } from "../../../scheduler/model/job/job.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { supports } from "../../../model/format.ts";
+import type { Code } from "../../../model/job/job.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { callPeer } from "../../mesh/call-peer.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
 import {
   caller,
   contextOf,

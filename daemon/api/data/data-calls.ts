@@ -1,14 +1,14 @@
 import { status } from "@grpc/grpc-js";
-import { supports } from "../../../scheduler/model/format.ts";
+import { supports } from "../../../model/format.ts";
 import { readersOfData } from "../../../scheduler/state/apply/data-set.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
-import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
+import { jobSpec } from "../../../model/job/job-spec.ts";
 import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSetsReply.ts";
 import type { ListDataSetsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsRequest.ts";
 import type { SetDataSetReply } from "../../../proto/gen/gpumesh/v1/SetDataSetReply.ts";
 import type { SetDataSetRequest__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetRequest.ts";
-import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { findDataSet } from "../../../model/data/data-set.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import {

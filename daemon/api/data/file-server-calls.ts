@@ -1,12 +1,12 @@
 import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { ListFileServersReply } from "../../../proto/gen/gpumesh/v1/ListFileServersReply.ts";
 import type { ListFileServersRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFileServersRequest.ts";
 import type { SetFileServerReply } from "../../../proto/gen/gpumesh/v1/SetFileServerReply.ts";
 import type { SetFileServerRequest__Output } from "../../../proto/gen/gpumesh/v1/SetFileServerRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import {
   checkName,

@@ -1,10 +1,10 @@
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
-import { isDigest, logsKey } from "../../../scheduler/model/copies.ts";
-import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
-import { checkpointLabel } from "../../../scheduler/model/job/checkpoint.ts";
-import { endedDetails } from "../../../scheduler/model/job/job-change.ts";
-import { parseResultsKey } from "../../../scheduler/model/job/results.ts";
-import type { StoredFiles } from "../../../scheduler/model/verdict.ts";
+import { isDigest, logsKey } from "../../../model/copies.ts";
+import { jobId, nodeId } from "../../../model/ids.ts";
+import { checkpointLabel } from "../../../model/job/checkpoint.ts";
+import { endedDetails } from "../../../model/job/job-change.ts";
+import { parseResultsKey } from "../../../model/job/results.ts";
+import type { StoredFiles } from "../../../model/verdict.ts";
 import {
   auditMachine,
   indexExpected,

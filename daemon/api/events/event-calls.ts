@@ -1,8 +1,8 @@
-import { isLater, type MeshEvent } from "../../../scheduler/model/events/mesh-event.ts";
+import { isLater, type MeshEvent } from "../../../model/events/mesh-event.ts";
 import type { Event } from "../../../proto/gen/gpumesh/v1/Event.ts";
 import type { ListEventsReply } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
 import type { ListEventsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListEventsRequest.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import type { ApiContext } from "../api-context.ts";

@@ -1,8 +1,8 @@
 import type { GpuAllocation__Output as GpuAllocation } from "../../../proto/gen/gpumesh/v1/GpuAllocation.ts";
 import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumesh/v1/GpuHistory.ts";
-import type { MeshEvent } from "../../../scheduler/model/events/mesh-event.ts";
-import type { NodeId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt } from "../../../scheduler/model/job/job.ts";
+import type { MeshEvent } from "../../../model/events/mesh-event.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { activeAttempt } from "../../../model/job/job.ts";
 import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 

@@ -3,8 +3,8 @@ import type { GetGpuHistoryRequest__Output as GetGpuHistoryRequest } from "../..
 import type { GetPoolHistoryRequest__Output as GetPoolHistoryRequest } from "../../../proto/gen/gpumesh/v1/GetPoolHistoryRequest.ts";
 import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumesh/v1/GpuHistory.ts";
 import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpumesh/v1/PoolHistory.ts";
-import { nodeId, poolId } from "../../../scheduler/model/ids.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { nodeId, poolId } from "../../../model/ids.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import { checkName, freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";

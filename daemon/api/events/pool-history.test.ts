@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { eventsOf } from "../../../scheduler/state/events/events.fixture.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
 import { poolHistory } from "./pool-history.ts";

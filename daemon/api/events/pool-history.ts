@@ -1,8 +1,8 @@
 import type { MachineCount__Output as MachineCount } from "../../../proto/gen/gpumesh/v1/MachineCount.ts";
 import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpumesh/v1/PoolHistory.ts";
-import type { MeshEvent } from "../../../scheduler/model/events/mesh-event.ts";
-import type { PoolId } from "../../../scheduler/model/ids.ts";
-import { machinePrice } from "../../../scheduler/model/pool/choice.ts";
+import type { MeshEvent } from "../../../model/events/mesh-event.ts";
+import type { PoolId } from "../../../model/ids.ts";
+import { machinePrice } from "../../../model/pool/choice.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 
 const HOUR_MS = 3_600_000;

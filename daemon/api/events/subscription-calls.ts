@@ -5,13 +5,13 @@ import {
   SUBSCRIPTION_WAYS,
   type SetSubscription,
   type SubscriptionWay,
-} from "../../../scheduler/model/events/subscription.ts";
+} from "../../../model/events/subscription.ts";
 import type { ListSubscriptionsReply } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsReply.ts";
 import type { ListSubscriptionsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSubscriptionsRequest.ts";
 import type { SetSubscriptionReply } from "../../../proto/gen/gpumesh/v1/SetSubscriptionReply.ts";
 import type { SetSubscriptionRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSubscriptionRequest.ts";
-import { hasMeshRole, type Principal } from "../../../scheduler/model/users/principal.ts";
-import { personalName } from "../../../scheduler/model/users/user.ts";
+import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
+import { personalName } from "../../../model/users/user.ts";
 import { seal, SUBSCRIPTION_OWNER } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
 import {

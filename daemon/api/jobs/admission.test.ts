@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
-import type { SweepRules } from "../../../scheduler/model/job/sweep.ts";
-import type { NodeFacts } from "../../../scheduler/model/node/node.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { jobId } from "../../../model/ids.ts";
+import { RETENTION_MS } from "../../../model/job/retention.ts";
+import type { SweepRules } from "../../../model/job/sweep.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
 import {
   caller,

@@ -1,6 +1,6 @@
 import { assert, describe, expect, it } from "vitest";
 import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
-import { listStorage } from "../../../scheduler/model/secrets/secret.ts";
+import { listStorage } from "../../../model/secrets/secret.ts";
 import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 

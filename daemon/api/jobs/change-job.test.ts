@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { State } from "../../../scheduler/state/state.ts";
 import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import {

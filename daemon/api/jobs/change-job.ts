@@ -5,25 +5,20 @@ import { remarkOnRelease } from "../../../scheduler/explain/unreported-nodes.ts"
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
 import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
-import type { Admitted, AdmittedChange } from "../../../scheduler/model/admitted.ts";
-import { defined, given } from "../../../scheduler/model/defined.ts";
-import { describeFault } from "../../../scheduler/model/fault.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
-import {
-  requeueOf,
-  updatedSpec,
-  type ChangeJob,
-  type JobUpdate,
-} from "../../../scheduler/model/job/job-change.ts";
-import { listReplacedSecrets } from "../../../scheduler/model/job/batch-variables.ts";
-import type { JobSpec, NamedValue } from "../../../scheduler/model/job/job.ts";
-import type { Secret } from "../../../scheduler/model/secrets/secret.ts";
+import type { Admitted, AdmittedChange } from "../../../model/admitted.ts";
+import { defined, given } from "../../../model/defined.ts";
+import { describeFault } from "../../../model/fault.ts";
+import { supports } from "../../../model/format.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { requeueOf, updatedSpec, type ChangeJob, type JobUpdate } from "../../../model/job/job-change.ts";
+import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
+import type { JobSpec, NamedValue } from "../../../model/job/job.ts";
+import type { Secret } from "../../../model/secrets/secret.ts";
 import { brokenDependency } from "../../../scheduler/state/dependencies.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
-import type { Sweep } from "../../../scheduler/model/job/sweep.ts";
-import { lookUpDefaults, type DefaultsLookup } from "../../../scheduler/model/pool/pool-rules.ts";
-import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Sweep } from "../../../model/job/sweep.ts";
+import { lookUpDefaults, type DefaultsLookup } from "../../../model/pool/pool-rules.ts";
+import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { listForeign, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { findTarget, type Target } from "../../../scheduler/state/change-target.ts";
 import {
@@ -40,7 +35,7 @@ import { applyChange, loadToRunAgain, whyUnchangeable } from "./resubmit-job.ts"
 import { parseAtOnce, parseUpdate } from "./parse-update.ts";
 import { joinWarnings } from "./warnings.ts";
 import { Admitter, needRoleSupport, type Outcome } from "./admit.ts";
-import { withUploadedData } from "../../../scheduler/model/data/project-data.ts";
+import { withUploadedData } from "../../../model/data/project-data.ts";
 
 type Request = ChangeJobRequest__Output;
 

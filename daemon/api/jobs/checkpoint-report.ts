@@ -1,8 +1,8 @@
 import type { ReportCheckpointReply } from "../../../proto/gen/gpumesh/v1/ReportCheckpointReply.ts";
 import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/ReportCheckpointRequest.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { FOLDER_WARNING_KINDS } from "../../../scheduler/model/job/folder-warning.ts";
-import { JOB_WARNING_KINDS } from "../../../scheduler/model/job/job-warning.ts";
+import { supports } from "../../../model/format.ts";
+import { FOLDER_WARNING_KINDS } from "../../../model/job/folder-warning.ts";
+import { JOB_WARNING_KINDS } from "../../../model/job/job-warning.ts";
 import { choosePartners } from "../../../scheduler/state/artifacts/partners.ts";
 import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";

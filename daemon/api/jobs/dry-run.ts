@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { DryRunRequest__Output } from "../../../proto/gen/gpumesh/v1/DryRunRequest.ts";
 import type { SubmitJobsReply } from "../../../proto/gen/gpumesh/v1/SubmitJobsReply.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
 import { setDataSet } from "../data/data-calls.ts";

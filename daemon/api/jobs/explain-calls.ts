@@ -1,4 +1,4 @@
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import { describePrefetch } from "./present-prefetch.ts";
 import { changesThatStart, type Change } from "../../../scheduler/explain/changes.ts";
 import { asSubmitted, Forecast, type Decide, type Decision } from "../../../scheduler/explain/decision.ts";
@@ -14,12 +14,12 @@ import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJob
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { Admission } from "../../../scheduler/admission/admission.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
+import type { JobId } from "../../../model/ids.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import { isDeferred, type JobUpdate } from "../../../scheduler/model/job/job-change.ts";
-import { isLive, type JobRecord } from "../../../scheduler/model/job/job.ts";
-import { whyNotOwn, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { isDeferred, type JobUpdate } from "../../../model/job/job-change.ts";
+import { isLive, type JobRecord } from "../../../model/job/job.ts";
+import { whyNotOwn, type Principal } from "../../../model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";
 import { findAny, presentAny } from "./job-calls.ts";

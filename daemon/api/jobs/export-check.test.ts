@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { EXPORT_KIND } from "../../../scheduler/model/job/export.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { EXPORT_KIND } from "../../../model/job/export.ts";
 import { caller, contextOf, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import type { ApiContext } from "../api-context.ts";
 import { submitJob } from "./submit-calls.ts";

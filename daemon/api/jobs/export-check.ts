@@ -1,10 +1,10 @@
 import { hash } from "node:crypto";
 import { status } from "@grpc/grpc-js";
-import { warnOfMissingKey, warnOfVariable } from "../../../scheduler/model/job/bucket-advice.ts";
-import { bucketUrl, type ExportTarget } from "../../../scheduler/model/job/export.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { remainsOf } from "../../../scheduler/model/job/removal.ts";
-import { span } from "../../../scheduler/model/text/span.ts";
+import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advice.ts";
+import { bucketUrl, type ExportTarget } from "../../../model/job/export.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { remainsOf } from "../../../model/job/removal.ts";
+import { span } from "../../../model/text/span.ts";
 import { listExporters, whyNoExporter } from "../../../scheduler/state/files/exports.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";

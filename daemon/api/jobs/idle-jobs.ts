@@ -1,5 +1,5 @@
-import { thousandthsEach, WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
-import { activeAttempt, type JobRecord, type JobSummary } from "../../../scheduler/model/job/job.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import { activeAttempt, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { withActivity } from "./job-activity.ts";
 

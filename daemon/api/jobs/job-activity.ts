@@ -1,7 +1,7 @@
-import type { NodeId } from "../../../scheduler/model/ids.ts";
-import { REPLICATING } from "../../../scheduler/model/job/checkpoint.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import type { Part } from "../../../scheduler/model/job/job.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { REPLICATING } from "../../../model/job/checkpoint.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import type { Part } from "../../../model/job/job.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { PartActivity__Output as PartActivity } from "../../../proto/gen/gpumesh/v1/PartActivity.ts";
 

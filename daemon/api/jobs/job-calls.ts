@@ -1,24 +1,19 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { foldCommand, foldText } from "../../../scheduler/model/text/search.ts";
+import { foldCommand, foldText } from "../../../model/text/search.ts";
 import { explainEnding } from "../../../scheduler/explain/ending.ts";
 import { pastOfPool } from "../../../scheduler/explain/evictions.ts";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
-import { defined, given } from "../../../scheduler/model/defined.ts";
-import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
-import { summarizeCommand } from "../../../scheduler/model/job/describe-command.ts";
-import { describeIdleWarning, findIdleWarning } from "../../../scheduler/model/job/idle-limit.ts";
-import { withIdleTime, type Goodput } from "../../../scheduler/model/metrics/goodput.ts";
-import { parseCheckpointRecord } from "../../../scheduler/model/schemas.ts";
-import { lastMemberId, memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import {
-  isLive,
-  type SpecSummary,
-  type JobState,
-  type JobSummary,
-} from "../../../scheduler/model/job/job.ts";
+import { defined, given } from "../../../model/defined.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { supports } from "../../../model/format.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { summarizeCommand } from "../../../model/job/describe-command.ts";
+import { describeIdleWarning, findIdleWarning } from "../../../model/job/idle-limit.ts";
+import { withIdleTime, type Goodput } from "../../../model/metrics/goodput.ts";
+import { parseCheckpointRecord } from "../../../model/schemas.ts";
+import { lastMemberId, memberId, type JobArray } from "../../../model/job/job-array.ts";
+import { isLive, type SpecSummary, type JobState, type JobSummary } from "../../../model/job/job.ts";
 import type { CancelJobReply } from "../../../proto/gen/gpumesh/v1/CancelJobReply.ts";
 import type { CancelJobRequest__Output } from "../../../proto/gen/gpumesh/v1/CancelJobRequest.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
@@ -27,7 +22,7 @@ import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import type { NoteCheckpointReply } from "../../../proto/gen/gpumesh/v1/NoteCheckpointReply.ts";
 import type { NoteCheckpointRequest__Output } from "../../../proto/gen/gpumesh/v1/NoteCheckpointRequest.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";

@@ -6,9 +6,9 @@ import type { ListJobFilesRequest__Output } from "../../../proto/gen/gpumesh/v1/
 import type { ReadJobFileRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadJobFileRequest.ts";
 import type { PeerClient } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import type { TransferGrant } from "../../../proto/gen/gpumesh/v1/TransferGrant.ts";
-import { startsEmpty } from "../../../scheduler/model/job/code-folder.ts";
-import { jobId as toJobId, nodeId } from "../../../scheduler/model/ids.ts";
-import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
+import { startsEmpty } from "../../../model/job/code-folder.ts";
+import { jobId as toJobId, nodeId } from "../../../model/ids.ts";
+import { parseJobSpec } from "../../../model/schemas.ts";
 import { peerKey } from "../../mesh/tls/channels.ts";
 import { resultSources } from "../../mesh/members/preferred.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
@@ -16,8 +16,8 @@ import { refuseRemoved, type LogSource } from "./read-log.ts";
 import { listCheckpoint, relayFromHolder } from "./checkpoint-files.ts";
 import { locateFiles, type Neighbours } from "./locate-files.ts";
 import { relayFirst, sourceAt, type Source } from "./relay-first.ts";
-import { logFileName } from "../../../scheduler/model/job/log-name.ts";
-import { describeLostFiles, type ResultPart } from "../../../scheduler/model/job/results.ts";
+import { logFileName } from "../../../model/job/log-name.ts";
+import { describeLostFiles, type ResultPart } from "../../../model/job/results.ts";
 
 /** Lists the files of an attempt over all its nodes. A node that does not answer is named. */
 export async function listJobFiles(

@@ -1,7 +1,7 @@
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { placeOfSecret, withValues } from "../../../scheduler/model/secrets/secret.ts";
+import type { Fault } from "../../../model/fault.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { placeOfSecret, withValues } from "../../../model/secrets/secret.ts";
 import { seal } from "../../security/sealing.ts";
 import { authorityKeyOf, storeOf, type ApiContext } from "../api-context.ts";
 

@@ -1,10 +1,10 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { LocateFilesReply } from "../../../proto/gen/gpumesh/v1/LocateFilesReply.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobSummary } from "../../../scheduler/model/job/job.ts";
-import { jobResults } from "../../../scheduler/model/job/results.ts";
-import { checkpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { jobId } from "../../../model/ids.ts";
+import type { JobSummary } from "../../../model/job/job.ts";
+import { jobResults } from "../../../model/job/results.ts";
+import { checkpointRecord } from "../../../model/job/checkpoint.ts";
 import { logsOnNodes, nodesWithLogs } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { sourcesOf } from "../../../scheduler/state/artifacts/plan.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";

@@ -1,11 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import type { ItemProgress } from "../../../proto/gen/gpumesh/v1/ItemProgress.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { contains, countIndexes } from "../../../scheduler/model/index-set.ts";
-import { ARRAY_OF_BATCHES, batchSize, countBatches } from "../../../scheduler/model/job/items.ts";
-import type { JobArray } from "../../../scheduler/model/job/job-array.ts";
-import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
-import { isTerminal, type JobSpec, type JobState } from "../../../scheduler/model/job/job.ts";
+import { contains, countIndexes } from "../../../model/index-set.ts";
+import { ARRAY_OF_BATCHES, batchSize, countBatches } from "../../../model/job/items.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
+import { jobSpec } from "../../../model/job/job-spec.ts";
+import { isTerminal, type JobSpec, type JobState } from "../../../model/job/job.ts";
 import { needSupport, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 

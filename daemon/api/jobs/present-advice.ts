@@ -1,6 +1,6 @@
 import type { JobChange } from "../../../proto/gen/gpumesh/v1/JobChange.ts";
 import type { Change } from "../../../scheduler/explain/changes.ts";
-import { isoDuration } from "../../../scheduler/model/text/duration.ts";
+import { isoDuration } from "../../../model/text/duration.ts";
 
 /** @param jobId the job or array that the change would start; absent if it is not submitted yet */
 export function presentAdvice(change: Change, jobId?: number): JobChange {

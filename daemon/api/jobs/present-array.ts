@@ -1,7 +1,7 @@
-import { formatIndexes, indexesOf, countIndexes } from "../../../scheduler/model/index-set.ts";
-import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import { isTerminal, type JobSummary, type JobState } from "../../../scheduler/model/job/job.ts";
-import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
+import { formatIndexes, indexesOf, countIndexes } from "../../../model/index-set.ts";
+import { memberId, type JobArray } from "../../../model/job/job-array.ts";
+import { isTerminal, type JobSummary, type JobState } from "../../../model/job/job.ts";
+import { namesOfSecrets, withoutSealed } from "../../../model/secrets/secret.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { presentInvocation } from "./present-invocation.ts";
@@ -10,7 +10,7 @@ import { listTaskWarnings, presentWarnings } from "./present-warnings.ts";
 import { presentItems } from "./map-items.ts";
 import { describeGroupExport } from "../../../scheduler/explain/export-status.ts";
 import { warnArrayOfStop } from "../../../scheduler/explain/planned-stops.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 
 type StateView = ReturnType<Store["view"]>;
 

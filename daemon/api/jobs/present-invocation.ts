@@ -1,7 +1,7 @@
 import type { Invocation } from "../../../proto/gen/gpumesh/v1/Invocation.ts";
-import { describeCommand } from "../../../scheduler/model/job/describe-command.ts";
-import type { JobRecord, Submission } from "../../../scheduler/model/job/job.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { describeCommand } from "../../../model/job/describe-command.ts";
+import type { JobRecord, Submission } from "../../../model/job/job.ts";
+import { defined } from "../../../model/defined.ts";
 
 /** Null for a removed job or array, whose details are gone. */
 export function presentInvocation({

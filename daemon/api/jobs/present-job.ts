@@ -1,12 +1,12 @@
-import { idleTimesOf } from "../../../scheduler/model/job/idle-times.ts";
+import { idleTimesOf } from "../../../model/job/idle-times.ts";
 import { networkWarning } from "../../../scheduler/state/network-warning.ts";
 import { listWarnings } from "../../../scheduler/state/job-warnings.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { setupCommand } from "../../../scheduler/model/job/setup-command.ts";
-import { specBy, writtenNumber } from "../../../scheduler/model/job/alternatives.ts";
-import { describeGpuPart, gpuPartOf } from "../../../scheduler/model/job/gpu-part.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import type { NodeId } from "../../../scheduler/model/ids.ts";
+import { defined } from "../../../model/defined.ts";
+import { setupCommand } from "../../../model/job/setup-command.ts";
+import { specBy, writtenNumber } from "../../../model/job/alternatives.ts";
+import { describeGpuPart, gpuPartOf } from "../../../model/job/gpu-part.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import type { NodeId } from "../../../model/ids.ts";
 import {
   activeAttempt,
   isLive,
@@ -17,11 +17,11 @@ import {
   type JobSummary,
   type Outcome,
   type PastAttempt,
-} from "../../../scheduler/model/job/job.ts";
-import type { GangInterface, NetworkSurvey } from "../../../scheduler/model/node/network-survey.ts";
-import { findDisplacement } from "../../../scheduler/model/job/preemption.ts";
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
-import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
+} from "../../../model/job/job.ts";
+import type { GangInterface, NetworkSurvey } from "../../../model/node/network-survey.ts";
+import { findDisplacement } from "../../../model/job/preemption.ts";
+import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
+import { tasksOfPart } from "../../../model/job/ranks.ts";
 import { checkpointStatus, type CheckpointStatus } from "../../../scheduler/explain/checkpoint-status.ts";
 import { pastOf } from "../../../scheduler/explain/evictions.ts";
 import { describeExport } from "../../../scheduler/explain/export-status.ts";
@@ -34,8 +34,8 @@ import { pauseStatus } from "../../../scheduler/state/pause-status.ts";
 import { backfillsFor } from "../../../scheduler/state/protection.ts";
 import { explainWait, NODES_LISTED_MAX } from "../../../scheduler/explain/wait.ts";
 import type { WaitReason } from "../../../scheduler/explain/wait-reason.ts";
-import { namesOfSecrets, withoutSealed } from "../../../scheduler/model/secrets/secret.ts";
-import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../scheduler/model/job/time-limits.ts";
+import { namesOfSecrets, withoutSealed } from "../../../model/secrets/secret.ts";
+import { movesUpFrom, OVERDUE_EXIT_CODE, runsUntil } from "../../../model/job/time-limits.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ArrayMember } from "../../../proto/gen/gpumesh/v1/ArrayMember.ts";
 import type { Attempt } from "../../../proto/gen/gpumesh/v1/Attempt.ts";
@@ -46,9 +46,9 @@ import type { Wait } from "../../../proto/gen/gpumesh/v1/Wait.ts";
 import { presentSlots } from "../nodes/present-slots.ts";
 import { countGpus } from "./idle-jobs.ts";
 import { presentInvocation } from "./present-invocation.ts";
-import { remainsOf } from "../../../scheduler/model/job/removal.ts";
-import { describeLostFiles } from "../../../scheduler/model/job/results.ts";
-import { totalPausedMs } from "../../../scheduler/model/job/time-limits.ts";
+import { remainsOf } from "../../../model/job/removal.ts";
+import { describeLostFiles } from "../../../model/job/results.ts";
+import { totalPausedMs } from "../../../model/job/time-limits.ts";
 import { describeMissingMetric, presentTrial } from "./present-trials.ts";
 import { presentWarnings } from "./present-warnings.ts";
 

@@ -1,6 +1,6 @@
-import { activeAttempt, type JobSummary } from "../../../scheduler/model/job/job.ts";
-import { bestTrial, rankTrials } from "../../../scheduler/model/job/trial-ranking.ts";
-import { parseMetricReading } from "../../../scheduler/model/schemas.ts";
+import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
+import { bestTrial, rankTrials } from "../../../model/job/trial-ranking.ts";
+import { parseMetricReading } from "../../../model/schemas.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
 import type { Trial } from "../../../proto/gen/gpumesh/v1/Trial.ts";
 import type { ApiContext } from "../api-context.ts";

@@ -1,7 +1,7 @@
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
-import { indexesOf } from "../../../scheduler/model/index-set.ts";
-import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
+import { indexesOf } from "../../../model/index-set.ts";
+import { memberId, type JobArray } from "../../../model/job/job-array.ts";
+import type { JobId } from "../../../model/ids.ts";
 import { listNodeWarnings } from "../../../scheduler/state/job-warnings.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 

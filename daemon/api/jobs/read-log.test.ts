@@ -1,6 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { LogChunk__Output } from "../../../proto/gen/gpumesh/v1/LogChunk.ts";
 import type { ReadLogRequest } from "../../../proto/gen/gpumesh/v1/ReadLogRequest.ts";

@@ -1,12 +1,12 @@
 import { status } from "@grpc/grpc-js";
 import type { ServerWritableStream } from "@grpc/grpc-js";
-import { partOfSetup } from "../../../scheduler/model/job/setup-command.ts";
+import { partOfSetup } from "../../../model/job/setup-command.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { HeldLogChunk } from "../../../proto/gen/gpumesh/v1/HeldLogChunk.ts";
 import type { LogChunk } from "../../../proto/gen/gpumesh/v1/LogChunk.ts";
 import type { ReadHeldLogRequest } from "../../../proto/gen/gpumesh/v1/ReadHeldLogRequest.ts";
 import type { ReadLogRequest__Output } from "../../../proto/gen/gpumesh/v1/ReadLogRequest.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { abortedBy, waitForDrain } from "../../mesh/server-streams.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { State } from "../../../scheduler/state/state.ts";
 import { seal, unseal } from "../../security/sealing.ts";
 import { authorityKeyOf } from "../api-context.ts";

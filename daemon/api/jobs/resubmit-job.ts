@@ -8,26 +8,15 @@ import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
 import { warnOfKeptCounts } from "../../../scheduler/jobfile/change-rules.ts";
 import { changeSpec, type ChangedSpec, type SpecChange } from "../../../scheduler/jobfile/change-spec.ts";
 import { listChangedVariables, SettingError } from "../../../scheduler/jobfile/settings.ts";
-import { findDataSet } from "../../../scheduler/model/data/data-set.ts";
+import { findDataSet } from "../../../model/data/data-set.ts";
 import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
-import { specBy } from "../../../scheduler/model/job/alternatives.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { indexesOf, indexSet } from "../../../scheduler/model/index-set.ts";
-import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import type {
-  ArrayShape,
-  JobRecord,
-  JobSpec,
-  JobSummary,
-  NamedValue,
-} from "../../../scheduler/model/job/job.ts";
-import {
-  namesOfSecrets,
-  secretsIn,
-  withValues,
-  type Secret,
-} from "../../../scheduler/model/secrets/secret.ts";
-import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { specBy } from "../../../model/job/alternatives.ts";
+import { defined } from "../../../model/defined.ts";
+import { indexesOf, indexSet } from "../../../model/index-set.ts";
+import { memberId, type JobArray } from "../../../model/job/job-array.ts";
+import type { ArrayShape, JobRecord, JobSpec, JobSummary, NamedValue } from "../../../model/job/job.ts";
+import { namesOfSecrets, secretsIn, withValues, type Secret } from "../../../model/secrets/secret.ts";
+import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { locatedSpec } from "../../../scheduler/state/artifacts/holders.ts";
 import { describeExpiredUpload, retainedUntil } from "../../../scheduler/state/artifacts/retention.ts";
 import { ownerOfJob, seal, unsealInMesh } from "../../security/sealing.ts";
@@ -43,7 +32,7 @@ import { queue } from "./submit-calls.ts";
 import { openDependencies } from "../../../scheduler/state/dependencies.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { ExportCheck } from "./export-check.ts";
-import { findAddedExport } from "../../../scheduler/model/job/export.ts";
+import { findAddedExport } from "../../../model/job/export.ts";
 
 /** Merging into a list takes quadratic time. */
 const SETTINGS_LENGTH_MAX = 32_768;

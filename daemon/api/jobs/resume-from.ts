@@ -1,15 +1,15 @@
 import { status } from "@grpc/grpc-js";
-import { warnOfMissingKey, warnOfVariable } from "../../../scheduler/model/job/bucket-advice.ts";
-import { bucketUrl } from "../../../scheduler/model/job/export.ts";
-import type { JobRecord, JobSpec } from "../../../scheduler/model/job/job.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advice.ts";
+import { bucketUrl } from "../../../model/job/export.ts";
+import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { listExporters } from "../../../scheduler/state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { freshStore, needSupport, type ApiContext } from "../api-context.ts";
 import { Admitter, type Outcome } from "./admit.ts";
 import { joinWarnings } from "./warnings.ts";
-import { findSharedDirectory } from "../../../scheduler/model/job/shared-directory.ts";
+import { findSharedDirectory } from "../../../model/job/shared-directory.ts";
 
 /** Gives a job with `resumeFrom` the paths of the run that it continues. Throws a CallError if it cannot continue that. */
 export async function resolveResumeFrom(

@@ -5,12 +5,12 @@ import type { ResumeTestPlan } from "../../../proto/gen/gpumesh/v1/ResumeTestPla
 import type { TestResumeReply } from "../../../proto/gen/gpumesh/v1/TestResumeReply.ts";
 import type { TestResumeRequest__Output } from "../../../proto/gen/gpumesh/v1/TestResumeRequest.ts";
 import { describeUnsavedWork } from "../../../scheduler/explain/unsaved-work.ts";
-import { saysItResumes, takesSnapshots } from "../../../scheduler/model/job/declared-saves.ts";
-import { isLive, type JobRecord, type JobSpec } from "../../../scheduler/model/job/job.ts";
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
-import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
-import { span } from "../../../scheduler/model/text/span.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { saysItResumes, takesSnapshots } from "../../../model/job/declared-saves.ts";
+import { isLive, type JobRecord, type JobSpec } from "../../../model/job/job.ts";
+import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
+import { stopGraceMs } from "../../../model/job/time-limits.ts";
+import { span } from "../../../model/text/span.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { ranUntil } from "../../../scheduler/state/preemption.ts";
 import { whyNeverPreempted } from "../../../scheduler/state/protection.ts";
 import { awaitsMark, isTestedAtMark, whyNotTested } from "../../../scheduler/state/resume-test.ts";

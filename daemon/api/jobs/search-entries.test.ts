@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
 import { TestCluster, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import { allEntries } from "./search-entries.ts";
 

@@ -1,13 +1,8 @@
-import type { JobId } from "../../../scheduler/model/ids.ts";
-import { indexesOf } from "../../../scheduler/model/index-set.ts";
-import { memberId, type JobArray } from "../../../scheduler/model/job/job-array.ts";
-import {
-  isTerminal,
-  type JobState,
-  type JobSummary,
-  type SpecSummary,
-} from "../../../scheduler/model/job/job.ts";
-import { hasTrialsLeft, type Sweep } from "../../../scheduler/model/job/sweep.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { indexesOf } from "../../../model/index-set.ts";
+import { memberId, type JobArray } from "../../../model/job/job-array.ts";
+import { isTerminal, type JobState, type JobSummary, type SpecSummary } from "../../../model/job/job.ts";
+import { hasTrialsLeft, type Sweep } from "../../../model/job/sweep.ts";
 import { endOf } from "../../../scheduler/state/dependencies.ts";
 import type { Store } from "../../state-store/store.ts";
 import { stateOfArray, stateOfGroup } from "./present-array.ts";

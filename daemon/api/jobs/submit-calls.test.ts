@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
-import { REGISTRY_PASSWORD } from "../../../scheduler/model/secrets/secret.ts";
+import { jobId, nodeId, poolId } from "../../../model/ids.ts";
+import { REGISTRY_PASSWORD } from "../../../model/secrets/secret.ts";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import { unseal } from "../../security/sealing.ts";

@@ -1,10 +1,10 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { uploadedEnvironment as uploadSchema } from "../../../scheduler/model/job/job-spec.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { uploadedEnvironment as uploadSchema } from "../../../model/job/job-spec.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 

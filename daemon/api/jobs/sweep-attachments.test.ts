@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { RETENTION_MS } from "../../../model/job/retention.ts";
 import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
 import { ownerOfJob, unsealInMesh } from "../../security/sealing.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";

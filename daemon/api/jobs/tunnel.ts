@@ -6,10 +6,10 @@ import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelIn
 import type { TunnelOpen__Output } from "../../../proto/gen/gpumesh/v1/TunnelOpen.ts";
 import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
-import { rankCount, ranksOfPart } from "../../../scheduler/model/job/ranks.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { parseJobSpec } from "../../../scheduler/model/schemas.ts";
-import type { Subject } from "../../../scheduler/model/users/principal.ts";
+import { rankCount, ranksOfPart } from "../../../model/job/ranks.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { parseJobSpec } from "../../../model/schemas.ts";
+import type { Subject } from "../../../model/users/principal.ts";
 import { channelErrorOf } from "../../mesh/tls/channels.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";

@@ -1,9 +1,9 @@
 import { status } from "@grpc/grpc-js";
 import type { SubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/SubmitJobRequest.ts";
-import { withUploadedData } from "../../../scheduler/model/data/project-data.ts";
-import { jobSpec } from "../../../scheduler/model/job/job-spec.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { withUploadedData } from "../../../model/data/project-data.ts";
+import { jobSpec } from "../../../model/job/job-spec.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { ApiContext } from "../api-context.ts";
 import { authorizeUploads } from "../data/authorize-upload.ts";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ServerWritableStream } from "@grpc/grpc-js";
-import type { JobArray } from "../../../scheduler/model/job/job-array.ts";
-import { isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
+import { isTerminal, type JobSummary } from "../../../model/job/job.ts";
 import type { GetJobRequest__Output } from "../../../proto/gen/gpumesh/v1/GetJobRequest.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { ApiContext } from "../api-context.ts";

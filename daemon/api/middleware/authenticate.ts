@@ -1,9 +1,9 @@
 import { status } from "@grpc/grpc-js";
-import { defined, given } from "../../../scheduler/model/defined.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
-import { whyLeftBehind } from "../../../scheduler/model/node/left-behind.ts";
-import { parseAccount } from "../../../scheduler/model/users/account.ts";
-import { findPrincipal, type Principal, type Subject } from "../../../scheduler/model/users/principal.ts";
+import { defined, given } from "../../../model/defined.ts";
+import { nodeId } from "../../../model/ids.ts";
+import { whyLeftBehind } from "../../../model/node/left-behind.ts";
+import { parseAccount } from "../../../model/users/account.ts";
+import { findPrincipal, type Principal, type Subject } from "../../../model/users/principal.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { accessOf } from "../../mesh/members/users.ts";
 import { peerIdentity } from "../../mesh/tls/channels.ts";

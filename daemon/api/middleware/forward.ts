@@ -9,7 +9,7 @@ import type {
 import { RETIRED_KEY } from "../../../runtime/certificate-chain.ts";
 import { pump } from "../../../runtime/streams.ts";
 import type { ApiClient } from "../../../proto/gen/gpumesh/v1/Api.ts";
-import { credentialSchema, type Credential, type Subject } from "../../../scheduler/model/users/principal.ts";
+import { credentialSchema, type Credential, type Subject } from "../../../model/users/principal.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { saysRemoved } from "../../mesh/members/removed.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
-import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
-import { whyNotOwn, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { whyNotOwn, type Principal } from "../../../model/users/principal.ts";
 import { findSubmitter } from "../../../scheduler/state/change-target.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { declarationOf, isCallName } from "../../../proto/api-calls.ts";
 import type { ApiHandlers } from "../../../proto/gen/gpumesh/v1/Api.ts";
-import type { Access, Principal } from "../../../scheduler/model/users/principal.ts";
-import { mayDo, type UserRole } from "../../../scheduler/model/users/user.ts";
+import type { Access, Principal } from "../../../model/users/principal.ts";
+import { mayDo, type UserRole } from "../../../model/users/user.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import type { ApiContext } from "../api-context.ts";
 import { authenticate } from "./authenticate.ts";

@@ -6,8 +6,8 @@ import {
   workspaceOfJob,
   type Thing,
 } from "../../../scheduler/admission/workspaces.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { jobId } from "../../../model/ids.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";

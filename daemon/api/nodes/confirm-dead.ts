@@ -1,7 +1,7 @@
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { ConfirmDeadReply } from "../../../proto/gen/gpumesh/v1/ConfirmDeadReply.ts";
 import type { ConfirmDeadRequest__Output } from "../../../proto/gen/gpumesh/v1/ConfirmDeadRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 

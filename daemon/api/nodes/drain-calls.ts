@@ -1,13 +1,13 @@
 import { status } from "@grpc/grpc-js";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
-import type { DrainNodes } from "../../../scheduler/model/node/drain-command.ts";
-import { nodeId, poolId, type NodeId } from "../../../scheduler/model/ids.ts";
+import type { DrainNodes } from "../../../model/node/drain-command.ts";
+import { nodeId, poolId, type NodeId } from "../../../model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";
 import type { DrainNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/DrainNodesRequest.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { ResumeNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeNodesRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";

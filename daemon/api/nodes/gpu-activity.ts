@@ -1,6 +1,6 @@
 import type { GpuActivity__Output as GpuActivity } from "../../../proto/gen/gpumesh/v1/GpuActivity.ts";
 import type { IdleJob__Output as IdleJob } from "../../../proto/gen/gpumesh/v1/IdleJob.ts";
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import { activeAttempt, type JobRecord } from "../../../model/job/job.ts";
 import type { ApiContext } from "../api-context.ts";
 
 const HOLDERS_MAX = 100;

@@ -1,11 +1,11 @@
 import { status } from "@grpc/grpc-js";
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
-import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
-import { whyNotValid, whyUsedUp } from "../../../scheduler/model/tokens/join-token.ts";
-import { findRequiredNumber } from "../../../scheduler/model/users/user.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
+import { trustedAuthorities } from "../../../model/secrets/ca-rotation.ts";
+import { whyNotValid, whyUsedUp } from "../../../model/tokens/join-token.ts";
+import { findRequiredNumber } from "../../../model/users/user.ts";
 import type { JoinReply } from "../../../proto/gen/gpumesh/v1/JoinReply.ts";
 import type { JoinRequest__Output } from "../../../proto/gen/gpumesh/v1/JoinRequest.ts";
 import { directoryMessage } from "../../mesh/members/directory-wire.ts";

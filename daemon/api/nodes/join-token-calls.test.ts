@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { createJoinToken, listJoinTokens, revokeJoinToken } from "./join-token-calls.ts";

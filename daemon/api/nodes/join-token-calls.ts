@@ -1,12 +1,7 @@
 import { status } from "@grpc/grpc-js";
-import { supports } from "../../../scheduler/model/format.ts";
-import { nodeId, poolId } from "../../../scheduler/model/ids.ts";
-import {
-  whyNotValid,
-  whyUsedUp,
-  type JoinTerms,
-  type JoinToken,
-} from "../../../scheduler/model/tokens/join-token.ts";
+import { supports } from "../../../model/format.ts";
+import { nodeId, poolId } from "../../../model/ids.ts";
+import { whyNotValid, whyUsedUp, type JoinTerms, type JoinToken } from "../../../model/tokens/join-token.ts";
 import type { CreateJoinTokenReply } from "../../../proto/gen/gpumesh/v1/CreateJoinTokenReply.ts";
 import type { CreateJoinTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateJoinTokenRequest.ts";
 import type { KeptJoinToken } from "../../../proto/gen/gpumesh/v1/KeptJoinToken.ts";
@@ -14,7 +9,7 @@ import type { ListJoinTokensReply } from "../../../proto/gen/gpumesh/v1/ListJoin
 import type { ListJoinTokensRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJoinTokensRequest.ts";
 import type { RevokeJoinTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeJoinTokenReply.ts";
 import type { RevokeJoinTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeJoinTokenRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { joinLine } from "../../installer/join-line.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";

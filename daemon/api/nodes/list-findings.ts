@@ -8,9 +8,9 @@ import { listFailureFindings } from "../../../scheduler/explain/findings/list-fa
 import { outcomeFindings } from "../../../scheduler/explain/findings/outcomes.ts";
 import { riskFindings } from "../../../scheduler/explain/findings/risks.ts";
 import { reportStorage, storageFindings } from "../../../scheduler/explain/storage.ts";
-import type { Finding } from "../../../scheduler/model/node/finding.ts";
-import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Finding } from "../../../model/node/finding.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";

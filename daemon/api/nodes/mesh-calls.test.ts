@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
-import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
-import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
+import { jobId, nodeId } from "../../../model/ids.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
 import { Directory } from "../../mesh/members/directory.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import {

@@ -2,14 +2,14 @@ import type { GetMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/GetMe
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { ListNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ListNodesRequest.ts";
 import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore, storeOf } from "../api-context.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
-import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { presentGpuActivity } from "./gpu-activity.ts";
 import { presentRisks } from "./present-risks.ts";
 import { listHeldNodes, type HeldNodes } from "../../../scheduler/state/held-nodes.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { setPool } from "../pools/pool-file-calls.ts";
 import { moveNode } from "./move-node.ts";

@@ -1,9 +1,9 @@
 import { status } from "@grpc/grpc-js";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { MoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/MoveNodeRequest.ts";
-import { nodeId, poolId, type PoolId } from "../../../scheduler/model/ids.ts";
-import { allowsIdentity } from "../../../scheduler/model/pool/cloud-identity.ts";
-import { hasMeshRole, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { nodeId, poolId, type PoolId } from "../../../model/ids.ts";
+import { allowsIdentity } from "../../../model/pool/cloud-identity.ts";
+import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
 import { listPoolNames } from "../../../scheduler/state/nodes/pool-names.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";

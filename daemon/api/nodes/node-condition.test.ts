@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Command } from "../../../scheduler/model/command.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
-import type { NodeFault } from "../../../scheduler/model/node/node.ts";
+import type { Command } from "../../../model/command.ts";
+import { nodeId } from "../../../model/ids.ts";
+import type { NodeFault } from "../../../model/node/node.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { listNodes } from "./mesh-calls.ts";
 

@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { RECENTLY } from "../../../scheduler/explain/findings/outcomes.ts";
-import type { Finding } from "../../../scheduler/model/node/finding.ts";
-import { isUnreachable, type NodeRecord } from "../../../scheduler/model/node/node.ts";
+import type { Finding } from "../../../model/node/finding.ts";
+import { isUnreachable, type NodeRecord } from "../../../model/node/node.ts";
 import { askToDial } from "../../mesh/dial.ts";
 import type { Peers } from "../../mesh/peers.ts";
 

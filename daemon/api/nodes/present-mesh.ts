@@ -1,14 +1,9 @@
-import {
-  memoryForJobs,
-  memoryHeldBy,
-  type Drain,
-  type NodeRecord,
-} from "../../../scheduler/model/node/node.ts";
-import { describeGpuPart } from "../../../scheduler/model/job/gpu-part.ts";
-import type { JobId, NodeId } from "../../../scheduler/model/ids.ts";
-import type { Gpu } from "../../../scheduler/model/node/inventory.ts";
-import type { Reservation } from "../../../scheduler/model/node/reservation.ts";
-import { runsUntil } from "../../../scheduler/model/job/time-limits.ts";
+import { memoryForJobs, memoryHeldBy, type Drain, type NodeRecord } from "../../../model/node/node.ts";
+import { describeGpuPart } from "../../../model/job/gpu-part.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
+import type { Reservation } from "../../../model/node/reservation.ts";
+import { runsUntil } from "../../../model/job/time-limits.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { Clearing } from "../../../proto/gen/gpumesh/v1/Clearing.ts";
 import type { Gpu as PresentedGpu } from "../../../proto/gen/gpumesh/v1/Gpu.ts";
@@ -16,7 +11,7 @@ import type { HeldShare } from "../../../proto/gen/gpumesh/v1/HeldShare.ts";
 import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { Member } from "../../mesh/members/directory.ts";
-import { conditionOf, type NodeCondition } from "../../../scheduler/model/node/node-condition.ts";
+import { conditionOf, type NodeCondition } from "../../../model/node/node-condition.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 import type { ApiContext } from "../api-context.ts";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { beforeEach, expect, it } from "vitest";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { hashSecret } from "../../security/join-token.ts";
 import {
   caller,

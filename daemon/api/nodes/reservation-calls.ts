@@ -1,12 +1,12 @@
 import { describeStoppedJobs } from "../../../scheduler/explain/planned-stops.ts";
-import type { NodeId } from "../../../scheduler/model/ids.ts";
-import type { JobSummary } from "../../../scheduler/model/job/job.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import type { JobSummary } from "../../../model/job/job.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { NAME_PATTERN } from "../../../model/text/resource-name.ts";
 import type { ListNodesReply } from "../../../proto/gen/gpumesh/v1/ListNodesReply.ts";
 import type { ReleaseNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReleaseNodesRequest.ts";
 import type { ReserveNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ReserveNodesRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf } from "../api-context.ts";
 import type { Store } from "../../state-store/store.ts";

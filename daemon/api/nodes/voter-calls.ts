@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
-import type { ConfigureMesh } from "../../../scheduler/model/command.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { ConfigureMesh } from "../../../model/command.ts";
+import { defined } from "../../../model/defined.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { ConfigureMeshReply } from "../../../proto/gen/gpumesh/v1/ConfigureMeshReply.ts";
 import type { ConfigureMeshRequest__Output } from "../../../proto/gen/gpumesh/v1/ConfigureMeshRequest.ts";
 import type { ListVotersReply } from "../../../proto/gen/gpumesh/v1/ListVotersReply.ts";
@@ -20,8 +20,8 @@ import { whyNotWished } from "../../voters/wish.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import { NODE_TIMEOUT_SECONDS_MAX } from "../../../scheduler/model/job/pause.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import { NODE_TIMEOUT_SECONDS_MAX } from "../../../model/job/pause.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 
 const REPLACE_AFTER_MIN_MS = 1_000;
 const REPLACE_AFTER_MAX_MS = 30 * 24 * 3_600_000;

@@ -1,6 +1,6 @@
 import type { BusyGpus } from "../../../proto/gen/gpumesh/v1/BusyGpus.ts";
-import { WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
 import { whyNeverPreempted } from "../../../scheduler/state/protection.ts";
 import type { Visibility } from "../../../scheduler/state/visibility.ts";
 import { gpusOf } from "../jobs/idle-jobs.ts";

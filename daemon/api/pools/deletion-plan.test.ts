@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { nextExportTask } from "../../../scheduler/state/files/exports.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
-import { EXPORT_KIND } from "../../../scheduler/model/job/export.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId } from "../../../model/ids.ts";
+import { EXPORT_KIND } from "../../../model/job/export.ts";
 import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import { listOpenExports } from "./deletion-plan.ts";
 

@@ -3,9 +3,9 @@ import type { PlanPoolDeletionReply } from "../../../proto/gen/gpumesh/v1/PlanPo
 import type { PlanPoolDeletionRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolDeletionRequest.ts";
 import { findExportProblem } from "../../../scheduler/explain/export-status.ts";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
-import type { NodeId } from "../../../scheduler/model/ids.ts";
-import { findExportTarget, isExportStopped } from "../../../scheduler/model/job/export.ts";
-import { isTerminal } from "../../../scheduler/model/job/job.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { findExportTarget, isExportStopped } from "../../../model/job/export.ts";
+import { isTerminal } from "../../../model/job/job.ts";
 import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
 import {

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import type { PlanScaling } from "../../../scheduler/explain/decision.ts";
-import { jobId, nodeId, poolId } from "../../../scheduler/model/ids.ts";
+import { jobId, nodeId, poolId } from "../../../model/ids.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import type { ApiContext } from "../api-context.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";

@@ -3,11 +3,11 @@ import { z } from "zod";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { inOneLine, type Finding } from "../../../scheduler/model/node/finding.ts";
-import { CHOICES_MAX, recentTrouble } from "../../../scheduler/model/pool/choice.ts";
-import { MACHINES_MAX, type Machine } from "../../../scheduler/model/pool/machine.ts";
-import { NAME_ALLOWED, NAME_PATTERN } from "../../../scheduler/model/text/resource-name.ts";
+import { supports } from "../../../model/format.ts";
+import { inOneLine, type Finding } from "../../../model/node/finding.ts";
+import { CHOICES_MAX, recentTrouble } from "../../../model/pool/choice.ts";
+import { MACHINES_MAX, type Machine } from "../../../model/pool/machine.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../../model/text/resource-name.ts";
 import {
   IDLE_SECONDS_DEFAULT,
   describeLastFailure,
@@ -15,11 +15,11 @@ import {
   type PlanChange,
   type PoolPlan as Plan,
   type Range,
-} from "../../../scheduler/model/pool/pool-plan.ts";
-import { findImageFault, findOptionFault } from "../../../scheduler/model/pool/azure-account.ts";
-import { LOCAL_PROVIDER } from "../../../scheduler/model/pool/provider.ts";
-import { vmOptions, withoutDefaults } from "../../../scheduler/model/pool/vm-options.ts";
-import { poolId } from "../../../scheduler/model/ids.ts";
+} from "../../../model/pool/pool-plan.ts";
+import { findImageFault, findOptionFault } from "../../../model/pool/azure-account.ts";
+import { LOCAL_PROVIDER } from "../../../model/pool/provider.ts";
+import { vmOptions, withoutDefaults } from "../../../model/pool/vm-options.ts";
+import { poolId } from "../../../model/ids.ts";
 import type { ChangePoolReply } from "../../../proto/gen/gpumesh/v1/ChangePoolReply.ts";
 import type { ChangePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangePoolRequest.ts";
 import type { CreatePoolReply } from "../../../proto/gen/gpumesh/v1/CreatePoolReply.ts";

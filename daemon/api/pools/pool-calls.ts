@@ -1,10 +1,10 @@
-import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
-import { describeLimits } from "../../../scheduler/model/pool/pool-rules.ts";
-import { orderOf } from "../../../scheduler/model/queueing/need.ts";
-import { isReady, type NodeRecord } from "../../../scheduler/model/node/node.ts";
+import { poolId, type PoolId } from "../../../model/ids.ts";
+import { describeLimits } from "../../../model/pool/pool-rules.ts";
+import { orderOf } from "../../../model/queueing/need.ts";
+import { isReady, type NodeRecord } from "../../../model/node/node.ts";
 import type { ListPoolsReply } from "../../../proto/gen/gpumesh/v1/ListPoolsReply.ts";
 import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListPoolsRequest.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { presentPlan } from "./plan-calls.ts";
 import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { jobId } from "../../../model/ids.ts";
 import { caller, contextOf, jobRequest, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { submitJob } from "../jobs/submit-calls.ts";
 import { setPool } from "./pool-file-calls.ts";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { editPoolFile, getPoolFile, setPool } from "./pool-file-calls.ts";
 

@@ -1,11 +1,11 @@
 import { status } from "@grpc/grpc-js";
-import { azureAccountOf } from "../../../scheduler/model/pool/azure-account.ts";
+import { azureAccountOf } from "../../../model/pool/azure-account.ts";
 import {
   AZURE_SECRET,
   LOCAL_PROVIDER,
   PROVIDER_TASKS,
   type ProviderRecord,
-} from "../../../scheduler/model/pool/provider.ts";
+} from "../../../model/pool/provider.ts";
 import type { Provider__Output } from "../../../proto/gen/gpumesh/v1/Provider.ts";
 import type { ListProvidersReply } from "../../../proto/gen/gpumesh/v1/ListProvidersReply.ts";
 import type { ListProvidersRequest__Output } from "../../../proto/gen/gpumesh/v1/ListProvidersRequest.ts";

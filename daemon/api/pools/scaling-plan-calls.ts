@@ -1,13 +1,13 @@
 import { status } from "@grpc/grpc-js";
 import { asSubmitted, type PlanScaling } from "../../../scheduler/explain/decision.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import { countIndexes } from "../../../scheduler/model/index-set.ts";
-import { alternativesOf } from "../../../scheduler/model/job/alternatives.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { jobId } from "../../../model/ids.ts";
+import { countIndexes } from "../../../model/index-set.ts";
+import { alternativesOf } from "../../../model/job/alternatives.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
 import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";

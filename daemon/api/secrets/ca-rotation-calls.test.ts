@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { jobId } from "../../../model/ids.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
 import { recordsOf } from "../../../scheduler/state/records.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { KEPT_OWNER, ownerOfJob, SUBSCRIPTION_OWNER, unseal, unsealInMesh } from "../../security/sealing.ts";

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { BeginCaRotationRequest__Output } from "../../../proto/gen/gpumesh/v1/BeginCaRotationRequest.ts";
 import type { CaRotation__Output as CaRotation } from "../../../proto/gen/gpumesh/v1/CaRotation.ts";
 import type { FinishCaRotationRequest__Output } from "../../../proto/gen/gpumesh/v1/FinishCaRotationRequest.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import {
   certifiedUsers,
   pendingInRotation,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import { seal, unsealInMesh } from "../../security/sealing.ts";
 

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isLive } from "../../../scheduler/model/job/job.ts";
-import { secretsIn } from "../../../scheduler/model/secrets/secret.ts";
+import { isLive } from "../../../model/job/job.ts";
+import { secretsIn } from "../../../model/secrets/secret.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import {
   KEPT_OWNER,

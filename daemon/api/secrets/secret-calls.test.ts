@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from "vitest";
-import { jobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { caller, contextOf, JOB_FILE, jobRequest, NOW, storeOfMesh } from "../api.fixture.ts";
 import { listSecrets, setSecret } from "./secret-calls.ts";

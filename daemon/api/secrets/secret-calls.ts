@@ -1,10 +1,10 @@
 import { status } from "@grpc/grpc-js";
-import { SECRET_NAME_PATTERN } from "../../../scheduler/model/secrets/secret.ts";
+import { SECRET_NAME_PATTERN } from "../../../model/secrets/secret.ts";
 import type { ListSecretsReply } from "../../../proto/gen/gpumesh/v1/ListSecretsReply.ts";
 import type { ListSecretsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListSecretsRequest.ts";
 import type { SetSecretReply } from "../../../proto/gen/gpumesh/v1/SetSecretReply.ts";
 import type { SetSecretRequest__Output } from "../../../proto/gen/gpumesh/v1/SetSecretRequest.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { KEPT_OWNER, seal } from "../../security/sealing.ts";
 import type { ApiContext } from "../api-context.ts";
 import {

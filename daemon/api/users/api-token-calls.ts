@@ -9,15 +9,15 @@ import type { OpenLinkReply } from "../../../proto/gen/gpumesh/v1/OpenLinkReply.
 import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
 import type { RevokeApiTokenReply } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenReply.ts";
 import type { RevokeApiTokenRequest__Output } from "../../../proto/gen/gpumesh/v1/RevokeApiTokenRequest.ts";
-import type { ApiToken } from "../../../scheduler/model/tokens/api-token.ts";
-import { mayDo, personalName, USER_ROLES, type UserRole } from "../../../scheduler/model/users/user.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import type { ApiToken } from "../../../model/tokens/api-token.ts";
+import { mayDo, personalName, USER_ROLES, type UserRole } from "../../../model/users/user.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import {
   findPrincipal,
   hasMeshRole,
   subjectOfToken,
   type Principal,
-} from "../../../scheduler/model/users/principal.ts";
+} from "../../../model/users/principal.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, secretMatches, tokenOfRequest } from "../../security/join-token.ts";
 import type { Store } from "../../state-store/store.ts";

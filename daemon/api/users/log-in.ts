@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import type { LogInReply } from "../../../proto/gen/gpumesh/v1/LogInReply.ts";
 import type { LogInRequest__Output } from "../../../proto/gen/gpumesh/v1/LogInRequest.ts";
-import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
-import { whyNotForLogin } from "../../../scheduler/model/tokens/join-token.ts";
+import { trustedAuthorities } from "../../../model/secrets/ca-rotation.ts";
+import { whyNotForLogin } from "../../../model/tokens/join-token.ts";
 import { CERTIFICATE_DAYS, issueCertificate } from "../../security/ca.ts";
 import { hashSecret, secretMatches } from "../../security/join-token.ts";
 import { checkRequestId, freshStore, resultOf, type ApiContext } from "../api-context.ts";

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
-import { supports } from "../../../scheduler/model/format.ts";
-import type { MeshKeys } from "../../../scheduler/model/secrets/ca-rotation.ts";
+import { supports } from "../../../model/format.ts";
+import type { MeshKeys } from "../../../model/secrets/ca-rotation.ts";
 import { holderDigest, identityOf } from "../../security/identity.ts";
 import { resultOf, storeOf, type ApiContext } from "../api-context.ts";
 

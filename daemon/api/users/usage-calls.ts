@@ -4,9 +4,9 @@ import type { GetUsageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetU
 import { usageBy, USAGE_WORDS, type UsageWord } from "../../../scheduler/explain/usage.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
-import type { GpuTime } from "../../../scheduler/model/job/gpu-time.ts";
-import { activeAttempt, type JobSummary } from "../../../scheduler/model/job/job.ts";
-import { seenBy, type Principal } from "../../../scheduler/model/users/principal.ts";
+import type { GpuTime } from "../../../model/job/gpu-time.ts";
+import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
+import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { isGone } from "../../../scheduler/state/finish.ts";
 
 const LINES_MAX = 10_000;

@@ -6,9 +6,9 @@ import type { RemovePersonReply } from "../../../proto/gen/gpumesh/v1/RemovePers
 import type { RemovePersonRequest__Output } from "../../../proto/gen/gpumesh/v1/RemovePersonRequest.ts";
 import type { SetPersonReply } from "../../../proto/gen/gpumesh/v1/SetPersonReply.ts";
 import type { SetPersonRequest__Output } from "../../../proto/gen/gpumesh/v1/SetPersonRequest.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { USER_ROLES, type UserRecord, type UserRole } from "../../../scheduler/model/users/user.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
+import { USER_ROLES, type UserRecord, type UserRole } from "../../../model/users/user.ts";
 import { nodeNameSchema } from "../../security/ca.ts";
 import { hashSecret, tokenOfRequest } from "../../security/join-token.ts";
 import type { Store } from "../../state-store/store.ts";
@@ -24,8 +24,8 @@ import {
 } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
-import type { NodeAccount } from "../../../scheduler/model/users/account.ts";
-import { accountOfUser, type Principal } from "../../../scheduler/model/users/principal.ts";
+import type { NodeAccount } from "../../../model/users/account.ts";
+import { accountOfUser, type Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 
 const DAY_MS = 86_400_000;

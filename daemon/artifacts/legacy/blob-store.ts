@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { CallError } from "../../mesh/call-error.ts";
-import type { Code } from "../../../scheduler/model/job/job.ts";
+import type { Code } from "../../../model/job/job.ts";
 import type { Content } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { PutContentInput__Output } from "../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput } from "../../../proto/gen/gpumesh/v1/PutContentOutput.ts";

@@ -5,7 +5,7 @@ import { syncToDisk } from "../../../runtime/node-files.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
 import type { CopyCheck } from "../audit.ts";
-import { CACHE_MS } from "../../../scheduler/model/job/retention.ts";
+import { CACHE_MS } from "../../../model/job/retention.ts";
 import { UPLOAD_GRACE_MS, type Cache } from "../cache.ts";
 import { readLastUses } from "../last-uses.ts";
 import { setAsideUnreadable, takeBackIfReadable, UNREADABLE } from "../unreadable.ts";

@@ -13,7 +13,7 @@ import { openOutput, type CommandLog } from "../logs/output-file.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { runAs, type User } from "../../executor/run-as.ts";
 import { files } from "../../guarded-fs/files.ts";
-import { resultsKey } from "../../../scheduler/model/job/results.ts";
+import { resultsKey } from "../../../model/job/results.ts";
 import { removeFolder } from "../remove-folder.ts";
 import type { Copy } from "../streams/copy-results.ts";
 import type { Results } from "./made-results.ts";

@@ -10,7 +10,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import type { Directory } from "../../mesh/members/directory.ts";
 import type { PeerConnection } from "../../mesh/peers.ts";
 import { preferred } from "../../mesh/members/preferred.ts";
-import { resultsKey } from "../../../scheduler/model/job/results.ts";
+import { resultsKey } from "../../../model/job/results.ts";
 import { packFolder, sendArchive } from "./legacy/archive.ts";
 import { LOGS_EXPIRE } from "./kept-results.ts";
 import { UnreadableResults, type MadeResults } from "./made-results.ts";

@@ -1,4 +1,4 @@
-import type { GangWrites } from "../../../scheduler/model/job/checkpoint.ts";
+import type { GangWrites } from "../../../model/job/checkpoint.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
 import { isKnownLog } from "../../../transfer/save-names.ts";
 import { RESTORED, withParents, type NodeEntry } from "./merge.ts";

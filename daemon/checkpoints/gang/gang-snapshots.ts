@@ -7,7 +7,7 @@ import {
   LARGE_SAVE_BYTES,
   savingNodes,
   type CheckpointRecord,
-} from "../../../scheduler/model/job/checkpoint.ts";
+} from "../../../model/job/checkpoint.ts";
 import { entryKey } from "../../agent/ledger.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import type { Transfers } from "../../artifacts/streams/transfers.ts";
@@ -26,7 +26,7 @@ import { snapshotFormat, type SnapshotFormat } from "./snapshot-format.ts";
 import { hasChanged, classifySnapshot, type Snapshot, type NodeObservation } from "./snapshot-policy.ts";
 import { findStraySave } from "../watching/stray-saves.ts";
 import type { PinAction, WatchedDirectory } from "../snapshots/watched-directory.ts";
-import { isDeclared, isPassedOver } from "../../../scheduler/model/job/declared-saves.ts";
+import { isDeclared, isPassedOver } from "../../../model/job/declared-saves.ts";
 import {
   findLastSnapshot,
   labelSnapshot,

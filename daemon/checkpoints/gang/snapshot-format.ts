@@ -1,4 +1,4 @@
-import { supports } from "../../../scheduler/model/format.ts";
+import { supports } from "../../../model/format.ts";
 
 /** All that differs between formats when a gang takes a snapshot. An attempt keeps the format with which it was placed. */
 export interface SnapshotFormat {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { labelSnapshot, mayHoldCutSave, wouldMislead, type LabelInput } from "./snapshot-labels.ts";
 
 const MARK = { attempt: 1, at: 1, declaredAt: 1, declaredBy: "mark" };

@@ -1,11 +1,11 @@
-import { isMarked, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import { compareAges, findMarking, isDeclared } from "../../../scheduler/model/job/declared-saves.ts";
-import { declaresSaveOnNotice } from "../../../scheduler/model/job/saves-on-notice.ts";
+import { isMarked, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { compareAges, findMarking, isDeclared } from "../../../model/job/declared-saves.ts";
+import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { isAfterNotice } from "../watching/save-on-notice.ts";
 import { snapshotFormat } from "./snapshot-format.ts";
 import { goesByMarkFile, type NodeObservation, type Snapshot } from "./snapshot-policy.ts";
-import { mayHaveSaved } from "../../../scheduler/model/job/savers.ts";
+import { mayHaveSaved } from "../../../model/job/savers.ts";
 
 export interface LabelInput {
   readonly entry: Pick<AssignedEntry, "spec" | "attempt">;

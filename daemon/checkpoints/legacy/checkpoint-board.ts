@@ -1,4 +1,4 @@
-import type { Code } from "../../../scheduler/model/job/job.ts";
+import type { Code } from "../../../model/job/job.ts";
 
 /** What a node of a gang says about the steps that it has. */
 export interface HeldCheckpoints {

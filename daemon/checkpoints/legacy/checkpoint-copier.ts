@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
-import type { Code } from "../../../scheduler/model/job/job.ts";
+import type { Code } from "../../../model/job/job.ts";
 import { files } from "../../guarded-fs/files.ts";
 import type { FinishedCheckpoint } from "./finished-checkpoints.ts";
 import { NO_CHOICE, type CheckpointChoice, type HeldCheckpoints } from "./checkpoint-board.ts";

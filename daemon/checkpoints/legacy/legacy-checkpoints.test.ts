@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { HANG_MS } from "../../../runtime/testing/hang.ts";
-import type { Code } from "../../../scheduler/model/job/job.ts";
+import type { Code } from "../../../model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { finishedCheckpoints } from "./finished-checkpoints.ts";
 import { CheckpointBoard } from "./checkpoint-board.ts";

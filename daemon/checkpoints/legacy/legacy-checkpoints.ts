@@ -1,8 +1,8 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
-import type { Code } from "../../../scheduler/model/job/job.ts";
-import { savingNodes, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
+import type { Code } from "../../../model/job/job.ts";
+import { savingNodes, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { stopGraceMs } from "../../../model/job/time-limits.ts";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { ShareStepRequest__Output } from "../../../proto/gen/gpumesh/v1/ShareStepRequest.ts";
 import { chunksOf } from "../../../proto/legacy/chunks.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
-import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import type { LegacyCheckpointFolder } from "../../agent/part/job-storage.ts";
 import {
   assignedEntry,

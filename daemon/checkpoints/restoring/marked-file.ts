@@ -1,5 +1,5 @@
 import { matchesGlob, normalize } from "node:path";
-import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { listChangingDirectory } from "../shared-storage/shared-changes.ts";

@@ -1,8 +1,8 @@
 import { errorMessage } from "../../../runtime/errors.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { LARGE_SAVE_BYTES, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import { bucketUrl } from "../../../scheduler/model/job/export.ts";
-import type { Volume } from "../../../scheduler/model/job/volume.ts";
+import { supports } from "../../../model/format.ts";
+import { LARGE_SAVE_BYTES, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { bucketUrl } from "../../../model/job/export.ts";
+import type { Volume } from "../../../model/job/volume.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation, RestoreProgress } from "../../agent/part/job-storage.ts";
 import { findResumeBucket } from "../../agent/part/hooks/checkpoint.ts";

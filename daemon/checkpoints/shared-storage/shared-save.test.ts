@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { SaversEnd } from "../../../scheduler/model/job/savers.ts";
+import type { SaversEnd } from "../../../model/job/savers.ts";
 import { checkSharedSave, findOwnMatch } from "./shared-save.ts";
 
 /** The attempt began at 1 s, and was stopped at 5 s. Files have their times in seconds. */

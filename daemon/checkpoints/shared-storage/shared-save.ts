@@ -1,7 +1,7 @@
 import { basename, dirname, matchesGlob, normalize } from "node:path";
-import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { findMarking } from "../../../model/job/declared-saves.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import type { NamedMark } from "../../agent/part/checkpoint-watch.ts";
 import { describeEnd, checkLastSave } from "../last-save.ts";
@@ -9,7 +9,7 @@ import { isByproduct, isShort, staysOpen } from "../watching/named-marks.ts";
 import { holdsWeights } from "../watching/save-count.ts";
 import { findLastWrites, isAfterNotice } from "../watching/save-on-notice.ts";
 import type { ListedFile } from "./list-files.ts";
-import { mayHaveSaved } from "../../../scheduler/model/job/savers.ts";
+import { mayHaveSaved } from "../../../model/job/savers.ts";
 
 const FILES_NAMED_MAX = 5;
 const STEP_FOLDER = /\/[^/]*(?:step|epoch|iter|checkpoint|ckpt|save)[^/]*\d(?:\/.*)?$/i;

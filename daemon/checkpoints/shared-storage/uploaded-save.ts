@@ -1,5 +1,5 @@
 /** Nothing restores a checkpoint from shared storage, so a job that resumes from one on a copy has only the files of its upload. */
-import { LISTED_FILES_MAX, type CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
+import { LISTED_FILES_MAX, type CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { mayBeSave, WEIGHTS, withoutStep } from "../../../transfer/save-names.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { listFiles, type ListedFile } from "./list-files.ts";

@@ -1,7 +1,7 @@
 import { join, relative } from "node:path";
 import { CODE_FOLDER_NAME, isWithin } from "../../../scheduler/launch/layout.ts";
-import { isInProject } from "../../../scheduler/model/data/project-data.ts";
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
+import { isInProject } from "../../../model/data/project-data.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 
 /** The patterns that snapshots and restores leave alone: the job's own, and the links to its data sets. */
 export function listExclusions(

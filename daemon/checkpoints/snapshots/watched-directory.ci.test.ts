@@ -1,7 +1,7 @@
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, onTestFinished } from "vitest";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import type { AssignedEntry } from "../../agent/ledger.ts";
 import { assignedEntry, cleanUp, temporaryFolder } from "../../agent/testing/agent.fixture.ts";
 import { Lanes } from "../../artifacts/streams/lanes.ts";

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { TMP_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../../scheduler/model/job/checkpoint.ts";
-import type { ReportedExit } from "../../../scheduler/model/job/job.ts";
-import { canRerun } from "../../../scheduler/model/job/rerun-line.ts";
-import { stopGraceMs } from "../../../scheduler/model/job/time-limits.ts";
-import type { Volume } from "../../../scheduler/model/job/volume.ts";
+import { supports } from "../../../model/format.ts";
+import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../../model/job/checkpoint.ts";
+import type { ReportedExit } from "../../../model/job/job.ts";
+import { canRerun } from "../../../model/job/rerun-line.ts";
+import { stopGraceMs } from "../../../model/job/time-limits.ts";
+import type { Volume } from "../../../model/job/volume.ts";
 import { entryKey, type AssignedEntry } from "../../agent/ledger.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";
 import { ProgressMeter } from "../../artifacts/progress.ts";
@@ -27,7 +27,7 @@ import type { Restore } from "../restoring/restore-directory.ts";
 import type { NodeObservation } from "../gang/snapshot-policy.ts";
 import { listExclusions } from "./exclusions.ts";
 import { describeEnd, hasLeftNoHalfSave, QUIET_BEFORE_SIGTERM_MS, type NodeEnd } from "../last-save.ts";
-import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
+import { findMarking } from "../../../model/job/declared-saves.ts";
 
 /** The order to stop reaches the nodes of a gang within this time of each other. */
 const STOP_SPREAD_MS = 5_000;

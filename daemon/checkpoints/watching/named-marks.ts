@@ -1,7 +1,7 @@
 import { basename, dirname, matchesGlob, normalize } from "node:path";
-import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
-import { formatRerun } from "../../../scheduler/model/job/rerun-line.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { NO_SAVE_BYTES_MAX } from "../../../model/job/checkpoint.ts";
+import { formatRerun } from "../../../model/job/rerun-line.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { shownPath } from "../../../transfer/manifest.ts";
 import { BYPRODUCT, mayBeSave, RESULT, TABLE, toSeries, WEIGHTS } from "../../../transfer/save-names.ts";
 import { suggestMark } from "../../../transfer/suggest-mark.ts";

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
+import { NO_SAVE_BYTES_MAX } from "../../../model/job/checkpoint.ts";
 import { BYPRODUCT, mayBeSave, RESULT, WEIGHTS, withoutStep } from "../../../transfer/save-names.ts";
 import type { Scanned } from "../../artifacts/trees/scan-folder.ts";
 

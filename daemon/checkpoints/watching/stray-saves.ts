@@ -1,7 +1,7 @@
 import { join, relative } from "node:path";
 import { CODE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
-import { canRerun, formatRerun } from "../../../scheduler/model/job/rerun-line.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { canRerun, formatRerun } from "../../../model/job/rerun-line.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { WEIGHTS } from "../../../transfer/save-names.ts";
 import { suggestMark } from "../../../transfer/suggest-mark.ts";
 import type { CheckpointLocation } from "../../agent/part/job-storage.ts";

@@ -1,8 +1,8 @@
 import { httpRequest } from "../../../runtime/http-request.ts";
 import type { Logger } from "../../../runtime/logger.ts";
-import { NOTICE_FAULTS, type NoticeKind } from "../../../scheduler/model/node/notice.ts";
-import type { NodeFault } from "../../../scheduler/model/node/node.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { NOTICE_FAULTS, type NoticeKind } from "../../../model/node/notice.ts";
+import type { NodeFault } from "../../../model/node/node.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { aws } from "./aws.ts";
 import { azure } from "./azure.ts";
 import { gcp } from "./gcp.ts";

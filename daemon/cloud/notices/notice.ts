@@ -1,4 +1,4 @@
-import type { NoticeKind } from "../../../scheduler/model/node/notice.ts";
+import type { NoticeKind } from "../../../model/node/notice.ts";
 
 /** What a cloud says before it does something to a machine. */
 export interface Notice {

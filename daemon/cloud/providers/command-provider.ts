@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
 import { writeDisposable } from "../../../runtime/node-files.ts";
-import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
-import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
-import type { ProviderPrograms, ProviderTask } from "../../../scheduler/model/pool/provider.ts";
+import type { ProviderOptions } from "../../../model/pool/choice.ts";
+import { PROBLEM_KINDS } from "../../../model/pool/pool-plan.ts";
+import type { ProviderPrograms, ProviderTask } from "../../../model/pool/provider.ts";
 import { proxyVariables } from "../../../runtime/proxy-variables.ts";
 import { runCommand } from "../../../runtime/run-command.ts";
 import {

@@ -1,6 +1,6 @@
-import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
-import type { Problem } from "../../../scheduler/model/pool/pool-plan.ts";
-import type { VmOptions } from "../../../scheduler/model/pool/vm-options.ts";
+import type { ProviderOptions } from "../../../model/pool/choice.ts";
+import type { Problem } from "../../../model/pool/pool-plan.ts";
+import type { VmOptions } from "../../../model/pool/vm-options.ts";
 
 /**
  * Makes and deletes machines, each by its name. Only `list` says what is true. The other two ask for a change, and may be

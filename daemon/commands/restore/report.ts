@@ -1,8 +1,8 @@
-import { countIndexes } from "../../../scheduler/model/index-set.ts";
-import { isTerminal } from "../../../scheduler/model/job/job.ts";
-import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { whyUsedUp } from "../../../scheduler/model/tokens/join-token.ts";
+import { countIndexes } from "../../../model/index-set.ts";
+import { isTerminal } from "../../../model/job/job.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { whyUsedUp } from "../../../model/tokens/join-token.ts";
 import type { Backup } from "../../backup/backup.ts";
 import { excludedNodes } from "./restore.ts";
 

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
-import { PER_EPOCH, restoreEpochAt } from "../../../scheduler/model/backup.ts";
-import type { RecoverMesh } from "../../../scheduler/model/command.ts";
-import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
-import { trustedAuthorities } from "../../../scheduler/model/secrets/ca-rotation.ts";
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { PER_EPOCH, restoreEpochAt } from "../../../model/backup.ts";
+import type { RecoverMesh } from "../../../model/command.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { trustedAuthorities } from "../../../model/secrets/ca-rotation.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import type { Backup } from "../../backup/backup.ts";
 import { membersOfMesh, removedFrom, usersFrom } from "../../leader/membership.ts";
 import { Directory } from "../../mesh/members/directory.ts";

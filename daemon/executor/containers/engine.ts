@@ -19,8 +19,8 @@ import { registryCredentials } from "./registry-credentials.ts";
 import type { User } from "../run-as.ts";
 import { hasContainerToolkit, TOOLKIT_CURE } from "./toolkit.ts";
 import { findDigest, findNameFault, repositoryOf } from "./image-name.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import type { ResolvedImage } from "../../../scheduler/model/job/resolved-image.ts";
+import { defined } from "../../../model/defined.ts";
+import type { ResolvedImage } from "../../../model/job/resolved-image.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
 import { installAdvice } from "../../../runtime/system-packages.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { ImageError, isInNoRegistry, passes, pullError } from "./outage.ts";
-import { blamesImage } from "../../../scheduler/model/job/blame.ts";
+import { blamesImage } from "../../../model/job/blame.ts";
 
 /** Answers of registries as Docker 20.10 to 29 pass them on, each with Docker's status. */
 const passing: readonly (readonly [status: number | null, answer: string])[] = [

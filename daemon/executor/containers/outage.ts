@@ -1,6 +1,6 @@
-import type { ImageBlame } from "../../../scheduler/model/job/blame.ts";
-import { isFromRegistry, type ResolvedImage } from "../../../scheduler/model/job/resolved-image.ts";
-import type { Outage } from "../../../scheduler/model/job/job.ts";
+import type { ImageBlame } from "../../../model/job/blame.ts";
+import { isFromRegistry, type ResolvedImage } from "../../../model/job/resolved-image.ts";
+import type { Outage } from "../../../model/job/job.ts";
 import { ExecutorError } from "../executor.ts";
 
 /** A container that cannot be made now, because something is missing that should come back. */

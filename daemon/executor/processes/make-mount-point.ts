@@ -1,4 +1,4 @@
-import { PLACEHOLDER_BITS, PLACEHOLDER_TIME } from "../../../scheduler/model/command-line/placeholder.ts";
+import { PLACEHOLDER_BITS, PLACEHOLDER_TIME } from "../../../model/command-line/placeholder.ts";
 
 /**
  * A shell function: `make_mount_point PATH` is `mkdir -p` that marks each new folder as a placeholder, and each that only its

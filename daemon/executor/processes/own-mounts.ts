@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { userInfo } from "node:os";
-import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../../model/text/shell-word.ts";
 import { mountOf, readMounts } from "../../guarded-fs/mount-location.ts";
 import type { FolderMount } from "../containers/folder-mount.ts";
 import type { JobView } from "../job-view.ts";
-import { placeholderTest } from "../../../scheduler/model/command-line/placeholder.ts";
+import { placeholderTest } from "../../../model/command-line/placeholder.ts";
 import { MAKE_MOUNT_POINT } from "./make-mount-point.ts";
 import { needProgram, systemPath } from "./system-programs.ts";
 import { groupsOption, type User } from "../run-as.ts";

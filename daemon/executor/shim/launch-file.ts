@@ -14,10 +14,10 @@ import {
   withView,
   type Grafts,
 } from "../processes/own-mounts.ts";
-import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../../model/text/shell-word.ts";
 import { dropPrivileges, type User } from "../run-as.ts";
 import { findProgram, needProgram, systemPath } from "../processes/system-programs.ts";
-import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
+import { PAUSE_MS_MAX } from "../../../model/job/pause.ts";
 
 /** Programs that a shim needs, by absolute path. */
 export interface LaunchTools {

@@ -16,8 +16,8 @@ import {
   type StartedCommand,
 } from "../executor.ts";
 import { signalOf } from "../part-folder.ts";
-import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
-import type { SaverExit } from "../../../scheduler/model/job/savers.ts";
+import { PAUSE_MS_MAX } from "../../../model/job/pause.ts";
+import type { SaverExit } from "../../../model/job/savers.ts";
 
 /** The clock of a simulated machine. */
 export interface FakeClock {

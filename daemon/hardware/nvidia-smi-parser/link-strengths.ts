@@ -1,4 +1,4 @@
-import type { LinkStrengths } from "../../../scheduler/model/node/inventory.ts";
+import type { LinkStrengths } from "../../../model/node/inventory.ts";
 import { type Link, parseTopologyMatrix } from "./topology.ts";
 
 /**

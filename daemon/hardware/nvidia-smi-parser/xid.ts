@@ -1,4 +1,4 @@
-import { formatInstant } from "../../../scheduler/model/text/instant.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { normalPciBusId } from "./pci.ts";
 import type { GpuHealth, NvidiaSmiReport, ParsedGpu } from "./report.ts";
 

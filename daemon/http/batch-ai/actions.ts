@@ -1,4 +1,4 @@
-import { mayDo, type UserRole } from "../../../scheduler/model/users/user.ts";
+import { mayDo, type UserRole } from "../../../model/users/user.ts";
 import type { Need } from "../../api/middleware/roles.ts";
 
 const PROVIDER = "Microsoft.BatchAI";

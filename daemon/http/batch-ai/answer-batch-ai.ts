@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import findMyWay from "find-my-way";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { CallError, callErrorOf } from "../../mesh/call-error.ts";
 import { holderOf } from "../../api/users/api-token-calls.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { MACHINES_MAX } from "../../../scheduler/model/pool/machine.ts";
+import { MACHINES_MAX } from "../../../model/pool/machine.ts";
 import { mountVolumes } from "./mount-volumes.ts";
 
 export const text = z.string("must be a string").min(1, "is empty").max(4_096);

@@ -1,8 +1,8 @@
-import type { MachineShape, PoolPlan } from "../../../scheduler/model/pool/pool-plan.ts";
-import { LOCAL_PROVIDER } from "../../../scheduler/model/pool/provider.ts";
-import { poolId, type PoolId } from "../../../scheduler/model/ids.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { MachineShape, PoolPlan } from "../../../model/pool/pool-plan.ts";
+import { LOCAL_PROVIDER } from "../../../model/pool/provider.ts";
+import { poolId, type PoolId } from "../../../model/ids.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import type { Resource } from "../../../model/resource.ts";
 import type { ClusterProperties } from "./cluster-body.ts";
 import { RequestFault } from "./fault.ts";
 import type { AuthorizedRequest } from "./route.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
-import type { PoolId } from "../../../scheduler/model/ids.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { PoolId } from "../../../model/ids.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { setPool } from "../../api/pools/pool-file-calls.ts";
 import { setSecret } from "../../api/secrets/secret-calls.ts";
 import { nodeSetup, type ClusterProperties, type NodeSetup } from "./cluster-body.ts";

@@ -1,4 +1,4 @@
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import { bodyOf, propertiesIn, withoutSecrets } from "./body.ts";
 import { clusterBody, clusterChange, type ClusterProperties, type ScaleSettings } from "./cluster-body.ts";

@@ -1,6 +1,6 @@
-import type { PoolId } from "../../../scheduler/model/ids.ts";
-import { isTerminal } from "../../../scheduler/model/job/job.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { PoolId } from "../../../model/ids.ts";
+import { isTerminal } from "../../../model/job/job.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import { authorizeChange } from "../../api/middleware/ownership.ts";
 import { secretsOf } from "./cluster-setup.ts";

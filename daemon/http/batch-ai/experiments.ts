@@ -1,4 +1,4 @@
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import { endHeld } from "./end-held.ts";
 import { page, placeOfPage } from "./page.ts";

@@ -1,4 +1,4 @@
-import { describeFault, type Fault } from "../../../scheduler/model/fault.ts";
+import { describeFault, type Fault } from "../../../model/fault.ts";
 
 /** An error as Batch AI and all of Azure write it. */
 export interface CloudErrorBody {

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { isReady, type NodeRecord } from "../../../scheduler/model/node/node.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
-import { parseAddress } from "../../../scheduler/model/text/address.ts";
+import { isReady, type NodeRecord } from "../../../model/node/node.ts";
+import type { Resource } from "../../../model/resource.ts";
+import { parseAddress } from "../../../model/text/address.ts";
 import { resultOf } from "../../api/api-context.ts";
 import { bodyOf, propertiesIn, withoutSecrets } from "./body.ts";
 import { resourceReference, text, userAccountSettings } from "./cluster-body.ts";

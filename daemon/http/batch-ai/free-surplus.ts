@@ -1,4 +1,4 @@
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import type { ClusterProperties } from "./cluster-body.ts";
 import type { AuthorizedRequest } from "./route.ts";

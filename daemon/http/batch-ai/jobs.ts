@@ -1,8 +1,8 @@
 import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { defined } from "../../../scheduler/model/defined.ts";
-import type { Fault } from "../../../scheduler/model/fault.ts";
-import { lookUpDefaults } from "../../../scheduler/model/pool/pool-rules.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import { defined } from "../../../model/defined.ts";
+import type { Fault } from "../../../model/fault.ts";
+import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { removeJobs } from "../../api/jobs/removal-calls.ts";
 import { submitNamed } from "../../api/jobs/submit-calls.ts";
 import { faultOf, withoutSecrets } from "./body.ts";

@@ -1,5 +1,5 @@
-import { jobId, type JobId } from "../../../scheduler/model/ids.ts";
-import { isTerminal } from "../../../scheduler/model/job/job.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { isTerminal } from "../../../model/job/job.ts";
 import type { AuthorizedRequest, Reply, Route } from "./route.ts";
 
 /** Batch AI's client asks only every 30 s for what does not end within the first answer. */

@@ -1,6 +1,6 @@
-import { jobId } from "../../../scheduler/model/ids.ts";
-import type { JobSummary } from "../../../scheduler/model/job/job.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import { jobId } from "../../../model/ids.ts";
+import type { JobSummary } from "../../../model/job/job.ts";
+import type { Resource } from "../../../model/resource.ts";
 import type { Store } from "../../state-store/store.ts";
 import type { AuthorizedRequest } from "./route.ts";
 

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { RequestFault } from "./fault.ts";
 import { found, type AuthorizedRequest, type Reply } from "./route.ts";
 

@@ -1,5 +1,5 @@
-import type { Resource } from "../../../scheduler/model/resource.ts";
-import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
+import type { Resource } from "../../../model/resource.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
 import { propertiesIn } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";
 import type { AuthorizedRequest } from "./route.ts";

@@ -1,5 +1,5 @@
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { presentJob as presentApiJob } from "../../api/jobs/present-job.ts";
 import { propertiesIn } from "./body.ts";
 import { instant, presentName } from "./resource-id.ts";

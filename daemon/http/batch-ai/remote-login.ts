@@ -1,6 +1,6 @@
-import type { NodeId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt, type JobSummary } from "../../../scheduler/model/job/job.ts";
-import { parseAddress } from "../../../scheduler/model/text/address.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
+import { parseAddress } from "../../../model/text/address.ts";
 import { page, placeOfPage } from "./page.ts";
 import { resourceOf } from "./resource-id.ts";
 import type { AuthorizedRequest, Reply } from "./route.ts";

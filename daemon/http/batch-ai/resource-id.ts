@@ -1,4 +1,4 @@
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import type { Store } from "../../state-store/store.ts";
 import { RequestFault } from "./fault.ts";
 import { otherJob } from "./other-jobs.ts";

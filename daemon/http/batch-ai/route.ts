@@ -1,4 +1,4 @@
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import type { AdmittingStore } from "../../state-store/store.ts";
 import type { ActionName } from "./actions.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Resource } from "../../../scheduler/model/resource.ts";
+import type { Resource } from "../../../model/resource.ts";
 import { resultOf } from "../../api/api-context.ts";
 import { bodyOf } from "./body.ts";
 import { endHeld } from "./end-held.ts";

@@ -8,7 +8,7 @@ import { fromJson, JsonFault, toJson } from "../../../proto/json.ts";
 import type { OpenLinkRequest__Output } from "../../../proto/gen/gpumesh/v1/OpenLinkRequest.ts";
 import wire from "../../../proto/gen/wire.json" with { type: "json" };
 import { errorMessage } from "../../../runtime/errors.ts";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import { askLeader } from "../../api/middleware/ask-leader.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";

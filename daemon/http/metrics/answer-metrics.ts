@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import type { Principal } from "../../../scheduler/model/users/principal.ts";
+import type { Principal } from "../../../model/users/principal.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";

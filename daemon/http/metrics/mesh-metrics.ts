@@ -1,12 +1,12 @@
 import { reportStorage, type StorageReport } from "../../../scheduler/explain/storage.ts";
-import { isOffered } from "../../../scheduler/model/node/inventory.ts";
-import { activeAttempt, isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
-import { RULE_NAMES } from "../../../scheduler/model/job/preemption.ts";
-import type { NodeRecord } from "../../../scheduler/model/node/node.ts";
+import { isOffered } from "../../../model/node/inventory.ts";
+import { activeAttempt, isTerminal, type JobSummary } from "../../../model/job/job.ts";
+import { RULE_NAMES } from "../../../model/job/preemption.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import type { ApiContext } from "../../api/api-context.ts";
 import { gpusOf, idleJobs } from "../../api/jobs/idle-jobs.ts";
-import { conditionOf } from "../../../scheduler/model/node/node-condition.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
 import { Visibility } from "../../../scheduler/state/visibility.ts";
 import { devicesOf, type Consensus } from "../../api/nodes/present-mesh.ts";
 import { Sums } from "./sums.ts";

@@ -1,4 +1,4 @@
-import { USER_ROLES, type UserRole } from "../../../scheduler/model/users/user.ts";
+import { USER_ROLES, type UserRole } from "../../../model/users/user.ts";
 import type { Directory as DirectoryMessage } from "../../../proto/gen/gpumesh/v1/Directory.ts";
 import type { Directory__Output } from "../../../proto/gen/gpumesh/v1/Directory.ts";
 import type { Directory, Member, RaftRole, WitnessSet } from "./directory.ts";

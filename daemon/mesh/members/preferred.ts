@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { resultsKey, type ResultPart } from "../../../scheduler/model/job/results.ts";
+import { resultsKey, type ResultPart } from "../../../model/job/results.ts";
 import type { Directory } from "./directory.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { contains, type IndexSet } from "../../../scheduler/model/index-set.ts";
+import { contains, type IndexSet } from "../../../model/index-set.ts";
 import type { Identity } from "../../security/identity.ts";
 
 /** The nodes that users have removed from the mesh. */

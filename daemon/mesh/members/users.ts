@@ -1,5 +1,5 @@
-import type { Access } from "../../../scheduler/model/users/principal.ts";
-import type { UserRecord, UserRole } from "../../../scheduler/model/users/user.ts";
+import type { Access } from "../../../model/users/principal.ts";
+import type { UserRecord, UserRole } from "../../../model/users/user.ts";
 import type { Identity } from "../../security/identity.ts";
 
 /** Somebody who was given access, as every daemon knows it. */

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { expect, it, onTestFinished } from "vitest";
-import type { MeshAuthority } from "../../../scheduler/model/secrets/ca-rotation.ts";
+import type { MeshAuthority } from "../../../model/secrets/ca-rotation.ts";
 import { createSuccessor, spkiDigestOf } from "../../security/ca.ts";
 import type { Credentials } from "../../security/credentials-store.ts";
 import { holderDigest } from "../../security/identity.ts";

@@ -7,9 +7,9 @@ import type { LookForFolderRequest } from "../../../proto/gen/gpumesh/v1/LookFor
 import type { PeerHandlers } from "../../../proto/gen/gpumesh/v1/Peer.ts";
 import { callUnary } from "../../../proto/unary.ts";
 import { hasErrorCode } from "../../../runtime/errors.ts";
-import { given } from "../../../scheduler/model/defined.ts";
-import { formatAccount } from "../../../scheduler/model/users/account.ts";
-import { isConfined, type Principal } from "../../../scheduler/model/users/principal.ts";
+import { given } from "../../../model/defined.ts";
+import { formatAccount } from "../../../model/users/account.ts";
+import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { Interrupted } from "../../../transfer/faults.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { Receipts, receiptsFolder } from "../../artifacts/receipts.ts";

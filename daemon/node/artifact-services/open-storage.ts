@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { resultsKey } from "../../../scheduler/model/job/results.ts";
+import { resultsKey } from "../../../model/job/results.ts";
 import { watchLogFolders } from "../../agent/output/log-folders.ts";
 import type { JobStorage } from "../../agent/part/job-storage.ts";
 import { bringCode } from "../../agent/staging/bring-code.ts";
@@ -28,7 +28,7 @@ import { FolderReporter } from "../../volumes/observers/folder-reporter.ts";
 import { sessionsFolder } from "../../volumes/sftp/session-sockets.ts";
 import { FolderServer, type FolderServerOptions } from "../../volumes/sftp/folder-server.ts";
 import type { PartRunner } from "../../agent/part/part-runner.ts";
-import { storedContents } from "../../../scheduler/model/job/retention.ts";
+import { storedContents } from "../../../model/job/retention.ts";
 
 const CALL_MS_MAX = 15_000;
 

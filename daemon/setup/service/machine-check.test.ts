@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { inOneLine, type Finding } from "../../../scheduler/model/node/finding.ts";
+import { inOneLine, type Finding } from "../../../model/node/finding.ts";
 import { problemsOf, type MachineFacts } from "./machine-check.ts";
 
 const good: MachineFacts = {

@@ -1,5 +1,5 @@
 import { formatBytes } from "../../../runtime/byte-size.ts";
-import type { Finding } from "../../../scheduler/model/node/finding.ts";
+import type { Finding } from "../../../model/node/finding.ts";
 import { installAdvice, type System } from "../../../runtime/system-packages.ts";
 
 /** What the set-up has found out about this machine. */

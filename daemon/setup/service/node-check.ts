@@ -1,6 +1,6 @@
-import type { Finding } from "../../../scheduler/model/node/finding.ts";
-import type { NetworkInterface } from "../../../scheduler/model/node/inventory.ts";
-import { parseAddress } from "../../../scheduler/model/text/address.ts";
+import type { Finding } from "../../../model/node/finding.ts";
+import type { NetworkInterface } from "../../../model/node/inventory.ts";
+import { parseAddress } from "../../../model/text/address.ts";
 
 /** What this machine shows of its own node, with or without a daemon. */
 export interface NodeStanding {

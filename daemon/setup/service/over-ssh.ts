@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { SetupError } from "../data-folder.ts";
 import type { SshHost } from "./ssh-hosts.ts";
 import { findFailureReason } from "../../../runtime/failure-reason.ts";

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { writeDisposable, writeDurably } from "../../../runtime/node-files.ts";
 import { readIfThere } from "../../../runtime/read-if-there.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { DataFolder, SetupError } from "../data-folder.ts";
 import { daemonOf } from "../lock.ts";
 import { END_OF_LOG_LINES, type Service, type ServiceSettings, type ServiceState } from "./service.ts";

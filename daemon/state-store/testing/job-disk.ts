@@ -1,6 +1,6 @@
-import type { JobId } from "../../../scheduler/model/ids.ts";
-import { isTerminal, isWholeJob, type JobRecord, type JobSummary } from "../../../scheduler/model/job/job.ts";
-import { inShort } from "../../../scheduler/model/job/removal.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { isTerminal, isWholeJob, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { inShort } from "../../../model/job/removal.ts";
 import { recordAt, restoreRecord } from "../../../scheduler/state/records.ts";
 import type { RecordKey } from "../../../scheduler/state/state-view.ts";
 import { createState } from "../../../scheduler/state/state.ts";

@@ -1,5 +1,5 @@
-import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
-import type { JobRecord, JobSummary } from "../../../scheduler/model/job/job.ts";
+import type { ApplyResult, Command } from "../../../model/command.ts";
+import type { JobRecord, JobSummary } from "../../../model/job/job.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import type { StateView } from "../../../scheduler/state/state-view.ts";
 import { Listeners } from "../listeners.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { Command, InitialiseMesh } from "../../../scheduler/model/command.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { Command, InitialiseMesh } from "../../../model/command.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import { canonicalState } from "../../../scheduler/state/digest.ts";
 import { createState } from "../../../scheduler/state/state.ts";

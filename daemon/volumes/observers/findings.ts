@@ -1,5 +1,5 @@
-import type { FolderWarningKind } from "../../../scheduler/model/job/folder-warning.ts";
-import { shellWord } from "../../../scheduler/model/text/shell-word.ts";
+import type { FolderWarningKind } from "../../../model/job/folder-warning.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 
 /**
  * The files that one session has found, relative to the working directory. `lockFiles` are those that its node has used,

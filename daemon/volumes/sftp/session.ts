@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { Duplex, type Readable, type Writable } from "node:stream";
 import type { FolderBytes__Output } from "../../../proto/gen/gpumesh/v1/FolderBytes.ts";
 import { Frames, frameStart, NO_DATA } from "../../../transfer/frames.ts";
-import { PAUSE_MS_MAX } from "../../../scheduler/model/job/pause.ts";
+import { PAUSE_MS_MAX } from "../../../model/job/pause.ts";
 
 /** A session waits this long for its next connection, as a paused job does for its node. Programs that use the folder wait too. */
 export const RESUME_MS_MAX = PAUSE_MS_MAX;

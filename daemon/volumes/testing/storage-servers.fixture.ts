@@ -5,7 +5,7 @@ import { connect, createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { accountSignature } from "../../buckets/azure-blob.ts";
-import type { Volume } from "../../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../../model/job/volume.ts";
 
 const packages = join(import.meta.dirname, "../../../node_modules/.servers/node_modules");
 const START_MS_MAX = 30_000;

@@ -1,9 +1,9 @@
-import { isTerminal } from "../../model/job/job.ts";
-import type { Finding } from "../../model/node/finding.ts";
+import { isTerminal } from "../../../model/job/job.ts";
+import type { Finding } from "../../../model/node/finding.ts";
 import { count } from "../demand.ts";
 import type { Examined } from "./outcomes.ts";
 import { findExportProblem } from "../export-status.ts";
-import { findGroup } from "../../model/job/export.ts";
+import { findGroup } from "../../../model/job/export.ts";
 
 /** The jobs whose files have not reached their buckets. */
 export function exportFindings({ view: { files }, visibility }: Examined): readonly Finding[] {

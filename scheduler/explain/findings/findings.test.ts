@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { NodeFacts } from "../../model/node/node.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
 import { Draft } from "../../placement/draft.ts";
 import { findPlacement } from "../../placement/gang.ts";
 import { TestCluster, testExit } from "../../state/testing/cluster.fixture.ts";

@@ -1,5 +1,5 @@
-import type { Finding } from "../../model/node/finding.ts";
-import { isShortage, listChoices, recentTrouble } from "../../model/pool/choice.ts";
+import type { Finding } from "../../../model/node/finding.ts";
+import { isShortage, listChoices, recentTrouble } from "../../../model/pool/choice.ts";
 import { describeIdleCost, describeTrouble } from "../supply.ts";
 import type { Examined } from "./outcomes.ts";
 

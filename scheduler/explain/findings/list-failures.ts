@@ -1,5 +1,5 @@
-import type { Finding } from "../../model/node/finding.ts";
-import { listChoices } from "../../model/pool/choice.ts";
+import type { Finding } from "../../../model/node/finding.ts";
+import { listChoices } from "../../../model/pool/choice.ts";
 import type { Examined } from "./outcomes.ts";
 
 /** The places that a provider cannot list, while it lists others. */

@@ -1,6 +1,6 @@
-import { describeMissingTools } from "../../model/job/needed-tools.ts";
-import type { Finding } from "../../model/node/finding.ts";
-import { listChoices } from "../../model/pool/choice.ts";
+import { describeMissingTools } from "../../../model/job/needed-tools.ts";
+import type { Finding } from "../../../model/node/finding.ts";
+import { listChoices } from "../../../model/pool/choice.ts";
 import type { Examined } from "./outcomes.ts";
 
 /** The pools whose new machines have lacked a program that a job needs. */

@@ -1,8 +1,8 @@
-import type { PoolId } from "../../model/ids.ts";
-import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
-import { ownerOf, ageingLimitMs, workOf } from "../../model/queueing/need.ts";
-import { standsSince } from "../../model/queueing/queue-position.ts";
+import type { PoolId } from "../../../model/ids.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { ownerOf, ageingLimitMs, workOf } from "../../../model/queueing/need.ts";
+import { standsSince } from "../../../model/queueing/queue-position.ts";
 import { lagsAt } from "../../state/fair-share.ts";
 import { isPreemptibleBy } from "../../state/preemption.ts";
 import { backfillsFor } from "../../state/protection.ts";

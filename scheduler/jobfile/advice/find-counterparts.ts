@@ -1,4 +1,4 @@
-import { plainSpelling } from "../../model/text/spelling.ts";
+import { plainSpelling } from "../../../model/text/spelling.ts";
 import { COUNTERPARTS, SOURCES, SYNONYMS, type Counterpart, type Source } from "./counterparts.ts";
 
 /** One name of another system, with its row. */

@@ -1,6 +1,6 @@
 import type { z } from "zod";
-import { NO_SUCH_FIELD } from "../../model/fault.ts";
-import { findMisspelt, plainSpelling } from "../../model/text/spelling.ts";
+import { NO_SUCH_FIELD } from "../../../model/fault.ts";
+import { findMisspelt, plainSpelling } from "../../../model/text/spelling.ts";
 import { findLongPath } from "../run-names.ts";
 import { formsOf } from "../text/as-meant.ts";
 import type { Path } from "../text/document-path.ts";

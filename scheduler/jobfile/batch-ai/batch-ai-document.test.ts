@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../../model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
 import { parseJobDocument } from "../parse-job-file.ts";
 

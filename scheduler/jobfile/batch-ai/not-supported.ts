@@ -1,4 +1,4 @@
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
 import { findReferences, type Reference } from "../pipeline.ts";
 import { reportForeignFolders } from "../resume-rules.ts";

@@ -1,9 +1,9 @@
 import { accelerateCall } from "../../launch/accelerate.ts";
 import { deepspeedCall } from "../../launch/deepspeed.ts";
-import { defined } from "../../model/defined.ts";
-import type { CommandLauncher } from "../../model/job/toolkit.ts";
-import { findLauncher } from "../../model/command-line/find-launcher.ts";
-import { optionsBefore, type LauncherOption } from "../../model/command-line/launcher-words.ts";
+import { defined } from "../../../model/defined.ts";
+import type { CommandLauncher } from "../../../model/job/toolkit.ts";
+import { findLauncher } from "../../../model/command-line/find-launcher.ts";
+import { optionsBefore, type LauncherOption } from "../../../model/command-line/launcher-words.ts";
 
 type Block = Readonly<Record<string, unknown>>;
 

@@ -1,13 +1,13 @@
 import { z } from "zod";
-import { COMMAND_LAUNCHERS } from "../../model/job/toolkit.ts";
-import { NAME_ALLOWED } from "../../model/text/resource-name.ts";
-import { SLOT_STEP } from "../../model/schema-words.ts";
-import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
-import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
-import { NODE_LOSS_RULES, PRIORITIES, PRIORITY_POINTS_MAX } from "../../model/job/job.ts";
-import { LABEL_ALLOWED, LABEL_PATTERN } from "../../model/node/node-label.ts";
-import { STOP_GRACE_SECONDS_MAX } from "../../model/job/time-limits.ts";
-import { RESULT_COPIES_MAX } from "../../model/schema-words.ts";
+import { COMMAND_LAUNCHERS } from "../../../model/job/toolkit.ts";
+import { NAME_ALLOWED } from "../../../model/text/resource-name.ts";
+import { SLOT_STEP } from "../../../model/schema-words.ts";
+import { durationAllowed, durationSeconds } from "../../../model/text/duration.ts";
+import { instantAllowed, parseInstant } from "../../../model/text/instant.ts";
+import { NODE_LOSS_RULES, PRIORITIES, PRIORITY_POINTS_MAX } from "../../../model/job/job.ts";
+import { LABEL_ALLOWED, LABEL_PATTERN } from "../../../model/node/node-label.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
+import { RESULT_COPIES_MAX } from "../../../model/schema-words.ts";
 import { ARRAY_TEXT_LENGTH_MAX } from "../array-syntax.ts";
 import { NODE_RANGE_ALLOWED, NODE_RANGE_PATTERN } from "../command/node-range.ts";
 import { DEPENDENCY_ALLOWED, DEPENDENCY_PATTERN } from "../dependency.ts";
@@ -56,7 +56,7 @@ import {
 import { resumeShape } from "./resume-schema.ts";
 import { volumes } from "../volumes/volume-schema.ts";
 import { launch, TOOLKIT_NAMES, toolkitShape } from "./toolkit-schema.ts";
-import { NODE_TIMEOUT_SECONDS_MAX } from "../../model/job/pause.ts";
+import { NODE_TIMEOUT_SECONDS_MAX } from "../../../model/job/pause.ts";
 
 /**
  * The single definition of what a job file may contain: checks, types, faults and the JSON Schema for editors come

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { PRIORITIES, PRIORITY_POINTS_MAX } from "../../model/job/job.ts";
-import { PROPERTY_ROWS, type PoolDefault } from "../../model/job/job-properties.ts";
-import { durationSeconds } from "../../model/text/duration.ts";
+import { PRIORITIES, PRIORITY_POINTS_MAX } from "../../../model/job/job.ts";
+import { PROPERTY_ROWS, type PoolDefault } from "../../../model/job/job-properties.ts";
+import { durationSeconds } from "../../../model/text/duration.ts";
 import { TIME_LIMIT_SECONDS_MAX } from "../limits.ts";
 import { nativeJobFile } from "./job-file-schema.ts";
 import { duration, record } from "./schema-parts.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { VARIABLES_MAX } from "../../model/text/environment-limits.ts";
-import { SECRET_NAME_PATTERN } from "../../model/secrets/secret.ts";
+import { VARIABLES_MAX } from "../../../model/text/environment-limits.ts";
+import { SECRET_NAME_PATTERN } from "../../../model/secrets/secret.ts";
 import { SHM_BYTES_MAX } from "../limits.ts";
 import { sizeBytes } from "../memory-size.ts";
 import {

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { CHECKPOINT_SAVERS } from "../../model/job/checkpoint.ts";
-import { isUrl } from "../../model/job/locate-path.ts";
+import { CHECKPOINT_SAVERS } from "../../../model/job/checkpoint.ts";
+import { isUrl } from "../../../model/job/locate-path.ts";
 import { JOB_ALLOWED, JOB_PATTERN } from "../dependency.ts";
 import { bucketAddress, bucketShape, checkS3Settings } from "../volumes/volume-schema.ts";
 import { anyPath, duration, filledText, list, record } from "./schema-parts.ts";

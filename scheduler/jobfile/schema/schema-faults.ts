@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { UNKNOWN_PROPERTY, type Fault } from "../../model/fault.ts";
+import { UNKNOWN_PROPERTY, type Fault } from "../../../model/fault.ts";
 import { pathText } from "../text/document-path.ts";
 import type { Path } from "../text/document-path.ts";
 import { adviseOnField, type FileForm } from "../advice/unknown-field.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { isUrl } from "../../model/job/locate-path.ts";
-import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
-import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
+import { isUrl } from "../../../model/job/locate-path.ts";
+import { durationAllowed, durationSeconds } from "../../../model/text/duration.ts";
+import { NAME_ALLOWED, NAME_PATTERN } from "../../../model/text/resource-name.ts";
 import { LIST_ENTRIES_MAX, PATH_LENGTH_MAX, PROCESS_COUNT_MAX, TEXT_LENGTH_MAX } from "../limits.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { CLUSTER_FRAMEWORKS, PYTORCH_BACKENDS } from "../../model/job/toolkit.ts";
+import { CLUSTER_FRAMEWORKS, PYTORCH_BACKENDS } from "../../../model/job/toolkit.ts";
 import {
   anyPath,
   caselessWord,

@@ -1,4 +1,4 @@
-import { shellWord } from "../../model/text/shell-word.ts";
+import { shellWord } from "../../../model/text/shell-word.ts";
 import { isObject, type Entries } from "../merge-patch.ts";
 
 export const PLACEHOLDER = /parameters\['(\w+)'\]/g;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { TrialParameters } from "../../model/job/sweep.ts";
+import type { TrialParameters } from "../../../model/job/sweep.ts";
 import { parseSweepFile, type ParsedSweep } from "./sweep-file.ts";
 
 const JOB = "job: {customToolkitSettings: {commandLine: train}}";

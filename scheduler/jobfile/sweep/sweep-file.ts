@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { isPattern } from "../../model/metrics/output-reader.ts";
-import type { DefaultsLookup } from "../../model/pool/pool-rules.ts";
-import { faultOfEnvironment } from "../../model/text/environment-limits.ts";
-import type { Fault } from "../../model/fault.ts";
-import type { JobSpec, NamedValue } from "../../model/job/job.ts";
-import { placeOfSecret } from "../../model/secrets/secret.ts";
-import type { Sweep, SweepRules, TrialParameters } from "../../model/job/sweep.ts";
+import { isPattern } from "../../../model/metrics/output-reader.ts";
+import type { DefaultsLookup } from "../../../model/pool/pool-rules.ts";
+import { faultOfEnvironment } from "../../../model/text/environment-limits.ts";
+import type { Fault } from "../../../model/fault.ts";
+import type { JobSpec, NamedValue } from "../../../model/job/job.ts";
+import { placeOfSecret } from "../../../model/secrets/secret.ts";
+import type { Sweep, SweepRules, TrialParameters } from "../../../model/job/sweep.ts";
 import { asMeant } from "../text/as-meant.ts";
 import { faultOfKind } from "../text/file-kind.ts";
 import { DEFAULT_WORKSPACE } from "../normalise.ts";
@@ -28,8 +28,8 @@ import {
 } from "./sweep-space.ts";
 import { hasShorthands } from "../shorthands.ts";
 import { toJobSpec } from "../to-job-spec.ts";
-import { defined, given } from "../../model/defined.ts";
-import { METRIC_GOALS } from "../../model/metrics/metric.ts";
+import { defined, given } from "../../../model/defined.ts";
+import { METRIC_GOALS } from "../../../model/metrics/metric.ts";
 
 /** The most trials of one sweep, unless the file says `allowManyTrials: true`. */
 export const TRIALS_MAX = 100_000;

@@ -1,4 +1,4 @@
-import type { TrialParameters } from "../../model/job/sweep.ts";
+import type { TrialParameters } from "../../../model/job/sweep.ts";
 
 /** The possible values of one parameter. */
 export type SweepParameter =

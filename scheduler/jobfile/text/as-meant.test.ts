@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../../model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import { parseJobFile } from "../parse-job-file.ts";
 import { parsePoolFile } from "../pool-file.ts";
 import { fileToKeep, parseSweepFile, type ParsedSweep } from "../sweep/sweep-file.ts";

@@ -1,4 +1,4 @@
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { TOOLKIT_NAMES } from "../schema/toolkit-schema.ts";
 
 /** The properties that only this kind of file has, and the command that takes the file. */

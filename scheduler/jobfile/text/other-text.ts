@@ -1,4 +1,4 @@
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 
 /** Texts that users give in place of a job file, recognised by how they begin. */
 const KINDS: readonly (readonly [begin: RegExp, found: string, allowed: string])[] = [

@@ -8,7 +8,7 @@ import {
   type Scalar,
   type YAMLMap,
 } from "yaml";
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { pathText, type Path } from "./document-path.ts";
 import { JOB_FILE_DEPTH_MAX, JOB_FILE_VALUES_MAX } from "../limits.ts";
 import { isObject } from "../merge-patch.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../../model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import { JOB_FILE_BYTES_MAX, JOB_FILE_DEPTH_MAX } from "../limits.ts";
 import type { NormalisedJob } from "../normalised-job.ts";
 import { parseJobDocument, parseJobFile } from "../parse-job-file.ts";

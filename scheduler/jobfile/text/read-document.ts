@@ -1,6 +1,6 @@
 import { Composer, Lexer, LineCounter, Parser, isScalar } from "yaml";
 import type { CST } from "yaml";
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { JOB_FILE_BYTES_MAX, JOB_FILE_DEPTH_MAX, JOB_FILE_TOKENS_MAX } from "../limits.ts";
 import { placeIn } from "./document-path.ts";
 import { withoutJsonComments } from "./json-comments.ts";

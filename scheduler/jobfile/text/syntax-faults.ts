@@ -1,5 +1,5 @@
 import { parseDocument, type Document, type ErrorCode, type LineCounter, type YAMLError } from "yaml";
-import type { Fault } from "../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { ODD_KINDS, oddCharacter, withoutComments, withPlainCharacters } from "./odd-character.ts";
 import { faultAt } from "./plain-value.ts";
 

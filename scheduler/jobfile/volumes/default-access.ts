@@ -1,5 +1,5 @@
-import { collapseSlashes } from "../../model/job/bucket-path.ts";
-import type { JobDefaults } from "../../model/pool/pool-rules.ts";
+import { collapseSlashes } from "../../../model/job/bucket-path.ts";
+import type { JobDefaults } from "../../../model/pool/pool-rules.ts";
 import type { NativeProperties } from "../schema/job-file-schema.ts";
 
 /** A job that resumes from below its pool's default export, and names no credentials, reaches the bucket as that does. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { isReservedPath } from "../../model/job/bucket-path.ts";
-import { ADDRESSING_STYLES, BUCKET_KINDS, findS3Setting } from "../../model/job/volume.ts";
-import { SECRET_NAME_PATTERN } from "../../model/secrets/secret.ts";
+import { isReservedPath } from "../../../model/job/bucket-path.ts";
+import { ADDRESSING_STYLES, BUCKET_KINDS, findS3Setting } from "../../../model/job/volume.ts";
+import { SECRET_NAME_PATTERN } from "../../../model/secrets/secret.ts";
 import { LIST_ENTRIES_MAX } from "../limits.ts";
 import { filledText, readable, record, relativePath, text } from "../schema/schema-parts.ts";
 import { parseVolumeUrl, VOLUME_URL_ALLOWED } from "./volume-url.ts";

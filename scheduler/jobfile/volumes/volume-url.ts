@@ -1,5 +1,5 @@
-import { collapseSlashes } from "../../model/job/bucket-path.ts";
-import type { Volume } from "../../model/job/volume.ts";
+import { collapseSlashes } from "../../../model/job/bucket-path.ts";
+import type { Volume } from "../../../model/job/volume.ts";
 
 /** What a URL says of a volume. */
 export type UrlVolume = Pick<Volume, "kind" | "source" | "endpoint" | "user">;

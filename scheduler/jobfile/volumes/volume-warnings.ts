@@ -1,4 +1,4 @@
-import { BUCKET_KINDS, VOLUME_KINDS, type VolumeKind } from "../../model/job/volume.ts";
+import { BUCKET_KINDS, VOLUME_KINDS, type VolumeKind } from "../../../model/job/volume.ts";
 import { warnOfScript } from "../script-warning.ts";
 import { toVolumes, type NormalisedVolume } from "./volumes.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeFault } from "../../model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import { parseJobFile } from "../parse-job-file.ts";
 import { parsePoolFile } from "../pool-file.ts";
 import { toJobSpec } from "../to-job-spec.ts";

@@ -1,10 +1,10 @@
 import { ACCOUNT_PLACEHOLDER, KEY_PLACEHOLDER } from "../batch-ai/placeholders.ts";
 import type { z } from "zod";
-import { defined } from "../../model/defined.ts";
-import type { Fault } from "../../model/fault.ts";
-import { FIRST_PART_FOLDER, POOL_FOLDER, type S3Settings, type Volume } from "../../model/job/volume.ts";
-import { FILE_SERVER_FOLDER } from "../../model/data/file-server.ts";
-import { volumeSecretName } from "../../model/secrets/secret.ts";
+import { defined } from "../../../model/defined.ts";
+import type { Fault } from "../../../model/fault.ts";
+import { FIRST_PART_FOLDER, POOL_FOLDER, type S3Settings, type Volume } from "../../../model/job/volume.ts";
+import { FILE_SERVER_FOLDER } from "../../../model/data/file-server.ts";
+import { volumeSecretName } from "../../../model/secrets/secret.ts";
 import type { mountVolumes } from "../schema/resource-schema.ts";
 import {
   areMountOptions,

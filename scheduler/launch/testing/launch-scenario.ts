@@ -1,7 +1,7 @@
-import { jobId, nodeId, poolId, session } from "../../model/ids.ts";
-import type { NetworkInterface } from "../../model/node/inventory.ts";
-import type { Attempt, JobSpec, Part } from "../../model/job/job.ts";
-import type { Toolkit } from "../../model/job/toolkit.ts";
+import { jobId, nodeId, poolId, session } from "../../../model/ids.ts";
+import type { NetworkInterface } from "../../../model/node/inventory.ts";
+import type { Attempt, JobSpec, Part } from "../../../model/job/job.ts";
+import type { Toolkit } from "../../../model/job/toolkit.ts";
 import type { LaunchInput } from "../launch-input.ts";
 
 /** Builds the inputs of this layer's tests: job 7, third attempt, on nodes `n1`, `n2`, ... of `10.0.0.0/24`. */

@@ -1,5 +1,5 @@
 import { formatBytes } from "../../../runtime/byte-size.ts";
-import { findDiskShortage } from "../../model/job/disk-shortage.ts";
+import { findDiskShortage } from "../../../model/job/disk-shortage.ts";
 import type { Filter } from "../filter.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { formatInstant } from "../../model/text/instant.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import type { Filter } from "../filter.ts";
 
 /** A drained node takes no new work. */

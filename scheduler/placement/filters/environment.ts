@@ -1,4 +1,4 @@
-import { whyNotInEnvironment } from "../../model/job/uploaded-environment.ts";
+import { whyNotInEnvironment } from "../../../model/job/uploaded-environment.ts";
 import type { Filter } from "../filter.ts";
 
 /** A node can run the environment that was uploaded with the job. */

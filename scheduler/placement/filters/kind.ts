@@ -1,4 +1,4 @@
-import { describeGpus } from "../../model/job/gpu-kind.ts";
+import { describeGpus } from "../../../model/job/gpu-kind.ts";
 import { allowsName, describeRequestedKind, hasKind, suits } from "../../state/nodes/node-kind.ts";
 import type { Filter } from "../filter.ts";
 

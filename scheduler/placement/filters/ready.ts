@@ -1,5 +1,5 @@
-import { formatInstant } from "../../model/text/instant.ts";
-import { illnessOf } from "../../model/node/node.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { illnessOf } from "../../../model/node/node.ts";
 import type { Filter } from "../filter.ts";
 
 const AWAITS_SETUP = "being prepared: its pool's setup task has not finished";

@@ -1,4 +1,4 @@
-import { describeReservation } from "../../model/node/reservation.ts";
+import { describeReservation } from "../../../model/node/reservation.ts";
 import { isFor } from "../../state/reservation.ts";
 import { Visibility } from "../../state/visibility.ts";
 import type { Filter } from "../filter.ts";

@@ -1,4 +1,4 @@
-import { describeMissingTools, findMissingTools } from "../../model/job/needed-tools.ts";
+import { describeMissingTools, findMissingTools } from "../../../model/job/needed-tools.ts";
 import type { Filter } from "../filter.ts";
 
 /**

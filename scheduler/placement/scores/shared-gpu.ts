@@ -1,4 +1,4 @@
-import { covers, gpuPartOf } from "../../model/job/gpu-part.ts";
+import { covers, gpuPartOf } from "../../../model/job/gpu-part.ts";
 import type { Score } from "../score.ts";
 
 /** Takes a part of a GPU from one that is shared already, so that other GPUs stay whole. */

@@ -1,9 +1,9 @@
 import { cycle } from "../../cycle.ts";
-import type { Command } from "../../model/command.ts";
-import { DEFAULT_POOL, nodeId } from "../../model/ids.ts";
-import type { Gpu } from "../../model/node/inventory.ts";
-import type { JobSpec, NodeShape } from "../../model/job/job.ts";
-import type { NodeFacts } from "../../model/node/node.ts";
+import type { Command } from "../../../model/command.ts";
+import { DEFAULT_POOL, nodeId } from "../../../model/ids.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
+import type { JobSpec, NodeShape } from "../../../model/job/job.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
 import { apply } from "../../state/apply.ts";
 import { createState } from "../../state/state.ts";
 import { PLACEHOLDER_JOB } from "../plain-job.ts";

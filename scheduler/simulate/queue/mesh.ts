@@ -1,5 +1,5 @@
-import { defined } from "../../model/defined.ts";
-import type { JobSpec } from "../../model/job/job.ts";
+import { defined } from "../../../model/defined.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { PLACEHOLDER_JOB } from "../plain-job.ts";
 import { simulate, type SimulatedJob, type SimulationOptions } from "../simulate.ts";
 import { machinesOf, type Cluster } from "../traces/cluster.ts";

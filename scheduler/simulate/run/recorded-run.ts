@@ -1,4 +1,4 @@
-import type { Command } from "../../model/command.ts";
+import type { Command } from "../../../model/command.ts";
 import { TraceFault } from "../traces/trace-fault.ts";
 
 /** One command that a mesh has committed. */

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import { cycle } from "../../cycle.ts";
-import type { Command } from "../../model/command.ts";
+import type { Command } from "../../../model/command.ts";
 import { apply } from "../../state/apply.ts";
 import { canonicalJson } from "../../state/digest.ts";
 import { createState } from "../../state/state.ts";

@@ -1,5 +1,5 @@
-import { MIN_RUN_SECONDS_DEFAULT, type FairPreemption } from "../../model/pool/pool-rules.ts";
-import { UNSAVED_MS_MAX } from "../../model/job/declared-saves.ts";
+import { MIN_RUN_SECONDS_DEFAULT, type FairPreemption } from "../../../model/pool/pool-rules.ts";
+import { UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
 import { runInMesh } from "../queue/mesh.ts";
 import type { Task, TaskEnd } from "../queue/task.ts";
 import { runPolicy } from "../queue/timeline.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { jobId, nodeId } from "../../model/ids.ts";
+import { jobId, nodeId } from "../../../model/ids.ts";
 import { LINK, Links } from "./prefetch.ts";
 
 const BYTES_PER_SECOND = LINK.bytesPerMs * 1_000;

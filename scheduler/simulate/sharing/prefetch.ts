@@ -1,5 +1,5 @@
-import type { PlaceGang } from "../../model/command.ts";
-import type { JobId, NodeId } from "../../model/ids.ts";
+import type { PlaceGang } from "../../../model/command.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
 import { guessNextNodes } from "../../prefetch/next-nodes.ts";
 import { runInMesh } from "../queue/mesh.ts";
 import { MESH_OPTIONS, type MeshPolicy } from "./compare.ts";

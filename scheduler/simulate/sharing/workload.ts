@@ -1,4 +1,4 @@
-import { SHORT_MS_MAX } from "../../model/job/short-job.ts";
+import { SHORT_MS_MAX } from "../../../model/job/short-job.ts";
 import { couldRun, type Task } from "../queue/task.ts";
 import type { Cluster } from "../traces/cluster.ts";
 import type { SaveHabit, TraceJob } from "../traces/trace-job.ts";

@@ -1,6 +1,6 @@
-import { nodeId, DEFAULT_POOL } from "../../model/ids.ts";
-import { FORMAT } from "../../model/format.ts";
-import type { NodeFacts } from "../../model/node/node.ts";
+import { nodeId, DEFAULT_POOL } from "../../../model/ids.ts";
+import { FORMAT } from "../../../model/format.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
 import { numberIn } from "./cell.ts";
 import { hasColumn, readCsv } from "./csv.ts";
 import { TraceFault } from "./trace-fault.ts";

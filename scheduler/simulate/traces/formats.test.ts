@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SBATCH_SIGNAL_START } from "../../model/job/saves-on-notice.ts";
+import { SBATCH_SIGNAL_START } from "../../../model/job/saves-on-notice.ts";
 import { parseClusterSize, readCluster } from "./cluster.ts";
 import { readTrace } from "./formats.ts";
 import { describeFault, TraceFault } from "./trace-fault.ts";

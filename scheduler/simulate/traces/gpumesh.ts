@@ -1,5 +1,5 @@
-import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
-import { UNSAVED_MS_MAX } from "../../model/job/declared-saves.ts";
+import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
+import { UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
 import { JsonValue } from "./json.ts";
 import { traceOf, USUAL_START_MS, type SaveHabit, type Trace, type TraceJob } from "./trace-job.ts";
 

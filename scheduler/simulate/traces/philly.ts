@@ -1,4 +1,4 @@
-import { parseInstant } from "../../model/text/instant.ts";
+import { parseInstant } from "../../../model/text/instant.ts";
 import { JsonValue } from "./json.ts";
 import { traceOf, USUAL_START_MS, type Trace, type TraceJob } from "./trace-job.ts";
 

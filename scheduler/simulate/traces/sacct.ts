@@ -1,5 +1,5 @@
 // The forms of the values are those that Debian's Slurm 22.05 prints, and src/sacct/print.c of SchedMD/slurm at 01afe1f.
-import { parseInstant } from "../../model/text/instant.ts";
+import { parseInstant } from "../../../model/text/instant.ts";
 import { numberIn, type Cell } from "./cell.ts";
 import { hasColumn, readCsv, type Row } from "./csv.ts";
 import { blankFreeText } from "./sacct-text.ts";

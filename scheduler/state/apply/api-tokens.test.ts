@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { apply } from "../apply.ts";
 import { createState } from "../state.ts";
-import type { Command } from "../../model/command.ts";
-import { nodeId } from "../../model/ids.ts";
+import type { Command } from "../../../model/command.ts";
+import { nodeId } from "../../../model/ids.ts";
 
 const authority = { certificatePem: "", privateKeyPem: "" };
 

@@ -4,8 +4,8 @@ import {
   type CreateApiToken,
   type OpenLink,
   type RevokeApiToken,
-} from "../../model/tokens/api-token.ts";
-import type { ApplyResult } from "../../model/command.ts";
+} from "../../../model/tokens/api-token.ts";
+import type { ApplyResult } from "../../../model/command.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

@@ -1,7 +1,7 @@
-import { PER_EPOCH, type NoteBackup, type SetBackupSchedule } from "../../model/backup.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import { RESTORE_HOLD } from "../../model/job/job-change.ts";
+import { PER_EPOCH, type NoteBackup, type SetBackupSchedule } from "../../../model/backup.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import { RESTORE_HOLD } from "../../../model/job/job-change.ts";
 import { settle, terminating } from "../finish.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";

@@ -1,6 +1,6 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import { isLive, type JobSpec } from "../../model/job/job.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import { isLive, type JobSpec } from "../../../model/job/job.ts";
 import {
   formerKeys,
   type BeginCaRotation,
@@ -8,8 +8,8 @@ import {
   type NoteCertified,
   type ResealSecrets,
   type RetireCa,
-} from "../../model/secrets/ca-rotation.ts";
-import { secretsIn, withValues } from "../../model/secrets/secret.ts";
+} from "../../../model/secrets/ca-rotation.ts";
+import { secretsIn, withValues } from "../../../model/secrets/secret.ts";
 import { pendingInRotation } from "../ca-rotation.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { Mesh } from "../state-view.ts";

@@ -1,6 +1,6 @@
-import { withJump, type NoteClockJump } from "../../model/clock-jump.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import { dayOf } from "../../model/job/day-sums.ts";
+import { withJump, type NoteClockJump } from "../../../model/clock-jump.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { dayOf } from "../../../model/job/day-sums.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";

@@ -1,5 +1,5 @@
-import type { CloudCommand } from "../../model/pool/cloud-command.ts";
-import type { ApplyResult } from "../../model/command.ts";
+import type { CloudCommand } from "../../../model/pool/cloud-command.ts";
+import type { ApplyResult } from "../../../model/command.ts";
 import type { State } from "../state.ts";
 import { askMachine, forgetMachine, giveUpMachine, noteMachine } from "./machines.ts";
 import { changePool, createPool, deletePool, noteStrays, noteTrouble, setProvider } from "./plans.ts";

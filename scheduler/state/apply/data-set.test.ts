@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Code } from "../../model/job/job.ts";
+import type { Code } from "../../../model/job/job.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const versions = ["1", "2"].map((digit): Code => ({ id: digit.repeat(64), bytes: 9, nodes: ["dev1"] }));

@@ -1,8 +1,8 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { findDataSet, type DataSet, type SetDataSet } from "../../model/data/data-set.ts";
-import { countIndexes } from "../../model/index-set.ts";
-import { isLive, type JobSpec } from "../../model/job/job.ts";
-import type { JobId } from "../../model/ids.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { findDataSet, type DataSet, type SetDataSet } from "../../../model/data/data-set.ts";
+import { countIndexes } from "../../../model/index-set.ts";
+import { isLive, type JobSpec } from "../../../model/job/job.ts";
+import type { JobId } from "../../../model/ids.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

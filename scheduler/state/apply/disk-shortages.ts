@@ -1,13 +1,13 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { NodeId } from "../../model/ids.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { NodeId } from "../../../model/ids.ts";
 import {
   findDiskShortage,
   withDiskShortages,
   type DiskShortage,
   type FailForSpace,
   type NoteDiskSpace,
-} from "../../model/job/disk-shortage.ts";
-import type { JobRecord, Outcome } from "../../model/job/job.ts";
+} from "../../../model/job/disk-shortage.ts";
+import type { JobRecord, Outcome } from "../../../model/job/job.ts";
 import { BACKOFF, INFRASTRUCTURE_EXIT_CODE, outageOf } from "../interruption.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";

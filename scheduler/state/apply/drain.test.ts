@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeId, type JobId } from "../../model/ids.ts";
+import { nodeId, type JobId } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const onTwo = { nodeCount: 2, shape: { kind: "share", gpus: 1, slots: 1 } } as const;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { jobId, type JobId } from "../../model/ids.ts";
-import { indexSet } from "../../model/index-set.ts";
-import type { SweepRules } from "../../model/job/sweep.ts";
-import { bestTrial, rankTrials } from "../../model/job/trial-ranking.ts";
-import type { MetricReading } from "../../model/metrics/metric.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { indexSet } from "../../../model/index-set.ts";
+import type { SweepRules } from "../../../model/job/sweep.ts";
+import { bestTrial, rankTrials } from "../../../model/job/trial-ranking.ts";
+import type { MetricReading } from "../../../model/metrics/metric.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
 

@@ -1,8 +1,8 @@
 // Asynchronous successive halving (ASHA), as Optuna's SuccessiveHalvingPruner decides it.
-import type { ApplyResult } from "../../model/command.ts";
-import type { JobRecord } from "../../model/job/job.ts";
-import type { NoteRungs } from "../../model/job/sweep-command.ts";
-import { costOf, stepOfRung, type MetricReading } from "../../model/metrics/metric.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import type { NoteRungs } from "../../../model/job/sweep-command.ts";
+import { costOf, stepOfRung, type MetricReading } from "../../../model/metrics/metric.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";

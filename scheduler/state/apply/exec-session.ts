@@ -1,5 +1,5 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { NoteExecSession } from "../../model/job/exec-session.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { NoteExecSession } from "../../../model/job/exec-session.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";

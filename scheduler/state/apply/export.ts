@@ -1,5 +1,5 @@
-import { isLive } from "../../model/job/job.ts";
-import type { ApplyResult } from "../../model/command.ts";
+import { isLive } from "../../../model/job/job.ts";
+import type { ApplyResult } from "../../../model/command.ts";
 import {
   findExportTarget,
   type ExportProgress,
@@ -7,12 +7,12 @@ import {
   type JobExport,
   type NoteExport,
   type SetExport,
-} from "../../model/job/export.ts";
-import { supports } from "../../model/format.ts";
+} from "../../../model/job/export.ts";
+import { supports } from "../../../model/format.ts";
 import { settle, terminating } from "../finish.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
-import { defined } from "../../model/defined.ts";
+import { defined } from "../../../model/defined.ts";
 import { once } from "../once.ts";
 
 /** After an outage at the job's start, a denial may come hours later. The job then runs on, with a warning. */

@@ -1,5 +1,5 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { SetFileServer } from "../../model/data/file-server.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { SetFileServer } from "../../../model/data/file-server.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

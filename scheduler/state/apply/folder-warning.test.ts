@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { FolderWarningKind } from "../../model/job/folder-warning.ts";
+import type { FolderWarningKind } from "../../../model/job/folder-warning.ts";
 import { runningJob, saveCheckpoint } from "../testing/checkpoint.fixture.ts";
 
 function scenario(maxRetries = 0) {

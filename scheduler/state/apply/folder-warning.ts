@@ -1,7 +1,7 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { FolderWarning } from "../../model/job/folder-warning.ts";
-import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
-import { IO_ERROR_EXIT_CODE } from "../../model/job/part-report.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { FolderWarning } from "../../../model/job/folder-warning.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { IO_ERROR_EXIT_CODE } from "../../../model/job/part-report.ts";
 import { settle, terminating, type ActiveState } from "../finish.ts";
 import { ownFailure, partToBlame } from "../outcome.ts";
 import { APPLIED, stale } from "../refusal.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobSpec } from "../../model/job/job.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { eventOfJob } from "../events/job-events.ts";
 import { runningJob, saveCheckpoint } from "../testing/checkpoint.fixture.ts";
 

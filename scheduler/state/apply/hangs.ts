@@ -1,8 +1,8 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { hasRecentCheckpoint, isNewHang, type Hang, type NoteHang } from "../../model/job/hang.ts";
-import type { JobRecord, Outcome } from "../../model/job/job.ts";
-import { OVERDUE_EXIT_CODE } from "../../model/job/time-limits.ts";
-import { formatInstant } from "../../model/text/instant.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { hasRecentCheckpoint, isNewHang, type Hang, type NoteHang } from "../../../model/job/hang.ts";
+import type { JobRecord, Outcome } from "../../../model/job/job.ts";
+import { OVERDUE_EXIT_CODE } from "../../../model/job/time-limits.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { isProgress } from "../checkpoints.ts";
 import { settle, terminating } from "../finish.ts";
 import { APPLIED, stale } from "../refusal.ts";

@@ -1,6 +1,6 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { canBeIdle, type NoteIdle } from "../../model/job/idle-limit.ts";
-import { span } from "../../model/text/span.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { canBeIdle, type NoteIdle } from "../../../model/job/idle-limit.ts";
+import { span } from "../../../model/text/span.ts";
 import { settle, terminating } from "../finish.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { restoreEpochAt } from "../../model/backup.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import { jobId, nodeId, type JobId } from "../../model/ids.ts";
-import { memberId } from "../../model/job/job-array.ts";
+import { restoreEpochAt } from "../../../model/backup.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { jobId, nodeId, type JobId } from "../../../model/ids.ts";
+import { memberId } from "../../../model/job/job-array.ts";
 import { TestCluster, testFacts, testSpec } from "../testing/cluster.fixture.ts";
 
 let cluster: TestCluster;

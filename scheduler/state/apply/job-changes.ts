@@ -1,9 +1,9 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { indexesOf, indexSet } from "../../model/index-set.ts";
-import { withoutReservation } from "../../model/job/alternatives.ts";
-import { holdsWithout, withHolds, type JobArray } from "../../model/job/job-array.ts";
-import { isByOperator, REPORT_HOLD, type ChangeJob, type JobHold } from "../../model/job/job-change.ts";
-import { isLive, type JobRecord } from "../../model/job/job.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { indexesOf, indexSet } from "../../../model/index-set.ts";
+import { withoutReservation } from "../../../model/job/alternatives.ts";
+import { holdsWithout, withHolds, type JobArray } from "../../../model/job/job-array.ts";
+import { isByOperator, REPORT_HOLD, type ChangeJob, type JobHold } from "../../../model/job/job-change.ts";
+import { isLive, type JobRecord } from "../../../model/job/job.ts";
 import { listUnreported, mayLackCheckpoint } from "../artifacts/awaited-reports.ts";
 import { findTarget, hasWaitingTasks, holdBy, isOpen, type Target } from "../change-target.ts";
 import { once } from "../once.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { jobId, type JobId } from "../../model/ids.ts";
-import { SUMS_OF_DAY_MAX } from "../../model/job/day-sums.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { SUMS_OF_DAY_MAX } from "../../../model/job/day-sums.ts";
 import { canonicalState } from "../digest.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";

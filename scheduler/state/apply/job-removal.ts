@@ -1,10 +1,10 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import type { JobId } from "../../model/ids.ts";
-import { dayOf, DAYS_MAX, withJob } from "../../model/job/day-sums.ts";
-import { isTerminal, type JobSummary } from "../../model/job/job.ts";
-import { remainsOf, withoutDetails, type Removal } from "../../model/job/removal.ts";
-import type { RemoveJobs } from "../../model/job/removal-command.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { dayOf, DAYS_MAX, withJob } from "../../../model/job/day-sums.ts";
+import { isTerminal, type JobSummary } from "../../../model/job/job.ts";
+import { remainsOf, withoutDetails, type Removal } from "../../../model/job/removal.ts";
+import type { RemoveJobs } from "../../../model/job/removal-command.ts";
 import { located } from "../artifacts/holders.ts";
 import { retainedUntil } from "../artifacts/retention.ts";
 import { neededInputs } from "../files/results.ts";

@@ -1,16 +1,16 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { specBy } from "../../model/job/alternatives.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { specBy } from "../../../model/job/alternatives.ts";
 import {
   isByOperator,
   REPORT_HOLD,
   withDetails,
   type ChangeJob,
   type Requeue,
-} from "../../model/job/job-change.ts";
-import type { JobRecord } from "../../model/job/job.ts";
-import { startsBefore } from "../../model/job/time-limits.ts";
-import { formatInstant } from "../../model/text/instant.ts";
-import { confineByName } from "../../model/users/legacy-confinement.ts";
+} from "../../../model/job/job-change.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import { startsBefore } from "../../../model/job/time-limits.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { confineByName } from "../../../model/users/legacy-confinement.ts";
 import { awaitsReports } from "../artifacts/awaited-reports.ts";
 import { describeExpiredUpload, retainedUntil } from "../artifacts/retention.ts";
 import { holdBy, type Target } from "../change-target.ts";
@@ -25,7 +25,7 @@ import type { State } from "../state.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 import { reopenJob } from "../transition.ts";
 import { unpinImage } from "./pin-image.ts";
-import { withDiskShortages } from "../../model/job/disk-shortage.ts";
+import { withDiskShortages } from "../../../model/job/disk-shortage.ts";
 
 /** Queues a running or ended job again under its number. Of an array or a sweep, it requeues the jobs that have nodes. */
 export function requeue(

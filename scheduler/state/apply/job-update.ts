@@ -1,9 +1,9 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
-import type { JobId, NodeId } from "../../model/ids.ts";
-import { withoutReservation } from "../../model/job/alternatives.ts";
-import type { JobArray } from "../../model/job/job-array.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import { withoutReservation } from "../../../model/job/alternatives.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
 import {
   forStarted,
   isByOperator,
@@ -11,12 +11,12 @@ import {
   type ChangeJob,
   type JobChange,
   type JobUpdate,
-} from "../../model/job/job-change.ts";
-import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
-import { findReservation } from "../../model/job/job-reservation.ts";
-import { findReturnTime, isReturning } from "../../model/job/short-job.ts";
-import { runsUntil, startsBefore } from "../../model/job/time-limits.ts";
-import { formatInstant } from "../../model/text/instant.ts";
+} from "../../../model/job/job-change.ts";
+import { activeAttempt, type JobRecord } from "../../../model/job/job.ts";
+import { findReservation } from "../../../model/job/job-reservation.ts";
+import { findReturnTime, isReturning } from "../../../model/job/short-job.ts";
+import { runsUntil, startsBefore } from "../../../model/job/time-limits.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { isHeldBack } from "../array-limit.ts";
 import type { Target } from "../change-target.ts";
 import { followTasks } from "../dependencies.ts";

@@ -1,6 +1,6 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { activeAttempt, isLive, type JobSummary } from "../../model/job/job.ts";
-import { withWarning, type JobWarning } from "../../model/job/job-warning.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { activeAttempt, isLive, type JobSummary } from "../../../model/job/job.ts";
+import { withWarning, type JobWarning } from "../../../model/job/job-warning.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { moveJob } from "../transition.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { jobId, type JobId } from "../../model/ids.ts";
-import { memberId } from "../../model/job/job-array.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import { memberId } from "../../../model/job/job-array.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 function clusterOfOne(): TestCluster {

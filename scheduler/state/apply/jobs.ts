@@ -1,11 +1,11 @@
-import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import type { JobId } from "../../model/ids.ts";
-import { countIndexes, indexesOf, indexesOutside } from "../../model/index-set.ts";
-import { formatInstant } from "../../model/text/instant.ts";
-import { specBy, wayFromSpot } from "../../model/job/alternatives.ts";
-import { memberId, type JobArray } from "../../model/job/job-array.ts";
-import { dropReservation } from "../../model/job/job-reservation.ts";
+import type { ApplyResult, CancelJob, CancelLate, LeaveSpot, SubmitJob } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { countIndexes, indexesOf, indexesOutside } from "../../../model/index-set.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { specBy, wayFromSpot } from "../../../model/job/alternatives.ts";
+import { memberId, type JobArray } from "../../../model/job/job-array.ts";
+import { dropReservation } from "../../../model/job/job-reservation.ts";
 import {
   isLive,
   isTerminal,
@@ -15,9 +15,9 @@ import {
   type JobSummary,
   type Outcome,
   type Submission,
-} from "../../model/job/job.ts";
-import { withLinks, type Link } from "../../model/job/link.ts";
-import { startsBefore } from "../../model/job/time-limits.ts";
+} from "../../../model/job/job.ts";
+import { withLinks, type Link } from "../../../model/job/link.ts";
+import { startsBefore } from "../../../model/job/time-limits.ts";
 import { brokenDependency, findWaits, followTasks, letFollow } from "../dependencies.ts";
 import { settle, terminating } from "../finish.ts";
 import { newJob, submissionOf } from "../new-job.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
-import type { Problem } from "../../model/pool/pool-plan.ts";
+import { FORMAT } from "../../../model/format.ts";
+import type { Problem } from "../../../model/pool/pool-plan.ts";
 import { eventsOf } from "../events/events.fixture.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { testPlan } from "../testing/machines.fixture.ts";

@@ -1,5 +1,5 @@
-import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
 import {
   findPlan,
   isReserved,
@@ -8,23 +8,23 @@ import {
   planFor,
   recentTrouble,
   updateChoice,
-} from "../../model/pool/choice.ts";
+} from "../../../model/pool/choice.ts";
 import type {
   AskMachine,
   ForgetMachine,
   GiveUpMachine,
   NoteMachine,
-} from "../../model/pool/cloud-command.ts";
-import { machineName, takesPlace, type Machine } from "../../model/pool/machine.ts";
+} from "../../../model/pool/cloud-command.ts";
+import { machineName, takesPlace, type Machine } from "../../../model/pool/machine.ts";
 import {
   isFirstStrayRefusal,
   JOINS_REMEMBERED_MAX,
   troubleAfter,
   withGangBackOff,
   type PoolPlan,
-} from "../../model/pool/pool-plan.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import { poolId, type NodeId } from "../../model/ids.ts";
+} from "../../../model/pool/pool-plan.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { poolId, type NodeId } from "../../../model/ids.ts";
 import { decideDeletion } from "../artifacts/gate.ts";
 import { CatalogueLookup } from "../artifacts/lookup.ts";
 import { shapeSeen } from "../cloud/expected-node.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { AdmitNode, InitialiseMesh } from "../../model/command.ts";
-import { nodeId } from "../../model/ids.ts";
-import type { JoinTerms } from "../../model/tokens/join-token.ts";
+import type { AdmitNode, InitialiseMesh } from "../../../model/command.ts";
+import { nodeId } from "../../../model/ids.ts";
+import type { JoinTerms } from "../../../model/tokens/join-token.ts";
 import { JOIN_TOKENS_MAX } from "./mesh.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 

@@ -1,6 +1,6 @@
-import type { JobId } from "../../model/ids.ts";
-import type { JobArray } from "../../model/job/job-array.ts";
-import type { Dependency, JobRecord } from "../../model/job/job.ts";
+import type { JobId } from "../../../model/ids.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
+import type { Dependency, JobRecord } from "../../../model/job/job.ts";
 import { findTarget } from "../change-target.ts";
 import { brokenDependency, findWaits } from "../dependencies.ts";
 import type { StateView } from "../state-view.ts";

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from "vitest";
-import type { ApplyResult } from "../../model/command.ts";
-import { FORMAT } from "../../model/format.ts";
-import { nodeId, poolId } from "../../model/ids.ts";
-import { findNodeSettings } from "../../model/pool/node-settings.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId, poolId } from "../../../model/ids.ts";
+import { findNodeSettings } from "../../../model/pool/node-settings.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { testPlan } from "../testing/machines.fixture.ts";
 

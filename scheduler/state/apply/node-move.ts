@@ -1,6 +1,6 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { MoveNode } from "../../model/node/drain-command.ts";
-import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { MoveNode } from "../../../model/node/drain-command.ts";
+import type { NodeFacts, NodeRecord } from "../../../model/node/node.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

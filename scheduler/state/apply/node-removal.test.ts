@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ApplyResult } from "../../model/command.ts";
-import { nodeId } from "../../model/ids.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { canonicalState } from "../digest.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";

@@ -1,10 +1,10 @@
 import { releaseIfReported } from "../artifacts/awaited-reports.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import { indexesOf, indexSet } from "../../model/index-set.ts";
-import type { ForgetNode, RemoveNode } from "../../model/node/membership-command.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
-import { standing } from "../../model/node/witnesses.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import { indexesOf, indexSet } from "../../../model/index-set.ts";
+import type { ForgetNode, RemoveNode } from "../../../model/node/membership-command.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { standing } from "../../../model/node/witnesses.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeId, session } from "../../model/ids.ts";
-import type { JobSpec } from "../../model/job/job.ts";
+import { nodeId, session } from "../../../model/ids.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { testFacts, TestCluster } from "../testing/cluster.fixture.ts";
 
 const twoNodes = {

@@ -5,12 +5,12 @@ import type {
   NoteSilence,
   NoteWait,
   RegisterNode,
-} from "../../model/command.ts";
-import { supports, WHY_OUTDATED } from "../../model/format.ts";
-import { session, type NodeId, type Session } from "../../model/ids.ts";
-import { whyLeftBehind } from "../../model/node/left-behind.ts";
-import { isOffered } from "../../model/node/inventory.ts";
-import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../../model/node/node.ts";
+} from "../../../model/command.ts";
+import { supports, WHY_OUTDATED } from "../../../model/format.ts";
+import { session, type NodeId, type Session } from "../../../model/ids.ts";
+import { whyLeftBehind } from "../../../model/node/left-behind.ts";
+import { isOffered } from "../../../model/node/inventory.ts";
+import { illnessOf, type NodeFacts, type NodeRecord, type NodeState } from "../../../model/node/node.ts";
 import { withChoice } from "../cloud/expected-node.ts";
 import { applyMove } from "./node-move.ts";
 import { withPoolReadiness } from "./pool.ts";

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
-import { jobId, type JobId } from "../../model/ids.ts";
-import type { ResolvedImage } from "../../model/job/resolved-image.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
+import type { ResolvedImage } from "../../../model/job/resolved-image.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
 
 const container = { image: "train" };

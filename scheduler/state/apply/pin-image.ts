@@ -2,10 +2,10 @@
  * Only nodes can resolve a tag: they have the images, the credentials and the route to the registry. So each reports
  * its image when it is prepared, and the first prepared gang pins one for its job, and for its array or sweep.
  */
-import { supports } from "../../model/format.ts";
-import type { JobArray } from "../../model/job/job-array.ts";
-import type { JobRecord, Part } from "../../model/job/job.ts";
-import { isSameImage, type ResolvedImage } from "../../model/job/resolved-image.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
+import type { JobRecord, Part } from "../../../model/job/job.ts";
+import { isSameImage, type ResolvedImage } from "../../../model/job/resolved-image.ts";
 import { terminating, type ActiveState } from "../finish.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";

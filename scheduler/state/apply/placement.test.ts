@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { PlaceGang, PlannedPart } from "../../model/command.ts";
-import { nodeId, session, type JobId } from "../../model/ids.ts";
+import type { PlaceGang, PlannedPart } from "../../../model/command.ts";
+import { nodeId, session, type JobId } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const onTwo = { nodeCount: 2, shape: { kind: "share", gpus: 8, slots: 2 } } as const;

@@ -1,6 +1,6 @@
-import { given } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
-import { updateChoice, withFaults } from "../../model/pool/choice.ts";
+import { given } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
+import { updateChoice, withFaults } from "../../../model/pool/choice.ts";
 import type {
   ChangePool,
   CreatePool,
@@ -8,11 +8,11 @@ import type {
   NoteStrays,
   NoteTrouble,
   SetProvider,
-} from "../../model/pool/cloud-command.ts";
-import { machineNumber, type Machine } from "../../model/pool/machine.ts";
-import { troubleAfter, type PoolPlan, type Problem } from "../../model/pool/pool-plan.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import type { PoolId } from "../../model/ids.ts";
+} from "../../../model/pool/cloud-command.ts";
+import { machineNumber, type Machine } from "../../../model/pool/machine.ts";
+import { troubleAfter, type PoolPlan, type Problem } from "../../../model/pool/pool-plan.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { PoolId } from "../../../model/ids.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";

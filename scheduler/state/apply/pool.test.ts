@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { DEFAULT_POOL } from "../../model/ids.ts";
-import type { HealthCheck } from "../../model/pool/pool.ts";
-import { withPoolVolumes, type Volume } from "../../model/job/volume.ts";
-import { isReady } from "../../model/node/node.ts";
+import { DEFAULT_POOL } from "../../../model/ids.ts";
+import type { HealthCheck } from "../../../model/pool/pool.ts";
+import { withPoolVolumes, type Volume } from "../../../model/job/volume.ts";
+import { isReady } from "../../../model/node/node.ts";
 import { TestCluster, testFacts } from "../testing/cluster.fixture.ts";
 
 const disk: HealthCheck = {

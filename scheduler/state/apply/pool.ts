@@ -1,9 +1,9 @@
-import type { ApplyResult, SetPool } from "../../model/command.ts";
-import { onFileServers } from "../../model/data/file-server.ts";
-import { supports } from "../../model/format.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
-import { findNodeSettings } from "../../model/pool/node-settings.ts";
-import type { PoolsSettings, SetupTask } from "../../model/pool/pool.ts";
+import type { ApplyResult, SetPool } from "../../../model/command.ts";
+import { onFileServers } from "../../../model/data/file-server.ts";
+import { supports } from "../../../model/format.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { findNodeSettings } from "../../../model/pool/node-settings.ts";
+import type { PoolsSettings, SetupTask } from "../../../model/pool/pool.ts";
 import { kindOf, whyNotMounted } from "../nodes/node-kind.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";

@@ -1,8 +1,8 @@
-import { instantAfter } from "../../model/clock-jump.ts";
-import type { ApplyResult } from "../../model/command.ts";
-import type { JobId } from "../../model/ids.ts";
-import { lastMemberId } from "../../model/job/job-array.ts";
-import { REMOVED_AT_ONCE_MAX, type PurgeJobs } from "../../model/job/removal-command.ts";
+import { instantAfter } from "../../../model/clock-jump.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { lastMemberId } from "../../../model/job/job-array.ts";
+import { REMOVED_AT_ONCE_MAX, type PurgeJobs } from "../../../model/job/removal-command.ts";
 import { APPLIED } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";

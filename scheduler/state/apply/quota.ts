@@ -1,6 +1,6 @@
-import type { ApplyResult, SetQuota } from "../../model/command.ts";
-import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { describeHolder, quotaKey } from "../../model/queueing/quota.ts";
+import type { ApplyResult, SetQuota } from "../../../model/command.ts";
+import { WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import { describeHolder, quotaKey } from "../../../model/queueing/quota.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Command, ReportPart } from "../../model/command.ts";
-import { nodeId, type JobId } from "../../model/ids.ts";
-import type { JobSpec } from "../../model/job/job.ts";
+import type { Command, ReportPart } from "../../../model/command.ts";
+import { nodeId, type JobId } from "../../../model/ids.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { HISTORY_LENGTH_MAX } from "../finish.ts";
 import { STEADY_RUN_MS } from "../interruption.ts";
 import { testExit, TestCluster } from "../testing/cluster.fixture.ts";

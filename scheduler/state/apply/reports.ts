@@ -2,13 +2,13 @@ import { isAboutToGo } from "../early-release.ts";
 import { withLastSaveBefore8 } from "../legacy/preemption-loss.ts";
 import { withReadEvidence } from "../resume-test.ts";
 import { withEarlierWorkLost } from "../unread-checkpoint.ts";
-import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.ts";
-import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../model/job/part-report.ts";
-import { cutOffPart } from "../../model/node/network-survey.ts";
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import { partHasTasks } from "../../model/job/ranks.ts";
+import { lastDeclaredAt, takesSnapshots } from "../../../model/job/declared-saves.ts";
+import type { ApplyResult, NoteCheckpoint, ReportPart } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import { DISK_FILLED_BY, hasFailedSince, type PartReport } from "../../../model/job/part-report.ts";
+import { cutOffPart } from "../../../model/node/network-survey.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { partHasTasks } from "../../../model/job/ranks.ts";
 import {
   isLive,
   type Attempt,
@@ -18,7 +18,7 @@ import {
   type Outcome,
   type Part,
   type ReportedExit,
-} from "../../model/job/job.ts";
+} from "../../../model/job/job.ts";
 import { located } from "../artifacts/holders.ts";
 import { endEngineOutage, noteEngineOutage } from "../cloud/engine-outage.ts";
 import {
@@ -41,10 +41,10 @@ import { takeFolderWarning } from "./folder-warning.ts";
 import { takeWarning } from "./job-warning.ts";
 import { startGang } from "./placement.ts";
 import { withFinalReading } from "./early-stopping.ts";
-import { sumGpuTimes } from "../../model/job/gpu-time.ts";
+import { sumGpuTimes } from "../../../model/job/gpu-time.ts";
 import { afterLostUpload } from "../artifacts/lost.ts";
 import { pinImage } from "./pin-image.ts";
-import { withDetails, type EndedDetails } from "../../model/job/job-change.ts";
+import { withDetails, type EndedDetails } from "../../../model/job/job-change.ts";
 import { afterRefusalForSpace, withRefusalForSpace } from "./disk-shortages.ts";
 
 type Running = Extract<JobState, { readonly kind: "running" }>;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ReserveNodes } from "../../model/node/drain-command.ts";
-import { nodeId } from "../../model/ids.ts";
+import type { ReserveNodes } from "../../../model/node/drain-command.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const NOON = 1_777_636_800_000;

@@ -1,7 +1,7 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { ReleaseNodes, ReserveNodes, TurnReservation } from "../../model/node/drain-command.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
-import { describeReservation } from "../../model/node/reservation.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { ReleaseNodes, ReserveNodes, TurnReservation } from "../../../model/node/drain-command.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { describeReservation } from "../../../model/node/reservation.ts";
 import { changeAll } from "./drain.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Command } from "../../model/command.ts";
+import type { Command } from "../../../model/command.ts";
 import { apply } from "../apply.ts";
 import { createState } from "../state.ts";
 

@@ -1,11 +1,11 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { JobId } from "../../model/ids.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { JobId } from "../../../model/ids.ts";
 import {
   holderOfResource,
   type DeleteResource,
   type PutOfResource,
   type PutResource,
-} from "../../model/resource.ts";
+} from "../../../model/resource.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

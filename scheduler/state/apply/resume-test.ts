@@ -1,5 +1,5 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { TestResume } from "../../model/job/resume-test.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { TestResume } from "../../../model/job/resume-test.ts";
 import { demandOn } from "../capacity.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";

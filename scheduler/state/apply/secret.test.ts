@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { DEFAULT_POOL } from "../../model/ids.ts";
+import { DEFAULT_POOL } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 function set(cluster: TestCluster, name: string, sealed: string | null) {

@@ -1,5 +1,5 @@
-import type { ApplyResult, SetSecret } from "../../model/command.ts";
-import type { PoolSettings, PoolsSettings } from "../../model/pool/pool.ts";
+import type { ApplyResult, SetSecret } from "../../../model/command.ts";
+import type { PoolSettings, PoolsSettings } from "../../../model/pool/pool.ts";
 import { putPools, secretsOfPool } from "./pool.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";

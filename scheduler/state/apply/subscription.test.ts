@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Subscription } from "../../model/events/subscription.ts";
+import type { Subscription } from "../../../model/events/subscription.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const wish = { on: ["job"], way: "webhook", sealed: "sealed", shown: "host" } as const;

@@ -1,5 +1,5 @@
-import type { ApplyResult } from "../../model/command.ts";
-import type { NoteTold, SetSubscription, Subscription } from "../../model/events/subscription.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { NoteTold, SetSubscription, Subscription } from "../../../model/events/subscription.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

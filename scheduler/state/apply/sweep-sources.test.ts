@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
-import { jobId } from "../../model/ids.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { jobId } from "../../../model/ids.ts";
 import { neededInputs } from "../files/results.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
 

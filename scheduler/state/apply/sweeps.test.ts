@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { ApplyResult } from "../../model/command.ts";
-import type { JobId } from "../../model/ids.ts";
-import { isTerminal } from "../../model/job/job.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { isTerminal } from "../../../model/job/job.ts";
 import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
 import { recordsOf, restoreState } from "../records.ts";
 

@@ -1,12 +1,12 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import { withSealed } from "../../model/secrets/secret.ts";
-import { confine } from "../../model/users/confinement.ts";
-import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../model/job/sweep-command.ts";
-import { indexesOf, indexSet, without } from "../../model/index-set.ts";
-import { defined } from "../../model/defined.ts";
-import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
-import type { Sweep } from "../../model/job/sweep.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import { withSealed } from "../../../model/secrets/secret.ts";
+import { confine } from "../../../model/users/confinement.ts";
+import type { ResubmitSweep, StopSweep, SubmitSweep, SubmitTrial } from "../../../model/job/sweep-command.ts";
+import { indexesOf, indexSet, without } from "../../../model/index-set.ts";
+import { defined } from "../../../model/defined.ts";
+import { isTerminal, type JobSpec, type JobSummary } from "../../../model/job/job.ts";
+import type { Sweep } from "../../../model/job/sweep.ts";
 import { cancel } from "./jobs.ts";
 import { findWaits, letFollow } from "../dependencies.ts";
 import { newJob, withVersions } from "../new-job.ts";
@@ -16,8 +16,8 @@ import { APPLIED, refused, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import { enterJob } from "../transition.ts";
 import { whySourceIsBroken } from "./jobs.ts";
-import { updatedSpec } from "../../model/job/job-change.ts";
-import { confinementByName } from "../../model/users/legacy-confinement.ts";
+import { updatedSpec } from "../../../model/job/job-change.ts";
+import { confinementByName } from "../../../model/users/legacy-confinement.ts";
 import { pinBestTrials } from "../sweep-outcome.ts";
 
 /** The same request id always names the same sweep. */

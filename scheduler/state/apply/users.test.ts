@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ApplyResult } from "../../model/command.ts";
-import type { SetPerson } from "../../model/users/user-command.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import type { SetPerson } from "../../../model/users/user-command.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const cluster = new TestCluster();

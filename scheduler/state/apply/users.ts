@@ -1,9 +1,9 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
-import { whyNotForLogin, whyUsedUp } from "../../model/tokens/join-token.ts";
-import type { LogIn, RemovePerson, SetPerson } from "../../model/users/user-command.ts";
-import { personalName, USERS_MAX, type UserRecord } from "../../model/users/user.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
+import { whyNotForLogin, whyUsedUp } from "../../../model/tokens/join-token.ts";
+import type { LogIn, RemovePerson, SetPerson } from "../../../model/users/user-command.ts";
+import { personalName, USERS_MAX, type UserRecord } from "../../../model/users/user.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";
 import type { State } from "../state.ts";

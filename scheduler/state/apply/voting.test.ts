@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../../model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { canonicalState } from "../digest.ts";

@@ -1,6 +1,6 @@
-import type { ApplyResult, ConfigureMesh, RecoverMesh, SetVote } from "../../model/command.ts";
-import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
+import type { ApplyResult, ConfigureMesh, RecoverMesh, SetVote } from "../../../model/command.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
 import { jobFloorOfRecovery, machineFloorOfRecovery } from "../numbering.ts";
 import { once } from "../once.ts";
 import { APPLIED, refused } from "../refusal.ts";

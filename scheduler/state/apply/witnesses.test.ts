@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../../model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const names = ["dev1", "dev2", "dev3"];

@@ -1,6 +1,6 @@
-import type { ApplyResult, ChangeWitnesses, RetireWitnesses } from "../../model/command.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
-import { WITNESSES_MAX } from "../../model/node/witnesses.ts";
+import type { ApplyResult, ChangeWitnesses, RetireWitnesses } from "../../../model/command.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { WITNESSES_MAX } from "../../../model/node/witnesses.ts";
 import { APPLIED, refused, stale } from "../refusal.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";

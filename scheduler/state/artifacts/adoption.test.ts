@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../../model/ids.ts";
-import { endedDetails, REPORT_HOLD, requeueOf } from "../../model/job/job-change.ts";
-import { RETENTION_MS } from "../../model/job/retention.ts";
+import { nodeId } from "../../../model/ids.ts";
+import { endedDetails, REPORT_HOLD, requeueOf } from "../../../model/job/job-change.ts";
+import { RETENTION_MS } from "../../../model/job/retention.ts";
 import { eventsOf } from "../events/events.fixture.ts";
 import { missingSource } from "../source-jobs.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";

@@ -1,10 +1,10 @@
-import { parseLogsKey, type NoteCopies } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
-import { jobId, type NodeId } from "../../model/ids.ts";
-import type { CheckpointLabel } from "../../model/job/checkpoint.ts";
-import { activeAttempt, endedAttempts, isTerminal } from "../../model/job/job.ts";
-import { parseResultsKey } from "../../model/job/results.ts";
-import type { NoteMachine } from "../../model/pool/cloud-command.ts";
+import { parseLogsKey, type NoteCopies } from "../../../model/copies.ts";
+import { supports } from "../../../model/format.ts";
+import { jobId, type NodeId } from "../../../model/ids.ts";
+import type { CheckpointLabel } from "../../../model/job/checkpoint.ts";
+import { activeAttempt, endedAttempts, isTerminal } from "../../../model/job/job.ts";
+import { parseResultsKey } from "../../../model/job/results.ts";
+import type { NoteMachine } from "../../../model/pool/cloud-command.ts";
 import { isPurged } from "../apply/purge.ts";
 import { isNewest } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";

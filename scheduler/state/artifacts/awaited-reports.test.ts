@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
-import { nodeId, type JobId } from "../../model/ids.ts";
-import { REPORT_HOLD } from "../../model/job/job-change.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId, type JobId } from "../../../model/ids.ts";
+import { REPORT_HOLD } from "../../../model/job/job-change.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { listUnreported } from "./awaited-reports.ts";
 

@@ -2,11 +2,11 @@
  * A backup lacks the checkpoints that were saved after it. The nodes have them, so a job that is released after a restore stays
  * held until each node has reported its checkpoints or is lost. From format 7 on.
  */
-import { supports } from "../../model/format.ts";
-import type { NodeId } from "../../model/ids.ts";
-import { REPORT_HOLD } from "../../model/job/job-change.ts";
-import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import { supports } from "../../../model/format.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { REPORT_HOLD } from "../../../model/job/job-change.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import { attemptFloor } from "../numbering.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";

@@ -1,6 +1,6 @@
-import { isDigest, logsKey } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
-import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
+import { isDigest, logsKey } from "../../../model/copies.ts";
+import { supports } from "../../../model/format.ts";
+import { nodeId, type JobId, type NodeId } from "../../../model/ids.ts";
 import {
   activeAttempt,
   endedAttempts,
@@ -9,16 +9,16 @@ import {
   type Code,
   type JobSpec,
   type JobSummary,
-} from "../../model/job/job.ts";
-import { resultsKey, type ResultPart } from "../../model/job/results.ts";
-import { hasTrialsLeft, sweepUploads, type Sweep } from "../../model/job/sweep.ts";
-import type { JobArray } from "../../model/job/job-array.ts";
+} from "../../../model/job/job.ts";
+import { resultsKey, type ResultPart } from "../../../model/job/results.ts";
+import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../model/job/sweep.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
 import { neededInputs, resultParts } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
 import { namedNodes } from "./holders.ts";
 import { canHold } from "./placement.ts";
 import { allRetainedUntil, isFinished, lastCheckpoints, retainedUntil } from "./retention.ts";
-import { withoutNamedData } from "../../model/data/project-data.ts";
+import { withoutNamedData } from "../../../model/data/project-data.ts";
 
 export type ArtifactKind = "code" | "environment" | "data set" | "items" | "checkpoint" | "results" | "logs";
 

@@ -1,12 +1,12 @@
-import { instantAfter } from "../../model/clock-jump.ts";
-import type { Command } from "../../model/command.ts";
-import { isDigest, parseLogsKey, type NoteCopies } from "../../model/copies.ts";
-import { hasNotice, type NodeRecord } from "../../model/node/node.ts";
+import { instantAfter } from "../../../model/clock-jump.ts";
+import type { Command } from "../../../model/command.ts";
+import { isDigest, parseLogsKey, type NoteCopies } from "../../../model/copies.ts";
+import { hasNotice, type NodeRecord } from "../../../model/node/node.ts";
 import { nextPurge } from "../apply/purge.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, type Artifact } from "./catalogue.ts";
-import { supports } from "../../model/format.ts";
-import { jobId } from "../../model/ids.ts";
+import { supports } from "../../../model/format.ts";
+import { jobId } from "../../../model/ids.ts";
 import { decideDeletion } from "./gate.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold, durability } from "./placement.ts";

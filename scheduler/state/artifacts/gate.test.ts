@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { nodeId, type JobId } from "../../model/ids.ts";
-import { memberId } from "../../model/job/job-array.ts";
-import { DISK_FILLED_BY } from "../../model/job/part-report.ts";
+import { nodeId, type JobId } from "../../../model/ids.ts";
+import { memberId } from "../../../model/job/job-array.ts";
+import { DISK_FILLED_BY } from "../../../model/job/part-report.ts";
 import { isPurged, nextPurge } from "../apply/purge.ts";
 import { missingSource } from "../source-jobs.ts";
 import { TestCluster, testExit, testSpec } from "../testing/cluster.fixture.ts";

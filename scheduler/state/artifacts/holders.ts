@@ -1,7 +1,7 @@
-import { supports } from "../../model/format.ts";
-import { nodeId, type NodeId } from "../../model/ids.ts";
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import type { Code, JobSpec } from "../../model/job/job.ts";
+import { supports } from "../../../model/format.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import type { Code, JobSpec } from "../../../model/job/job.ts";
 import type { StateView } from "../state-view.ts";
 
 type View = Pick<StateView, "files" | "nodes" | "mesh">;

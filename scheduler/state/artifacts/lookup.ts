@@ -1,8 +1,8 @@
-import { isDigest, parseLogsKey } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
-import { jobId, nodeId, type JobId, type NodeId } from "../../model/ids.ts";
-import { endedAttempts } from "../../model/job/job.ts";
-import { parseResultsKey } from "../../model/job/results.ts";
+import { isDigest, parseLogsKey } from "../../../model/copies.ts";
+import { supports } from "../../../model/format.ts";
+import { jobId, nodeId, type JobId, type NodeId } from "../../../model/ids.ts";
+import { endedAttempts } from "../../../model/job/job.ts";
+import { parseResultsKey } from "../../../model/job/results.ts";
 import { neededInputs } from "../files/results.ts";
 import type { StateView } from "../state-view.ts";
 import {

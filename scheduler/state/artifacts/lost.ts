@@ -1,5 +1,5 @@
-import { supports } from "../../model/format.ts";
-import type { JobRecord, Outcome } from "../../model/job/job.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobRecord, Outcome } from "../../../model/job/job.ts";
 import { INFRASTRUCTURE_EXIT_CODE } from "../interruption.ts";
 import type { StateView } from "../state-view.ts";
 import { holdersOf, ofSpec } from "./catalogue.ts";

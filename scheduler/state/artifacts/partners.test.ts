@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nodeId } from "../../model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import { TestCluster, testFacts } from "../testing/cluster.fixture.ts";
 import { choosePartners } from "./partners.ts";
 

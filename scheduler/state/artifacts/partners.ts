@@ -1,7 +1,7 @@
-import type { NodeId } from "../../model/ids.ts";
-import { LARGE_SAVE_BYTES } from "../../model/job/checkpoint.ts";
-import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
-import { hasNotice, isReady } from "../../model/node/node.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { LARGE_SAVE_BYTES } from "../../../model/job/checkpoint.ts";
+import { activeAttempt, type JobRecord } from "../../../model/job/job.ts";
+import { hasNotice, isReady } from "../../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 import { CANDIDATES_MAX, canHold, replicaCandidates } from "./placement.ts";
 

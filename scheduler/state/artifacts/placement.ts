@@ -1,12 +1,12 @@
-import { nodeId, type NodeId } from "../../model/ids.ts";
-import { activeAttempt, type JobSummary } from "../../model/job/job.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
+import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
 import {
   hasNotice,
   isReady,
   SCRATCH_FAULT,
   UNREACHABLE_FAULT,
   type NodeRecord,
-} from "../../model/node/node.ts";
+} from "../../../model/node/node.ts";
 import type { StateView } from "../state-view.ts";
 
 type View = Pick<StateView, "nodes" | "cloud">;

@@ -1,4 +1,4 @@
-import { nodeId } from "../../model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { StateView } from "../state-view.ts";
 import type { TestCluster } from "../testing/cluster.fixture.ts";
 import { catalogue } from "./catalogue.ts";

@@ -1,8 +1,8 @@
-import { hasNotice } from "../../model/node/node.ts";
-import { supports } from "../../model/format.ts";
-import type { NodeId } from "../../model/ids.ts";
-import { activeAttempt, isTerminal, type Attempt, type JobSummary } from "../../model/job/job.ts";
-import { nodeTimeoutMs } from "../../model/job/pause.ts";
+import { hasNotice } from "../../../model/node/node.ts";
+import { supports } from "../../../model/format.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { activeAttempt, isTerminal, type Attempt, type JobSummary } from "../../../model/job/job.ts";
+import { nodeTimeoutMs } from "../../../model/job/pause.ts";
 import type { StateView } from "../state-view.ts";
 import { COPIES, holdersOf, namedMembers, type Artifact } from "./catalogue.ts";
 import {
@@ -15,7 +15,7 @@ import {
   stays,
   unreadableSince,
 } from "./placement.ts";
-import { resultsKey, type ResultPart } from "../../model/job/results.ts";
+import { resultsKey, type ResultPart } from "../../../model/job/results.ts";
 
 /** A reboot should move no terabytes. So repair waits for a lost holder as long as the copy would take at this rate. */
 export const WAIT_BYTES_PER_MS = 10_000;

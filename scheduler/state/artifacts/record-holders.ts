@@ -1,9 +1,9 @@
-import type { ApplyResult, Command } from "../../model/command.ts";
-import { isDigest, parseLogsKey, type NoteCopies } from "../../model/copies.ts";
-import { supports } from "../../model/format.ts";
-import { nodeId, type NodeId } from "../../model/ids.ts";
-import type { Code } from "../../model/job/job.ts";
-import { storedContents } from "../../model/job/retention.ts";
+import type { ApplyResult, Command } from "../../../model/command.ts";
+import { isDigest, parseLogsKey, type NoteCopies } from "../../../model/copies.ts";
+import { supports } from "../../../model/format.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
+import type { Code } from "../../../model/job/job.ts";
+import { storedContents } from "../../../model/job/retention.ts";
 import { namedDigests } from "../files/file-records.ts";
 import { APPLIED } from "../refusal.ts";
 import type { State } from "../state.ts";
@@ -11,8 +11,8 @@ import { releaseIfReported } from "./awaited-reports.ts";
 import { catalogue, COPIES, holdersOf } from "./catalogue.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold } from "./placement.ts";
-import { withoutNamedData } from "../../model/data/project-data.ts";
-import { sweepUploads } from "../../model/job/sweep.ts";
+import { withoutNamedData } from "../../../model/data/project-data.ts";
+import { sweepUploads } from "../../../model/job/sweep.ts";
 
 export function noteCopies(state: State, command: NoteCopies): ApplyResult {
   const { at, changes, forget = [], surplus = [], emptied, reported, isAudit, isExpiry } = command;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import { TestCluster, testFacts } from "../testing/cluster.fixture.ts";
 import { RepairQueue } from "./repair-queue.ts";
 

@@ -1,5 +1,5 @@
 import { backoffMs } from "../../../runtime/backoff.ts";
-import type { JobId, NodeId } from "../../model/ids.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
 import { formatOf } from "../format.ts";
 import type { StateView } from "../state-view.ts";
 import { catalogue, recentArtifacts, type Artifact } from "./catalogue.ts";
@@ -7,7 +7,7 @@ import { isToBeEmptied } from "./clean-up.ts";
 import { CatalogueLookup } from "./lookup.ts";
 import { canHold, durability, isPermanent } from "./placement.ts";
 import { dueCopies, restoredBy, targetsOf, type DueCopy } from "./plan.ts";
-import { supports } from "../../model/format.ts";
+import { supports } from "../../../model/format.ts";
 
 const BACKOFF = { firstMs: 1_000, maxMs: 120_000 };
 const SCAN_EVERY_MS = 24 * 3_600_000;

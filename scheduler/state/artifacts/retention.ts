@@ -1,14 +1,14 @@
-import { instantAfter } from "../../model/clock-jump.ts";
-import { supports } from "../../model/format.ts";
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import type { JobSummary } from "../../model/job/job.ts";
-import { resultsKey } from "../../model/job/results.ts";
-import { RETENTION_MS, storedContents } from "../../model/job/retention.ts";
-import { formatInstant } from "../../model/text/instant.ts";
+import { instantAfter } from "../../../model/clock-jump.ts";
+import { supports } from "../../../model/format.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import type { JobSummary } from "../../../model/job/job.ts";
+import { resultsKey } from "../../../model/job/results.ts";
+import { RETENTION_MS, storedContents } from "../../../model/job/retention.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { holdsPassedWeights, isWhole } from "../checkpoints.ts";
 import type { StateView } from "../state-view.ts";
 import { canHold, isPermanent } from "./placement.ts";
-import { withoutNamedData } from "../../model/data/project-data.ts";
+import { withoutNamedData } from "../../../model/data/project-data.ts";
 
 type View = Pick<StateView, "mesh" | "files" | "nodes" | "cloud">;
 

@@ -1,7 +1,7 @@
-import type { Machine } from "../../model/pool/machine.ts";
-import type { PoolPlan } from "../../model/pool/pool-plan.ts";
-import type { ProviderRecord } from "../../model/pool/provider.ts";
-import type { NodeId, PoolId } from "../../model/ids.ts";
+import type { Machine } from "../../../model/pool/machine.ts";
+import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
+import type { ProviderRecord } from "../../../model/pool/provider.ts";
+import type { NodeId, PoolId } from "../../../model/ids.ts";
 
 /** What the mesh knows of machines that it makes itself. */
 export interface CloudView {

@@ -1,7 +1,7 @@
 /** A machine's container engine is known only by the jobs that it refuses or prepares. Other nodes have no record. */
-import { supports } from "../../model/format.ts";
-import type { NodeId } from "../../model/ids.ts";
-import type { Machine } from "../../model/pool/machine.ts";
+import { supports } from "../../../model/format.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import type { Machine } from "../../../model/pool/machine.ts";
 import type { State } from "../state.ts";
 
 /** An engine has this long to start or restart. */

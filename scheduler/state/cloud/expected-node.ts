@@ -1,11 +1,11 @@
-import { defined } from "../../model/defined.ts";
-import { supports } from "../../model/format.ts";
-import { findPlan, listChoices, type ChosenPlan } from "../../model/pool/choice.ts";
-import { takesPlace, type Machine } from "../../model/pool/machine.ts";
-import type { MachineShape, PoolPlan } from "../../model/pool/pool-plan.ts";
-import { nodeId, session, type NodeId } from "../../model/ids.ts";
-import type { Gpu } from "../../model/node/inventory.ts";
-import { isReady, type NodeFacts, type NodeRecord } from "../../model/node/node.ts";
+import { defined } from "../../../model/defined.ts";
+import { supports } from "../../../model/format.ts";
+import { findPlan, listChoices, type ChosenPlan } from "../../../model/pool/choice.ts";
+import { takesPlace, type Machine } from "../../../model/pool/machine.ts";
+import type { MachineShape, PoolPlan } from "../../../model/pool/pool-plan.ts";
+import { nodeId, session, type NodeId } from "../../../model/ids.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
+import { isReady, type NodeFacts, type NodeRecord } from "../../../model/node/node.ts";
 import type { PlanView } from "../planning/what-if.ts";
 import { expectedGpus, workingGpus } from "./probation.ts";
 

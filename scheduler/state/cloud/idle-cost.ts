@@ -1,8 +1,8 @@
-import { supports } from "../../model/format.ts";
-import type { NodeId } from "../../model/ids.ts";
-import { dayOf, DAYS_MAX, withIdleSum, type IdleSum } from "../../model/job/day-sums.ts";
-import { machinePrice } from "../../model/pool/choice.ts";
-import type { Machine } from "../../model/pool/machine.ts";
+import { supports } from "../../../model/format.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { dayOf, DAYS_MAX, withIdleSum, type IdleSum } from "../../../model/job/day-sums.ts";
+import { machinePrice } from "../../../model/pool/choice.ts";
+import type { Machine } from "../../../model/pool/machine.ts";
 import type { StateView } from "../state-view.ts";
 import type { State } from "../state.ts";
 

@@ -1,11 +1,11 @@
-import { supports } from "../../model/format.ts";
-import { planFor, withFaults } from "../../model/pool/choice.ts";
-import type { Machine } from "../../model/pool/machine.ts";
-import type { PoolPlan } from "../../model/pool/pool-plan.ts";
-import type { NodeId, PoolId } from "../../model/ids.ts";
+import { supports } from "../../../model/format.ts";
+import { planFor, withFaults } from "../../../model/pool/choice.ts";
+import type { Machine } from "../../../model/pool/machine.ts";
+import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
+import type { NodeId, PoolId } from "../../../model/ids.ts";
 import type { State } from "../state.ts";
-import type { NodeFacts } from "../../model/node/node.ts";
-import type { MissingTool } from "../../model/job/needed-tools.ts";
+import type { NodeFacts } from "../../../model/node/node.ts";
+import type { MissingTool } from "../../../model/job/needed-tools.ts";
 import { kindOf } from "../nodes/node-kind.ts";
 
 /** A machine with fewer has a fault, such as a missing driver, and says nothing about the pool's shape. */

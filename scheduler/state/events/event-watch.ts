@@ -1,17 +1,17 @@
-import { defined } from "../../model/defined.ts";
-import { planFor } from "../../model/pool/choice.ts";
-import type { Machine } from "../../model/pool/machine.ts";
+import { defined } from "../../../model/defined.ts";
+import { planFor } from "../../../model/pool/choice.ts";
+import type { Machine } from "../../../model/pool/machine.ts";
 import {
   describeFailures,
   describeLack,
   describeListFailure,
   type PoolPlan,
-} from "../../model/pool/pool-plan.ts";
-import type { JobArray } from "../../model/job/job-array.ts";
-import { activeAttempt, isTerminal, type JobSummary } from "../../model/job/job.ts";
-import type { MeshEvent } from "../../model/events/mesh-event.ts";
-import { conditionOf } from "../../model/node/node-condition.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+} from "../../../model/pool/pool-plan.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
+import { activeAttempt, isTerminal, type JobSummary } from "../../../model/job/job.ts";
+import type { MeshEvent } from "../../../model/events/mesh-event.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import { recordAt, type StateRecord } from "../records.ts";
 import type { RecordKey, StateView } from "../state-view.ts";
 import {
@@ -21,8 +21,8 @@ import {
   eventsOfWarnings,
   type Happening,
 } from "./job-events.ts";
-import { NOTICE_FAULTS } from "../../model/node/notice.ts";
-import type { JobExport } from "../../model/job/export.ts";
+import { NOTICE_FAULTS } from "../../../model/node/notice.ts";
+import type { JobExport } from "../../../model/job/export.ts";
 
 type Watched = JobSummary | JobArray | NodeRecord | Machine | PoolPlan | JobExport;
 

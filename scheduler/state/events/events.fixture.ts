@@ -1,5 +1,5 @@
-import type { Command } from "../../model/command.ts";
-import type { MeshEvent } from "../../model/events/mesh-event.ts";
+import type { Command } from "../../../model/command.ts";
+import type { MeshEvent } from "../../../model/events/mesh-event.ts";
 import { apply } from "../apply.ts";
 import { recordKey, recordsOf } from "../records.ts";
 import type { RecordKey } from "../state-view.ts";

@@ -1,5 +1,5 @@
-import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
-import type { JobArray } from "../../model/job/job-array.ts";
+import { describeIdleWarning, findIdleWarning } from "../../../model/job/idle-limit.ts";
+import type { JobArray } from "../../../model/job/job-array.ts";
 import {
   activeAttempt,
   isLive,
@@ -7,18 +7,18 @@ import {
   type Attempt,
   type JobSummary,
   type JobState,
-} from "../../model/job/job.ts";
-import { findDisplacement, findRequeuingPreemption } from "../../model/job/preemption.ts";
-import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
-import { formatIndexes } from "../../model/index-set.ts";
-import { formatInstant } from "../../model/text/instant.ts";
-import { supports } from "../../model/format.ts";
+} from "../../../model/job/job.ts";
+import { findDisplacement, findRequeuingPreemption } from "../../../model/job/preemption.ts";
+import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../../model/events/mesh-event.ts";
+import { formatIndexes } from "../../../model/index-set.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
+import { supports } from "../../../model/format.ts";
 import { listCheckpointWarnings } from "../checkpoint-warnings.ts";
 import { listWarnings } from "../job-warnings.ts";
 import { gpuIndexesOn } from "../nodes/held-gpus.ts";
 import type { StateView } from "../state-view.ts";
 import { pauseStatus } from "../pause-status.ts";
-import { describeExportFailure, type JobExport } from "../../model/job/export.ts";
+import { describeExportFailure, type JobExport } from "../../../model/job/export.ts";
 
 /** An event without what its command gives it. */
 export type Happening = Omit<MeshEvent, "id" | "at">;

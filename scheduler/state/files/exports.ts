@@ -1,8 +1,8 @@
-import { defined } from "../../model/defined.ts";
-import type { Fault } from "../../model/fault.ts";
-import { supports } from "../../model/format.ts";
-import { nodeId, type NodeId, type PoolId } from "../../model/ids.ts";
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import { defined } from "../../../model/defined.ts";
+import type { Fault } from "../../../model/fault.ts";
+import { supports } from "../../../model/format.ts";
+import { nodeId, type NodeId, type PoolId } from "../../../model/ids.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
 import {
   bucketUrl,
   EXPORT_KIND,
@@ -12,20 +12,20 @@ import {
   nameCheckpointCopy,
   type CopyLabel,
   type ExportTask,
-} from "../../model/job/export.ts";
-import { isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../../model/job/job.ts";
-import { classifySave } from "../../model/job/saves.ts";
-import type { Volume } from "../../model/job/volume.ts";
-import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
-import { listStorage } from "../../model/secrets/secret.ts";
-import { formatInstant } from "../../model/text/instant.ts";
+} from "../../../model/job/export.ts";
+import { isTerminal, type JobRecord, type JobSpec, type JobSummary } from "../../../model/job/job.ts";
+import { classifySave } from "../../../model/job/saves.ts";
+import type { Volume } from "../../../model/job/volume.ts";
+import { checkIdentityUse } from "../../../model/pool/cloud-identity.ts";
+import { listStorage } from "../../../model/secrets/secret.ts";
+import { formatInstant } from "../../../model/text/instant.ts";
 import { located } from "../artifacts/holders.ts";
 import { isPermanent } from "../artifacts/placement.ts";
 import { retainedUntil } from "../artifacts/retention.ts";
 import { isProgress, isWhole } from "../checkpoints.ts";
 import { attemptFloor, NUMBERS_LEFT_OUT } from "../numbering.ts";
 import type { StateView } from "../state-view.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 
 /** Attempt numbers have 32 bits. */
 const ATTEMPT_DIGITS = 10;

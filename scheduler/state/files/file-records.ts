@@ -1,9 +1,9 @@
-import type { JobId, NodeId } from "../../model/ids.ts";
-import { findGroup, isExportOpen, type JobExport } from "../../model/job/export.ts";
-import { isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
-import { resultsKey, type JobResults } from "../../model/job/results.ts";
-import type { Copies } from "../../model/copies.ts";
-import { storedContents } from "../../model/job/retention.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import { findGroup, isExportOpen, type JobExport } from "../../../model/job/export.ts";
+import { isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { resultsKey, type JobResults } from "../../../model/job/results.ts";
+import type { Copies } from "../../../model/copies.ts";
+import { storedContents } from "../../../model/job/retention.ts";
 
 export interface FileView {
   /** Results that were copied, or made on a pool's machine. They have their own records: an ended job never changes. */

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from "vitest";
-import type { JobId } from "../../model/ids.ts";
-import { memberId } from "../../model/job/job-array.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { memberId } from "../../../model/job/job-array.ts";
 import { recordsOf, restoreState } from "../records.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 import { dueResults } from "../artifacts/plan.fixture.ts";

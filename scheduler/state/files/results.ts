@@ -1,16 +1,16 @@
-import type { ApplyResult } from "../../model/command.ts";
-import { supports } from "../../model/format.ts";
-import type { JobId, NodeId } from "../../model/ids.ts";
-import { indexesOf } from "../../model/index-set.ts";
-import { memberId } from "../../model/job/job-array.ts";
-import type { Attempt, JobRecord, JobSpec, Part, PastAttempt } from "../../model/job/job.ts";
-import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/job/results.ts";
-import { hasNotice } from "../../model/node/node.ts";
+import type { ApplyResult } from "../../../model/command.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import { indexesOf } from "../../../model/index-set.ts";
+import { memberId } from "../../../model/job/job-array.ts";
+import type { Attempt, JobRecord, JobSpec, Part, PastAttempt } from "../../../model/job/job.ts";
+import { resultsKey, type NoteResultCopy, type ResultPart } from "../../../model/job/results.ts";
+import { hasNotice } from "../../../model/node/node.ts";
 import { isPermanent, survivesScaleDown } from "../artifacts/placement.ts";
 import { APPLIED, stale } from "../refusal.ts";
 import type { State } from "../state.ts";
 import type { PlanView } from "../planning/what-if.ts";
-import { hasTrialsLeft } from "../../model/job/sweep.ts";
+import { hasTrialsLeft } from "../../../model/job/sweep.ts";
 import type { StateView } from "../state-view.ts";
 
 type View = Pick<PlanView, "jobs" | "array" | "files">;

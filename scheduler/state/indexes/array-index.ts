@@ -1,14 +1,14 @@
 import sortedBTree from "sorted-btree";
-import { countIndexes } from "../../model/index-set.ts";
-import type { JobId } from "../../model/ids.ts";
-import { mayBegin, memberOf, membersTogether, type JobArray } from "../../model/job/job-array.ts";
+import { countIndexes } from "../../../model/index-set.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { mayBegin, memberOf, membersTogether, type JobArray } from "../../../model/job/job-array.ts";
 import {
   isTerminal,
   isYetToStart,
   type JobRecord,
   type JobState,
   type JobSummary,
-} from "../../model/job/job.ts";
+} from "../../../model/job/job.ts";
 import { requestOfJob, type JobClass } from "./job-index.ts";
 
 const { default: BTree } = sortedBTree;

@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
-import type { JobId } from "../../model/ids.ts";
-import type { Submission } from "../../model/job/job.ts";
+import type { JobId } from "../../../model/ids.ts";
+import type { Submission } from "../../../model/job/job.ts";
 
 const { default: BTree } = sortedBTree;
 

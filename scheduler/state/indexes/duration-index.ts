@@ -1,5 +1,5 @@
-import { kindOf } from "../../model/queueing/need.ts";
-import type { JobSummary } from "../../model/job/job.ts";
+import { kindOf } from "../../../model/queueing/need.ts";
+import type { JobSummary } from "../../../model/job/job.ts";
 
 type Job = Pick<JobSummary, "spec" | "submittedBy">;
 

@@ -1,5 +1,5 @@
-import type { JobId } from "../../model/ids.ts";
-import type { Submission } from "../../model/job/job.ts";
+import type { JobId } from "../../../model/ids.ts";
+import type { Submission } from "../../../model/job/job.ts";
 
 type Named = Pick<Submission, "id" | "submittedBy"> & { readonly spec: { readonly name: string } };
 

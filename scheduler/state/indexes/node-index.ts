@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
-import { nodeId, type NodeId } from "../../model/ids.ts";
-import type { JobRecord } from "../../model/job/job.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
 import type { Traits, FreeCapacity } from "../planning/free-capacity.ts";
 
 const { default: BTree } = sortedBTree;

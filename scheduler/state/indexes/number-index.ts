@@ -1,5 +1,5 @@
 import sortedBTree from "sorted-btree";
-import { jobId, type JobId } from "../../model/ids.ts";
+import { jobId, type JobId } from "../../../model/ids.ts";
 
 const { default: BTree } = sortedBTree;
 

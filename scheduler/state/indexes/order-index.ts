@@ -1,7 +1,7 @@
 import { isResumable } from "../protection.ts";
-import { wayFromSpot } from "../../model/job/alternatives.ts";
-import type { JobRecord } from "../../model/job/job.ts";
-import { kindOf, needOf, ownerOf, workOf } from "../../model/queueing/need.ts";
+import { wayFromSpot } from "../../../model/job/alternatives.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import { kindOf, needOf, ownerOf, workOf } from "../../../model/queueing/need.ts";
 import type { DurationIndex } from "./duration-index.ts";
 import type { JobClass } from "./job-index.ts";
 import { SummaryTree, type Subtree, type TreeRules } from "./summary-tree.ts";

@@ -1,5 +1,5 @@
-import type { PoolId } from "../../model/ids.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import type { PoolId } from "../../../model/ids.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import type { PoolSize } from "../state-view.ts";
 
 /** How much each pool has. A node counts only while it is ready. */

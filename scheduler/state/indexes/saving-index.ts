@@ -1,5 +1,5 @@
-import type { JobId, PoolId } from "../../model/ids.ts";
-import { activeAttempt, isLive, type JobRecord, type JobSummary } from "../../model/job/job.ts";
+import type { JobId, PoolId } from "../../../model/ids.ts";
+import { activeAttempt, isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
 import { savesItsWork } from "../protection.ts";
 
 type Jobs = Map<JobId, JobRecord>;

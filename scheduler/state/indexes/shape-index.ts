@@ -1,13 +1,13 @@
-import type { GpuKind, GpuTraits } from "../../model/job/gpu-kind.ts";
-import { describeGpuPart, gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
-import type { PoolId } from "../../model/ids.ts";
+import type { GpuKind, GpuTraits } from "../../../model/job/gpu-kind.ts";
+import { describeGpuPart, gpuPartOf, thousandthsEach } from "../../../model/job/gpu-part.ts";
+import type { PoolId } from "../../../model/ids.ts";
 import {
   isTerminal,
   type JobSpec,
   type JobSummary,
   type NodeShape,
   type SpecSummary,
-} from "../../model/job/job.ts";
+} from "../../../model/job/job.ts";
 import { hasKind } from "../nodes/node-kind.ts";
 
 /** Further shapes are ignored, because placement checks each shape against many nodes. */

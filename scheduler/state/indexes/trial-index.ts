@@ -1,7 +1,7 @@
-import type { JobId } from "../../model/ids.ts";
-import { isTerminal, type JobSummary } from "../../model/job/job.ts";
-import { bestTrial } from "../../model/job/trial-ranking.ts";
-import { costOf } from "../../model/metrics/metric.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { isTerminal, type JobSummary } from "../../../model/job/job.ts";
+import { bestTrial } from "../../../model/job/trial-ranking.ts";
+import { costOf } from "../../../model/metrics/metric.ts";
 
 /** How many finite values a rung has, and how many of them are strictly better than a new one. */
 export interface Standing {

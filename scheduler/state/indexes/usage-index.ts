@@ -1,7 +1,7 @@
-import { holderKey, holdersOf, secondsOf } from "../../model/queueing/account.ts";
-import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { activeAttempt, type JobSummary } from "../../model/job/job.ts";
-import { NO_USAGE, type Usage } from "../../model/queueing/quota.ts";
+import { holderKey, holdersOf, secondsOf } from "../../../model/queueing/account.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
+import { NO_USAGE, type Usage } from "../../../model/queueing/quota.ts";
 
 /** What the jobs of each workspace and each user hold of each pool, until nothing of the jobs is left. */
 export class UsageIndex {

@@ -1,9 +1,9 @@
 /** The cost of a preemption before format 8, which counts guessed saves. Old log entries are applied by this, so it never changes. */
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import type { JobRecord } from "../../model/job/job.ts";
-import type { LastPreemption } from "../../model/job/preemption.ts";
-import { classifySave } from "../../model/job/saves.ts";
-import { span } from "../../model/text/span.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import type { LastPreemption } from "../../../model/job/preemption.ts";
+import { classifySave } from "../../../model/job/saves.ts";
+import { span } from "../../../model/text/span.ts";
 import { isSave } from "../checkpoints.ts";
 import { hasHandledSignal } from "./stops.ts";
 

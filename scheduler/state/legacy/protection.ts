@@ -1,9 +1,9 @@
 /** The checks of `apply` before format 8, which believe guessed saves. Old log entries are applied by them, so they never change. */
-import { activeAttempt, priorityPoints, type JobRecord } from "../../model/job/job.ts";
-import { isDetachedShell, listPreemptors, type FairRule } from "../../model/job/preemption.ts";
-import { classifySave } from "../../model/job/saves.ts";
-import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
-import { gpusNeeded, ownerOf } from "../../model/queueing/need.ts";
+import { activeAttempt, priorityPoints, type JobRecord } from "../../../model/job/job.ts";
+import { isDetachedShell, listPreemptors, type FairRule } from "../../../model/job/preemption.ts";
+import { classifySave } from "../../../model/job/saves.ts";
+import { fairPreemptionOf } from "../../../model/pool/pool-rules.ts";
+import { gpusNeeded, ownerOf } from "../../../model/queueing/need.ts";
 import { describeProblem } from "../checkpoint-warnings.ts";
 import { isProgress, isSave } from "../checkpoints.ts";
 import { checkpointCostMs, isOnReservationOf, isPreemptible, ranUntil } from "../preemption.ts";

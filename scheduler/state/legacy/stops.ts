@@ -1,13 +1,13 @@
 /** The end of an attempt that was placed before format 9. Old log entries are applied by this, so it never changes. */
-import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
-import { isDeclared, takesSnapshots } from "../../model/job/declared-saves.ts";
-import { activeAttempt, type JobRecord, type JobSpec, type ReportedExit } from "../../model/job/job.ts";
-import type { LastPreemption } from "../../model/job/preemption.ts";
-import type { ResumeTest, ResumeTestStop } from "../../model/job/resume-test.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import { isDeclared, takesSnapshots } from "../../../model/job/declared-saves.ts";
+import { activeAttempt, type JobRecord, type JobSpec, type ReportedExit } from "../../../model/job/job.ts";
+import type { LastPreemption } from "../../../model/job/preemption.ts";
+import type { ResumeTest, ResumeTestStop } from "../../../model/job/resume-test.ts";
 import { isStopAtMark } from "../preemption.ts";
-import { isUnderMpirun } from "../../model/job/ranks.ts";
-import { SIGKILL_EXIT_CODE, SIGTERM_EXIT_CODE } from "../../model/job/savers.ts";
-import { usesFramework } from "../../model/job/toolkit.ts";
+import { isUnderMpirun } from "../../../model/job/ranks.ts";
+import { SIGKILL_EXIT_CODE, SIGTERM_EXIT_CODE } from "../../../model/job/savers.ts";
+import { usesFramework } from "../../../model/job/toolkit.ts";
 
 /** Its nodes do not label their snapshots, so the guesses since its mark are dropped. */
 export function chooseBefore9(job: JobRecord, stop: LastPreemption | ResumeTest): JobRecord {

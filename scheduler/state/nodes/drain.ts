@@ -1,5 +1,5 @@
-import type { JobRecord } from "../../model/job/job.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import { isGone } from "../finish.ts";
 import { reservedForOthers } from "../reservation.ts";
 import type { PlanView } from "../planning/what-if.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { JobId } from "../../model/ids.ts";
+import type { JobId } from "../../../model/ids.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const share = { kind: "share", gpus: 2, slots: 0 } as const;

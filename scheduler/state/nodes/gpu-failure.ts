@@ -1,5 +1,5 @@
-import { isOn, type Gpu } from "../../model/node/inventory.ts";
-import type { Attempt } from "../../model/job/job.ts";
+import { isOn, type Gpu } from "../../../model/node/inventory.ts";
+import type { Attempt } from "../../../model/job/job.ts";
 import type { StateView } from "../state-view.ts";
 
 /**

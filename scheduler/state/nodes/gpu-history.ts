@@ -1,4 +1,4 @@
-import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
+import type { NodeFacts, NodeRecord } from "../../../model/node/node.ts";
 
 /**
  * Compares the node's new facts with the old ones. The returned record says since when GPUs are unhealthy, and which

@@ -1,5 +1,5 @@
-import { isOn } from "../../model/node/inventory.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import { isOn } from "../../../model/node/inventory.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 
 /** The indexes of the node's GPUs that these devices are, or are a part of. */
 export function gpuIndexesOn(node: NodeRecord | undefined, uuids: readonly string[]): number[] {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FORMAT } from "../../model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 /** The rank on dev1 has crashed, and dev2 has not reported since. */

@@ -1,11 +1,11 @@
-import { defined } from "../../model/defined.ts";
-import { areOfKind, describeGpuKind, gpuTraitsOf, type GpuTraits } from "../../model/job/gpu-kind.ts";
-import type { JobSpec } from "../../model/job/job.ts";
-import type { Platform } from "../../model/job/uploaded-environment.ts";
-import type { Volume } from "../../model/job/volume.ts";
-import { FIRST_SITE, type NodeFacts } from "../../model/node/node.ts";
-import { domainsOf } from "../../model/node/node-label.ts";
-import { gpuPartOf } from "../../model/job/gpu-part.ts";
+import { defined } from "../../../model/defined.ts";
+import { areOfKind, describeGpuKind, gpuTraitsOf, type GpuTraits } from "../../../model/job/gpu-kind.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import type { Platform } from "../../../model/job/uploaded-environment.ts";
+import type { Volume } from "../../../model/job/volume.ts";
+import { FIRST_SITE, type NodeFacts } from "../../../model/node/node.ts";
+import { domainsOf } from "../../../model/node/node-label.ts";
+import { gpuPartOf } from "../../../model/job/gpu-part.ts";
 
 /** What jobs may ask of a node besides its pool. Jobs do not change it. */
 export interface NodeKind {

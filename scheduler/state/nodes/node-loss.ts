@@ -1,7 +1,7 @@
-import { supports } from "../../model/format.ts";
-import type { Gpu } from "../../model/node/inventory.ts";
-import type { JobRecord, Part } from "../../model/job/job.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
+import { supports } from "../../../model/format.ts";
+import type { Gpu } from "../../../model/node/inventory.ts";
+import type { JobRecord, Part } from "../../../model/job/job.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
 import {
   hasStarted,
   isGone,

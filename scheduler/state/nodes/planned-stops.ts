@@ -1,7 +1,7 @@
-import type { JobRecord } from "../../model/job/job.ts";
-import { runsUntil } from "../../model/job/time-limits.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
-import { endOf } from "../../model/node/notice.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import { runsUntil } from "../../../model/job/time-limits.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import { endOf } from "../../../model/node/notice.ts";
 import { isFor } from "../reservation.ts";
 
 /** A known time at which jobs have to leave a node. */

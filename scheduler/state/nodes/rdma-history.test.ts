@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { conditionOf } from "../../model/node/node-condition.ts";
-import { isReady } from "../../model/node/node.ts";
-import type { RdmaPort } from "../../model/node/rdma.ts";
+import { conditionOf } from "../../../model/node/node-condition.ts";
+import { isReady } from "../../../model/node/node.ts";
+import type { RdmaPort } from "../../../model/node/rdma.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 const port = (name: string, other: Partial<RdmaPort> = {}): RdmaPort => ({

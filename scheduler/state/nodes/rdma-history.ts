@@ -1,5 +1,5 @@
-import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
-import { RDMA_KINDS, rdmaCapacity, type RdmaCapacity, type RdmaPort } from "../../model/node/rdma.ts";
+import type { NodeFacts, NodeRecord } from "../../../model/node/node.ts";
+import { RDMA_KINDS, rdmaCapacity, type RdmaCapacity, type RdmaPort } from "../../../model/node/rdma.ts";
 
 /**
  * Compares the node's new facts with the old ones, and records if it has fewer or slower RDMA ports. Only its fastest

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { JobId } from "../../model/ids.ts";
-import { illnessOf } from "../../model/node/node.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { illnessOf } from "../../../model/node/node.ts";
 import { TestCluster } from "../testing/cluster.fixture.ts";
 
 function clusterOf(...names: readonly string[]): TestCluster {

@@ -1,9 +1,9 @@
-import { supports } from "../../model/format.ts";
-import type { JobId, NodeId } from "../../model/ids.ts";
-import type { JobRecord } from "../../model/job/job.ts";
-import { isSuspect, SUSPICIONS_MAX, type NodeRecord, type Suspicion } from "../../model/node/node.ts";
+import { supports } from "../../../model/format.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import { isSuspect, SUSPICIONS_MAX, type NodeRecord, type Suspicion } from "../../../model/node/node.ts";
 import type { State } from "../state.ts";
-import { blamesImage } from "../../model/job/blame.ts";
+import { blamesImage } from "../../../model/job/blame.ts";
 
 /**
  * At most this share of a pool's nodes is suspect at a time, but always at least one node may be. If more nodes fail

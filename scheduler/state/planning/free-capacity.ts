@@ -1,7 +1,7 @@
-import { covers, describeGpuPart, type GpuPart } from "../../model/job/gpu-part.ts";
-import type { NodeId, PoolId } from "../../model/ids.ts";
-import { isOffered, type Gpu } from "../../model/node/inventory.ts";
-import { isReady, keepsFailing, type NodeRecord } from "../../model/node/node.ts";
+import { covers, describeGpuPart, type GpuPart } from "../../../model/job/gpu-part.ts";
+import type { NodeId, PoolId } from "../../../model/ids.ts";
+import { isOffered, type Gpu } from "../../../model/node/inventory.ts";
+import { isReady, keepsFailing, type NodeRecord } from "../../../model/node/node.ts";
 import { freeCapacity, offersAllGpus, withAllocation, type Allocation, type FreePart } from "../capacity.ts";
 import { kindOf, type NodeKind } from "../nodes/node-kind.ts";
 import { listPlannedStops, type PlannedStop } from "../nodes/planned-stops.ts";

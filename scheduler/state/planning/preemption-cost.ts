@@ -1,7 +1,7 @@
-import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
-import { standsSince, type QueuePosition } from "../../model/queueing/queue-position.ts";
-import { stopGraceMs } from "../../model/job/time-limits.ts";
+import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import { priorityPoints, type JobRecord } from "../../../model/job/job.ts";
+import { standsSince, type QueuePosition } from "../../../model/queueing/queue-position.ts";
+import { stopGraceMs } from "../../../model/job/time-limits.ts";
 import { isPreemptible, measurePreparationMs } from "../preemption.ts";
 
 /** What a starting or running job has to lose. Kept small, because the scheduler compares many of them at a time. */

@@ -1,10 +1,10 @@
-import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
-import { membersTogether } from "../../model/job/job-array.ts";
-import { activeAttempt, type JobRecord, type JobSummary } from "../../model/job/job.ts";
-import { holderKey, holdersOf } from "../../model/queueing/account.ts";
+import type { JobId, NodeId, PoolId } from "../../../model/ids.ts";
+import { membersTogether } from "../../../model/job/job-array.ts";
+import { activeAttempt, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
+import { holderKey, holdersOf } from "../../../model/queueing/account.ts";
 import { accountsAfter } from "../fair-share.ts";
-import type { NodeRecord } from "../../model/node/node.ts";
-import type { PoolRules } from "../../model/pool/pool-rules.ts";
+import type { NodeRecord } from "../../../model/node/node.ts";
+import type { PoolRules } from "../../../model/pool/pool-rules.ts";
 import { lineOf, type JobClass } from "../indexes/job-index.ts";
 import type { StateView } from "../state-view.ts";
 import { usageWith } from "../indexes/usage-index.ts";

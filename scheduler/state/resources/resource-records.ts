@@ -1,6 +1,6 @@
 import sortedBTree from "sorted-btree";
-import type { JobId } from "../../model/ids.ts";
-import type { Resource } from "../../model/resource.ts";
+import type { JobId } from "../../../model/ids.ts";
+import type { Resource } from "../../../model/resource.ts";
 
 const { default: BTree } = sortedBTree;
 

@@ -1,7 +1,7 @@
-import { commonTo } from "../../model/job/alternatives.ts";
-import type { Command } from "../../model/command.ts";
-import { isDeferred } from "../../model/job/job-change.ts";
-import type { JobId } from "../../model/ids.ts";
+import { commonTo } from "../../../model/job/alternatives.ts";
+import type { Command } from "../../../model/command.ts";
+import { isDeferred } from "../../../model/job/job-change.ts";
+import type { JobId } from "../../../model/ids.ts";
 import {
   activeAttempt,
   isTerminal,
@@ -9,9 +9,9 @@ import {
   type JobRecord,
   type JobSpec,
   type JobSummary,
-} from "../../model/job/job.ts";
-import { inShort } from "../../model/job/removal.ts";
-import { withoutSealed } from "../../model/secrets/secret.ts";
+} from "../../../model/job/job.ts";
+import { inShort } from "../../../model/job/removal.ts";
+import { withoutSealed } from "../../../model/secrets/secret.ts";
 import { canonicalJson } from "../digest.ts";
 import { broken, ensure } from "./invariants.ts";
 import { reservedForOthers } from "../reservation.ts";

@@ -1,5 +1,5 @@
-import type { JobId } from "../../model/ids.ts";
-import type { JobSpec } from "../../model/job/job.ts";
+import type { JobId } from "../../../model/ids.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
 import { TestCluster } from "./cluster.fixture.ts";
 
 /** A job with automatic checkpoints in `out` that runs on dev1, in a mesh of format 3 that also has dev2. */

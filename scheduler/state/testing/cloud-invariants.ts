@@ -1,4 +1,4 @@
-import { machineNumber } from "../../model/pool/machine.ts";
+import { machineNumber } from "../../../model/pool/machine.ts";
 import type { StateView } from "../state-view.ts";
 
 /** The broken invariant of the machines that the mesh makes; null if all hold. */

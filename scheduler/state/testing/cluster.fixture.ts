@@ -1,10 +1,10 @@
-import { choiceOf } from "../../model/job/alternatives.ts";
-import type { ApplyResult, Command, PlaceGang, PlannedPart } from "../../model/command.ts";
-import type { PartReport } from "../../model/job/part-report.ts";
-import { gpuPartOf } from "../../model/job/gpu-part.ts";
-import { DEFAULT_POOL, jobId, nodeId, poolId, type JobId, type NodeId } from "../../model/ids.ts";
-import { indexSet } from "../../model/index-set.ts";
-import type { Gpu, LinkStrengths, Withheld } from "../../model/node/inventory.ts";
+import { choiceOf } from "../../../model/job/alternatives.ts";
+import type { ApplyResult, Command, PlaceGang, PlannedPart } from "../../../model/command.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
+import { gpuPartOf } from "../../../model/job/gpu-part.ts";
+import { DEFAULT_POOL, jobId, nodeId, poolId, type JobId, type NodeId } from "../../../model/ids.ts";
+import { indexSet } from "../../../model/index-set.ts";
+import type { Gpu, LinkStrengths, Withheld } from "../../../model/node/inventory.ts";
 import {
   activeAttempt,
   isWholeJob,
@@ -12,8 +12,8 @@ import {
   type ReportedExit,
   type JobRecord,
   type JobSpec,
-} from "../../model/job/job.ts";
-import type { NodeFacts, NodeRecord } from "../../model/node/node.ts";
+} from "../../../model/job/job.ts";
+import type { NodeFacts, NodeRecord } from "../../../model/node/node.ts";
 import { apply } from "../apply.ts";
 import { demandOn } from "../capacity.ts";
 import { backoffUntil } from "../interruption.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import type { Command } from "../../model/command.ts";
-import { FORMAT, supports } from "../../model/format.ts";
+import type { Command } from "../../../model/command.ts";
+import { FORMAT, supports } from "../../../model/format.ts";
 import { TestCluster } from "./cluster.fixture.ts";
 import { ATTEMPT_GENERATORS } from "./generators/attempts.fixture.ts";
 import { NODES, type Generators, type Picks } from "./generators/draw.fixture.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeId } from "../../model/ids.ts";
-import type { Attempt, JobRecord } from "../../model/job/job.ts";
+import { nodeId } from "../../../model/ids.ts";
+import type { Attempt, JobRecord } from "../../../model/job/job.ts";
 import { checkStep } from "./check-step.ts";
 import { checkInvariants } from "./invariants.ts";
 import { recordsOf, restoreState } from "../records.ts";

@@ -1,12 +1,12 @@
-import { preferredWay } from "../../model/job/alternatives.ts";
-import { holderKey, holdersOf } from "../../model/queueing/account.ts";
-import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import type { NodeId } from "../../model/ids.ts";
-import { isOffered } from "../../model/node/inventory.ts";
-import { memoryForJobs } from "../../model/node/node.ts";
-import { NO_USAGE, type Usage } from "../../model/queueing/quota.ts";
-import { contains, indexesOf } from "../../model/index-set.ts";
-import { memberId, type JobArray } from "../../model/job/job-array.ts";
+import { preferredWay } from "../../../model/job/alternatives.ts";
+import { holderKey, holdersOf } from "../../../model/queueing/account.ts";
+import { gpuPartOf, thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
+import type { NodeId } from "../../../model/ids.ts";
+import { isOffered } from "../../../model/node/inventory.ts";
+import { memoryForJobs } from "../../../model/node/node.ts";
+import { NO_USAGE, type Usage } from "../../../model/queueing/quota.ts";
+import { contains, indexesOf } from "../../../model/index-set.ts";
+import { memberId, type JobArray } from "../../../model/job/job-array.ts";
 import {
   activeAttempt,
   isTerminal,
@@ -16,9 +16,9 @@ import {
   type JobRecord,
   type JobState,
   type Part,
-} from "../../model/job/job.ts";
-import { rankCount } from "../../model/job/ranks.ts";
-import { runsUntil } from "../../model/job/time-limits.ts";
+} from "../../../model/job/job.ts";
+import { rankCount } from "../../../model/job/ranks.ts";
+import { runsUntil } from "../../../model/job/time-limits.ts";
 import { withPoolReadiness } from "../apply/pool.ts";
 import { brokenInCloud } from "./cloud-invariants.ts";
 import { openDependencies } from "../dependencies.ts";

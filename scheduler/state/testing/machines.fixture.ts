@@ -1,5 +1,5 @@
-import type { PoolPlan } from "../../model/pool/pool-plan.ts";
-import { poolId } from "../../model/ids.ts";
+import type { PoolPlan } from "../../../model/pool/pool-plan.ts";
+import { poolId } from "../../../model/ids.ts";
 
 /** A pool of machines with 8 GPUs that a test provider makes, at most four dedicated ones. */
 export function testPlan(plan: Partial<PoolPlan> = {}): PoolPlan {

@@ -1,6 +1,6 @@
-import type { Command, Preempt } from "../../model/command.ts";
-import type { JobId, NodeId } from "../../model/ids.ts";
-import { activeAttempt, type ReservedPart } from "../../model/job/job.ts";
+import type { Command, Preempt } from "../../../model/command.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import { activeAttempt, type ReservedPart } from "../../../model/job/job.ts";
 import type { StateView } from "../state-view.ts";
 
 /** After so many preemptions, docs/reference/preemption.md promises a job half an hour without another. */

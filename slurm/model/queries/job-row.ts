@@ -1,7 +1,7 @@
 import { isAbsolute, join } from "node:path";
 import type { Job__Output as Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
-import { priorityPoints, type JobSpec } from "../../../scheduler/model/job/job.ts";
-import { BATCH_COMMAND, forbidsRequeue } from "../../../scheduler/model/job/no-requeue.ts";
+import { priorityPoints, type JobSpec } from "../../../model/job/job.ts";
+import { BATCH_COMMAND, forbidsRequeue } from "../../../model/job/no-requeue.ts";
 import { formatSlurmInstant } from "../instant.ts";
 import { nativeName } from "../job-name.ts";
 import { tres } from "./format.ts";

@@ -1,5 +1,5 @@
 import type { Job__Output as Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
-import { OVERDUE_EXIT_CODE } from "../../../scheduler/model/job/time-limits.ts";
+import { OVERDUE_EXIT_CODE } from "../../../model/job/time-limits.ts";
 import { SlurmError } from "../getopt.ts";
 
 /** squeue(1), "JOB STATE CODES". Filters may name all of them, though no job has those after OUT_OF_MEMORY. */

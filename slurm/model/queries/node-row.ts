@@ -1,5 +1,5 @@
 import type { Node__Output as Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
-import { parseAddress } from "../../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../../model/text/address.ts";
 import { defaultPartition } from "../partition.ts";
 import type { Cluster } from "./cluster.ts";
 

@@ -1,4 +1,4 @@
-import { ARRAY_INDEX_MAX } from "../../../scheduler/model/job/job-array.ts";
+import { ARRAY_INDEX_MAX } from "../../../model/job/job-array.ts";
 import { defaultOutput, fillPattern, type FileOwner } from "../file-pattern.ts";
 import { SlurmError } from "../getopt.ts";
 import { expandHostlist } from "../hostlist.ts";

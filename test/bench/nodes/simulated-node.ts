@@ -2,7 +2,7 @@ import { Lease } from "../../../daemon/agent/link/lease.ts";
 import { Link } from "../../../daemon/agent/link/link.ts";
 import type { Directory } from "../../../daemon/mesh/members/directory.ts";
 import { Holds } from "../../../daemon/mesh/witness/holds.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { LightPeers } from "./light-peers.ts";
 

@@ -2,9 +2,9 @@ import { storeOfMesh, machine, propose, NOW, SECRET } from "../../../daemon/api/
 import { hashSecret } from "../../../daemon/security/join-token.ts";
 import type { MemoryStore } from "../../../daemon/state-store/testing/memory-store.ts";
 import { cycle } from "../../../scheduler/cycle.ts";
-import type { Command } from "../../../scheduler/model/command.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { jobId, nodeId } from "../../../scheduler/model/ids.ts";
+import type { Command } from "../../../model/command.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { jobId, nodeId } from "../../../model/ids.ts";
 import { testFacts, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
 
 /** A mesh whose nodes have 8 GPUs each, and are full. Two fifths of the jobs have ended, and the others start or wait. */

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vites
 import { AzureProvider } from "../../../daemon/cloud/providers/azure/azure-provider.ts";
 import { itKeepsTheProviderContract } from "../../../daemon/cloud/providers/testing/provider-contract.ts";
 import { serve, useProxy } from "../../../runtime/http-server.fixture.ts";
-import { azureAccountOf } from "../../../scheduler/model/pool/azure-account.ts";
+import { azureAccountOf } from "../../../model/pool/azure-account.ts";
 import { cliProgram } from "../../../package/programs.fixture.ts";
 import { AzureService, CLIENT_SECRET, fault, SUBNET, TOKEN } from "../../harness/azure-service.ts";
 import { TestMesh } from "../../harness/test-mesh.ts";

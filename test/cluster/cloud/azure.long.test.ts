@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { AzureProvider } from "../../../daemon/cloud/providers/azure/azure-provider.ts";
 import { propose, register, storeOfMesh } from "../../../daemon/leader/leader.fixture.ts";
 import { startMachines, type MachineMaker } from "../../../daemon/leader/machines.ts";
-import { azureAccountOf } from "../../../scheduler/model/pool/azure-account.ts";
+import { azureAccountOf } from "../../../model/pool/azure-account.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
 import { AzureService, CLIENT_SECRET, RECORDED_DELAYS } from "../../harness/azure-service.ts";
 

@@ -18,8 +18,8 @@ import { beforeEach, expect, it } from "vitest";
 import { mayStartIn } from "../../../daemon/executor/may-enter.ts";
 import { withGrafts } from "../../../daemon/executor/processes/own-mounts.ts";
 import { asUser } from "../../../daemon/executor/run-as.ts";
-import { placeholderGuard } from "../../../scheduler/model/command-line/placeholder.ts";
-import { quote } from "../../../scheduler/model/text/shell-word.ts";
+import { placeholderGuard } from "../../../model/command-line/placeholder.ts";
+import { quote } from "../../../model/text/shell-word.ts";
 import { whyNot } from "../../machine.ts";
 
 const obstacle = whyNot("root");

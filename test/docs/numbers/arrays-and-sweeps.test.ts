@@ -7,9 +7,9 @@ import {
   DIVISOR_DEFAULT,
   TRIALS_CHECKED_MAX,
 } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
-import { ITEMS_MAX } from "../../../scheduler/model/job/items.ts";
-import { ARRAY_INDEX_MAX } from "../../../scheduler/model/job/job-array.ts";
-import { POINTS_MAX } from "../../../scheduler/model/metrics/learning-curve.ts";
+import { ITEMS_MAX } from "../../../model/job/items.ts";
+import { ARRAY_INDEX_MAX } from "../../../model/job/job-array.ts";
+import { POINTS_MAX } from "../../../model/metrics/learning-curve.ts";
 import { count, itStates, mebibytes } from "./stated.ts";
 
 itStates("docs/jobs/arrays.md", [`Indexes go from 0 to ${ARRAY_INDEX_MAX}`]);

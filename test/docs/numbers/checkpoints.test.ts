@@ -10,11 +10,11 @@ import { STATUS_REWRITES } from "../../../daemon/checkpoints/watching/save-detec
 import { STALE_MS_MAX, UNMARKED_SAVES_MAX } from "../../../daemon/checkpoints/gang/snapshot-policy.ts";
 import { PASS_EVERY_MS } from "../../../daemon/disk-space/collector.ts";
 import { PREFETCHED_IMAGE_MS } from "../../../daemon/executor/containers/pulled-images.ts";
-import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
-import { UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
-import { NOTICE_MS } from "../../../scheduler/model/job/job.ts";
-import { RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
-import { STOP_GRACE_SECONDS_MAX } from "../../../scheduler/model/job/time-limits.ts";
+import { NO_SAVE_BYTES_MAX } from "../../../model/job/checkpoint.ts";
+import { UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
+import { NOTICE_MS } from "../../../model/job/job.ts";
+import { RETENTION_MS } from "../../../model/job/retention.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
 import { LOAD_MS_MAX } from "../../../scheduler/state/checkpoints.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { days, gibibytes, itStates, minutes, percent, seconds } from "./stated.ts";

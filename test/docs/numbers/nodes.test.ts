@@ -11,7 +11,7 @@ import {
   HOOK_TIMEOUT_DEFAULT,
   SETUP_TIMEOUT_DEFAULT,
 } from "../../../scheduler/jobfile/pool-file.ts";
-import { SUSPICIONS_MAX } from "../../../scheduler/model/node/node.ts";
+import { SUSPICIONS_MAX } from "../../../model/node/node.ts";
 import { SUSPECT_SHARE_MAX } from "../../../scheduler/state/nodes/suspicion.ts";
 import { days, gibibytes, hours, itStates, minutes, percent, seconds } from "./stated.ts";
 

@@ -1,16 +1,16 @@
 import { ROUNDS_MAX, SLOW_SHARE } from "../../../cli/commands/pool/pool-test/pairs.ts";
 import { PAUSE_SECONDS } from "../../../cli/commands/pool/pool-test/steps.ts";
 import { CHANGE_MS_MAX, LIST_MS_MAX } from "../../../daemon/cloud/providers/command-provider.ts";
-import { DISK_GIB } from "../../../scheduler/model/pool/azure-account.ts";
-import { JOIN_MS_MAX, PROBATION_MS } from "../../../scheduler/model/pool/machine.ts";
+import { DISK_GIB } from "../../../model/pool/azure-account.ts";
+import { JOIN_MS_MAX, PROBATION_MS } from "../../../model/pool/machine.ts";
 import {
   BACK_OFFS_MS,
   BACKOFFS,
   backOffUntil,
   GANG_BACKOFF,
   IDLE_SECONDS_DEFAULT,
-} from "../../../scheduler/model/pool/pool-plan.ts";
-import { vmOptions } from "../../../scheduler/model/pool/vm-options.ts";
+} from "../../../model/pool/pool-plan.ts";
+import { vmOptions } from "../../../model/pool/vm-options.ts";
 import { ENGINE_START_MS } from "../../../scheduler/state/cloud/engine-outage.ts";
 import { GPU_START_MS } from "../../../scheduler/state/cloud/probation.ts";
 import { hours, itStates, minutes, percent, seconds } from "./stated.ts";

@@ -5,17 +5,13 @@ import { LOOK_EVERY_MS, LOOK_SHARE } from "../../../daemon/checkpoints/shared-st
 import { STOP_GRACE_MS } from "../../../daemon/leader/timing.ts";
 import { FROZEN_MS_MAX } from "../../../daemon/node/mark-calls.ts";
 import { TURNS_MAX } from "../../../scheduler/explain/coming-preemptions.ts";
-import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
-import { NOTICE_MS, PRIORITY_POINTS_MAX } from "../../../scheduler/model/job/job.ts";
-import { SHORT_MS_MAX } from "../../../scheduler/model/job/short-job.ts";
-import { STOP_GRACE_SECONDS_MAX } from "../../../scheduler/model/job/time-limits.ts";
-import { MIN_RUN_SECONDS_DEFAULT } from "../../../scheduler/model/pool/pool-rules.ts";
-import {
-  DEFAULT_AGEING_FACTOR,
-  LENDING_FACTOR,
-  SLOTS_PER_GPU,
-} from "../../../scheduler/model/queueing/need.ts";
-import { STEP_MS } from "../../../scheduler/model/queueing/queue-position.ts";
+import { AT_MARK_MS, UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
+import { NOTICE_MS, PRIORITY_POINTS_MAX } from "../../../model/job/job.ts";
+import { SHORT_MS_MAX } from "../../../model/job/short-job.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
+import { MIN_RUN_SECONDS_DEFAULT } from "../../../model/pool/pool-rules.ts";
+import { DEFAULT_AGEING_FACTOR, LENDING_FACTOR, SLOTS_PER_GPU } from "../../../model/queueing/need.ts";
+import { STEP_MS } from "../../../model/queueing/queue-position.ts";
 import { RETURN_SLACK_MS } from "../../../scheduler/preempt/backfill.ts";
 import { FEW_GPUS } from "../../../scheduler/preempt/idle-gpus.ts";
 import { GAIN_MS_MIN, STARVATION_LIMIT_MS } from "../../../scheduler/preempt/job-reservations.ts";
@@ -38,11 +34,7 @@ import {
   WAIT_MS,
 } from "../../../scheduler/state/protection.ts";
 import { count, days, hours, itStates, minutes, percent, seconds } from "./stated.ts";
-import {
-  COUNTED_MS,
-  FOR_SPACE_MAX,
-  PREEMPTION_BACKOFF,
-} from "../../../scheduler/model/job/vain-preemptions.ts";
+import { COUNTED_MS, FOR_SPACE_MAX, PREEMPTION_BACKOFF } from "../../../model/job/vain-preemptions.ts";
 
 itStates("docs/jobs/preemption.md", [
   `at any moment, up to ${PREEMPTIONS_MAX} times`,

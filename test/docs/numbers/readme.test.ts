@@ -1,5 +1,5 @@
-import { NODE_TIMEOUT_MS_DEFAULT, SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../../scheduler/model/job/pause.ts";
-import { MIN_RUN_SECONDS_DEFAULT } from "../../../scheduler/model/pool/pool-rules.ts";
+import { NODE_TIMEOUT_MS_DEFAULT, SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../../model/job/pause.ts";
+import { MIN_RUN_SECONDS_DEFAULT } from "../../../model/pool/pool-rules.ts";
 import { itStates, minutes, seconds } from "./stated.ts";
 
 itStates("README.md", [

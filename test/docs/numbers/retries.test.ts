@@ -6,8 +6,8 @@ import {
   NODE_TIMEOUT_SECONDS_MAX,
   PAUSE_MS_MAX,
   SPOT_NODE_TIMEOUT_MS_DEFAULT,
-} from "../../../scheduler/model/job/pause.ts";
-import { LAST_WORD_MS, OVERDUE_EXIT_CODE } from "../../../scheduler/model/job/time-limits.ts";
+} from "../../../model/job/pause.ts";
+import { LAST_WORD_MS, OVERDUE_EXIT_CODE } from "../../../model/job/time-limits.ts";
 import { BEGIN_MS, EVICTIONS_MAX, SPOT_WAIT_MS } from "../../../scheduler/placement/spot-fallback.ts";
 import {
   BACKOFF,

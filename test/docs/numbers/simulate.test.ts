@@ -1,5 +1,5 @@
 import { DEFAULT_COMPACTION } from "../../../daemon/raft/core-config.ts";
-import { UNSAVED_MS_MAX } from "../../../scheduler/model/job/declared-saves.ts";
+import { UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
 import { ASSUMED_RESUMABLE_PERCENT } from "../../../scheduler/simulate/queue/choices.ts";
 import { WIDE_GPUS } from "../../../scheduler/simulate/sharing/metrics.ts";
 import { PAUSE_MS_MIN } from "../../../scheduler/simulate/sharing/period.ts";

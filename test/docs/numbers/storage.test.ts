@@ -37,11 +37,11 @@ import { RESUME_MS_MAX } from "../../../daemon/volumes/sftp/session.ts";
 import { STALL_MS_MAX as VOLUME_STALL_MS_MAX } from "../../../daemon/volumes/volumes.ts";
 import { IDLE_MS_MAX } from "../../../daemon/workers/worker-process.ts";
 import { EXPORT_EVERY_DEFAULT } from "../../../scheduler/jobfile/to-job-spec.ts";
-import { NO_SAVE_BYTES_MAX } from "../../../scheduler/model/job/checkpoint.ts";
-import { IO_ERROR_EXIT_CODE } from "../../../scheduler/model/job/part-report.ts";
-import { NODE_TIMEOUT_MS_DEFAULT, SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../../scheduler/model/job/pause.ts";
-import { CACHE_MS, RETENTION_MS } from "../../../scheduler/model/job/retention.ts";
-import { NEWEST_KEPT } from "../../../scheduler/model/job/saves.ts";
+import { NO_SAVE_BYTES_MAX } from "../../../model/job/checkpoint.ts";
+import { IO_ERROR_EXIT_CODE } from "../../../model/job/part-report.ts";
+import { NODE_TIMEOUT_MS_DEFAULT, SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../../model/job/pause.ts";
+import { CACHE_MS, RETENTION_MS } from "../../../model/job/retention.ts";
+import { NEWEST_KEPT } from "../../../model/job/saves.ts";
 import { PURGE_AFTER_MS } from "../../../scheduler/state/apply/purge.ts";
 import { COPIES } from "../../../scheduler/state/artifacts/catalogue.ts";
 import { EVICTED_MS_MAX, LOST_SPOT_MS_MAX } from "../../../scheduler/state/artifacts/clean-up.ts";
@@ -51,7 +51,7 @@ import { REFUSALS_MAX } from "../../../scheduler/state/outcome.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { STALL_MS_MAX, WINDOW_BYTES } from "../../../transfer/stream.ts";
 import { count, days, gibibytes, hours, itStates, mebibytes, minutes, percent, seconds } from "./stated.ts";
-import { NEW_MACHINES_SHORT_MAX } from "../../../scheduler/model/job/disk-shortage.ts";
+import { NEW_MACHINES_SHORT_MAX } from "../../../model/job/disk-shortage.ts";
 
 const MIB = 2 ** 20;
 

@@ -1,7 +1,7 @@
 import { TIMEOUTS as COMPLETION_TIMEOUTS } from "../../../cli/commands/completion/completion.ts";
 import { TIMEOUTS } from "../../../cli/commands/status.ts";
 import { DEFAULT_RETENTION_POLICY } from "../../../daemon/disk-space/retention-policy.ts";
-import { NODE_TIMEOUT_MS_DEFAULT } from "../../../scheduler/model/job/pause.ts";
+import { NODE_TIMEOUT_MS_DEFAULT } from "../../../model/job/pause.ts";
 import { days, itStates, minutes, percent } from "./stated.ts";
 
 itStates("docs/troubleshooting.md", [

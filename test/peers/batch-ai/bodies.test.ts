@@ -1,7 +1,7 @@
 // Needs: shared data
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { describeFault } from "../../../scheduler/model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import { runnablePartOf } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
 import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";

@@ -8,7 +8,7 @@ import type { ApiContext } from "../../../daemon/api/api-context.ts";
 import { answerBatchAi } from "../../../daemon/http/batch-ai/answer-batch-ai.ts";
 import { createAuthority } from "../../../daemon/security/ca.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 
 const data = join(import.meta.dirname, "../../../../shared/data/batch-ai");
 const read = (path: string): unknown => JSON.parse(readFileSync(join(data, path), "utf8"));

@@ -6,8 +6,8 @@ import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
 import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
 import { layoutPath, readRecipe, readWritten, RECIPES, WRITTEN } from "./recipes.ts";
-import { logFileName } from "../../../scheduler/model/job/log-name.ts";
-import { tasksOfPart } from "../../../scheduler/model/job/ranks.ts";
+import { logFileName } from "../../../model/job/log-name.ts";
+import { tasksOfPart } from "../../../model/job/ranks.ts";
 
 /** The attempt's folder. Its path differs from mesh to mesh. */
 const folder = "/var/lib/gpumesh/jobs/1.1";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { describeFault } from "../../../scheduler/model/fault.ts";
+import { describeFault } from "../../../model/fault.ts";
 import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
 import { parseJobDocument, parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";

@@ -1,7 +1,7 @@
 import { errorMessage } from "../../../runtime/errors.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
-import { isTerminal, type JobSummary } from "../../../scheduler/model/job/job.ts";
-import { inShort } from "../../../scheduler/model/job/removal.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { isTerminal, type JobSummary } from "../../../model/job/job.ts";
+import { inShort } from "../../../model/job/removal.ts";
 import { canonicalState } from "../../../scheduler/state/digest.ts";
 import { checkInvariants } from "../../../scheduler/state/testing/invariants.ts";
 import { recordsOf, restoreState, type StateRecord } from "../../../scheduler/state/records.ts";

@@ -8,11 +8,11 @@ import type {
 } from "../../../daemon/cloud/providers/provider.ts";
 import type { MachineMaker } from "../../../daemon/leader/machines.ts";
 import { hashSecret } from "../../../daemon/security/join-token.ts";
-import { JOIN_MS_MAX } from "../../../scheduler/model/pool/machine.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import type { ProviderOptions } from "../../../scheduler/model/pool/choice.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
-import { NOTICE_FAULTS } from "../../../scheduler/model/node/notice.ts";
+import { JOIN_MS_MAX } from "../../../model/pool/machine.ts";
+import { FORMAT } from "../../../model/format.ts";
+import type { ProviderOptions } from "../../../model/pool/choice.ts";
+import { nodeId } from "../../../model/ids.ts";
+import { NOTICE_FAULTS } from "../../../model/node/notice.ts";
 import { formatOf } from "../../../scheduler/state/format.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
 import type { Process } from "../process.ts";
@@ -23,7 +23,7 @@ import { blocksDeletion, type Outage } from "./outages.ts";
 import { Shortage, type ShortageRates } from "./shortage.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
-import { backOffUntil, type PoolPlan } from "../../../scheduler/model/pool/pool-plan.ts";
+import { backOffUntil, type PoolPlan } from "../../../model/pool/pool-plan.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 
 export const DEFECTS = ["fails its set-up task", "lacks GPUs", "never joins"] as const;

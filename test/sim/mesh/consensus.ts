@@ -1,4 +1,4 @@
-import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
+import type { ApplyResult, Command } from "../../../model/command.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import { recordsOf, restoreState } from "../../../scheduler/state/records.ts";
 import { JobDisk } from "../../../daemon/state-store/testing/job-disk.ts";

@@ -3,7 +3,7 @@ import { Plots } from "./plots.ts";
 import type { Plot } from "./plots.ts";
 import type { Fault } from "./scenario.ts";
 import type { World } from "./simulation.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import { nodeId } from "../../../model/ids.ts";
 
 type Ambush = Extract<Fault, { readonly kind: "ambush" }>;
 type FaultOfOne = Exclude<Fault, Plot | { readonly kind: "split" | "hand over" | "ambush" }>;

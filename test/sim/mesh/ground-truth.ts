@@ -1,4 +1,4 @@
-import { WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../../../model/job/gpu-part.ts";
 import type { CommandExit } from "../../../daemon/executor/executor.ts";
 import type { Verdict } from "../verdict.ts";
 

@@ -1,4 +1,4 @@
-import { WHOLE_GPU } from "../../../scheduler/model/job/gpu-part.ts";
+import { WHOLE_GPU } from "../../../model/job/gpu-part.ts";
 import type { CommandSpec, Executor, PartHandle, StartedCommand } from "../../../daemon/executor/executor.ts";
 import { FakeExecutor } from "../../../daemon/executor/testing/fake-executor.ts";
 import type { FakeClock, FakeProgram } from "../../../daemon/executor/testing/fake-executor.ts";

@@ -1,5 +1,5 @@
-import type { Choice } from "../../../scheduler/model/pool/choice.ts";
-import { PROBLEM_KINDS } from "../../../scheduler/model/pool/pool-plan.ts";
+import type { Choice } from "../../../model/pool/choice.ts";
+import { PROBLEM_KINDS } from "../../../model/pool/pool-plan.ts";
 import { Random } from "../random.ts";
 import { simulatorOf } from "../simulator.ts";
 import { CALLS, type Outage } from "./outages.ts";

@@ -13,7 +13,7 @@ import type { Peers } from "../../../daemon/mesh/peers.ts";
 import { answerPings, Witness } from "../../../daemon/mesh/witness/witness.ts";
 import { DataFolder } from "../../../daemon/setup/data-folder.ts";
 import type { MarkRequest__Output } from "../../../proto/gen/gpumesh/v1/MarkRequest.ts";
-import type { NodeFault } from "../../../scheduler/model/node/node.ts";
+import type { NodeFault } from "../../../model/node/node.ts";
 import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { Clock } from "../clock.ts";
@@ -32,7 +32,7 @@ import type { MeshNetwork } from "./network.ts";
 import type { Saves } from "./saves.ts";
 import type { JobStorage } from "../../../daemon/agent/part/job-storage.ts";
 import { fullStorage } from "../../../daemon/agent/testing/job-storage.fixture.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
+import { FORMAT } from "../../../model/format.ts";
 
 export interface MeshNodeOptions extends Pick<
   KernelOptions,

@@ -1,4 +1,4 @@
-import type { Problem } from "../../../scheduler/model/pool/pool-plan.ts";
+import type { Problem } from "../../../model/pool/pool-plan.ts";
 import { ZONES } from "./shortage.ts";
 
 /** With `grow`, a zone refuses all machines but one. With `boot`, they stop before they join. */

@@ -1,4 +1,4 @@
-import { standing } from "../../../scheduler/model/node/witnesses.ts";
+import { standing } from "../../../model/node/witnesses.ts";
 import type { MeshNode } from "./mesh-node.ts";
 import type { Fault } from "./scenario.ts";
 import type { World } from "./simulation.ts";

@@ -1,5 +1,5 @@
-import type { JobSpec } from "../../../scheduler/model/job/job.ts";
-import { SBATCH_SIGNAL_START } from "../../../scheduler/model/job/saves-on-notice.ts";
+import type { JobSpec } from "../../../model/job/job.ts";
+import { SBATCH_SIGNAL_START } from "../../../model/job/saves-on-notice.ts";
 
 /** Programs that lose work, or give a wrong result, if a guess stops them. */
 export const RISKY_KINDS = [

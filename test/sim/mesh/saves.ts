@@ -1,14 +1,14 @@
 import type { MarkObservation } from "../../../proto/gen/gpumesh/v1/MarkObservation.ts";
 import type { MarkRequest__Output } from "../../../proto/gen/gpumesh/v1/MarkRequest.ts";
-import type { Command } from "../../../scheduler/model/command.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
-import type { CheckpointRecord } from "../../../scheduler/model/job/checkpoint.ts";
-import type { JobAttempt } from "../../../scheduler/model/job/preemption.ts";
+import type { Command } from "../../../model/command.ts";
+import { nodeId } from "../../../model/ids.ts";
+import type { CheckpointRecord } from "../../../model/job/checkpoint.ts";
+import type { JobAttempt } from "../../../model/job/preemption.ts";
 import { saveEveryMs, writesInPlace } from "./programs.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
 import type { Run, Work } from "./work.ts";
-import { findMarking } from "../../../scheduler/model/job/declared-saves.ts";
+import { findMarking } from "../../../model/job/declared-saves.ts";
 
 /** As in daemon/node/mark-calls.ts. */
 const FROZEN_MS_MAX = 60_000;

@@ -1,4 +1,4 @@
-import type { NodeLossRule, Priority } from "../../../scheduler/model/job/job.ts";
+import type { NodeLossRule, Priority } from "../../../model/job/job.ts";
 import { Random } from "../random.ts";
 import type { CloudRates } from "./cloud.ts";
 import type { FileDiskRates } from "./file-disk.ts";

@@ -1,7 +1,7 @@
 import "./simulated-node.ts";
-import type { Command } from "../../../scheduler/model/command.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { nodeId } from "../../../scheduler/model/ids.ts";
+import type { Command } from "../../../model/command.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId } from "../../../model/ids.ts";
 import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import type { Member } from "../../../daemon/mesh/members/directory.ts";
 import { Clock } from "../clock.ts";

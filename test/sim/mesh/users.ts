@@ -1,20 +1,14 @@
-import { DEFAULT_POOL, nodeId } from "../../../scheduler/model/ids.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
-import { supports } from "../../../scheduler/model/format.ts";
-import { indexSet } from "../../../scheduler/model/index-set.ts";
-import type { Dependency, JobSpec, NodeShape } from "../../../scheduler/model/job/job.ts";
-import type { JobChange } from "../../../scheduler/model/job/job-change.ts";
-import { isSuspect } from "../../../scheduler/model/node/node.ts";
+import { DEFAULT_POOL, nodeId } from "../../../model/ids.ts";
+import type { JobId } from "../../../model/ids.ts";
+import { supports } from "../../../model/format.ts";
+import { indexSet } from "../../../model/index-set.ts";
+import type { Dependency, JobSpec, NodeShape } from "../../../model/job/job.ts";
+import type { JobChange } from "../../../model/job/job-change.ts";
+import { isSuspect } from "../../../model/node/node.ts";
 import { endOf } from "../../../scheduler/state/dependencies.ts";
 import { testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
-import type {
-  ApplyResult,
-  CancelJob,
-  Command,
-  ConfirmDead,
-  SubmitJob,
-} from "../../../scheduler/model/command.ts";
-import type { DrainNodes } from "../../../scheduler/model/node/drain-command.ts";
+import type { ApplyResult, CancelJob, Command, ConfirmDead, SubmitJob } from "../../../model/command.ts";
+import type { DrainNodes } from "../../../model/node/drain-command.ts";
 import type { FakeProgram } from "../../../daemon/executor/testing/fake-executor.ts";
 import { Random } from "../random.ts";
 import { cloudPlan } from "./cloud.ts";

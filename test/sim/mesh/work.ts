@@ -1,6 +1,6 @@
-import { jobId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt, type Attempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
-import type { JobId } from "../../../scheduler/model/ids.ts";
+import { jobId } from "../../../model/ids.ts";
+import { activeAttempt, type Attempt, type JobRecord } from "../../../model/job/job.ts";
+import type { JobId } from "../../../model/ids.ts";
 import { isTask, type EndedBy, type Rank } from "./ground-truth.ts";
 import { STEP_MS, writeAt, writesInPlace, type Files, type Program } from "./programs.ts";
 import type { Mesh } from "./simulation.ts";

@@ -45,7 +45,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     what: "a bucket keeps and resumes its newest checkpoints, finished or not",
     edits: [
       {
-        file: "scheduler/model/job/saves.ts",
+        file: "model/job/saves.ts",
         find: 'kindOf(copy) === "finished"',
         put: "kindOf(copy) !== undefined",
       },

@@ -340,7 +340,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "a job of low priority goes before one of high priority",
     edits: [
       {
-        file: "scheduler/model/queueing/queue-position.ts",
+        file: "model/queueing/queue-position.ts",
         find: "queuedFrom - priorityPoints",
         put: "queuedFrom + priorityPoints",
       },

@@ -88,7 +88,7 @@ export const PREEMPTION_MUTANTS: readonly Mutant[] = [
     what: "any quiet write in a checkpoint directory counts as a declared save",
     edits: [
       {
-        file: "scheduler/model/job/declared-saves.ts",
+        file: "model/job/declared-saves.ts",
         find: '(snapshot?.kind === "marked" ? at : undefined)',
         put: "at",
       },

@@ -19,7 +19,7 @@ export const RIGHTS_MUTANTS: readonly Mutant[] = [
   {
     bug: "token-has-user-role",
     what: "a personal token has its user's role instead of its own",
-    edits: [{ file: "scheduler/model/users/principal.ts", find: ", roleMax: role }", put: " }" }],
+    edits: [{ file: "model/users/principal.ts", find: ", roleMax: role }", put: " }" }],
     unitTests: TABLE,
   },
   {
@@ -27,7 +27,7 @@ export const RIGHTS_MUTANTS: readonly Mutant[] = [
     what: "a token that the mesh no longer knows is an owner",
     edits: [
       {
-        file: "scheduler/model/users/principal.ts",
+        file: "model/users/principal.ts",
         find: "token.expiresAt <= now) return null;",
         put: 'token.expiresAt <= now) return { ...subject, role: "owner" };',
       },

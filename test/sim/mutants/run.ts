@@ -74,6 +74,7 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
       "dashboard",
       "package",
       "daemon",
+      "model",
       "scheduler",
       "proto",
       "runtime",

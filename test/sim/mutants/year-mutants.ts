@@ -81,7 +81,7 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
   [
     "jump-counts-as-age",
     "an accepted jump of the clock counts for retention",
-    "scheduler/model/clock-jump.ts",
+    "model/clock-jump.ts",
     "instant += byMs",
     "instant += 0",
   ],

@@ -1,7 +1,7 @@
-import type { Command, Preempt } from "../../../scheduler/model/command.ts";
-import type { JobId, NodeId } from "../../../scheduler/model/ids.ts";
-import { findReservation } from "../../../scheduler/model/job/job-reservation.ts";
-import { priorityPoints, type JobRecord } from "../../../scheduler/model/job/job.ts";
+import type { Command, Preempt } from "../../../model/command.ts";
+import type { JobId, NodeId } from "../../../model/ids.ts";
+import { findReservation } from "../../../model/job/job-reservation.ts";
+import { priorityPoints, type JobRecord } from "../../../model/job/job.ts";
 import type { Verdict } from "../verdict.ts";
 import { GPUS_PER_NODE, MINUTE_MS } from "./scenario.ts";
 import type { Observer, World } from "./world.ts";

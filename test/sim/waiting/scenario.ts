@@ -1,4 +1,4 @@
-import type { Priority } from "../../../scheduler/model/job/job.ts";
+import type { Priority } from "../../../model/job/job.ts";
 import { Random } from "../random.ts";
 
 export const MINUTE_MS = 60_000;

@@ -1,10 +1,10 @@
 import { cycle, nextDue } from "../../../scheduler/cycle.ts";
-import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { nodeId, poolId, type JobId, type NodeId } from "../../../scheduler/model/ids.ts";
-import { indexSet } from "../../../scheduler/model/index-set.ts";
-import type { JobRecord } from "../../../scheduler/model/job/job.ts";
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
+import type { ApplyResult, Command } from "../../../model/command.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId, poolId, type JobId, type NodeId } from "../../../model/ids.ts";
+import { indexSet } from "../../../model/index-set.ts";
+import type { JobRecord } from "../../../model/job/job.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import { TestCluster, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";

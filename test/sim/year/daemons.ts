@@ -1,12 +1,12 @@
 import { machineSteps } from "../../../daemon/leader/machine-steps.ts";
 import { autoscale } from "../../../scheduler/autoscale/autoscale.ts";
 import { cycle } from "../../../scheduler/cycle.ts";
-import { isDigest, logsKey, parseLogsKey } from "../../../scheduler/model/copies.ts";
-import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt, type JobRecord } from "../../../scheduler/model/job/job.ts";
-import type { PartReport } from "../../../scheduler/model/job/part-report.ts";
-import { resultsKey } from "../../../scheduler/model/job/results.ts";
-import { storedContents } from "../../../scheduler/model/job/retention.ts";
+import { isDigest, logsKey, parseLogsKey } from "../../../model/copies.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
+import { activeAttempt, type JobRecord } from "../../../model/job/job.ts";
+import type { PartReport } from "../../../model/job/part-report.ts";
+import { resultsKey } from "../../../model/job/results.ts";
+import { storedContents } from "../../../model/job/retention.ts";
 import { auditMachine, indexExpected, noteExpiry } from "../../../scheduler/state/artifacts/audit.ts";
 import { nextCleanUp } from "../../../scheduler/state/artifacts/clean-up.ts";
 import { decideDeletion, mayHaveUnknownFiles } from "../../../scheduler/state/artifacts/gate.ts";
@@ -14,7 +14,7 @@ import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
 import { sourcesOf } from "../../../scheduler/state/artifacts/plan.ts";
 import { RepairQueue, type PlannedCopy } from "../../../scheduler/state/artifacts/repair-queue.ts";
 import { DAY_MS, DIRECTORY_SUFFIX, PERMANENT, type World } from "./world.ts";
-import type { StoredFiles, Verdict } from "../../../scheduler/model/verdict.ts";
+import type { StoredFiles, Verdict } from "../../../model/verdict.ts";
 
 /** Does what the real scheduler, autoscaler, planner and gate say, as the leader, the cloud and the nodes would. */
 export class Daemons {

@@ -1,10 +1,10 @@
 import { MeshClock } from "../../../daemon/mesh/mesh-clock.ts";
-import { FORMAT } from "../../../scheduler/model/format.ts";
-import { nodeId, type NodeId } from "../../../scheduler/model/ids.ts";
+import { FORMAT } from "../../../model/format.ts";
+import { nodeId, type NodeId } from "../../../model/ids.ts";
 import { apply } from "../../../scheduler/state/apply.ts";
 import { testFacts, type TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
 import { Random } from "../random.ts";
-import type { ApplyResult, Command } from "../../../scheduler/model/command.ts";
+import type { ApplyResult, Command } from "../../../model/command.ts";
 import { createState, type State } from "../../../scheduler/state/state.ts";
 
 export const HOUR_MS = 3_600_000;

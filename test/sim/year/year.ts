@@ -1,10 +1,10 @@
 import { presentJob } from "../../../daemon/api/jobs/present-job.ts";
 import { waitForJumpMs } from "../../../daemon/leader/clock-jumps.ts";
-import { restoreEpochAt } from "../../../scheduler/model/backup.ts";
-import { isDigest } from "../../../scheduler/model/copies.ts";
-import { nodeId, type JobId, type NodeId } from "../../../scheduler/model/ids.ts";
-import { activeAttempt, isTerminal, type JobRecord } from "../../../scheduler/model/job/job.ts";
-import { parseResultsKey } from "../../../scheduler/model/job/results.ts";
+import { restoreEpochAt } from "../../../model/backup.ts";
+import { isDigest } from "../../../model/copies.ts";
+import { nodeId, type JobId, type NodeId } from "../../../model/ids.ts";
+import { activeAttempt, isTerminal, type JobRecord } from "../../../model/job/job.ts";
+import { parseResultsKey } from "../../../model/job/results.ts";
 import { mayHaveUnknownFiles } from "../../../scheduler/state/artifacts/gate.ts";
 import { namedDigests } from "../../../scheduler/state/files/file-records.ts";
 import { recordKey, recordsOf, restoreState } from "../../../scheduler/state/records.ts";

@@ -1,4 +1,4 @@
-import { NAME_PATTERN } from "../../../../scheduler/model/text/resource-name.ts";
+import { NAME_PATTERN } from "../../../../model/text/resource-name.ts";
 import type { Job, JobList, JobsOptions, Mesh, Sweep } from "../../../client/client.ts";
 import { jobNumber } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";

@@ -1,4 +1,4 @@
-import { countMetricNames, OutputReader } from "../../../../scheduler/model/metrics/output-reader.ts";
+import { countMetricNames, OutputReader } from "../../../../model/metrics/output-reader.ts";
 import { awaitsCounter, chooseCounter, findCounters, readFirst, readLast, type Counter } from "./counters.ts";
 import { findSeries, toLines, type Series } from "./number-series.ts";
 

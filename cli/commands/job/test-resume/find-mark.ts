@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { hasErrorCode } from "../../../../runtime/errors.ts";
-import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../../model/job/job.ts";
 import { suggestMark } from "../../../../transfer/suggest-mark.ts";
 import type { Job, Mesh } from "../../../client/client.ts";
 import type { Evidence } from "./verdict.ts";

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { formatRerun, RESUME_FLAG } from "../../../../scheduler/model/job/rerun-line.ts";
+import { formatRerun, RESUME_FLAG } from "../../../../model/job/rerun-line.ts";
 import type { Evidence, Verdict } from "./verdict.ts";
 
 /** With these, the program has not continued from its save, so the job should go back to it. */

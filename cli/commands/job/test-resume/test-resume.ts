@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
-import { canRerun } from "../../../../scheduler/model/job/rerun-line.ts";
+import type { JobSpec } from "../../../../model/job/job.ts";
+import { canRerun } from "../../../../model/job/rerun-line.ts";
 import type { Mesh } from "../../../client/client.ts";
 import { note, present, requireOwnProcess, withMesh, type Bind, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";

@@ -1,7 +1,7 @@
 import { appendFileSync, lstatSync, rmSync, writeFileSync } from "node:fs";
 import { errorMessage } from "../../../../runtime/errors.ts";
-import { describeFaultForTerminal } from "../../../../scheduler/model/fault.ts";
-import { SHARED_KIND, whyNotSharing } from "../../../../scheduler/model/job/volume.ts";
+import { describeFaultForTerminal } from "../../../../model/fault.ts";
+import { SHARED_KIND, whyNotSharing } from "../../../../model/job/volume.ts";
 import { note, present, withMesh, type Cli, type GlobalOptions } from "../../../cli.ts";
 import type { Job, Mesh, Node } from "../../../client/client.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";

@@ -5,7 +5,7 @@
 import { addAbortListener } from "node:events";
 import { readFileSync } from "node:fs";
 import { errorMessage } from "../../../../runtime/errors.ts";
-import { quote } from "../../../../scheduler/model/text/shell-word.ts";
+import { quote } from "../../../../model/text/shell-word.ts";
 import type { AttemptPart, Mesh } from "../../../client/client.ts";
 import type { Backend, GpuCheck, Measurement, Software } from "./report.ts";
 import { causeIn, ncclTransport } from "./worker-output.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../../model/text/shell-word.ts";
 import { FETCHED_MARK } from "./file-names.ts";
 import { IGNORE_FILE } from "./ignore-rules.ts";
 

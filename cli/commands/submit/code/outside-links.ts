@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, realpathSync, type Dirent } from "node:fs";
 import { join, relative } from "node:path";
 import { hasErrorCode } from "../../../../runtime/errors.ts";
-import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../../model/text/shell-word.ts";
 import { note, type Cli } from "../../../cli.ts";
 
 /** A folder in which a job runs in place may be huge. */

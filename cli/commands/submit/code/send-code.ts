@@ -5,11 +5,11 @@ import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
 import type { FolderFile } from "./files-of-folder.ts";
-import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
-import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
+import type { ProjectData } from "../../../../model/data/project-data.ts";
+import { shellWord } from "../../../../model/text/shell-word.ts";
 import { PendingUpload } from "../pending-upload.ts";
 import { lacksFileList } from "../resume-from.ts";
-import { locatePath } from "../../../../scheduler/model/job/locate-path.ts";
+import { locatePath } from "../../../../model/job/locate-path.ts";
 import { requireUploadedSave } from "./legacy/require-uploaded-save.ts";
 
 const GIB_MAX = 1;

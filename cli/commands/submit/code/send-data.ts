@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ProjectData } from "../../../../scheduler/model/data/project-data.ts";
+import type { ProjectData } from "../../../../model/data/project-data.ts";
 import { note, requireOwnProcess, type Cli } from "../../../cli.ts";
 import type { Mesh, SubmitOptions } from "../../../client/client.ts";
 import { PendingUpload } from "../pending-upload.ts";

@@ -1,5 +1,5 @@
 // Node's `util.parseEnv` cuts a value at any #, and takes a line without = for a part of the next name (seen in 24.24).
-import { VARIABLES_LENGTH_MAX } from "../../../../scheduler/model/text/environment-limits.ts";
+import { VARIABLES_LENGTH_MAX } from "../../../../model/text/environment-limits.ts";
 
 export type EnvFile =
   | { readonly kind: "variables"; readonly values: ReadonlyMap<string, string> }

@@ -1,6 +1,6 @@
 import { existsSync, globSync, readdirSync, realpathSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../../model/job/job.ts";
 import { isWithin } from "../../../../scheduler/launch/layout.ts";
 import { findBaseInterpreter } from "./base-interpreter.ts";
 import { findImportRoots } from "./editable-installs.ts";

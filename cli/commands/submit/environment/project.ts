@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
 import { errorMessage } from "../../../../runtime/errors.ts";
-import { shellWord } from "../../../../scheduler/model/text/shell-word.ts";
+import { shellWord } from "../../../../model/text/shell-word.ts";
 import { note, type Cli } from "../../../cli.ts";
 import type { SubmitOptions } from "../../../client/calls/submit-calls.ts";
 import { withDefaultVariables } from "../over-file.ts";

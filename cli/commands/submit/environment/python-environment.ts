@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import type { JobSpec } from "../../../../scheduler/model/job/job.ts";
+import type { JobSpec } from "../../../../model/job/job.ts";
 import type { Mesh } from "../../../client/client.ts";
 import { note, type Cli } from "../../../cli.ts";
 import { programsIn } from "../folder-of-files.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { dataVariable } from "../../../../scheduler/model/data/data-set.ts";
-import type { JobId } from "../../../../scheduler/model/ids.ts";
-import type { JobSpec, ReportedExit } from "../../../../scheduler/model/job/job.ts";
+import { dataVariable } from "../../../../model/data/data-set.ts";
+import type { JobId } from "../../../../model/ids.ts";
+import type { JobSpec, ReportedExit } from "../../../../model/job/job.ts";
 import { parseSetup } from "./parse-setup.ts";
 
 const SCRIPT = readFileSync(new URL("./setup.sh", import.meta.url), "utf8");

@@ -4,8 +4,8 @@ import {
   CODE_FOLDER_NAME,
   TMP_FOLDER_NAME,
 } from "../../../../scheduler/launch/layout.ts";
-import { supports } from "../../../../scheduler/model/format.ts";
-import { bucketUrl } from "../../../../scheduler/model/job/export.ts";
+import { supports } from "../../../../model/format.ts";
+import { bucketUrl } from "../../../../model/job/export.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { isCodeLinked } from "../../output/job-files.ts";

@@ -1,8 +1,8 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { ImageError, OutageError } from "../../../executor/containers/outage.ts";
 import type { RegistryLogin } from "../../../executor/executor.ts";
-import { supports } from "../../../../scheduler/model/format.ts";
-import type { Attempt } from "../../../../scheduler/model/job/job.ts";
+import { supports } from "../../../../model/format.ts";
+import type { Attempt } from "../../../../model/job/job.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook, type Readiness } from "./hook.ts";

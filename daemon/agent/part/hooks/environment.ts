@@ -1,5 +1,5 @@
-import { FORMAT } from "../../../../scheduler/model/format.ts";
-import { whyNotInEnvironment } from "../../../../scheduler/model/job/uploaded-environment.ts";
+import { FORMAT } from "../../../../model/format.ts";
+import { whyNotInEnvironment } from "../../../../model/job/uploaded-environment.ts";
 import { canMount } from "../../../executor/processes/own-mounts.ts";
 import type { PartContext } from "../part-context.ts";
 import { bringToCache } from "./data.ts";

@@ -1,4 +1,4 @@
-import type { PartReport } from "../../../../scheduler/model/job/part-report.ts";
+import type { PartReport } from "../../../../model/job/part-report.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 
 /** What a part reports once this step is done: it is ready for its start, or its node cannot take it. */

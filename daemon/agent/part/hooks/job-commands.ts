@@ -1,5 +1,5 @@
 import { ImageError } from "../../../executor/containers/outage.ts";
-import type { ReportedExit } from "../../../../scheduler/model/job/job.ts";
+import type { ReportedExit } from "../../../../model/job/job.ts";
 import { REQUEST_LINK_NAME, serveSetup } from "../code-setup/setup-requests.ts";
 import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
 import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";

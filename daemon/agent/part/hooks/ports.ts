@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { parseAddress } from "../../../../scheduler/model/text/address.ts";
+import { parseAddress } from "../../../../model/text/address.ts";
 import { readyUnless, type PreparationHook } from "./hook.ts";
 
 /** Proves that the ports are free on which ranks will listen. The leader chose them, and cannot know what else listens here. */

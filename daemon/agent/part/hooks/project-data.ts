@@ -4,7 +4,7 @@
 import { basename, join } from "node:path";
 import { placeOfData } from "../../../../scheduler/launch/data-places.ts";
 import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
-import { isInProject } from "../../../../scheduler/model/data/project-data.ts";
+import { isInProject } from "../../../../model/data/project-data.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";

@@ -6,7 +6,7 @@ import {
   SHARED_FOLDER_NAME,
   sharesCode,
 } from "../../../../scheduler/launch/shared-folder.ts";
-import { GANG_FOLDER } from "../../../../scheduler/model/job/volume.ts";
+import { GANG_FOLDER } from "../../../../model/job/volume.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 import { files } from "../../../guarded-fs/files.ts";
 import { readMounts } from "../../../guarded-fs/mount-location.ts";

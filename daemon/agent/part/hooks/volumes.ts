@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Volume } from "../../../../scheduler/model/job/volume.ts";
+import type { Volume } from "../../../../model/job/volume.ts";
 import { noDeadlineAhead } from "../../../executor/executor.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import type { PartContext } from "../part-context.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { FAILED_ITEMS_NAME, ITEMS_MAX } from "../../../../scheduler/model/job/items.ts";
+import { FAILED_ITEMS_NAME, ITEMS_MAX } from "../../../../model/job/items.ts";
 import { openOutput } from "../../../artifacts/logs/output-file.ts";
 
 const PIECE_BYTES = 262_144;

@@ -1,6 +1,6 @@
 import { createComputeManagement, type ComputeManagementContext } from "@azure/arm-compute/api";
 import { $delete, createOrUpdate, get, instanceView, list } from "@azure/arm-compute/api/virtualMachines";
-import type { AzureAccount } from "../../../../scheduler/model/pool/azure-account.ts";
+import type { AzureAccount } from "../../../../model/pool/azure-account.ts";
 import { failed } from "../provider.ts";
 import type { Done, Failure, ListedMachine, Listing, MachineOrder, Provider } from "../provider.ts";
 import { problemOf } from "./problem.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import { httpRequest, type HttpRequest } from "../../../../runtime/http-request.ts";
-import type { AzureAccount } from "../../../../scheduler/model/pool/azure-account.ts";
+import type { AzureAccount } from "../../../../model/pool/azure-account.ts";
 import { azure } from "../../notices/azure.ts";
 
 const ANSWER_MS_MAX = 30_000;

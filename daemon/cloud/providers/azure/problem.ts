@@ -1,4 +1,4 @@
-import type { Problem } from "../../../../scheduler/model/pool/pool-plan.ts";
+import type { Problem } from "../../../../model/pool/pool-plan.ts";
 import { oneLine } from "../provider.ts";
 
 /** An exceeded quota may also come as OperationNotAllowed, which has other causes too. */

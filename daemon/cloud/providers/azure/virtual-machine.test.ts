@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { AzureAccount } from "../../../../scheduler/model/pool/azure-account.ts";
+import type { AzureAccount } from "../../../../model/pool/azure-account.ts";
 import type { MachineOrder } from "../provider.ts";
 import { virtualMachine } from "./virtual-machine.ts";
 

@@ -1,5 +1,5 @@
 import type { VirtualMachine } from "@azure/arm-compute/models/compute";
-import type { AzureAccount } from "../../../../scheduler/model/pool/azure-account.ts";
+import type { AzureAccount } from "../../../../model/pool/azure-account.ts";
 import type { MachineOrder } from "../provider.ts";
 
 /** Its value is the id of the mesh that has made the machine. */

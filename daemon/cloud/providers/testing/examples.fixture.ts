@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ProviderPrograms } from "../../../../scheduler/model/pool/provider.ts";
+import type { ProviderPrograms } from "../../../../model/pool/provider.ts";
 import type { MachineOrder } from "../provider.ts";
 
 const EXAMPLES = join(import.meta.dirname, "../../../../examples/providers");

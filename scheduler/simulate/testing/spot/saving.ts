@@ -1,4 +1,4 @@
-import type { Past } from "../../../model/job/save-interval.ts";
+import type { Past } from "../../../../model/job/save-interval.ts";
 
 /** An attempt's time on its nodes, in ms. */
 export interface Stay {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bestSaveIntervalMs } from "../../../model/job/save-interval.ts";
+import { bestSaveIntervalMs } from "../../../../model/job/save-interval.ts";
 import { readSpotTrace } from "./availability.ts";
 import { keptMs } from "./saving.ts";
 import { neededMs, runOnSpot, type SavingJob, type SpotEnd, type SpotPolicy } from "./spot-run.ts";

@@ -1,8 +1,13 @@
-import { supports } from "../../../model/format.ts";
-import { jobId, nodeId } from "../../../model/ids.ts";
-import { SNAPSHOT_KINDS } from "../../../model/job/checkpoint.ts";
-import { endedAttempts, type JobRecord, type JobState, type ReportedExit } from "../../../model/job/job.ts";
-import type { PartReport } from "../../../model/job/part-report.ts";
+import { supports } from "../../../../model/format.ts";
+import { jobId, nodeId } from "../../../../model/ids.ts";
+import { SNAPSHOT_KINDS } from "../../../../model/job/checkpoint.ts";
+import {
+  endedAttempts,
+  type JobRecord,
+  type JobState,
+  type ReportedExit,
+} from "../../../../model/job/job.ts";
+import type { PartReport } from "../../../../model/job/part-report.ts";
 import { nextExportTask } from "../../files/exports.ts";
 import { nodeToLeave } from "../../nodes/drain.ts";
 import { testExit } from "../cluster.fixture.ts";
@@ -17,7 +22,7 @@ import {
   type Fields,
   type Generators,
 } from "./draw.fixture.ts";
-import { defined } from "../../../model/defined.ts";
+import { defined } from "../../../../model/defined.ts";
 import { BUCKET } from "./specs.fixture.ts";
 
 /** The commands about attempts and their files. Those that move a job forward are the most frequent of all. */

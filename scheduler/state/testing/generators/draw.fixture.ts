@@ -1,6 +1,6 @@
-import type { Command } from "../../../model/command.ts";
-import type { Feature } from "../../../model/format.ts";
-import { jobId, nodeId, type JobId } from "../../../model/ids.ts";
+import type { Command } from "../../../../model/command.ts";
+import type { Feature } from "../../../../model/format.ts";
+import { jobId, nodeId, type JobId } from "../../../../model/ids.ts";
 import type { StateView } from "../../state-view.ts";
 import type { TestCluster } from "../cluster.fixture.ts";
 

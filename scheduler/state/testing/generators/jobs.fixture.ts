@@ -1,8 +1,8 @@
-import { supports } from "../../../model/format.ts";
-import { DEFAULT_POOL, poolId } from "../../../model/ids.ts";
-import { indexSet } from "../../../model/index-set.ts";
-import { requeueOf, type JobUpdate } from "../../../model/job/job-change.ts";
-import { DEPENDENCY_RULES, PRIORITIES, type ArrayShape, type JobSpec } from "../../../model/job/job.ts";
+import { supports } from "../../../../model/format.ts";
+import { DEFAULT_POOL, poolId } from "../../../../model/ids.ts";
+import { indexSet } from "../../../../model/index-set.ts";
+import { requeueOf, type JobUpdate } from "../../../../model/job/job-change.ts";
+import { DEPENDENCY_RULES, PRIORITIES, type ArrayShape, type JobSpec } from "../../../../model/job/job.ts";
 import { PURGE_AFTER_MS } from "../../apply/purge.ts";
 import { NODES, pickFrom, someJob, USERS, type Draw, type Fields, type Generators } from "./draw.fixture.ts";
 import { drawSpec } from "./specs.fixture.ts";

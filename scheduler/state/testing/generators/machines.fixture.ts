@@ -1,5 +1,5 @@
-import { supports } from "../../../model/format.ts";
-import { nodeId, type NodeId } from "../../../model/ids.ts";
+import { supports } from "../../../../model/format.ts";
+import { nodeId, type NodeId } from "../../../../model/ids.ts";
 import { testPlan } from "../machines.fixture.ts";
 import { pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";
 

@@ -1,6 +1,6 @@
-import { supports } from "../../../model/format.ts";
-import { DEFAULT_POOL } from "../../../model/ids.ts";
-import { USER_ROLES } from "../../../model/users/user.ts";
+import { supports } from "../../../../model/format.ts";
+import { DEFAULT_POOL } from "../../../../model/ids.ts";
+import { USER_ROLES } from "../../../../model/users/user.ts";
 import { NODES, pickFrom, someContent, USERS, type Generators } from "./draw.fixture.ts";
 
 const authority = { certificatePem: "", privateKeyPem: "another key" };

@@ -1,5 +1,5 @@
-import { FORMAT } from "../../../model/format.ts";
-import { DEFAULT_POOL, nodeId, poolId, session, type NodeId } from "../../../model/ids.ts";
+import { FORMAT } from "../../../../model/format.ts";
+import { DEFAULT_POOL, nodeId, poolId, session, type NodeId } from "../../../../model/ids.ts";
 import { formatOf } from "../../format.ts";
 import { testFacts, type TestMachine } from "../cluster.fixture.ts";
 import { GUEST, NODES, pickFrom, pickIfAny, type Draw, type Generators } from "./draw.fixture.ts";

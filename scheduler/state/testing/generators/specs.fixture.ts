@@ -1,9 +1,9 @@
-import { supports } from "../../../model/format.ts";
-import { DEFAULT_POOL, poolId } from "../../../model/ids.ts";
-import { withAlternatives } from "../../../model/job/alternatives.ts";
-import { gpuPartOf } from "../../../model/job/gpu-part.ts";
-import { NODE_LOSS_RULES, PRIORITIES, type JobSpec, type NodeShape } from "../../../model/job/job.ts";
-import type { Toolkit } from "../../../model/job/toolkit.ts";
+import { supports } from "../../../../model/format.ts";
+import { DEFAULT_POOL, poolId } from "../../../../model/ids.ts";
+import { withAlternatives } from "../../../../model/job/alternatives.ts";
+import { gpuPartOf } from "../../../../model/job/gpu-part.ts";
+import { NODE_LOSS_RULES, PRIORITIES, type JobSpec, type NodeShape } from "../../../../model/job/job.ts";
+import type { Toolkit } from "../../../../model/job/toolkit.ts";
 import { testSpec } from "../cluster.fixture.ts";
 import { pickFrom, someContent, type Draw } from "./draw.fixture.ts";
 

@@ -1,6 +1,6 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
-import type { ApplyResult, Command } from "../../../../scheduler/model/command.ts";
-import { activeAttempt, type Attempt, type JobSummary } from "../../../../scheduler/model/job/job.ts";
+import type { ApplyResult, Command } from "../../../../model/command.ts";
+import { activeAttempt, type Attempt, type JobSummary } from "../../../../model/job/job.ts";
 import { isGone } from "../../../../scheduler/state/finish.ts";
 import { checkStep } from "../../../../scheduler/state/testing/check-step.ts";
 import { checkInvariants } from "../../../../scheduler/state/testing/invariants.ts";
@@ -10,8 +10,8 @@ import { nameOf } from "../ground-truth.ts";
 import type { GroundTruth, Rank } from "../ground-truth.ts";
 import type { Clock } from "../../clock.ts";
 import { byAnyClock } from "../../../../daemon/leader/timing.ts";
-import { pausedParts } from "../../../../scheduler/model/job/pause.ts";
-import { jobId } from "../../../../scheduler/model/ids.ts";
+import { pausedParts } from "../../../../model/job/pause.ts";
+import { jobId } from "../../../../model/ids.ts";
 
 /** The leader counts a wait in steps of this size. */
 const TICK_MS = 250;

@@ -1,4 +1,4 @@
-import { standing } from "../../../../scheduler/model/node/witnesses.ts";
+import { standing } from "../../../../model/node/witnesses.ts";
 import { nameOf } from "../ground-truth.ts";
 import type { Rank } from "../ground-truth.ts";
 import type { MeshNode } from "../mesh-node.ts";

@@ -1,5 +1,5 @@
-import type { Command } from "../../../../scheduler/model/command.ts";
-import { RULE_NAMES } from "../../../../scheduler/model/job/preemption.ts";
+import type { Command } from "../../../../model/command.ts";
+import { RULE_NAMES } from "../../../../model/job/preemption.ts";
 import { PreemptionAudit, type OwedStart } from "../../../../scheduler/state/testing/preemption-audit.ts";
 import type { Mesh } from "../simulation.ts";
 

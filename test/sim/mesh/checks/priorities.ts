@@ -1,7 +1,7 @@
-import type { Preempt, PlaceGang } from "../../../../scheduler/model/command.ts";
-import type { JobId } from "../../../../scheduler/model/ids.ts";
-import type { JobRecord, ReservedPart } from "../../../../scheduler/model/job/job.ts";
-import { fairPreemptionOf } from "../../../../scheduler/model/pool/pool-rules.ts";
+import type { Preempt, PlaceGang } from "../../../../model/command.ts";
+import type { JobId } from "../../../../model/ids.ts";
+import type { JobRecord, ReservedPart } from "../../../../model/job/job.ts";
+import { fairPreemptionOf } from "../../../../model/pool/pool-rules.ts";
 import { Draft } from "../../../../scheduler/placement/draft.ts";
 import { keepFree } from "../../../../scheduler/placement/job-reservation.ts";
 import { findPlacement } from "../../../../scheduler/placement/gang.ts";

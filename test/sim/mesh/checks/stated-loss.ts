@@ -1,7 +1,7 @@
-import type { Command, Preempt } from "../../../../scheduler/model/command.ts";
-import type { JobId } from "../../../../scheduler/model/ids.ts";
-import { ruleOf } from "../../../../scheduler/model/job/preemption.ts";
-import { span } from "../../../../scheduler/model/text/span.ts";
+import type { Command, Preempt } from "../../../../model/command.ts";
+import type { JobId } from "../../../../model/ids.ts";
+import { ruleOf } from "../../../../model/job/preemption.ts";
+import { span } from "../../../../model/text/span.ts";
 import { STEP_MS } from "../programs.ts";
 import type { Mesh } from "../simulation.ts";
 import type { Run, Work } from "../work.ts";

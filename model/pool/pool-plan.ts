@@ -1,4 +1,4 @@
-import { backoffMs, type Backoff } from "../../../runtime/backoff.ts";
+import { backoffMs, type Backoff } from "../../runtime/backoff.ts";
 import type { PoolId } from "../ids.ts";
 import type { Platform } from "../job/uploaded-environment.ts";
 import { formatInstant } from "../text/instant.ts";
