@@ -8,7 +8,7 @@ import { withAlternatives } from "../model/job/alternatives.ts";
 import { DEFAULT_POOL } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
-import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 
 const on = (name: string, more: Partial<JobSpec>): Partial<JobSpec> => ({
   gpu: { kind: "name", name },

@@ -4,8 +4,8 @@ import { formatIndexes } from "../model/index-set.ts";
 import { jobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { memberId } from "../model/job/job-array.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { recordsOf, restoreState } from "./state/records.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { recordsOf, restoreState } from "../state/records.ts";
 
 function clusterOf(...names: string[]): TestCluster {
   const cluster = new TestCluster();

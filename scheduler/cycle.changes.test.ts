@@ -6,7 +6,7 @@ import { jobId, poolId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import { requeueOf, type JobChange, type JobUpdate } from "../model/job/job-change.ts";
 import { inShort } from "../model/job/removal.ts";
-import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 
 const HOUR = 3_600_000;
 

@@ -6,7 +6,7 @@ import type { Command } from "../model/command.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { jobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -5,9 +5,9 @@ import { checkpointStatus } from "./explain/checkpoint-status.ts";
 import { describeFairPreemption } from "./explain/fair-preemption.ts";
 import { FORMAT } from "../model/format.ts";
 import { SBATCH_SIGNAL_START } from "../model/job/saves-on-notice.ts";
-import { chooseCheckpoint } from "./state/resume-choice.ts";
-import { backfillsFor, mayBackfill, whyNeverPreempted } from "./state/protection.ts";
-import { testExit } from "./state/testing/cluster.fixture.ts";
+import { chooseCheckpoint } from "../state/resume-choice.ts";
+import { backfillsFor, mayBackfill, whyNeverPreempted } from "../state/protection.ts";
+import { testExit } from "../state/testing/cluster.fixture.ts";
 
 const GUESS = { snapshot: { generation: 1, kind: "quiet" }, savedBytes: 1e9 } as const;
 const ON_SHARED_STORAGE = { ...ONLY_DIRECTORY, workingDirectory: "/home/ada" };

@@ -4,7 +4,7 @@ import { explainWait } from "./explain/wait.ts";
 import { jobId, type JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import type { Dependency } from "../model/job/job.ts";
-import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 
 function cluster(): TestCluster {
   const made = new TestCluster();

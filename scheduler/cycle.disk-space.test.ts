@@ -3,8 +3,8 @@ import { FairPool } from "./cycle.fair-pool.fixture.ts";
 import { gpus } from "./cycle.fixture.ts";
 import { explainWait } from "./explain/wait.ts";
 import { poolId, type JobId } from "../model/ids.ts";
-import { findFreedDisks } from "./state/apply/disk-shortages.ts";
-import { testPlan } from "./state/testing/machines.fixture.ts";
+import { findFreedDisks } from "../state/apply/disk-shortages.ts";
+import { testPlan } from "../state/testing/machines.fixture.ts";
 
 const COPY_BYTES = 22e6;
 

@@ -8,7 +8,7 @@ import { explainWait } from "./explain/wait.ts";
 import { DEFAULT_POOL } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
-import { testSpec, TestCluster } from "./state/testing/cluster.fixture.ts";
+import { testSpec, TestCluster } from "../state/testing/cluster.fixture.ts";
 
 /** Nodes `n1`, `n2`, ... with the given labels, one text for each node. */
 function labelled(...labels: string[]): TestCluster {

@@ -6,10 +6,10 @@ import { FORMAT } from "../model/format.ts";
 import type { JobId } from "../model/ids.ts";
 import { EXPORT_KIND, type ExportTask } from "../model/job/export.ts";
 import { memberId } from "../model/job/job-array.ts";
-import { EventWatch } from "./state/events/event-watch.ts";
-import { findResultsTask, labelCopy, nextExportTask } from "./state/files/exports.ts";
-import { recordsOf, restoreRecord, restoreState } from "./state/records.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { EventWatch } from "../state/events/event-watch.ts";
+import { findResultsTask, labelCopy, nextExportTask } from "../state/files/exports.ts";
+import { recordsOf, restoreRecord, restoreState } from "../state/records.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const to = (source: string) =>
   ({ bucket: { path: "/export", kind: "s3", source }, everySeconds: 0, merge: false }) as const;

@@ -4,7 +4,7 @@ import { FORMAT } from "../model/format.ts";
 import { poolId, type JobId } from "../model/ids.ts";
 import type { CheckpointRecord } from "../model/job/checkpoint.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 export const MINUTE_MS = 60_000;
 export const ONLY_DIRECTORY = { checkpoint: { path: "out", savedBy: "everyNode", automatic: true } } as const;

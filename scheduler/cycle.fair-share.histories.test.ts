@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { holderKey, holdersOf } from "../model/queueing/account.ts";
 import { thousandthsEach } from "../model/job/gpu-part.ts";
 import { activeAttempt } from "../model/job/job.ts";
-import { bringUp, drawCommands, histories } from "./state/testing/history.fixture.ts";
+import { bringUp, drawCommands, histories } from "../state/testing/history.fixture.ts";
 
 const DAY_MS = 24 * 3_600_000;
 

@@ -4,7 +4,7 @@ import { describeFairPreemption } from "./explain/fair-preemption.ts";
 import { describeUnsavedWork } from "./explain/unsaved-work.ts";
 import type { JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { Visibility } from "./state/visibility.ts";
+import { Visibility } from "../state/visibility.ts";
 
 function why(pool: FairPool, job: JobId, workspace: string | null = null): string | null {
   const visibility = new Visibility(pool.state, workspace);

@@ -2,8 +2,8 @@ import { cycle, type CycleOptions } from "./cycle.ts";
 import type { Command } from "../model/command.ts";
 import type { JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { bringUp, drawCommands, type History } from "./state/testing/history.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { bringUp, drawCommands, type History } from "../state/testing/history.fixture.ts";
 
 export function secrets(): CycleOptions {
   let made = 0;

@@ -17,17 +17,17 @@ import {
 } from "../model/job/job.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
 import { movingJobs } from "./preempt/move-up.ts";
-import { apply } from "./state/apply.ts";
-import { memoryRequestedBy } from "./state/capacity.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { charge } from "./state/fair-share.ts";
-import { specOf } from "./state/testing/generators/specs.fixture.ts";
-import { histories } from "./state/testing/history.fixture.ts";
-import { lostWork } from "./state/planning/preemption-cost.ts";
-import { backoffUntil } from "./state/interruption.ts";
-import { newJob, submissionOf } from "./state/new-job.ts";
-import { recordsOf, restoreState } from "./state/records.ts";
-import type { State } from "./state/state.ts";
+import { apply } from "../state/apply.ts";
+import { memoryRequestedBy } from "../state/capacity.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { charge } from "../state/fair-share.ts";
+import { specOf } from "../state/testing/generators/specs.fixture.ts";
+import { histories } from "../state/testing/history.fixture.ts";
+import { lostWork } from "../state/planning/preemption-cost.ts";
+import { backoffUntil } from "../state/interruption.ts";
+import { newJob, submissionOf } from "../state/new-job.ts";
+import { recordsOf, restoreState } from "../state/records.ts";
+import type { State } from "../state/state.ts";
 
 const decide = (view: Parameters<typeof cycle>[0], now: number): readonly Command[] =>
   cycle(view, now, secrets());

@@ -7,7 +7,7 @@ import { explainWait } from "./explain/wait.ts";
 import { feasibility } from "./explain/feasibility.ts";
 import { DEFAULT_POOL } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { TestCluster, testFacts, testSpec, type TestMachine } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts, testSpec, type TestMachine } from "../state/testing/cluster.fixture.ts";
 
 function part(thousandths: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {
   return { shape: { kind: "share", gpus: 1, slots: 0, part: { kind: "fraction", thousandths } }, ...more };

@@ -7,7 +7,7 @@ import { feasibility } from "./explain/feasibility.ts";
 import { explainWait } from "./explain/wait.ts";
 import { jobId } from "../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../model/job/job.ts";
-import { TestCluster, testFacts } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "../state/testing/cluster.fixture.ts";
 
 const a100: Partial<JobSpec> = {
   gpu: { kind: "name", name: "A100" },

@@ -7,9 +7,9 @@ import { feasibility } from "./explain/feasibility.ts";
 import { JOIN_MS_MAX, type Machine } from "../model/pool/machine.ts";
 import type { PoolPlan } from "../model/pool/pool-plan.ts";
 import { poolId, type JobId, type NodeId } from "../model/ids.ts";
-import { TestCluster, testFacts, testSpec } from "./state/testing/cluster.fixture.ts";
-import { testPlan } from "./state/testing/machines.fixture.ts";
-import { Visibility } from "./state/visibility.ts";
+import { TestCluster, testFacts, testSpec } from "../state/testing/cluster.fixture.ts";
+import { testPlan } from "../state/testing/machines.fixture.ts";
+import { Visibility } from "../state/visibility.ts";
 import { missingToolFindings } from "./explain/findings/missing-tools.ts";
 
 const gpus = poolId("gpus");

@@ -7,7 +7,7 @@ import { explainWait } from "./explain/wait.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import { memoryForJobs } from "../model/node/node.ts";
 import { STARVATION_LIMIT_MS } from "./preempt/job-reservations.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 function memory(gibibytes: number, more: Partial<JobSpec> = {}): Partial<JobSpec> {
   return { shape: { kind: "share", gpus: 0, slots: 0, memoryMiB: gibibytes * 1_024 }, ...more };

@@ -4,7 +4,7 @@ import { describeTurn } from "./explain/turn.ts";
 import { DEFAULT_POOL, poolId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
 import type { QueueOrder } from "../model/queueing/need.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 

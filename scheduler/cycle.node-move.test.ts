@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { gpus, runFor, step } from "./cycle.fixture.ts";
 import { FORMAT } from "../model/format.ts";
 import { nodeId, poolId } from "../model/ids.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 it("a gang that had reserved the moved node starts elsewhere, and leaves that node to its new pool", () => {
   const cluster = new TestCluster();

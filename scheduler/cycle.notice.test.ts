@@ -4,7 +4,7 @@ import { nextDue } from "./cycle.ts";
 import type { Command } from "../model/command.ts";
 import { formatInstant } from "../model/text/instant.ts";
 import { NOTICE_MS } from "../model/job/job.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 function cluster(format: number): TestCluster {
   const made = new TestCluster();

@@ -8,7 +8,7 @@ import {
 } from "./explain/planned-stops.ts";
 import { nodeId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { TestCluster, testFacts } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "../state/testing/cluster.fixture.ts";
 import { FORMAT } from "../model/format.ts";
 
 const HOUR = 3_600_000;

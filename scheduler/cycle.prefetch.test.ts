@@ -6,8 +6,8 @@ import { poolId } from "../model/ids.ts";
 import { withAlternatives } from "../model/job/alternatives.ts";
 import { isDeferred } from "../model/job/job-change.ts";
 import { isOpenTo } from "./placement/filters.ts";
-import { testSpec, type TestCluster } from "./state/testing/cluster.fixture.ts";
-import { histories } from "./state/testing/history.fixture.ts";
+import { testSpec, type TestCluster } from "../state/testing/cluster.fixture.ts";
+import { histories } from "../state/testing/history.fixture.ts";
 import { guessNextNodes, TURNS_PER_POOL_MAX } from "./prefetch/next-nodes.ts";
 
 function guesses(cluster: TestCluster): readonly string[] {

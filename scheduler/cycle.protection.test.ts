@@ -4,9 +4,9 @@ import { FORMAT } from "../model/format.ts";
 import { poolId } from "../model/ids.ts";
 import type { JobRecord } from "../model/job/job.ts";
 import { DETACHED_SHELL_START } from "../model/job/preemption.ts";
-import { mayBackfill, protectedUntil, whyProtected } from "./state/protection.ts";
-import { testExit } from "./state/testing/cluster.fixture.ts";
-import { testPlan } from "./state/testing/machines.fixture.ts";
+import { mayBackfill, protectedUntil, whyProtected } from "../state/protection.ts";
+import { testExit } from "../state/testing/cluster.fixture.ts";
+import { testPlan } from "../state/testing/machines.fixture.ts";
 
 /** Job 2 of ada could make way for job 3 of bob. */
 function contest(spec = {}, waiting = {}, minRunSeconds = 0, format = FORMAT) {

@@ -5,7 +5,7 @@ import { explainWait } from "./explain/wait.ts";
 import { DEFAULT_POOL, type JobId } from "../model/ids.ts";
 import type { ApplyResult } from "../model/command.ts";
 import type { Quota } from "../model/queueing/quota.ts";
-import { TestCluster, testSpec } from "./state/testing/cluster.fixture.ts";
+import { TestCluster, testSpec } from "../state/testing/cluster.fixture.ts";
 
 function clusterWith(limits: Limits): TestCluster {
   const cluster = new TestCluster();

@@ -5,7 +5,7 @@ import { explainWait } from "./explain/wait.ts";
 import type { Command } from "../model/command.ts";
 import type { JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const whole = { shape: { kind: "wholeNode", gpusAtLeast: 1 } } as const;
 const HOUR = 3_600_000;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER, ONLY_DIRECTORY } from "./cycle.fair-pool.fixture.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { whyNeverPreempted } from "./state/protection.ts";
-import { inheritedCheckpoints } from "./state/source-jobs.ts";
+import { whyNeverPreempted } from "../state/protection.ts";
+import { inheritedCheckpoints } from "../state/source-jobs.ts";
 
 /** The job has filled the only node for ten minutes. */
 function running(spec: Partial<JobSpec>, pool = new FairPool(1, null)) {

@@ -6,8 +6,8 @@ import { parseJobFile } from "./jobfile/parse-job-file.ts";
 import { toJobSpec } from "./jobfile/to-job-spec.ts";
 import { nodeId, type JobId } from "../model/ids.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { testPlan } from "./state/testing/machines.fixture.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { testPlan } from "../state/testing/machines.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const MINUTE = 60_000;
 

@@ -10,13 +10,13 @@ import { jobId } from "../model/ids.ts";
 import { activeAttempt, PRIORITIES, priorityPoints, type JobRecord, type JobSpec } from "../model/job/job.ts";
 import type { NodeRecord } from "../model/node/node.ts";
 import type { Quota } from "../model/queueing/quota.ts";
-import { apply } from "./state/apply.ts";
-import { memoryRequestedBy } from "./state/capacity.ts";
-import { lagsAt } from "./state/fair-share.ts";
-import { recordsOf, restoreState } from "./state/records.ts";
-import type { StateView } from "./state/state-view.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
-import { bringUp, histories } from "./state/testing/history.fixture.ts";
+import { apply } from "../state/apply.ts";
+import { memoryRequestedBy } from "../state/capacity.ts";
+import { lagsAt } from "../state/fair-share.ts";
+import { recordsOf, restoreState } from "../state/records.ts";
+import type { StateView } from "../state/state-view.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { bringUp, histories } from "../state/testing/history.fixture.ts";
 
 function placed(commands: readonly Command[]): PlaceGang[] {
   return commands.filter((command) => command.kind === "placeGang");

@@ -6,8 +6,8 @@ import { DEFAULT_POOL } from "../model/ids.ts";
 import { activeAttempt, PRIORITIES, type JobSpec } from "../model/job/job.ts";
 import { needOf, ageingLimitMs, QUEUE_ORDERS, type QueueOrder } from "../model/queueing/need.ts";
 import { STEP_MS } from "../model/queueing/queue-position.ts";
-import { apply } from "./state/apply.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { apply } from "../state/apply.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const dayMs = 24 * HOUR_MS;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { plan } from "./cycle.fixture.ts";
 import { explainWait } from "./explain/wait.ts";
-import { TestCluster } from "./state/testing/cluster.fixture.ts";
+import { TestCluster } from "../state/testing/cluster.fixture.ts";
 
 const whole = { shape: { kind: "wholeNode", gpusAtLeast: 0 } } as const;
 

@@ -2,13 +2,13 @@ import { expect, it } from "vitest";
 import { gpuHistory } from "../daemon/api/events/gpu-history.ts";
 import { presentJob } from "../daemon/api/jobs/present-job.ts";
 import { FairPool, ON_NOTICE, ON_TIMER } from "../scheduler/cycle.fair-pool.fixture.ts";
-import { eventsOf } from "../scheduler/state/events/events.fixture.ts";
+import { eventsOf } from "../state/events/events.fixture.ts";
 import { presentBusyGpus } from "../daemon/api/pools/busy-gpus.ts";
 import { meshMetrics } from "../daemon/http/metrics/mesh-metrics.ts";
 import { FAILURE_EVENTS, isAbout, OWN_JOB_EVENTS } from "../model/events/subscription.ts";
 import { formatInstant } from "../model/text/instant.ts";
-import { withEarlierWorkLost } from "../scheduler/state/unread-checkpoint.ts";
-import { Visibility } from "../scheduler/state/visibility.ts";
+import { withEarlierWorkLost } from "../state/unread-checkpoint.ts";
+import { Visibility } from "../state/visibility.ts";
 
 // The API presents what the real scheduler has decided in a pool with `preemption: fair`.
 

@@ -13,7 +13,7 @@ import type { Command } from "../model/command.ts";
 import type { JobId } from "../model/ids.ts";
 import { memberId } from "../model/job/job-array.ts";
 import type { JobSpec } from "../model/job/job.ts";
-import { TestCluster, testExit } from "../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster, testExit } from "../state/testing/cluster.fixture.ts";
 import { answerInJob } from "../slurm/model/own-job.ts";
 import type { Call } from "../slurm/node/call.ts";
 import { timeLimitCode } from "../slurm/node/signals.ts";

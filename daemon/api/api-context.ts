@@ -6,7 +6,7 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import type { TestResume } from "../../model/job/resume-test.ts";
 import type { Finding } from "../../model/node/finding.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { ProviderCheck, ProviderSetup } from "../../model/pool/provider.ts";
 import { NAME_ALLOWED, NAME_PATTERN } from "../../model/text/resource-name.ts";
 import type { InstallerEndpoint } from "../installer/join-line.ts";

@@ -1,8 +1,8 @@
 import type { PassphraseKey } from "../../runtime/passphrase-key.ts";
 import type { JobSummary } from "../../model/job/job.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
-import { recordKey, recordsOf, type StateRecord } from "../../scheduler/state/records.ts";
-import type { Mesh, StateView } from "../../scheduler/state/state-view.ts";
+import { formatOf } from "../../state/format.ts";
+import { recordKey, recordsOf, type StateRecord } from "../../state/records.ts";
+import type { Mesh, StateView } from "../../state/state-view.ts";
 import { ReplicatedState } from "../state-store/replicated-state.ts";
 import type { Members, Store } from "../state-store/store.ts";
 import { BackupError, decryptBackup, encryptBackup } from "./backup-file.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { nodeId } from "../../model/ids.ts";
-import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "../../state/testing/cluster.fixture.ts";
 import { Boots, LeftBehind } from "./boots.ts";
 
 beforeEach(() => void vi.useFakeTimers());

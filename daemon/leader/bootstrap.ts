@@ -1,6 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
 import type { AddJoinToken, InitialiseMesh } from "../../model/command.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 
 const RETRY_DELAY_MS = 500;

@@ -3,7 +3,7 @@ import { errorMessage } from "../../runtime/errors.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
 import { trustedAuthorities, type KeyHolder, type MeshKeys } from "../../model/secrets/ca-rotation.ts";
-import { pendingNodes } from "../../scheduler/state/ca-rotation.ts";
+import { pendingNodes } from "../../state/ca-rotation.ts";
 import { callPeer } from "../mesh/call-peer.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { holderDigest } from "../security/identity.ts";

@@ -5,8 +5,8 @@ import { FORMAT } from "../../model/format.ts";
 import { nodeId, poolId } from "../../model/ids.ts";
 import { EXPORT_KIND } from "../../model/job/export.ts";
 import type { Volume } from "../../model/job/volume.ts";
-import { exporterFaults, identityFaults, listExporters } from "../../scheduler/state/files/exports.ts";
-import { TestCluster, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { exporterFaults, identityFaults, listExporters } from "../../state/files/exports.ts";
+import { TestCluster, testSpec } from "../../state/testing/cluster.fixture.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";
 
 const pool = poolId("red");

@@ -1,6 +1,6 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
-import { findFreedDisks } from "../../scheduler/state/apply/disk-shortages.ts";
+import { findFreedDisks } from "../../state/apply/disk-shortages.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { NodeFault } from "../../model/node/node.ts";
-import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "../../state/testing/cluster.fixture.ts";
 import { drainFor } from "./evictions.ts";
 
 const drainOf = (cluster: TestCluster): ReturnType<typeof drainFor> =>

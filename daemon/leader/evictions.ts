@@ -3,7 +3,7 @@ import { every } from "../../runtime/periodic.ts";
 import type { DrainNodes } from "../../model/node/drain-command.ts";
 import { copyReserveMs, evictionDeadlineOf } from "../../model/node/notice.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 
 const CHECK_INTERVAL_MS = 250;

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { FairPool } from "../../scheduler/cycle.fair-pool.fixture.ts";
 import { FORMAT } from "../../model/format.ts";
 import { nodeId, type JobId } from "../../model/ids.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { findSessionChange } from "./exec-sessions.ts";
 
 /** Commits what follows from the nodes' reports, and returns whether it opens a session; null if nothing follows. */

@@ -3,7 +3,7 @@ import type { NodeId } from "../../model/ids.ts";
 import type { NoteExecSession } from "../../model/job/exec-session.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** Whether a user has an ssh or exec session in this part; null until its node has renewed its lease here. */
 export type SessionReports = (node: NodeId, attemptName: string) => boolean | null;

@@ -11,7 +11,7 @@ import {
   listExporters,
   mayGetExporter,
   nextExportTask,
-} from "../../scheduler/state/files/exports.ts";
+} from "../../state/files/exports.ts";
 import type { Peers } from "../mesh/peers.ts";
 import type { Store } from "../state-store/store.ts";
 import { orderBucketTask } from "../orders/bucket-order.ts";

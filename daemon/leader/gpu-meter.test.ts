@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { nodeId } from "../../model/ids.ts";
 import { GpuMeter } from "./gpu-meter.ts";
 

@@ -2,7 +2,7 @@ import type { GpuReading__Output as GpuReading } from "../../proto/gen/gpumesh/v
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import type { GpuTime } from "../../model/job/gpu-time.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 const READING_AGE_MS_MAX = 30_000;
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { PartActivity__Output as PartActivity } from "../../proto/gen/gpumesh/v1/PartActivity.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { findHangs } from "./hangs.ts";
 
 it.each<[number, Record<string, number>, number[]]>([

@@ -2,7 +2,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import { supports } from "../../model/format.ts";
 import { isNewHang, type NoteHang } from "../../model/job/hang.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
 

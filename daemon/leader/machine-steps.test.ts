@@ -4,10 +4,10 @@ import { cycle } from "../../scheduler/cycle.ts";
 import type { Command } from "../../model/command.ts";
 import { nodeId, poolId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { recordsOf, restoreState } from "../../scheduler/state/records.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
+import { recordsOf, restoreState } from "../../state/records.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { testPlan } from "../../state/testing/machines.fixture.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
 import { machineSteps } from "./machine-steps.ts";
 

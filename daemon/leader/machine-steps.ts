@@ -4,11 +4,11 @@ import { isShortage } from "../../model/pool/choice.ts";
 import type { ForgetMachine, GiveUpMachine, NoteMachine } from "../../model/pool/cloud-command.ts";
 import { machineNumber, type Machine } from "../../model/pool/machine.ts";
 import type { Problem } from "../../model/pool/pool-plan.ts";
-import { decideDeletion } from "../../scheduler/state/artifacts/gate.ts";
-import { CatalogueLookup } from "../../scheduler/state/artifacts/lookup.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { decideDeletion } from "../../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { ListedMachine } from "../cloud/providers/provider.ts";
-import { failsByVanishing } from "../../scheduler/state/cloud/probation.ts";
+import { failsByVanishing } from "../../state/cloud/probation.ts";
 
 export type MachineStep =
   | { readonly kind: "create"; readonly machine: Machine }

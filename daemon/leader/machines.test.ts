@@ -2,9 +2,9 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { listFailureFindings } from "../../scheduler/explain/findings/list-failures.ts";
 import type { Command } from "../../model/command.ts";
 import { FORMAT } from "../../model/format.ts";
-import { eventsOf } from "../../scheduler/state/events/events.fixture.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
+import { eventsOf } from "../../state/events/events.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { testPlan } from "../../state/testing/machines.fixture.ts";
 import { failed, type Provider } from "../cloud/providers/provider.ts";
 import { startMachines } from "./machines.ts";
 

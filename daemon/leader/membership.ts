@@ -1,6 +1,6 @@
 import { indexesOf, indexSet } from "../../model/index-set.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Directory, Member } from "../mesh/members/directory.ts";
 import type { PersonOfMesh } from "../mesh/members/users.ts";
 import type { Removed } from "../mesh/members/removed.ts";

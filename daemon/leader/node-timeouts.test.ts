@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { pauseStatus } from "../../scheduler/state/pause-status.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { pauseStatus } from "../../state/pause-status.ts";
 import { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { startNodeTimeouts } from "./node-timeouts.ts";
 

@@ -2,7 +2,7 @@ import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { NodeId, Session } from "../../model/ids.ts";
 import { activeAttempt } from "../../model/job/job.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import { SILENCE_MS } from "./timing.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { nodeId } from "../../model/ids.ts";
 import { REGISTRY_PASSWORD } from "../../model/secrets/secret.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { KEPT_OWNER, seal } from "../security/sealing.ts";
 import { secretsOfJob, settingsForNodes } from "../orders/open-secrets.ts";
 import { ordersFor } from "./orders.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { NOTICE_MS, type JobState, type PartProgress } from "../../model/job/job.ts";
 import { jobId, nodeId, session, type JobId, type NodeId } from "../../model/ids.ts";
 import { parseInterfaces, parseJobSpec } from "../../model/schemas.ts";
-import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster, testFacts } from "../../state/testing/cluster.fixture.ts";
 import { advancesPart, ordersFor, startsWithReport } from "./orders.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 

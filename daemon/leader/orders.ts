@@ -1,4 +1,4 @@
-import { mayReleaseEarly } from "../../scheduler/state/early-release.ts";
+import { mayReleaseEarly } from "../../state/early-release.ts";
 import { supports } from "../../model/format.ts";
 import { isOnSharedStorage, lastDeclaredAt } from "../../model/job/declared-saves.ts";
 import type { Attempt, JobRecord, JobState, Part, PartProgress } from "../../model/job/job.ts";
@@ -9,14 +9,14 @@ import { LAST_WORD_MS, savesItsWork, stopGraceMs } from "../../model/job/time-li
 import { withPoolVolumes } from "../../model/job/volume.ts";
 import { copyReserveMs, endOf } from "../../model/node/notice.ts";
 import { withoutSealed } from "../../model/secrets/secret.ts";
-import { isGone } from "../../scheduler/state/finish.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { isGone } from "../../state/finish.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { FromLeader } from "../../proto/gen/gpumesh/v1/FromLeader.ts";
 import { secretsOfJob, settingsForNodes } from "../orders/open-secrets.ts";
 import { STOP_GRACE_MS } from "./timing.ts";
 import { withPoolEnvironment } from "../../model/pool/job-settings.ts";
 import { findNodeSettings } from "../../model/pool/node-settings.ts";
-import { locatedSpec } from "../../scheduler/state/artifacts/holders.ts";
+import { locatedSpec } from "../../state/artifacts/holders.ts";
 
 type Terminating = Extract<JobState, { readonly kind: "terminating" }>;
 

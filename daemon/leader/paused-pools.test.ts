@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { autoscale } from "../../scheduler/autoscale/autoscale.ts";
 import { nodeId, poolId } from "../../model/ids.ts";
 import { machineName } from "../../model/pool/machine.ts";
-import { TestCluster, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
+import { TestCluster, testFacts } from "../../state/testing/cluster.fixture.ts";
+import { testPlan } from "../../state/testing/machines.fixture.ts";
 import { machineSteps } from "./machine-steps.ts";
 
 it("after a restore, a pool buys and deletes nothing until it is resumed", () => {

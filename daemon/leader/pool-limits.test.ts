@@ -3,7 +3,7 @@ import { FORMAT } from "../../model/format.ts";
 import { poolId } from "../../model/ids.ts";
 import { findIdleWarning } from "../../model/job/idle-limit.ts";
 import type { PoolLimits } from "../../model/pool/pool-rules.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import type { GpuMeter } from "./gpu-meter.ts";
 import { IdleWatch, PreparationWatch } from "./pool-limits.ts";
 

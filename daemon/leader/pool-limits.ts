@@ -5,8 +5,8 @@ import type { JobId } from "../../model/ids.ts";
 import { canBeIdle, findIdleWarning, type IdleWarning, type NoteIdle } from "../../model/job/idle-limit.ts";
 import type { Attempt, JobRecord } from "../../model/job/job.ts";
 import { poolRules } from "../../model/pool/pool-rules.ts";
-import { preparationLimitMs } from "../../scheduler/state/overdue.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { preparationLimitMs } from "../../state/overdue.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import type { Sessions } from "./sessions.ts";
 

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import type { PrefetchRequest } from "../../proto/gen/gpumesh/v1/PrefetchRequest.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { CallError } from "../mesh/call-error.ts";
 import { CHANGED_GUESS_MS, Prefetching, REPEAT_MS } from "./prefetch.ts";
 

@@ -8,7 +8,7 @@ import { every } from "../../runtime/periodic.ts";
 import type { JobId, NodeId } from "../../model/ids.ts";
 import { listItems, type PrefetchItem } from "../../scheduler/prefetch/items.ts";
 import { guessNextNodes, type NextNodes } from "../../scheduler/prefetch/next-nodes.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { secretsOfJob } from "../orders/open-secrets.ts";
 import type { PrefetchStatus } from "../orders/prefetch-status.ts";

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { FORMAT } from "../../model/format.ts";
 import { nodeId, type Session } from "../../model/ids.ts";
-import { testFacts, type TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { testFacts, type TestMachine } from "../../state/testing/cluster.fixture.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { StoreError } from "../state-store/store.ts";
 import { NOW, propose, storeOfMesh } from "./leader.fixture.ts";

@@ -2,8 +2,8 @@ import { FORMAT, supports } from "../../model/format.ts";
 import type { NodeId, Session } from "../../model/ids.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import { parseNodeFacts } from "../../model/schemas.ts";
-import { withChoice } from "../../scheduler/state/cloud/expected-node.ts";
-import { formatOf } from "../../scheduler/state/format.ts";
+import { withChoice } from "../../state/cloud/expected-node.ts";
+import { formatOf } from "../../state/format.ts";
 import type { Store } from "../state-store/store.ts";
 import { LeftBehind, type Boots } from "./boots.ts";
 

@@ -1,9 +1,9 @@
 import type { Logger } from "../../runtime/logger.ts";
 import type { Command } from "../../model/command.ts";
 import type { NodeId } from "../../model/ids.ts";
-import { nextCleanUp } from "../../scheduler/state/artifacts/clean-up.ts";
-import { RepairQueue, type PlannedCopy } from "../../scheduler/state/artifacts/repair-queue.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { nextCleanUp } from "../../state/artifacts/clean-up.ts";
+import { RepairQueue, type PlannedCopy } from "../../state/artifacts/repair-queue.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { copyArtifact, type CopyOptions } from "./copy-artifact.ts";
 
 /** Changes of the state within this time are looked at together. */

@@ -8,7 +8,7 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import { stopsOnlyAtMark } from "../../model/job/declared-saves.ts";
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { ruleOf } from "../../model/job/preemption.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { MarkStops } from "./mark-stops.ts";
 
 /** What the scheduler would do now, for callers that only want to know. */

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Attempt } from "../../model/job/job.ts";
 import type { JobId } from "../../model/ids.ts";
 import { nodeId } from "../../model/ids.ts";
-import { testExit, testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { testExit, testFacts } from "../../state/testing/cluster.fixture.ts";
 import { Directory } from "../mesh/members/directory.ts";
 import type { MemoryStore } from "../state-store/testing/memory-store.ts";
 import { StoreError } from "../state-store/store.ts";

@@ -19,7 +19,7 @@ import { Boots, LeftBehind, type OnClone } from "./boots.ts";
 import { Registrations } from "./registrations.ts";
 import { LEASE_MS, STOP_GRACE_MS } from "./timing.ts";
 import { hasRecentCheckpoint } from "../../model/job/hang.ts";
-import { reachesRung } from "../../scheduler/state/apply/early-stopping.ts";
+import { reachesRung } from "../../state/apply/early-stopping.ts";
 import { sumGpuTimes } from "../../model/job/gpu-time.ts";
 import { findSessionChange, type SessionReports } from "./exec-sessions.ts";
 import { GpuMeter } from "./gpu-meter.ts";

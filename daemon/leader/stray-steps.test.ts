@@ -3,8 +3,8 @@ import { explainStays } from "../../scheduler/autoscale/stays.ts";
 import { poolId } from "../../model/ids.ts";
 import { machineName } from "../../model/pool/machine.ts";
 import type { Problem } from "../../model/pool/pool-plan.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import { testPlan } from "../../scheduler/state/testing/machines.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { testPlan } from "../../state/testing/machines.fixture.ts";
 import { straySteps } from "./stray-steps.ts";
 
 const { pool, provider } = testPlan();

@@ -4,7 +4,7 @@ import { nodeId, type PoolId } from "../../model/ids.ts";
 import { listChoices } from "../../model/pool/choice.ts";
 import type { NoteStrays } from "../../model/pool/cloud-command.ts";
 import { machineName, machineNumber } from "../../model/pool/machine.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Survey } from "./machine-places.ts";
 
 const STRAYS_MAX = 100;

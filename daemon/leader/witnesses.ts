@@ -1,8 +1,8 @@
 import type { Logger } from "../../runtime/logger.ts";
 import { every } from "../../runtime/periodic.ts";
 import type { Command } from "../../model/command.ts";
-import { reliesOnWitnesses } from "../../scheduler/state/apply/witnesses.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { reliesOnWitnesses } from "../../state/apply/witnesses.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Store } from "../state-store/store.ts";
 import { wantedWitnesses } from "../voters/wanted-witnesses.ts";
 import type { Leases } from "./leases.ts";

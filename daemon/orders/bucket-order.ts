@@ -6,8 +6,8 @@ import type { NodeId } from "../../model/ids.ts";
 import type { BucketOrder } from "../../model/job/export.ts";
 import type { JobSummary } from "../../model/job/job.ts";
 import { checkIdentityUse } from "../../model/pool/cloud-identity.ts";
-import { whyNoExporter } from "../../scheduler/state/files/exports.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { whyNoExporter } from "../../state/files/exports.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Peers } from "../mesh/peers.ts";
 import { secretsOfJob } from "./open-secrets.ts";
 

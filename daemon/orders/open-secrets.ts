@@ -9,7 +9,7 @@ import {
   volumeSecretName,
   type Secret,
 } from "../../model/secrets/secret.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Secrets } from "../../proto/gen/gpumesh/v1/Secrets.ts";
 import { KEPT_OWNER, ownerOfJob, unsealInMesh } from "../security/sealing.ts";
 

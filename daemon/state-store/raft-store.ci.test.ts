@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { canonicalState } from "../../scheduler/state/digest.ts";
+import { canonicalState } from "../../state/digest.ts";
 import { MemoryNetwork } from "../raft/testing/memory-transport.ts";
 import { TestClock } from "../raft/testing/test-clock.ts";
 import { RaftStore } from "./raft-store.ts";

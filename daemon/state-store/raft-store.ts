@@ -1,8 +1,8 @@
 import type { ApplyResult, Command } from "../../model/command.ts";
 import { isWholeJob, type JobRecord, type JobSummary } from "../../model/job/job.ts";
 import type { MeshEvent } from "../../model/events/mesh-event.ts";
-import { recordKey } from "../../scheduler/state/records.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import { recordKey } from "../../state/records.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { RaftDriver } from "../raft/driver.ts";
 import { DriverError } from "../raft/driver-error.ts";
 import type { DriverErrorCode } from "../raft/driver-error.ts";

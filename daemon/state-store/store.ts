@@ -1,7 +1,7 @@
 import type { Proposal } from "../../model/admitted.ts";
 import type { ApplyResult, Command } from "../../model/command.ts";
 import type { JobRecord, JobSummary } from "../../model/job/job.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { MemberChange, MemberProgress, Members } from "../voters/members.ts";
 
 export type { MemberChange, MemberProgress, Members } from "../voters/members.ts";

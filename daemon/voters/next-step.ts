@@ -1,4 +1,4 @@
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { answers, hasCaughtUp } from "./members.ts";
 import type { MemberChange, MemberProgress, Members } from "./members.ts";
 import { describeQuorumFault, faultOfChange } from "./quorum.ts";

@@ -1,6 +1,6 @@
 import type { NodeRecord } from "../../model/node/node.ts";
 import { NO_WITNESSES, standing } from "../../model/node/witnesses.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { faultOfChange, describeQuorumFault } from "./quorum.ts";
 import type { Members } from "./members.ts";
 import { nameOf, type VotersAtHand } from "./next-step.ts";

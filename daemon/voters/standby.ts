@@ -1,6 +1,6 @@
 import { supports } from "../../model/format.ts";
 import { isUnreachable, type NodeRecord } from "../../model/node/node.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /**
  * The node that should keep a copy of a single voter's log, as a learner, so that `mesh recover` works there. Null with

@@ -1,7 +1,7 @@
 import { nodeId } from "../../model/ids.ts";
 import type { VotersMax } from "../../model/command.ts";
 import type { VoteWish } from "../../model/node/node.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import type { MemberChange, Members, MemberProgress } from "./members.ts";
 import { nextStep } from "./next-step.ts";
 import type { VotersAtHand, VoterStep } from "./next-step.ts";

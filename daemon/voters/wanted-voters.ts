@@ -1,6 +1,6 @@
 import { supports } from "../../model/format.ts";
 import { isUnreachable, type NodeRecord, type VoteWish } from "../../model/node/node.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { Members } from "./members.ts";
 
 export interface WantedVotersOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { nodeId, type NodeId } from "../../model/ids.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
-import type { TestMachine } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import type { TestMachine } from "../../state/testing/cluster.fixture.ts";
 import { wantedWitnesses } from "./wanted-witnesses.ts";
 
 const spot: TestMachine = { spot: true };

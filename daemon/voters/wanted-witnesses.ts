@@ -2,7 +2,7 @@ import { supports } from "../../model/format.ts";
 import type { NodeId } from "../../model/ids.ts";
 import { isUnreachable, type NodeRecord } from "../../model/node/node.ts";
 import { WITNESSES_MAX } from "../../model/node/witnesses.ts";
-import type { StateView } from "../../scheduler/state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /**
  * The names of the nodes that should be witnesses: they testify whether a node is heard. Pure: the same nodes and

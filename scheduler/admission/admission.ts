@@ -15,14 +15,14 @@ import {
   type Confinement,
 } from "../../model/users/confinement.ts";
 import { isConfined, type Principal } from "../../model/users/principal.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { Demands } from "./demands.ts";
 import type { Input } from "./input-faults.ts";
 import { CAPACITY_RULES, missingSecrets, RIGHTS, RULES, type Review } from "./rules.ts";
 import { withUploadedData } from "../../model/data/project-data.ts";
 import { hasOwnFiles, type ExportTarget } from "../../model/job/export.ts";
 import { remainsOf } from "../../model/job/removal.ts";
-import { exporterFaults, identityFaults } from "../state/files/exports.ts";
+import { exporterFaults, identityFaults } from "../../state/files/exports.ts";
 import { blameDefault } from "../explain/pool-defaults.ts";
 
 export type Verdict<Value = JobSpec> =

@@ -1,7 +1,7 @@
 import { feasibility } from "../explain/feasibility.ts";
 import type { Fault } from "../../model/fault.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** A node that was admitted less than this ago may still register, and may have what a job needs. */
 const REGISTRATION_MS_MAX = 60_000;

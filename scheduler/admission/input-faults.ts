@@ -4,8 +4,8 @@ import { countIndexes } from "../../model/index-set.ts";
 import type { ArrayShape, JobSpec } from "../../model/job/job.ts";
 import type { Sweep } from "../../model/job/sweep.ts";
 import { bestTrial } from "../../model/job/trial-ranking.ts";
-import type { StateView } from "../state/state-view.ts";
-import { isOver } from "../state/sweep-outcome.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { isOver } from "../../state/sweep-outcome.ts";
 
 /** Every node of the dependent job fetches the files of each task. */
 const ARRAY_TASKS_MAX = 1_000;

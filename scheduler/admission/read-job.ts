@@ -5,7 +5,7 @@ import type { Pausable } from "../jobfile/text/pausable.ts";
 import { defined } from "../../model/defined.ts";
 import { lookUpDefaults } from "../../model/pool/pool-rules.ts";
 import type { Principal } from "../../model/users/principal.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** The fields that follow from the name and the cluster of a job in Batch AI's API. */
 export type Place = Partial<Pick<NormalisedJob, "workspace" | "experiment" | "pool">>;

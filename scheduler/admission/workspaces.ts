@@ -3,8 +3,8 @@ import { poolId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { secretsIn } from "../../model/secrets/secret.ts";
 import { seenBy, type Principal } from "../../model/users/principal.ts";
-import type { StateView } from "../state/state-view.ts";
-import { Visibility } from "../state/visibility.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { Visibility } from "../../state/visibility.ts";
 
 /** A job, pool or secret with its workspace; undefined if all workspaces share it. */
 export type Thing = readonly [name: string, workspace: string | undefined];

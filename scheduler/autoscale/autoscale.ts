@@ -9,14 +9,14 @@ import {
   type Machine,
 } from "../../model/pool/machine.ts";
 import { backOffUntil, type PoolPlan } from "../../model/pool/pool-plan.ts";
-import { silenceEndsAt } from "../state/artifacts/gate.ts";
+import { silenceEndsAt } from "../../state/artifacts/gate.ts";
 import { decideFates, type Decision } from "./fate.ts";
 import { isInShortage } from "./shortage.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 import { demandOf, isOpen, rankChoices, type Demand } from "./demand.ts";
 import { verdicts } from "./verdicts.ts";
-import { OUTAGE_EXPIRY_MS } from "../state/cloud/engine-outage.ts";
-import { GPU_START_MS } from "../state/cloud/probation.ts";
+import { OUTAGE_EXPIRY_MS } from "../../state/cloud/engine-outage.ts";
+import { GPU_START_MS } from "../../state/cloud/probation.ts";
 
 export type AutoscaleCommand = AskMachine | NoteMachine | GiveUpMachine | DrainNodes;
 

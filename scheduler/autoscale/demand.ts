@@ -19,14 +19,14 @@ import { keepFree } from "../placement/job-reservation.ts";
 import { movingJobs } from "../preempt/move-up.ts";
 import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
 import { Queue } from "../queue/order.ts";
-import { expectedNode, isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
-import { lagsAt } from "../state/fair-share.ts";
-import { allBranches } from "../state/indexes/order-index.ts";
-import { backoffUntil } from "../state/interruption.ts";
-import { nextAttempt } from "../state/numbering.ts";
-import { accessIn } from "../state/reservation.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import { listHeldNodes, type HeldNodes } from "../state/held-nodes.ts";
+import { expectedNode, isOnItsWay, machineHeadroom } from "../../state/cloud/expected-node.ts";
+import { lagsAt } from "../../state/fair-share.ts";
+import { allBranches } from "../../state/indexes/order-index.ts";
+import { backoffUntil } from "../../state/interruption.ts";
+import { nextAttempt } from "../../state/numbering.ts";
+import { accessIn } from "../../state/reservation.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import { listHeldNodes, type HeldNodes } from "../../state/held-nodes.ts";
 import { mayFitNewMachine } from "../../model/job/disk-shortage.ts";
 
 /** What the waiting jobs would start on. */

@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from "vitest";
 import { nodeId, poolId, type JobId } from "../../model/ids.ts";
 import { EXPORT_KIND } from "../../model/job/export.ts";
-import { logsOnNodes } from "../state/artifacts/catalogue.ts";
-import { dueResults } from "../state/artifacts/plan.fixture.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
-import { testPlan } from "../state/testing/machines.fixture.ts";
+import { logsOnNodes } from "../../state/artifacts/catalogue.ts";
+import { dueResults } from "../../state/artifacts/plan.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { testPlan } from "../../state/testing/machines.fixture.ts";
 import { autoscale } from "./autoscale.ts";
 import { EVACUATION_MS_MAX } from "../../model/pool/machine.ts";
 

@@ -2,8 +2,8 @@ import { UNSERVED_MAX, type ScalingPlan, type PlannedMachine } from "../../model
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import type { JobId, PoolId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
-import { CatalogueLookup } from "../state/artifacts/lookup.ts";
-import { overlay, type PlanView } from "../state/planning/what-if.ts";
+import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
+import { overlay, type PlanView } from "../../state/planning/what-if.ts";
 import { autoscale } from "./autoscale.ts";
 import { demandOf, type Demand } from "./demand.ts";
 import { decideFates, type Decision } from "./fate.ts";

@@ -2,7 +2,7 @@ import { given } from "../../model/defined.ts";
 import { planFor, recentTrouble } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan, Trouble } from "../../model/pool/pool-plan.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 import type { Demand } from "./demand.ts";
 
 /** Only a first passing failure is worth waiting out. */

@@ -1,11 +1,11 @@
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import { isTerminal } from "../../model/job/job.ts";
-import { durability, DURABILITY } from "../state/artifacts/placement.ts";
-import { located } from "../state/artifacts/holders.ts";
-import { hasCheckpointToExport, listExporters } from "../state/files/exports.ts";
-import { neededInputs, resultParts } from "../state/files/results.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import type { StateView } from "../state/state-view.ts";
+import { durability, DURABILITY } from "../../state/artifacts/placement.ts";
+import { located } from "../../state/artifacts/holders.ts";
+import { hasCheckpointToExport, listExporters } from "../../state/files/exports.ts";
+import { neededInputs, resultParts } from "../../state/files/results.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { findExportTarget, isExportStopped } from "../../model/job/export.ts";
 
 /**

@@ -4,10 +4,10 @@ import { machinePrice, planFor } from "../../model/pool/choice.ts";
 import type { Machine } from "../../model/pool/machine.ts";
 import type { PoolPlan } from "../../model/pool/pool-plan.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { decideDeletion, hasUnreadableOn, mayHaveUnknownFiles } from "../state/artifacts/gate.ts";
-import { CatalogueLookup } from "../state/artifacts/lookup.ts";
-import { findDeadEngine } from "../state/cloud/engine-outage.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import { decideDeletion, hasUnreadableOn, mayHaveUnknownFiles } from "../../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
+import { findDeadEngine } from "../../state/cloud/engine-outage.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 import { demandOf } from "./demand.ts";
 import { decideFates, type Decision } from "./fate.ts";
 

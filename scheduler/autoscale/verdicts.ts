@@ -4,15 +4,15 @@ import type { NoteMachine } from "../../model/pool/cloud-command.ts";
 import { PROBATION_MS, type Machine } from "../../model/pool/machine.ts";
 import type { JobId } from "../../model/ids.ts";
 import { isReady } from "../../model/node/node.ts";
-import { expectedGpus, GPU_START_MS, workingGpus } from "../state/cloud/probation.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import { expectedGpus, GPU_START_MS, workingGpus } from "../../state/cloud/probation.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 import { isDeferred } from "../../model/job/job-change.ts";
 import { describeMissingTools, findMissingTools, type MissingTool } from "../../model/job/needed-tools.ts";
-import { outageOf } from "../state/interruption.ts";
-import { kindOf } from "../state/nodes/node-kind.ts";
+import { outageOf } from "../../state/interruption.ts";
+import { kindOf } from "../../state/nodes/node-kind.ts";
 import { given } from "../../model/defined.ts";
 import { supports } from "../../model/format.ts";
-import { findEngineOutage } from "../state/cloud/engine-outage.ts";
+import { findEngineOutage } from "../../state/cloud/engine-outage.ts";
 
 /** The machines on probation that have just failed or passed it. */
 export function* verdicts(view: PlanView, now: number): Generator<NoteMachine> {

@@ -1,7 +1,7 @@
 import type { Code, JobSummary } from "../../model/job/job.ts";
 import { CACHE_MS } from "../../model/job/retention.ts";
-import { CatalogueLookup } from "../state/artifacts/lookup.ts";
-import type { StateView } from "../state/state-view.ts";
+import { CatalogueLookup } from "../../state/artifacts/lookup.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** A removed job's data folder. It is not deleted with the job, because another submit may be about to name the same files. */
 export interface CachedUpload extends Code {

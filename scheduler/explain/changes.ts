@@ -6,13 +6,13 @@ import { pointsToPass, queuePositionOf } from "../../model/queueing/queue-positi
 import { memoryHeldBy, type NodeRecord } from "../../model/node/node.ts";
 import { isOpenTo } from "../placement/filters.ts";
 import { shape as shapeFilter } from "../placement/filters/shape.ts";
-import { isEnoughFor, isLargeEnough, memoryRequestedBy, type Allocation } from "../state/capacity.ts";
-import { isHeldBack } from "../state/array-limit.ts";
-import { backoffUntil } from "../state/interruption.ts";
-import { lagsAt, shareLagsAt } from "../state/fair-share.ts";
-import { lostWork, type PreemptionCost } from "../state/planning/preemption-cost.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import { isEnoughFor, isLargeEnough, memoryRequestedBy, type Allocation } from "../../state/capacity.ts";
+import { isHeldBack } from "../../state/array-limit.ts";
+import { backoffUntil } from "../../state/interruption.ts";
+import { lagsAt, shareLagsAt } from "../../state/fair-share.ts";
+import { lostWork, type PreemptionCost } from "../../state/planning/preemption-cost.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import { respecified, type Forecast } from "./decision.ts";
 
 /** One change that by itself would start the job now. */

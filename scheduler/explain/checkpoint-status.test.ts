@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { JobSpec } from "../../model/job/job.ts";
 import { RETENTION_MS } from "../../model/job/retention.ts";
-import { runningJob, saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";
+import { runningJob, saveCheckpoint } from "../../state/testing/checkpoint.fixture.ts";
 import { checkpointStatus } from "./checkpoint-status.ts";
 
 const automatic = { path: "out", savedBy: "everyNode", automatic: true } as const;

@@ -1,4 +1,4 @@
-import { failsOnGuess, listCheckpointWarnings } from "../state/checkpoint-warnings.ts";
+import { failsOnGuess, listCheckpointWarnings } from "../../state/checkpoint-warnings.ts";
 import { supports } from "../../model/format.ts";
 import { nodeId } from "../../model/ids.ts";
 import { bucketUrl } from "../../model/job/export.ts";
@@ -6,10 +6,10 @@ import { isTerminal, type JobRecord } from "../../model/job/job.ts";
 import { isDeclared, isOnSharedStorage } from "../../model/job/declared-saves.ts";
 import { NO_EXPIRY } from "../../model/job/retention.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { retainedUntil } from "../state/artifacts/retention.ts";
-import type { StateView } from "../state/state-view.ts";
-import { located } from "../state/artifacts/holders.ts";
-import { listCandidates } from "../state/resume-choice.ts";
+import { retainedUntil } from "../../state/artifacts/retention.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { located } from "../../state/artifacts/holders.ts";
+import { listCandidates } from "../../state/resume-choice.ts";
 
 /** As `jobs.proto` describes it. Either `whyNone` is set, or `savedAtMs` and the fields after it. */
 export interface CheckpointStatus {

@@ -13,13 +13,13 @@ import { isStoppedForEqual, RULES_AMONG_EQUALS } from "../preempt/victim-rules.t
 import { VictimSearch } from "../preempt/victim-search.ts";
 import { Queue } from "../queue/order.ts";
 import { QuotaHeadroom } from "../queue/quota-headroom.ts";
-import { lagsAt } from "../state/fair-share.ts";
-import { allBranches } from "../state/indexes/order-index.ts";
-import { backoffUntil } from "../state/interruption.ts";
-import { overlay, type PlanView } from "../state/planning/what-if.ts";
-import { preemptsFrom, protectedUntil } from "../state/protection.ts";
-import { accessIn } from "../state/reservation.ts";
-import type { StateView } from "../state/state-view.ts";
+import { lagsAt } from "../../state/fair-share.ts";
+import { allBranches } from "../../state/indexes/order-index.ts";
+import { backoffUntil } from "../../state/interruption.ts";
+import { overlay, type PlanView } from "../../state/planning/what-if.ts";
+import { preemptsFrom, protectedUntil } from "../../state/protection.ts";
+import { accessIn } from "../../state/reservation.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** A preemption among equals that only waits for time to pass, or for marks. */
 export interface ComingPreemption {

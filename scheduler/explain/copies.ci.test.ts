@@ -4,13 +4,13 @@ import { logsKey } from "../../model/copies.ts";
 import { nodeId, type JobId, type NodeId } from "../../model/ids.ts";
 import { resultsKey } from "../../model/job/results.ts";
 import { RETENTION_MS } from "../../model/job/retention.ts";
-import { indexExpected } from "../state/artifacts/audit.ts";
-import { keepsContent } from "../state/artifacts/plan.fixture.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
-import { catalogue, recentArtifacts } from "../state/artifacts/catalogue.ts";
-import { nextCleanUp } from "../state/artifacts/clean-up.ts";
-import { located } from "../state/artifacts/holders.ts";
-import { dueCopies, sourcesOf, targetsOf } from "../state/artifacts/plan.ts";
+import { indexExpected } from "../../state/artifacts/audit.ts";
+import { keepsContent } from "../../state/artifacts/plan.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { catalogue, recentArtifacts } from "../../state/artifacts/catalogue.ts";
+import { nextCleanUp } from "../../state/artifacts/clean-up.ts";
+import { located } from "../../state/artifacts/holders.ts";
+import { dueCopies, sourcesOf, targetsOf } from "../../state/artifacts/plan.ts";
 
 /** A mesh whose leader follows the plan, with the truth about what is on each disk. */
 class World {

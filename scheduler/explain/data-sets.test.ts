@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { JobSpec } from "../../model/job/job.ts";
 import { RETENTION_MS } from "../../model/job/retention.ts";
-import { catalogue } from "../state/artifacts/catalogue.ts";
-import { describeExpiredUpload } from "../state/artifacts/retention.ts";
-import { saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { catalogue } from "../../state/artifacts/catalogue.ts";
+import { describeExpiredUpload } from "../../state/artifacts/retention.ts";
+import { saveCheckpoint } from "../../state/testing/checkpoint.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { missingDataSets, projectDataFaults } from "./data-sets.ts";
 import { formatFaults } from "./format-faults.ts";
 

@@ -1,6 +1,6 @@
 import type { Fault } from "../../model/fault.ts";
 import type { JobData, JobSpec } from "../../model/job/job.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { covers, isInProject } from "../../model/data/project-data.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
 

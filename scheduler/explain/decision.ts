@@ -3,10 +3,10 @@ import type { Command, PlannedPart } from "../../model/command.ts";
 import type { ScalingPlan } from "../../model/pool/scaling-plan.ts";
 import type { JobId, NodeId, PoolId } from "../../model/ids.ts";
 import type { JobRecord, JobSpec } from "../../model/job/job.ts";
-import { findWaits } from "../state/dependencies.ts";
-import { newJob, submissionOf } from "../state/new-job.ts";
-import type { StateView } from "../state/state-view.ts";
-import { overlay, type PlanView, type WhatIf } from "../state/planning/what-if.ts";
+import { findWaits } from "../../state/dependencies.ts";
+import { newJob, submissionOf } from "../../state/new-job.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { overlay, type PlanView, type WhatIf } from "../../state/planning/what-if.ts";
 
 /**
  * The scheduler's cycle. It is the function that the mesh runs, so its result for a supposed state is what the mesh

@@ -1,8 +1,8 @@
 import { gpuPartOf, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { describeMemory } from "../../model/node/inventory.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { memoryRequestedBy } from "../state/capacity.ts";
-import { describeRequestedKind } from "../state/nodes/node-kind.ts";
+import { memoryRequestedBy } from "../../state/capacity.ts";
+import { describeRequestedKind } from "../../state/nodes/node-kind.ts";
 
 /** `3 GPUs`, `1 GPU`. `word` is the singular. */
 export function count(amount: number, word: string): string {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { FORMAT } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
 import { memberId } from "../../model/job/job-array.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { describeDoomed } from "./doomed-jobs.ts";
 
 function cluster(): TestCluster {

@@ -5,8 +5,8 @@ import { listOwnDependencies, memberId } from "../../model/job/job-array.ts";
 import type { Wait } from "../../model/job/job.ts";
 import { NEW_JOB } from "../../model/job/rerun-line.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
-import type { StateView } from "../state/state-view.ts";
-import { endOf } from "../state/dependencies.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { endOf } from "../../state/dependencies.ts";
 
 const NAMED_MAX = 5;
 

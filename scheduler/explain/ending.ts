@@ -1,5 +1,5 @@
 import { isLive, type JobSummary } from "../../model/job/job.ts";
-import { isGone } from "../state/finish.ts";
+import { isGone } from "../../state/finish.ts";
 
 interface Ending {
   /** No process is left that `job cancel --now` could end. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { poolId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Past } from "../../model/job/save-interval.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { pastOfPool } from "./evictions.ts";
 
 const HOUR = 3_600_000;

@@ -2,7 +2,7 @@ import { countIndexes } from "../../model/index-set.ts";
 import { activeAttempt, isLive, type JobSummary } from "../../model/job/job.ts";
 import type { Past } from "../../model/job/save-interval.ts";
 import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** Only so many of the newest jobs count, because clouds change. */
 const RECENT_MAX = 1_000;

@@ -10,8 +10,8 @@ import {
   type JobExport,
 } from "../../model/job/export.ts";
 import { isTerminal, type JobSpec, type JobSummary } from "../../model/job/job.ts";
-import { exportFolder } from "../state/files/exports.ts";
-import type { StateView } from "../state/state-view.ts";
+import { exportFolder } from "../../state/files/exports.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { lookUpDefaults } from "../../model/pool/pool-rules.ts";
 
 /** As `ExportStatus` in exports.proto describes it; undefined for a job without an export. */

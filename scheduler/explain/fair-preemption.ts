@@ -8,11 +8,11 @@ import { span } from "../../model/text/span.ts";
 import { ATTEMPT_MS_MIN, hasOutrun } from "../preempt/long-runners.ts";
 import type { Victim } from "../preempt/pending-releases.ts";
 import { holdingOf, Shares } from "../preempt/shares.ts";
-import { overlay } from "../state/planning/what-if.ts";
-import { ranUntil } from "../state/preemption.ts";
-import { whyNeverPreempted, whyUnsaved } from "../state/protection.ts";
-import type { StateView } from "../state/state-view.ts";
-import { Visibility } from "../state/visibility.ts";
+import { overlay } from "../../state/planning/what-if.ts";
+import { ranUntil } from "../../state/preemption.ts";
+import { whyNeverPreempted, whyUnsaved } from "../../state/protection.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { Visibility } from "../../state/visibility.ts";
 import {
   findComingPreemption,
   findPreemptionAlone,

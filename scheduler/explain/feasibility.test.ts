@@ -5,7 +5,7 @@ import { jobId, poolId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
-import { testSpec, TestCluster } from "../state/testing/cluster.fixture.ts";
+import { testSpec, TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { deadlineFaults, feasibility } from "./feasibility.ts";
 
 function cluster(...names: string[]): TestCluster {

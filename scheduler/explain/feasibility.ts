@@ -11,14 +11,14 @@ import { emptyNode } from "../placement/draft.ts";
 import { environment } from "../placement/filters/environment.ts";
 import { kind } from "../placement/filters/kind.ts";
 import { shape } from "../placement/filters/shape.ts";
-import { memoryRequestedBy } from "../state/capacity.ts";
-import { possibleNodes } from "../state/cloud/expected-node.ts";
-import { brokenDependency } from "../state/dependencies.ts";
-import { byDomain } from "../state/nodes/domains.ts";
-import { describeRequestedKind, hasKind } from "../state/nodes/node-kind.ts";
-import type { StateView } from "../state/state-view.ts";
-import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
-import { Visibility } from "../state/visibility.ts";
+import { memoryRequestedBy } from "../../state/capacity.ts";
+import { possibleNodes } from "../../state/cloud/expected-node.ts";
+import { brokenDependency } from "../../state/dependencies.ts";
+import { byDomain } from "../../state/nodes/domains.ts";
+import { describeRequestedKind, hasKind } from "../../state/nodes/node-kind.ts";
+import type { StateView } from "../../state/state-view.ts";
+import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts";
+import { Visibility } from "../../state/visibility.ts";
 import { count, describeShape } from "./demand.ts";
 
 /** A fault names at most this many pools; the rest are left out. */

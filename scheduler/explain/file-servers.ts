@@ -1,7 +1,7 @@
 import type { Fault } from "../../model/fault.ts";
 import { fileServerOf } from "../../model/data/file-server.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** A fault for each volume on a file server that the mesh does not have, or outside the server's folder. */
 export function faultsOfFileServers(

@@ -4,7 +4,7 @@ import type { JobSpec } from "../../model/job/job.ts";
 import { PROPERTY_ROWS } from "../../model/job/job-properties.ts";
 import { findS3Setting } from "../../model/job/volume.ts";
 import { listStorage } from "../../model/secrets/secret.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** A fault for each field of the job that older daemons would ignore, while the mesh has such daemons. */
 export function formatFaults(view: Pick<StateView, "mesh">, spec: JobSpec): readonly Fault[] {

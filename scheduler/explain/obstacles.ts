@@ -1,9 +1,9 @@
 import type { JobRecord } from "../../model/job/job.ts";
 import type { Filter } from "../placement/filter.ts";
 import { describeUse, shape } from "../placement/filters/shape.ts";
-import type { NodeGroup } from "../state/indexes/node-index.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { NodeGroup } from "../../state/indexes/node-index.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 const CAUSES_MAX = 4;
 const NODES_NAMED_MAX = 3;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { explainWait } from "./wait.ts";
 
 it("says why a job is paused, until when, and how to end the wait", () => {

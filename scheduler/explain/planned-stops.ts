@@ -8,10 +8,10 @@ import { describeReservation } from "../../model/node/reservation.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
-import { isGone } from "../state/finish.ts";
-import { findStopFor, listPlannedStops, type PlannedStop } from "../state/nodes/planned-stops.ts";
-import type { StateView } from "../state/state-view.ts";
-import { Visibility } from "../state/visibility.ts";
+import { isGone } from "../../state/finish.ts";
+import { findStopFor, listPlannedStops, type PlannedStop } from "../../state/nodes/planned-stops.ts";
+import type { StateView } from "../../state/state-view.ts";
+import { Visibility } from "../../state/visibility.ts";
 import { asSubmitted } from "./decision.ts";
 
 const JOBS_NAMED_MAX = 10;

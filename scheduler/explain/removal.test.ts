@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { jobId, type JobId } from "../../model/ids.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { nodesOf, removableJobs } from "./removal.ts";
 
 const all = { ids: [], endedBefore: Infinity, states: [] };

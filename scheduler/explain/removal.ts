@@ -2,11 +2,11 @@ import { indexesOf } from "../../model/index-set.ts";
 import type { JobId } from "../../model/ids.ts";
 import { memberId, type JobArray } from "../../model/job/job-array.ts";
 import type { JobSummary } from "../../model/job/job.ts";
-import { whyNeeded, whyNotRemovable } from "../state/apply/job-removal.ts";
-import { nodesWithLogs } from "../state/artifacts/catalogue.ts";
-import { namedNodes } from "../state/artifacts/holders.ts";
-import { neededInputs } from "../state/files/results.ts";
-import type { StateView } from "../state/state-view.ts";
+import { whyNeeded, whyNotRemovable } from "../../state/apply/job-removal.ts";
+import { nodesWithLogs } from "../../state/artifacts/catalogue.ts";
+import { namedNodes } from "../../state/artifacts/holders.ts";
+import { neededInputs } from "../../state/files/results.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 export interface EndedJobs {
   /** Jobs, arrays and sweeps; if empty, all. */

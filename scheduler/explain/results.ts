@@ -1,7 +1,7 @@
 import type { Fault } from "../../model/fault.ts";
 import { supports } from "../../model/format.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import type { StateView } from "../state/state-view.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** The faults of a job whose results could not be on as many nodes as it asks for. */
 export function faultsOfCopies(

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { sharesOf } from "./shares.ts";
 
 it("names who uses a pool, workspaces first, and leaves out those whose use ended long ago", () => {

@@ -1,7 +1,7 @@
 import { holderKey, holdersOf, type Holder, type Spent } from "../../model/queueing/account.ts";
 import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
-import { lagBy, spentBy } from "../state/fair-share.ts";
-import type { StateView } from "../state/state-view.ts";
+import { lagBy, spentBy } from "../../state/fair-share.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** What a user or workspace has of a pool, and how that affects its jobs. */
 export interface Share extends Holder, Spent {

@@ -10,11 +10,11 @@ import { PendingReleases, type Victim } from "../preempt/pending-releases.ts";
 import { partsOn, type Planning } from "../preempt/planning.ts";
 import { holdingOf, type Holding } from "../preempt/shares.ts";
 import { isStoppedForEqual, keepsAsMuch, type VictimRule } from "../preempt/victim-rules.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import { isPreemptible, isPreemptibleBy } from "../state/preemption.ts";
-import { backfillsFor, whyNeverPreempted, whyProtected } from "../state/protection.ts";
-import { letsSmallerGo } from "../state/queue-order.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import { isPreemptible, isPreemptibleBy } from "../../state/preemption.ts";
+import { backfillsFor, whyNeverPreempted, whyProtected } from "../../state/protection.ts";
+import { letsSmallerGo } from "../../state/queue-order.ts";
 import { whyNoReturn } from "../preempt/returns.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
 

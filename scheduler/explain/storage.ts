@@ -1,14 +1,14 @@
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import type { Finding } from "../../model/node/finding.ts";
 import { EVACUATION_MS_MAX } from "../../model/pool/machine.ts";
-import { catalogue, holdersOf, type Artifact } from "../state/artifacts/catalogue.ts";
-import { isWorthKeeping } from "../state/artifacts/gate.ts";
-import { canHold, isPermanent, isServing } from "../state/artifacts/placement.ts";
-import { isAtRest } from "../state/artifacts/plan.ts";
-import { findSubmitter } from "../state/change-target.ts";
-import type { StateView } from "../state/state-view.ts";
-import type { Visibility } from "../state/visibility.ts";
-import { describeProblem, describeSlowSave } from "../state/checkpoint-warnings.ts";
+import { catalogue, holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
+import { isWorthKeeping } from "../../state/artifacts/gate.ts";
+import { canHold, isPermanent, isServing } from "../../state/artifacts/placement.ts";
+import { isAtRest } from "../../state/artifacts/plan.ts";
+import { findSubmitter } from "../../state/change-target.ts";
+import type { StateView } from "../../state/state-view.ts";
+import type { Visibility } from "../../state/visibility.ts";
+import { describeProblem, describeSlowSave } from "../../state/checkpoint-warnings.ts";
 import { listCachedUploads } from "./cached-uploads.ts";
 import { count } from "./demand.ts";
 

@@ -18,9 +18,9 @@ import type { PoolId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { waitsForSpotUntil } from "../placement/spot-fallback.ts";
-import { isOnItsWay, machineHeadroom } from "../state/cloud/expected-node.ts";
-import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
-import type { StateView } from "../state/state-view.ts";
+import { isOnItsWay, machineHeadroom } from "../../state/cloud/expected-node.ts";
+import { listAllIdleTime } from "../../state/cloud/idle-cost.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { count } from "./demand.ts";
 import { mayFitNewMachine } from "../../model/job/disk-shortage.ts";
 

@@ -1,7 +1,7 @@
 import type { JobRecord, SpecSummary } from "../../model/job/job.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { lendsUntil, letsSmallerGo, needIn, ageingDeadline } from "../state/queue-order.ts";
-import type { StateView } from "../state/state-view.ts";
+import { lendsUntil, letsSmallerGo, needIn, ageingDeadline } from "../../state/queue-order.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { count } from "./demand.ts";
 
 const SOURCES = {

@@ -1,8 +1,8 @@
 import { isOnSharedStorage } from "../../model/job/declared-saves.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
-import { whyNotRestarted } from "../state/protection.ts";
-import type { StateView } from "../state/state-view.ts";
+import { whyNotRestarted } from "../../state/protection.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 /** Tells a new job of a fair pool with only a checkpoint directory what it can add, and what it gains; undefined for other jobs. */
 export function adviseDeclaringSaves({ mesh }: Pick<StateView, "mesh">, spec: JobSpec): string | undefined {

@@ -1,7 +1,7 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
-import { listUnreported, mayLackCheckpoint } from "../state/artifacts/awaited-reports.ts";
-import { findTarget } from "../state/change-target.ts";
-import type { StateView } from "../state/state-view.ts";
+import { listUnreported, mayLackCheckpoint } from "../../state/artifacts/awaited-reports.ts";
+import { findTarget } from "../../state/change-target.ts";
+import type { StateView } from "../../state/state-view.ts";
 
 const NAMED_MAX = 8;
 

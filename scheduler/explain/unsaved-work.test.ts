@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runningJob, saveCheckpoint } from "../state/testing/checkpoint.fixture.ts";
+import { runningJob, saveCheckpoint } from "../../state/testing/checkpoint.fixture.ts";
 import { describeUnsavedWork } from "./unsaved-work.ts";
 
 it("counts only a declared save as saved work", () => {

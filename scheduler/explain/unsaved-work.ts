@@ -3,8 +3,8 @@ import { lastDeclaredAt, takesSnapshots } from "../../model/job/declared-saves.t
 import { isLive, type JobSummary } from "../../model/job/job.ts";
 import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { span } from "../../model/text/span.ts";
-import type { StateView } from "../state/state-view.ts";
-import type { Visibility } from "../state/visibility.ts";
+import type { StateView } from "../../state/state-view.ts";
+import type { Visibility } from "../../state/visibility.ts";
 
 const JOBS_NAMED_MAX = 10;
 

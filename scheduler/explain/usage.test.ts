@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { JobId } from "../../model/ids.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { usageBy } from "./usage.ts";
 
 const HOUR_MS = 3_600_000;

@@ -3,10 +3,10 @@ import { dayOf, sumOf, type JobSum } from "../../model/job/day-sums.ts";
 import { sumGoodput } from "../../model/metrics/goodput.ts";
 import type { JobSummary } from "../../model/job/job.ts";
 import { formatInstant } from "../../model/text/instant.ts";
-import { listAllIdleTime } from "../state/cloud/idle-cost.ts";
-import { spentInAttempt } from "../state/fair-share.ts";
-import { goodputUntil } from "../state/goodput.ts";
-import type { StateView } from "../state/state-view.ts";
+import { listAllIdleTime } from "../../state/cloud/idle-cost.ts";
+import { spentInAttempt } from "../../state/fair-share.ts";
+import { goodputUntil } from "../../state/goodput.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { sumGpuTimes, type GpuTime } from "../../model/job/gpu-time.ts";
 
 /** By what use can be added up. The days, weeks and months are those of UTC; a week begins on Monday. */

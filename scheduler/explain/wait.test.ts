@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { jobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { explainWait, NODES_LISTED_MAX } from "./wait.ts";
 import type { WaitReason } from "./wait-reason.ts";
 

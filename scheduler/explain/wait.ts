@@ -30,20 +30,20 @@ import { firstObjection, isOpenTo } from "../placement/filters.ts";
 import { pool } from "../placement/filters/pool.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
-import { isHeldBack } from "../state/array-limit.ts";
-import { byDomain } from "../state/nodes/domains.ts";
+import { isHeldBack } from "../../state/array-limit.ts";
+import { byDomain } from "../../state/nodes/domains.ts";
 import { AWAITED } from "./awaited.ts";
-import { outageOf, backoffUntil } from "../state/interruption.ts";
-import type { NodeGroup } from "../state/indexes/node-index.ts";
-import type { StateView } from "../state/state-view.ts";
-import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
-import { Visibility } from "../state/visibility.ts";
+import { outageOf, backoffUntil } from "../../state/interruption.ts";
+import type { NodeGroup } from "../../state/indexes/node-index.ts";
+import type { StateView } from "../../state/state-view.ts";
+import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts";
+import { Visibility } from "../../state/visibility.ts";
 import { count, describeDemand } from "./demand.ts";
 import { describeObstacles } from "./obstacles.ts";
 import { describeSupply } from "./supply.ts";
 import { describeLosses } from "./unsaved-work.ts";
 import type { Demand, NodeFit, WaitReason } from "./wait-reason.ts";
-import { pauseStatus } from "../state/pause-status.ts";
+import { pauseStatus } from "../../state/pause-status.ts";
 import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
 
 /** An explanation lists at most this many nodes, and counts the rest. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { LinkStrengths } from "../../model/node/inventory.ts";
-import { testFacts } from "../state/testing/cluster.fixture.ts";
+import { testFacts } from "../../state/testing/cluster.fixture.ts";
 import { chooseGpus } from "./choose-gpus.ts";
 import { linksWithin } from "./links.fixture.ts";
 

@@ -1,7 +1,7 @@
 import { gpuPartOf } from "../../model/job/gpu-part.ts";
 import type { Gpu, LinkStrengths } from "../../model/node/inventory.ts";
 import type { NodeShape } from "../../model/job/job.ts";
-import { gpusFor, type FreeCapacity } from "../state/planning/free-capacity.ts";
+import { gpusFor, type FreeCapacity } from "../../state/planning/free-capacity.ts";
 
 /**
  * One pass of the search looks at this many sets at most, unfinished ones included. For 10 GPUs that is all of them;

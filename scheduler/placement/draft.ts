@@ -1,16 +1,16 @@
 import type { JobId, NodeId } from "../../model/ids.ts";
 import type { JobRecord, JobSpec } from "../../model/job/job.ts";
 import type { NodeRecord } from "../../model/node/node.ts";
-import { allocationsBy, type Allocation, type PlacedGang, offersAllGpus } from "../state/capacity.ts";
-import type { NodeGroup, NodeIndex } from "../state/indexes/node-index.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import { allocationsBy, type Allocation, type PlacedGang, offersAllGpus } from "../../state/capacity.ts";
+import type { NodeGroup, NodeIndex } from "../../state/indexes/node-index.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 import {
   afterGiving,
   gpusFor,
   freeCapacityOf,
   type Traits,
   type FreeCapacity,
-} from "../state/planning/free-capacity.ts";
+} from "../../state/planning/free-capacity.ts";
 import { Losses, type LossView } from "./losses.ts";
 
 /**

@@ -1,6 +1,6 @@
-import type { Applicant } from "../state/reservation.ts";
-import type { StateView } from "../state/state-view.ts";
-import type { Traits, FreeCapacity } from "../state/planning/free-capacity.ts";
+import type { Applicant } from "../../state/reservation.ts";
+import type { StateView } from "../../state/state-view.ts";
+import type { Traits, FreeCapacity } from "../../state/planning/free-capacity.ts";
 
 /**
  * One reason why a node may not take a part of a gang. A filter checks each node alone, without the rest of the mesh.

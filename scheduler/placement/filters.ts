@@ -1,5 +1,5 @@
-import type { Applicant } from "../state/reservation.ts";
-import type { Traits } from "../state/planning/free-capacity.ts";
+import type { Applicant } from "../../state/reservation.ts";
+import type { Traits } from "../../state/planning/free-capacity.ts";
 import type { Filter } from "./filter.ts";
 import { disk } from "./filters/disk.ts";
 import { drained } from "./filters/drained.ts";

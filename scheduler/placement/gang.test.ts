@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { JobSpec } from "../../model/job/job.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { Draft } from "./draft.ts";
 import { findPlacement, type Placement } from "./gang.ts";
 import { linksWithin } from "./links.fixture.ts";

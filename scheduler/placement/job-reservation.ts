@@ -1,8 +1,8 @@
 import { priorityPoints, type JobRecord, type NodeShape, type ReservedPart } from "../../model/job/job.ts";
 import type { JobId } from "../../model/ids.ts";
 import { gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
-import type { FreePart } from "../state/capacity.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import type { FreePart } from "../../state/capacity.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import { chooseFor } from "./choose-gpus.ts";
 import type { Draft } from "./draft.ts";
 

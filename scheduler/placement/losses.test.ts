@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { JobSpec } from "../../model/job/job.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { Draft } from "./draft.ts";
 import { findPlacement } from "./gang.ts";
 

@@ -1,12 +1,12 @@
 import { covers, gpuPartOf, thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import type { PoolId } from "../../model/ids.ts";
 import type { JobSpec, NodeShape } from "../../model/job/job.ts";
-import { isEnoughFor } from "../state/capacity.ts";
-import { requestOf } from "../state/indexes/job-index.ts";
-import type { NodeGroup } from "../state/indexes/node-index.ts";
-import type { RequestedShape } from "../state/indexes/shape-index.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import { freeFor, type Traits } from "../state/planning/free-capacity.ts";
+import { isEnoughFor } from "../../state/capacity.ts";
+import { requestOf } from "../../state/indexes/job-index.ts";
+import type { NodeGroup } from "../../state/indexes/node-index.ts";
+import type { RequestedShape } from "../../state/indexes/shape-index.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import { freeFor, type Traits } from "../../state/planning/free-capacity.ts";
 
 /**
  * What other jobs lose when a job takes its share of a node, in thousandths of a GPU: free GPUs there that jobs like

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { Draft } from "./draft.ts";
 import { findPlacement } from "./gang.ts";
 

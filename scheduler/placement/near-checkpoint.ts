@@ -1,7 +1,7 @@
 import { nodeId, type NodeId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { needsSharing } from "../../model/job/volume.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 import type { Draft } from "./draft.ts";
 
 /** The nodes on which a shared folder is restored without a fetch, those that are not spot first. Empty for other jobs. */

@@ -1,8 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { jobId } from "../../model/ids.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { firstObjection } from "./filters.ts";
-import { RENDEZVOUS_PORTS_MAX, freeCapacityOf, type FreeCapacity } from "../state/planning/free-capacity.ts";
+import {
+  RENDEZVOUS_PORTS_MAX,
+  freeCapacityOf,
+  type FreeCapacity,
+} from "../../state/planning/free-capacity.ts";
 import { rendezvousPort } from "./rendezvous-port.ts";
 
 function headWith(...ports: number[]): { cluster: TestCluster; head: FreeCapacity } {

@@ -1,5 +1,5 @@
 import type { JobId } from "../../model/ids.ts";
-import { RENDEZVOUS_PORTS_MAX, type FreeCapacity } from "../state/planning/free-capacity.ts";
+import { RENDEZVOUS_PORTS_MAX, type FreeCapacity } from "../../state/planning/free-capacity.ts";
 
 /** Below the ephemeral ports of Linux (32768 and up), so that no outgoing connection uses one. */
 const RENDEZVOUS_PORT_FIRST = 29_400;

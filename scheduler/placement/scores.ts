@@ -1,5 +1,5 @@
 import type { JobSpec } from "../../model/job/job.ts";
-import type { NodeGroup } from "../state/indexes/node-index.ts";
+import type { NodeGroup } from "../../state/indexes/node-index.ts";
 import type { Draft } from "./draft.ts";
 import type { Score } from "./score.ts";
 import { memory } from "./scores/memory.ts";

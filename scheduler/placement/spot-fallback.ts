@@ -5,10 +5,10 @@ import { nodeId } from "../../model/ids.ts";
 import type { JobRecord, JobSpec } from "../../model/job/job.ts";
 import { isInLastAttempt } from "../../model/job/no-requeue.ts";
 import { startsBefore, stopGraceMs } from "../../model/job/time-limits.ts";
-import { expectedNode } from "../state/cloud/expected-node.ts";
-import { representatives } from "../state/indexes/order-index.ts";
-import { allowsName, kindOf, suits } from "../state/nodes/node-kind.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import { expectedNode } from "../../state/cloud/expected-node.ts";
+import { representatives } from "../../state/indexes/order-index.ts";
+import { allowsName, kindOf, suits } from "../../state/nodes/node-kind.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 import { Draft } from "./draft.ts";
 
 /**

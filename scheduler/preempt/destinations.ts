@@ -3,8 +3,8 @@ import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { gpusNeeded } from "../../model/queueing/need.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
-import { isOnReservation } from "../state/preemption.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import { isOnReservation } from "../../state/preemption.ts";
 import type { Victim } from "./pending-releases.ts";
 import { partsOn, type Planning } from "./planning.ts";
 

@@ -8,8 +8,8 @@ import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
 import { withAlternatives } from "../../model/job/alternatives.ts";
 import { isLive, type JobRecord, type JobSpec, type NodeShape } from "../../model/job/job.ts";
-import { testSpec } from "../state/testing/cluster.fixture.ts";
-import { PreemptionAudit } from "../state/testing/preemption-audit.ts";
+import { testSpec } from "../../state/testing/cluster.fixture.ts";
+import { PreemptionAudit } from "../../state/testing/preemption-audit.ts";
 
 const SAVE_EVERY_MS = 8 * MINUTE_MS;
 const CYCLES_MAX = 10;

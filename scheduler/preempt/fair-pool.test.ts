@@ -4,7 +4,7 @@ import { FairPool, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { gpus } from "../cycle.fixture.ts";
 import { withAlternatives } from "../../model/job/alternatives.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { testSpec } from "../state/testing/cluster.fixture.ts";
+import { testSpec } from "../../state/testing/cluster.fixture.ts";
 
 const WHOLE_NODE: Partial<JobSpec> = { shape: { kind: "wholeNode", gpusAtLeast: 1 } };
 const THIRD_OF_A_GPU: Partial<JobSpec> = {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { FairPool, MINUTE_MS, ON_NOTICE } from "../cycle.fair-pool.fixture.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import type { JobId } from "../../model/ids.ts";
-import { Visibility } from "../state/visibility.ts";
+import { Visibility } from "../../state/visibility.ts";
 import { FORMAT } from "../../model/format.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";

@@ -3,9 +3,9 @@ import { WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import type { PoolId } from "../../model/ids.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { SHORT_MS_MAX } from "../../model/job/short-job.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import { ranUntil } from "../state/preemption.ts";
-import { isResumable, mayBackfill } from "../state/protection.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import { ranUntil } from "../../state/preemption.ts";
+import { isResumable, mayBackfill } from "../../state/protection.ts";
 import { holdingOf, requestedBy, type Holding } from "./shares.ts";
 import { hasMissedStart } from "../../model/job/vain-preemptions.ts";
 

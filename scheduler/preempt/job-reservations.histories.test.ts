@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { after, secrets } from "../cycle.fixture.ts";
 import { cycle } from "../cycle.ts";
 import type { Command } from "../../model/command.ts";
-import { histories } from "../state/testing/history.fixture.ts";
+import { histories } from "../../state/testing/history.fixture.ts";
 
 const HOUR = 3_600_000;
 

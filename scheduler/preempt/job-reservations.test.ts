@@ -4,7 +4,7 @@ import { nextDue } from "../cycle.ts";
 import { explainWait } from "../explain/wait.ts";
 import { DEFAULT_POOL, jobId } from "../../model/ids.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
-import type { TestCluster } from "../state/testing/cluster.fixture.ts";
+import type { TestCluster } from "../../state/testing/cluster.fixture.ts";
 
 const MINUTE = 60_000;
 

@@ -7,8 +7,8 @@ import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { LENDING_FACTOR } from "../../model/queueing/need.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
-import { PREEMPTIONS_MAX } from "../state/preemption.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { PREEMPTIONS_MAX } from "../../state/preemption.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 const sized = (gpus: number): Partial<JobSpec> => ({ shape: { kind: "share", gpus, slots: 1 } });

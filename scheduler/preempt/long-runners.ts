@@ -5,12 +5,12 @@ import { findReservation } from "../../model/job/job-reservation.ts";
 import type { JobRecord } from "../../model/job/job.ts";
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import { ownerOf, gpusNeeded, workOf } from "../../model/queueing/need.ts";
-import { demandOn } from "../state/capacity.ts";
-import { representatives } from "../state/indexes/order-index.ts";
-import { ranUntil } from "../state/preemption.ts";
-import { protectedUntil, whyNeverPreempted, whyUnsaved } from "../state/protection.ts";
-import { guessedNeed, letsSmallerGo } from "../state/queue-order.ts";
-import { overlay, type PlanView } from "../state/planning/what-if.ts";
+import { demandOn } from "../../state/capacity.ts";
+import { representatives } from "../../state/indexes/order-index.ts";
+import { ranUntil } from "../../state/preemption.ts";
+import { protectedUntil, whyNeverPreempted, whyUnsaved } from "../../state/protection.ts";
+import { guessedNeed, letsSmallerGo } from "../../state/queue-order.ts";
+import { overlay, type PlanView } from "../../state/planning/what-if.ts";
 import { preemptionBackoffUntil } from "../../model/job/vain-preemptions.ts";
 
 /** A job is preempted once it has had this many times what a waiting one needs, and what it had at its last preemption. */

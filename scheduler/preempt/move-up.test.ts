@@ -4,7 +4,7 @@ import { nextDue } from "../cycle.ts";
 import { withAlternatives } from "../../model/job/alternatives.ts";
 import type { JobId } from "../../model/ids.ts";
 import { activeAttempt, type JobSpec } from "../../model/job/job.ts";
-import { testSpec, type TestCluster } from "../state/testing/cluster.fixture.ts";
+import { testSpec, type TestCluster } from "../../state/testing/cluster.fixture.ts";
 
 const HOUR_MS = 3_600_000;
 

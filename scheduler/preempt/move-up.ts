@@ -3,9 +3,9 @@ import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import type { Draft } from "../placement/draft.ts";
 import { findPlacement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
-import { demandOn } from "../state/capacity.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
+import { demandOn } from "../../state/capacity.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
 
 /** The job with an earlier alternative than the one it runs by, and the nodes that it would get. */
 interface Ascent {

@@ -3,8 +3,13 @@ import type { JobId, NodeId } from "../../model/ids.ts";
 import { activeAttempt, type JobRecord, type ReservedPart, type NodeShape } from "../../model/job/job.ts";
 import type { PreemptedAttempt, PreemptionRule } from "../../model/job/preemption.ts";
 import { memoryHeldBy } from "../../model/node/node.ts";
-import { isEnoughFor, isLargeEnough, type Allocation } from "../state/capacity.ts";
-import { gpusFor, gpusLeftBy, freeCapacityOf, type FreeCapacity } from "../state/planning/free-capacity.ts";
+import { isEnoughFor, isLargeEnough, type Allocation } from "../../state/capacity.ts";
+import {
+  gpusFor,
+  gpusLeftBy,
+  freeCapacityOf,
+  type FreeCapacity,
+} from "../../state/planning/free-capacity.ts";
 
 const NO_PROMISES: readonly (readonly [JobId, ReservedPart])[] = [];
 

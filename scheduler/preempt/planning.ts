@@ -1,11 +1,11 @@
 import type { JobRecord, JobSpec, ReservedPart } from "../../model/job/job.ts";
 import { fairPreemptionOf } from "../../model/pool/pool-rules.ts";
 import type { Draft } from "../placement/draft.ts";
-import { demandOn } from "../state/capacity.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
-import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import type { Protection } from "../state/protection.ts";
+import { demandOn } from "../../state/capacity.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { PreemptionCost } from "../../state/planning/preemption-cost.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import type { Protection } from "../../state/protection.ts";
 import type { Shares } from "./shares.ts";
 
 /** One pass over the queue. `view` stays as it is; `draft`, `quotaHeadroom` and `shares` follow each decision. */

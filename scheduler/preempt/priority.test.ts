@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { clusterOf, gpus, runFor, step } from "../cycle.fixture.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import { STARVATION_LIMIT_MS } from "./job-reservations.ts";
-import { PREEMPTIONS_MAX } from "../state/preemption.ts";
+import { PREEMPTIONS_MAX } from "../../state/preemption.ts";
 
 const MINUTE = 60_000;
 

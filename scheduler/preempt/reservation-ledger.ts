@@ -7,7 +7,7 @@ import type {
 import type { JobRecord, ReservedPart } from "../../model/job/job.ts";
 import type { Placement } from "../placement/gang.ts";
 import { keepFree } from "../placement/job-reservation.ts";
-import { listHeldParts } from "../state/last-preemption.ts";
+import { listHeldParts } from "../../state/last-preemption.ts";
 import { PendingReleases } from "./pending-releases.ts";
 import { isInFairPool, type Planning } from "./planning.ts";
 import { holdingOf, type Holding } from "./shares.ts";

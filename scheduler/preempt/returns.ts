@@ -1,10 +1,10 @@
 import { activeAttempt, type JobRecord } from "../../model/job/job.ts";
 import { permits, quotaKey, quotasOf } from "../../model/queueing/quota.ts";
 import { isOpenTo } from "../placement/filters.ts";
-import { RETURN_OVERDUE_MS } from "../state/held-nodes.ts";
-import { usageWith } from "../state/indexes/usage-index.ts";
-import { findStopFor } from "../state/nodes/planned-stops.ts";
-import { isOnReservation } from "../state/preemption.ts";
+import { RETURN_OVERDUE_MS } from "../../state/held-nodes.ts";
+import { usageWith } from "../../state/indexes/usage-index.ts";
+import { findStopFor } from "../../state/nodes/planned-stops.ts";
+import { isOnReservation } from "../../state/preemption.ts";
 import { planReturn } from "./idle-gpus.ts";
 import { PendingReleases } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";

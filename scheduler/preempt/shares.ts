@@ -3,7 +3,7 @@ import { thousandthsEach, WHOLE_GPU } from "../../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord, type ReservedPart } from "../../model/job/job.ts";
 import { holderKey } from "../../model/queueing/account.ts";
 import { gpusRequestedBy } from "../../model/queueing/quota.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 
 /** An amount of a pool. */
 export interface Holding {

@@ -5,7 +5,7 @@ import { nextDue } from "../cycle.ts";
 import { describeFairPreemption } from "../explain/fair-preemption.ts";
 import { explainWait } from "../explain/wait.ts";
 import type { JobId } from "../../model/ids.ts";
-import { Visibility } from "../state/visibility.ts";
+import { Visibility } from "../../state/visibility.ts";
 import { memberId } from "../../model/job/job-array.ts";
 
 const NODES = "dev1 dev2 dev3 dev4";

@@ -3,7 +3,7 @@ import { nextDue } from "../cycle.ts";
 import { FairPool, MINUTE_MS, ON_NOTICE, ON_TIMER } from "../cycle.fair-pool.fixture.ts";
 import { DEFAULT_POOL, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { PREEMPTIONS_MAX } from "../state/preemption.ts";
+import { PREEMPTIONS_MAX } from "../../state/preemption.ts";
 
 /** Jobs 1 to 4 of ada fill two nodes. */
 function hog(spec: Partial<JobSpec> = ON_NOTICE, minRunSeconds: number | null = 1_800): FairPool {

@@ -1,6 +1,6 @@
 import type { JobRecord } from "../../model/job/job.ts";
 import { gpusRequestedBy } from "../../model/queueing/quota.ts";
-import type { PreemptionCost } from "../state/planning/preemption-cost.ts";
+import type { PreemptionCost } from "../../state/planning/preemption-cost.ts";
 import type { Victim } from "./pending-releases.ts";
 import type { Planning } from "./planning.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { nodeId } from "../../model/ids.ts";
 import { uploadedEnvironment } from "../../model/job/job-spec.ts";
-import { TestCluster } from "../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { listItems } from "./items.ts";
 
 it("lists an uploaded environment, as the submit has stored it", () => {

@@ -2,10 +2,10 @@ import type { NodeId } from "../../model/ids.ts";
 import type { Code, JobRecord } from "../../model/job/job.ts";
 import { needsSharing } from "../../model/job/volume.ts";
 import { hasNotice } from "../../model/node/node.ts";
-import { findPinnedImage } from "../state/apply/pin-image.ts";
-import { located } from "../state/artifacts/holders.ts";
-import { isServing } from "../state/artifacts/placement.ts";
-import type { StateView } from "../state/state-view.ts";
+import { findPinnedImage } from "../../state/apply/pin-image.ts";
+import { located } from "../../state/artifacts/holders.ts";
+import { isServing } from "../../state/artifacts/placement.ts";
+import type { StateView } from "../../state/state-view.ts";
 import type { NextNodes } from "./next-nodes.ts";
 
 /** A start fetches less in a moment. */

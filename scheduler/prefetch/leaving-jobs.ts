@@ -4,10 +4,10 @@ import { isInLastAttempt } from "../../model/job/no-requeue.ts";
 import { pausedParts } from "../../model/job/pause.ts";
 import { runsUntil } from "../../model/job/time-limits.ts";
 import type { Draft } from "../placement/draft.ts";
-import { destinationOf } from "../state/last-preemption.ts";
-import { nodeToLeave } from "../state/nodes/drain.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
+import { destinationOf } from "../../state/last-preemption.ts";
+import { nodeToLeave } from "../../state/nodes/drain.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
 
 /** A time limit, or the deadline of a drain, counts from this long before. Chosen with `bench prefetch`. */
 const SOON_MS = 10 * 60_000;

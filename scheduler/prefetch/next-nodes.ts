@@ -11,15 +11,15 @@ import { keepFree } from "../placement/job-reservation.ts";
 import { orderGang } from "../placement/near-checkpoint.ts";
 import { Queue } from "../queue/order.ts";
 import { QuotaHeadroom, gpusOf } from "../queue/quota-headroom.ts";
-import { isLargeEnough } from "../state/capacity.ts";
-import { lagsAt } from "../state/fair-share.ts";
-import type { JobClass } from "../state/indexes/job-index.ts";
-import { allBranches, representatives } from "../state/indexes/order-index.ts";
-import { backoffUntil } from "../state/interruption.ts";
-import { areTogether } from "../state/nodes/domains.ts";
-import type { FreeCapacity } from "../state/planning/free-capacity.ts";
-import type { PlanView } from "../state/planning/what-if.ts";
-import { accessIn } from "../state/reservation.ts";
+import { isLargeEnough } from "../../state/capacity.ts";
+import { lagsAt } from "../../state/fair-share.ts";
+import type { JobClass } from "../../state/indexes/job-index.ts";
+import { allBranches, representatives } from "../../state/indexes/order-index.ts";
+import { backoffUntil } from "../../state/interruption.ts";
+import { areTogether } from "../../state/nodes/domains.ts";
+import type { FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { PlanView } from "../../state/planning/what-if.ts";
+import { accessIn } from "../../state/reservation.ts";
 import { findJobsNearLimit, findLeavingJobs, type LeavingJob } from "./leaving-jobs.ts";
 
 /** The nodes on which a job's next attempt will probably start. */

@@ -9,8 +9,8 @@ import {
   type NodeShape,
   type Priority,
 } from "../../model/job/job.ts";
-import { testSpec } from "../state/testing/cluster.fixture.ts";
-import { JobIndex } from "../state/indexes/job-index.ts";
+import { testSpec } from "../../state/testing/cluster.fixture.ts";
+import { JobIndex } from "../../state/indexes/job-index.ts";
 import { Queue } from "./order.ts";
 
 const queued = (id: number, priority: Priority, shape?: NodeShape): JobRecord => ({

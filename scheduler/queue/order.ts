@@ -1,7 +1,7 @@
 import sortedBTree from "sorted-btree";
 import { priorityPoints, type JobRecord } from "../../model/job/job.ts";
 import { standsSince } from "../../model/queueing/queue-position.ts";
-import type { LineGroup, QueueBranch } from "../state/indexes/order-index.ts";
+import type { LineGroup, QueueBranch } from "../../state/indexes/order-index.ts";
 
 const { default: BTree } = sortedBTree;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { withAlternatives } from "../../model/job/alternatives.ts";
-import { testFacts, testSpec } from "../state/testing/cluster.fixture.ts";
+import { testFacts, testSpec } from "../../state/testing/cluster.fixture.ts";
 import { simulate, type SimulatedJob } from "./simulate.ts";
 
 const MINUTE = 60_000;

@@ -14,10 +14,10 @@ import type { JobAttempt } from "../../model/job/preemption.ts";
 import type { QueueOrder } from "../../model/queueing/need.ts";
 import type { NodeFacts } from "../../model/node/node.ts";
 import type { FairPreemption } from "../../model/pool/pool-rules.ts";
-import { apply } from "../state/apply.ts";
-import { SAVE_GAP_MIN_MS } from "../state/apply/reports.ts";
-import { createState } from "../state/state.ts";
-import type { StateView } from "../state/state-view.ts";
+import { apply } from "../../state/apply.ts";
+import { SAVE_GAP_MIN_MS } from "../../state/apply/reports.ts";
+import { createState } from "../../state/state.ts";
+import type { StateView } from "../../state/state-view.ts";
 import { Events } from "./events.ts";
 import { LEAVE_MS, savedOnTimer, stopAfter, type Saving } from "./saving.ts";
 

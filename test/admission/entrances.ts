@@ -29,7 +29,7 @@ import { FORMAT } from "../../model/format.ts";
 import { jobId } from "../../model/ids.ts";
 import { EXPORT_KIND } from "../../model/job/export.ts";
 import type { JobSpec } from "../../model/job/job.ts";
-import { testFacts } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { testFacts } from "../../state/testing/cluster.fixture.ts";
 import { repositoryRoot } from "../machine.ts";
 import { CONTENT, Scene } from "./scene.ts";
 

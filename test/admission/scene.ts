@@ -37,7 +37,7 @@ import { FORMAT, supports } from "../../model/format.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import type { Credential } from "../../model/users/principal.ts";
-import { restoreRecord } from "../../scheduler/state/records.ts";
+import { restoreRecord } from "../../state/records.ts";
 import { CALLERS, USERS, type Caller } from "./callers.ts";
 import type { Row } from "./rules.ts";
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { simulate, type SimulatedEnd, type SimulatedJob } from "../../scheduler/simulate/simulate.ts";
-import { testFacts, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
-import type { PreemptionCost } from "../../scheduler/state/planning/preemption-cost.ts";
+import { testFacts, testSpec } from "../../state/testing/cluster.fixture.ts";
+import type { PreemptionCost } from "../../state/planning/preemption-cost.ts";
 import { sharedData } from "../machine.ts";
 import { Random } from "../sim/random.ts";
 import type { BenchArguments, BenchResult } from "./bench.ts";

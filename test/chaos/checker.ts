@@ -2,7 +2,7 @@ import { KILL_MS, LEASE_MS } from "../../daemon/leader/timing.ts";
 import type { Disturbance, Entry, History, MemorySample } from "./history.ts";
 import { MEMORY_RUN_MINUTES_MIN } from "./options.ts";
 import { SPOT_NODE_TIMEOUT_MS_DEFAULT } from "../../model/job/pause.ts";
-import { excusedMs } from "../../scheduler/state/pause.ts";
+import { excusedMs } from "../../state/pause.ts";
 
 export type Rule = keyof typeof RULES;
 

@@ -25,7 +25,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     rule: "outcomes",
     edits: [
       {
-        file: "scheduler/state/interruption.ts",
+        file: "state/interruption.ts",
         find: 'attempt.onNodeLost === "fail"',
         put: 'attempt.onNodeLost !== "wait"',
       },

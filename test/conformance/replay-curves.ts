@@ -8,8 +8,8 @@ import { LearningCurve } from "../../model/metrics/learning-curve.ts";
 import type { EarlyStopping } from "../../model/metrics/metric.ts";
 import { OutputReader } from "../../model/metrics/output-reader.ts";
 import { hasColumn, readCsv } from "../../scheduler/simulate/traces/csv.ts";
-import { apply } from "../../scheduler/state/apply.ts";
-import { TestCluster, testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { apply } from "../../state/apply.ts";
+import { TestCluster, testSpec } from "../../state/testing/cluster.fixture.ts";
 
 const SWEEP = jobId(1);
 const NODE = "node";

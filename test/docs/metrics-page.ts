@@ -1,7 +1,7 @@
 import { meshMetrics } from "../../daemon/http/metrics/mesh-metrics.ts";
 import { SERIES_MAX } from "../../daemon/http/metrics/sums.ts";
 import type { Metric } from "../../daemon/http/metrics/text-format.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import { code, page, prose, table } from "./markdown.ts";
 
 export function renderMetricsPage(): string {

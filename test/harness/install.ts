@@ -25,6 +25,7 @@ export function installSources(folder: string, version: string): string {
     "proto",
     "runtime",
     "model",
+    "state",
     "scheduler",
     "slurm",
     "transfer",

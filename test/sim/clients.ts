@@ -1,4 +1,4 @@
-import { testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { testSpec } from "../../state/testing/cluster.fixture.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import type { JobId } from "../../model/ids.ts";
 import { StoreError } from "../../daemon/state-store/store.ts";

@@ -2,7 +2,7 @@ import { nextStep } from "../../daemon/voters/next-step.ts";
 import type { VoterStep } from "../../daemon/voters/next-step.ts";
 import { wantedVoters } from "../../daemon/voters/wanted-voters.ts";
 import { StoreError } from "../../daemon/state-store/store.ts";
-import { TestCluster } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../state/testing/cluster.fixture.ts";
 import type { RaftStore } from "../../daemon/state-store/raft-store.ts";
 import type { Replica } from "./replica.ts";
 import type { World } from "./simulation.ts";

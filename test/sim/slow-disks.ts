@@ -1,5 +1,5 @@
 import { StoreError } from "../../daemon/state-store/store.ts";
-import { testSpec } from "../../scheduler/state/testing/cluster.fixture.ts";
+import { testSpec } from "../../state/testing/cluster.fixture.ts";
 import type { Faults, Running } from "./faults.ts";
 import { Random } from "./random.ts";
 import type { World } from "./simulation.ts";

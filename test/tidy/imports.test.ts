@@ -4,18 +4,10 @@ import { layerOf, layers } from "./layers.ts";
 
 describe("importComplaints", () => {
   it.each([
-    [
-      "model/job/job.ts",
-      "../../scheduler/state/records.ts",
-      "model may not import scheduler/state/records.ts",
-    ],
+    ["model/job/job.ts", "../../state/records.ts", "model may not import state/records.ts"],
     ["scheduler/queue/order.ts", "../preempt/victims.ts", "scheduler/queue may not import scheduler/preempt"],
-    [
-      "scheduler/jobfile/native.ts",
-      "../state/records.ts",
-      "scheduler/jobfile may not import scheduler/state",
-    ],
-    ["scheduler/state/apply.ts", "../../proto/gen/api.ts", "scheduler/state may not import proto/gen/api.ts"],
+    ["scheduler/jobfile/native.ts", "../../state/records.ts", "scheduler/jobfile may not import state"],
+    ["state/apply.ts", "../proto/gen/api.ts", "state may not import proto/gen/api.ts"],
     [
       "daemon/raft/consensus/raft.ts",
       "../driver.ts",
@@ -106,7 +98,7 @@ describe("importComplaints", () => {
       text: `\n\nimport { x } from "../mesh/x.ts";`,
     });
     expect(complaint).toMatchObject({ line: 3 });
-    expect(complaint?.remedy).toContain("only daemon/raft, daemon/voters, model, scheduler/state");
+    expect(complaint?.remedy).toContain("only daemon/raft, daemon/voters, model, state");
   });
 
   it("complains about a file in no layer", () => {

@@ -8,8 +8,8 @@ describe("importPatterns", () => {
     ["daemon/agent", "../../state-store/store.ts"],
     ["daemon/agent", "../../scheduler/cycle.ts"],
     ["daemon/agent", "../../../scheduler/queue/order.ts"],
-    ["model", "../scheduler/state/records.ts"],
-    ["scheduler/state", "../../proto/load.ts"],
+    ["model", "../state/records.ts"],
+    ["state", "../proto/load.ts"],
     ["cli", "../daemon/main.ts"],
     ["daemon/main", "../cli/main.ts"],
   ])("forbids %s to write %s", (layer, specifier) => {

@@ -49,7 +49,7 @@ describe("purityComplaints", () => {
   it.each([
     "daemon/raft/driver.ts",
     "scheduler/queue/order.test.ts",
-    "scheduler/state/testing/history.fixture.ts",
+    "state/testing/history.fixture.ts",
     "cli/main.ts",
   ])("does not bind %s", (path) => {
     expect(whatIsWrong(path, `import "node:fs"; export const now = Date.now();`)).toEqual([]);

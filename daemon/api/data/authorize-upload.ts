@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { supports } from "../../../model/format.ts";
 import type { Code } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";

@@ -2,14 +2,14 @@ import type { UsedContentsReply } from "../../../proto/gen/gpumesh/v1/UsedConten
 import type { UsedContentsRequest__Output } from "../../../proto/gen/gpumesh/v1/UsedContentsRequest.ts";
 import { defined } from "../../../model/defined.ts";
 import type { NodeId } from "../../../model/ids.ts";
-import { collectionHold, decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
-import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
+import { collectionHold, decideDeletion } from "../../../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import type { GetStorageRequest__Output } from "../../../proto/gen/gpumesh/v1/GetStorageRequest.ts";
 import type { Storage } from "../../../proto/gen/gpumesh/v1/Storage.ts";
 import { reportStorage } from "../../../scheduler/explain/storage.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 
 /** The deletion gate, as daemons before format 5 ask it. They apply the hold themselves. */
 export async function usedContents(

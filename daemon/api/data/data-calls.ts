@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { supports } from "../../../model/format.ts";
-import { readersOfData } from "../../../scheduler/state/apply/data-set.ts";
+import { readersOfData } from "../../../state/apply/data-set.ts";
 import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
 import { jobSpec } from "../../../model/job/job-spec.ts";
 import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSetsReply.ts";
@@ -9,8 +9,8 @@ import type { SetDataSetReply } from "../../../proto/gen/gpumesh/v1/SetDataSetRe
 import type { SetDataSetRequest__Output } from "../../../proto/gen/gpumesh/v1/SetDataSetRequest.ts";
 import { findDataSet } from "../../../model/data/data-set.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import type { StateView } from "../../../state/state-view.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import {
   needSupport,
   checkName,
@@ -23,7 +23,7 @@ import {
 import { CallError } from "../../mesh/call-error.ts";
 import { authorizeOwned } from "../middleware/ownership.ts";
 import { mustBeOwn } from "../middleware/workspace-scope.ts";
-import { located } from "../../../scheduler/state/artifacts/holders.ts";
+import { located } from "../../../state/artifacts/holders.ts";
 import { authorizeUploads } from "./authorize-upload.ts";
 
 export async function setDataSet(

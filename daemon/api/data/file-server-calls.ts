@@ -7,7 +7,7 @@ import type { ListFileServersRequest__Output } from "../../../proto/gen/gpumesh/
 import type { SetFileServerReply } from "../../../proto/gen/gpumesh/v1/SetFileServerReply.ts";
 import type { SetFileServerRequest__Output } from "../../../proto/gen/gpumesh/v1/SetFileServerRequest.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import {
   checkName,
   checkRequestId,

@@ -5,17 +5,12 @@ import { checkpointLabel } from "../../../model/job/checkpoint.ts";
 import { endedDetails } from "../../../model/job/job-change.ts";
 import { parseResultsKey } from "../../../model/job/results.ts";
 import type { StoredFiles } from "../../../model/verdict.ts";
-import {
-  auditMachine,
-  indexExpected,
-  isAdoptable,
-  noteExpiry,
-} from "../../../scheduler/state/artifacts/audit.ts";
-import { holdersOf, logsOnNodes } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { decideDeletion, mayHaveUnknownFiles } from "../../../scheduler/state/artifacts/gate.ts";
-import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
-import { isServing, replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
-import { formatOf } from "../../../scheduler/state/format.ts";
+import { auditMachine, indexExpected, isAdoptable, noteExpiry } from "../../../state/artifacts/audit.ts";
+import { holdersOf, logsOnNodes } from "../../../state/artifacts/catalogue.ts";
+import { decideDeletion, mayHaveUnknownFiles } from "../../../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
+import { isServing, replicaCandidates } from "../../../state/artifacts/placement.ts";
+import { formatOf } from "../../../state/format.ts";
 import { unary } from "../../mesh/peer-handlers.ts";
 import type { Store } from "../../state-store/store.ts";
 import { freshStore, needSupport, resultOf, storeOf, type ApiContext } from "../api-context.ts";

@@ -3,7 +3,7 @@ import type { Event } from "../../../proto/gen/gpumesh/v1/Event.ts";
 import type { ListEventsReply } from "../../../proto/gen/gpumesh/v1/ListEventsReply.ts";
 import type { ListEventsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListEventsRequest.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import type { ApiContext } from "../api-context.ts";
 import { freshStore } from "../api-context.ts";

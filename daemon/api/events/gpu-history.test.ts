@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { nodeId } from "../../../model/ids.ts";
-import { eventsOf } from "../../../scheduler/state/events/events.fixture.ts";
+import { eventsOf } from "../../../state/events/events.fixture.ts";
 import { gpuHistory } from "./gpu-history.ts";
 
 it("lists each attempt with its GPUs, within the time, nodes and workspaces asked for", () => {

@@ -3,8 +3,8 @@ import type { GpuHistory__Output as GpuHistory } from "../../../proto/gen/gpumes
 import type { MeshEvent } from "../../../model/events/mesh-event.ts";
 import type { NodeId } from "../../../model/ids.ts";
 import { activeAttempt } from "../../../model/job/job.ts";
-import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
+import type { StateView } from "../../../state/state-view.ts";
 
 const ALLOCATIONS_MAX = 2_000;
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { nodeId } from "../../../model/ids.ts";
-import { eventsOf } from "../../../scheduler/state/events/events.fixture.ts";
-import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
+import { eventsOf } from "../../../state/events/events.fixture.ts";
+import { testPlan } from "../../../state/testing/machines.fixture.ts";
 import { poolHistory } from "./pool-history.ts";
 
 const HOUR_MS = 3_600_000;

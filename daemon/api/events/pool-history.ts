@@ -3,7 +3,7 @@ import type { PoolHistory__Output as PoolHistory } from "../../../proto/gen/gpum
 import type { MeshEvent } from "../../../model/events/mesh-event.ts";
 import type { PoolId } from "../../../model/ids.ts";
 import { machinePrice } from "../../../model/pool/choice.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -5,7 +5,7 @@ import { RETENTION_MS } from "../../../model/job/retention.ts";
 import type { SweepRules } from "../../../model/job/sweep.ts";
 import type { NodeFacts } from "../../../model/node/node.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
+import { keepsContent } from "../../../state/artifacts/plan.fixture.ts";
 import {
   caller,
   contextOf,

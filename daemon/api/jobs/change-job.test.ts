@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { jobId } from "../../../model/ids.ts";
-import type { State } from "../../../scheduler/state/state.ts";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import type { State } from "../../../state/state.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import {
   caller,
   contextOf,

@@ -14,13 +14,13 @@ import { requeueOf, updatedSpec, type ChangeJob, type JobUpdate } from "../../..
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
 import type { JobSpec, NamedValue } from "../../../model/job/job.ts";
 import type { Secret } from "../../../model/secrets/secret.ts";
-import { brokenDependency } from "../../../scheduler/state/dependencies.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { brokenDependency } from "../../../state/dependencies.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import type { Sweep } from "../../../model/job/sweep.ts";
 import { lookUpDefaults, type DefaultsLookup } from "../../../model/pool/pool-rules.ts";
 import { isConfined, type Principal } from "../../../model/users/principal.ts";
 import { listForeign, workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
-import { findTarget, type Target } from "../../../scheduler/state/change-target.ts";
+import { findTarget, type Target } from "../../../state/change-target.ts";
 import {
   checkRequestId,
   freshStore,

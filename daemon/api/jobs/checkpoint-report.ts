@@ -3,9 +3,9 @@ import type { ReportCheckpointRequest__Output } from "../../../proto/gen/gpumesh
 import { supports } from "../../../model/format.ts";
 import { FOLDER_WARNING_KINDS } from "../../../model/job/folder-warning.ts";
 import { JOB_WARNING_KINDS } from "../../../model/job/job-warning.ts";
-import { choosePartners } from "../../../scheduler/state/artifacts/partners.ts";
-import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
-import { isGone } from "../../../scheduler/state/finish.ts";
+import { choosePartners } from "../../../state/artifacts/partners.ts";
+import { replicaCandidates } from "../../../state/artifacts/placement.ts";
+import { isGone } from "../../../state/finish.ts";
 import { freshStore, resultOf, type ApiContext } from "../api-context.ts";
 import { noteCheckpoint } from "./job-calls.ts";
 import { findOwnAttempt } from "./own-job.ts";

@@ -5,7 +5,7 @@ import { bucketUrl, type ExportTarget } from "../../../model/job/export.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { remainsOf } from "../../../model/job/removal.ts";
 import { span } from "../../../model/text/span.ts";
-import { listExporters, whyNoExporter } from "../../../scheduler/state/files/exports.ts";
+import { listExporters, whyNoExporter } from "../../../state/files/exports.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { secretsOfJob } from "../../orders/open-secrets.ts";

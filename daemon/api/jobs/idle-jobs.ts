@@ -1,6 +1,6 @@
 import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
 import { activeAttempt, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 
 /** A running job that has done nothing for long. */

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { ListJobsReply } from "../../../proto/gen/gpumesh/v1/ListJobsReply.ts";
 import type { ListJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListJobsRequest.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import {
   caller,

@@ -28,7 +28,7 @@ import type { ApiContext, Cancellable } from "../api-context.ts";
 import { checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { describeDoomed } from "../../../scheduler/explain/doomed-jobs.ts";
 import { joinWarnings } from "./warnings.ts";
-import { whyNotQueued } from "../../../scheduler/state/apply/jobs.ts";
+import { whyNotQueued } from "../../../state/apply/jobs.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { remarkOnLoss } from "../middleware/ownership.ts";
 import { idleJobs } from "./idle-jobs.ts";

@@ -5,13 +5,13 @@ import { jobId } from "../../../model/ids.ts";
 import type { JobSummary } from "../../../model/job/job.ts";
 import { jobResults } from "../../../model/job/results.ts";
 import { checkpointRecord } from "../../../model/job/checkpoint.ts";
-import { logsOnNodes, nodesWithLogs } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { sourcesOf } from "../../../scheduler/state/artifacts/plan.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { logsOnNodes, nodesWithLogs } from "../../../state/artifacts/catalogue.ts";
+import { sourcesOf } from "../../../state/artifacts/plan.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { askLeader } from "../middleware/ask-leader.ts";
 import { callErrorOf } from "../../mesh/call-error.ts";
-import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
+import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
 
 const fileLocations = z.object({
   /** The newest comes last. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TestCluster, testExit } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster, testExit } from "../../../state/testing/cluster.fixture.ts";
 import { MemoryStore } from "../../state-store/testing/memory-store.ts";
 import { contextOf } from "../api.fixture.ts";
 import { serveOwnJob } from "./own-job.ts";

@@ -5,7 +5,7 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { Proposal } from "../../../model/admitted.ts";
 import { jobId } from "../../../model/ids.ts";
 import { activeAttempt, type Attempt, type JobRecord } from "../../../model/job/job.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { freshStore, needSupport, resultOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { findAny, presentAny } from "./job-calls.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { presentJob } from "./present-job.ts";
 
 it.each([

@@ -2,8 +2,8 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { indexesOf } from "../../../model/index-set.ts";
 import { memberId, type JobArray } from "../../../model/job/job-array.ts";
 import type { JobId } from "../../../model/ids.ts";
-import { listNodeWarnings } from "../../../scheduler/state/job-warnings.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { listNodeWarnings } from "../../../state/job-warnings.ts";
+import type { StateView } from "../../../state/state-view.ts";
 
 export function presentWarnings(...warnings: readonly (string | undefined)[]): Pick<Job, "warning"> {
   const warning = warnings.filter(Boolean).join("\n");

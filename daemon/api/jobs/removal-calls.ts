@@ -16,10 +16,10 @@ import type { SettledJobsReply } from "../../../proto/gen/gpumesh/v1/SettledJobs
 import type { SettledJobsRequest__Output } from "../../../proto/gen/gpumesh/v1/SettledJobsRequest.ts";
 import { workspaceOfJob } from "../../../scheduler/admission/workspaces.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
-import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
-import { locatedCheckpoint } from "../../../scheduler/state/artifacts/holders.ts";
-import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
-import { findSubmitter } from "../../../scheduler/state/change-target.ts";
+import { decideDeletion } from "../../../state/artifacts/gate.ts";
+import { locatedCheckpoint } from "../../../state/artifacts/holders.ts";
+import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
+import { findSubmitter } from "../../../state/change-target.ts";
 import { callPeer } from "../../mesh/call-peer.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { checkRequestId, freshStore, resultOf, storeOf, type ApiContext } from "../api-context.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { FORMAT } from "../../../model/format.ts";
 import { jobId } from "../../../model/ids.ts";
-import type { State } from "../../../scheduler/state/state.ts";
+import type { State } from "../../../state/state.ts";
 import { seal, unseal } from "../../security/sealing.ts";
 import { authorityKeyOf } from "../api-context.ts";
 import {

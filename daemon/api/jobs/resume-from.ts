@@ -3,7 +3,7 @@ import { warnOfMissingKey, warnOfVariable } from "../../../model/job/bucket-advi
 import { bucketUrl } from "../../../model/job/export.ts";
 import type { JobRecord, JobSpec } from "../../../model/job/job.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { listExporters } from "../../../scheduler/state/files/exports.ts";
+import { listExporters } from "../../../state/files/exports.ts";
 import { orderBucketTask } from "../../orders/bucket-order.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { freshStore, needSupport, type ApiContext } from "../api-context.ts";

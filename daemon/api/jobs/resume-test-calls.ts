@@ -11,9 +11,9 @@ import { declaresSaveOnNotice } from "../../../model/job/saves-on-notice.ts";
 import { stopGraceMs } from "../../../model/job/time-limits.ts";
 import { span } from "../../../model/text/span.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { ranUntil } from "../../../scheduler/state/preemption.ts";
-import { whyNeverPreempted } from "../../../scheduler/state/protection.ts";
-import { awaitsMark, isTestedAtMark, whyNotTested } from "../../../scheduler/state/resume-test.ts";
+import { ranUntil } from "../../../state/preemption.ts";
+import { whyNeverPreempted } from "../../../state/protection.ts";
+import { awaitsMark, isTestedAtMark, whyNotTested } from "../../../state/resume-test.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import {
   checkRequestId,

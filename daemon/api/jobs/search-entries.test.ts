@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { jobId } from "../../../model/ids.ts";
-import { TestCluster, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster, testSpec } from "../../../state/testing/cluster.fixture.ts";
 import { allEntries } from "./search-entries.ts";
 
 it.each([

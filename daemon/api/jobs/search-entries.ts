@@ -3,7 +3,7 @@ import { indexesOf } from "../../../model/index-set.ts";
 import { memberId, type JobArray } from "../../../model/job/job-array.ts";
 import { isTerminal, type JobState, type JobSummary, type SpecSummary } from "../../../model/job/job.ts";
 import { hasTrialsLeft, type Sweep } from "../../../model/job/sweep.ts";
-import { endOf } from "../../../scheduler/state/dependencies.ts";
+import { endOf } from "../../../state/dependencies.ts";
 import type { Store } from "../../state-store/store.ts";
 import { stateOfArray, stateOfGroup } from "./present-array.ts";
 

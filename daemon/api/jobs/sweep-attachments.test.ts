@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { FORMAT } from "../../../model/format.ts";
 import { RETENTION_MS } from "../../../model/job/retention.ts";
-import { keepsContent } from "../../../scheduler/state/artifacts/plan.fixture.ts";
+import { keepsContent } from "../../../state/artifacts/plan.fixture.ts";
 import { ownerOfJob, unsealInMesh } from "../../security/sealing.ts";
 import { caller, contextOf, machine, NOW, propose, storeOfMesh } from "../api.fixture.ts";
 import { createSweep, resubmitSweep, stopSweep } from "./sweep-calls.ts";

@@ -8,7 +8,7 @@ import { storedContents } from "../../../model/job/retention.ts";
 import { hasTrialsLeft, sweepUploads, type Sweep } from "../../../model/job/sweep.ts";
 import { secretsIn } from "../../../model/secrets/secret.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { describeExpiredUpload } from "../../../scheduler/state/artifacts/retention.ts";
+import { describeExpiredUpload } from "../../../state/artifacts/retention.ts";
 import { needSupport, storeOf, type ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { withSecrets } from "./job-secrets.ts";

@@ -28,7 +28,7 @@ import { presentResults, withLiveReading } from "./present-trials.ts";
 import { defined } from "../../../model/defined.ts";
 import { confinementOf, findSubmitterRights } from "../../../model/users/confinement.ts";
 import { isConfined, seenBy, type Principal } from "../../../model/users/principal.ts";
-import { isOver } from "../../../scheduler/state/sweep-outcome.ts";
+import { isOver } from "../../../state/sweep-outcome.ts";
 import { Admitter, loadInputs, needRoleSupport } from "./admit.ts";
 import { describeGroupExport, describeSkippedExport } from "../../../scheduler/explain/export-status.ts";
 import { ExportCheck } from "./export-check.ts";

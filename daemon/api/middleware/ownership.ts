@@ -2,8 +2,8 @@ import { status } from "@grpc/grpc-js";
 import { describeUnsavedWork, listActive } from "../../../scheduler/explain/unsaved-work.ts";
 import { jobId, type JobId } from "../../../model/ids.ts";
 import { whyNotOwn, type Principal } from "../../../model/users/principal.ts";
-import { findSubmitter } from "../../../scheduler/state/change-target.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { findSubmitter } from "../../../state/change-target.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 
 /** Throws a CallError if the mesh confines the user to their own jobs, and one of these is another user's. */

@@ -11,8 +11,8 @@ import { reportStorage, storageFindings } from "../../../scheduler/explain/stora
 import type { Finding } from "../../../model/node/finding.ts";
 import { conditionOf } from "../../../model/node/node-condition.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { catalogue } from "../../../state/artifacts/catalogue.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import type { EventTrail } from "../../state-store/event-trail.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
 import { getLeftovers } from "../jobs/removal-calls.ts";

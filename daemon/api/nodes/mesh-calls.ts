@@ -7,12 +7,12 @@ import type { ApiContext } from "../api-context.ts";
 import { freshStore, storeOf } from "../api-context.ts";
 import type { Consensus } from "./present-mesh.ts";
 import { presentMesh, presentNode } from "./present-mesh.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import { conditionOf } from "../../../model/node/node-condition.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { presentGpuActivity } from "./gpu-activity.ts";
 import { presentRisks } from "./present-risks.ts";
-import { listHeldNodes, type HeldNodes } from "../../../scheduler/state/held-nodes.ts";
+import { listHeldNodes, type HeldNodes } from "../../../state/held-nodes.ts";
 
 /** So many nodes are prepared and sent in a few milliseconds, and fit into one message whatever hardware they have. */
 const NODES_LISTED_MAX = 200;

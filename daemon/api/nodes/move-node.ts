@@ -4,8 +4,8 @@ import type { MoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/Move
 import { nodeId, poolId, type PoolId } from "../../../model/ids.ts";
 import { allowsIdentity } from "../../../model/pool/cloud-identity.ts";
 import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
-import { listPoolNames } from "../../../scheduler/state/nodes/pool-names.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { listPoolNames } from "../../../state/nodes/pool-names.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import {
   checkName,

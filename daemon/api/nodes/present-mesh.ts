@@ -12,7 +12,7 @@ import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { Node } from "../../../proto/gen/gpumesh/v1/Node.ts";
 import type { Member } from "../../mesh/members/directory.ts";
 import { conditionOf, type NodeCondition } from "../../../model/node/node-condition.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import { presentSlots, presentSlotsUsed } from "./present-slots.ts";
 import type { ApiContext } from "../api-context.ts";
 

@@ -2,7 +2,7 @@ import type { Mesh } from "../../../proto/gen/gpumesh/v1/Mesh.ts";
 import type { MeshPicture } from "../../../scheduler/explain/examine-mesh.ts";
 import { countConfined } from "../../../model/users/confinement.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import type { ApiContext } from "../api-context.ts";
 import { idleJobs } from "../jobs/idle-jobs.ts";
 

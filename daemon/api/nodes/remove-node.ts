@@ -9,9 +9,9 @@ import type { RemoveNodeReply } from "../../../proto/gen/gpumesh/v1/RemoveNodeRe
 import type { RemoveNodeRequest__Output } from "../../../proto/gen/gpumesh/v1/RemoveNodeRequest.ts";
 import type { Principal } from "../../../model/users/principal.ts";
 import type { Verdict } from "../../../model/verdict.ts";
-import { decideDeletion } from "../../../scheduler/state/artifacts/gate.ts";
-import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
-import { isServing } from "../../../scheduler/state/artifacts/placement.ts";
+import { decideDeletion } from "../../../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
+import { isServing } from "../../../state/artifacts/placement.ts";
 import { nextStep, type VotersAtHand } from "../../voters/next-step.ts";
 import { stageOfRemoval, whyNotRemoved } from "../../voters/removal.ts";
 import { wantedVoters } from "../../voters/wanted-voters.ts";
@@ -19,8 +19,8 @@ import type { ApiContext } from "../api-context.ts";
 import { checkRequestId, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { describeStep, votersAtHand } from "./voter-calls.ts";
-import { catalogue, type Artifact } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
+import { catalogue, type Artifact } from "../../../state/artifacts/catalogue.ts";
+import { lastCopies } from "../../../state/artifacts/plan.ts";
 
 /** Begins the removal of a node, or reports how far it has come. */
 export async function removeNode(

@@ -11,7 +11,7 @@ import type { SetVoteRequest__Output } from "../../../proto/gen/gpumesh/v1/SetVo
 import type { TransferLeaderReply } from "../../../proto/gen/gpumesh/v1/TransferLeaderReply.ts";
 import type { TransferLeaderRequest__Output } from "../../../proto/gen/gpumesh/v1/TransferLeaderRequest.ts";
 import type { Voter } from "../../../proto/gen/gpumesh/v1/Voter.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import { answers, hasCaughtUp } from "../../voters/members.ts";
 import { nameOf, nextStep } from "../../voters/next-step.ts";
 import type { VotersAtHand, VoterStep } from "../../voters/next-step.ts";

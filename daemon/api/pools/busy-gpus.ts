@@ -1,8 +1,8 @@
 import type { BusyGpus } from "../../../proto/gen/gpumesh/v1/BusyGpus.ts";
 import { WHOLE_GPU } from "../../../model/job/gpu-part.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
-import { whyNeverPreempted } from "../../../scheduler/state/protection.ts";
-import type { Visibility } from "../../../scheduler/state/visibility.ts";
+import { whyNeverPreempted } from "../../../state/protection.ts";
+import type { Visibility } from "../../../state/visibility.ts";
 import { gpusOf } from "../jobs/idle-jobs.ts";
 
 export const GROUPS_MAX = 20;

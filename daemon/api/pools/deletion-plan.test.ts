@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { nextExportTask } from "../../../scheduler/state/files/exports.ts";
+import { nextExportTask } from "../../../state/files/exports.ts";
 import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import { EXPORT_KIND } from "../../../model/job/export.ts";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { listOpenExports } from "./deletion-plan.ts";
 
 it("lists an export once its job has ended, or while it runs if its exporter would go", () => {

@@ -6,15 +6,15 @@ import { nameLosses } from "../../../scheduler/explain/storage.ts";
 import type { NodeId } from "../../../model/ids.ts";
 import { findExportTarget, isExportStopped } from "../../../model/job/export.ts";
 import { isTerminal } from "../../../model/job/job.ts";
-import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
+import { catalogue } from "../../../state/artifacts/catalogue.ts";
+import { lastCopies } from "../../../state/artifacts/plan.ts";
 import {
   hasCheckpointToExport,
   listExporters,
   mayGetExporter,
   whyNoExporter,
-} from "../../../scheduler/state/files/exports.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+} from "../../../state/files/exports.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 
 const EXPORTS_MAX = 1_000;

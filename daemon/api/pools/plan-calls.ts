@@ -28,9 +28,9 @@ import type { DeletePoolReply } from "../../../proto/gen/gpumesh/v1/DeletePoolRe
 import type { DeletePoolRequest__Output } from "../../../proto/gen/gpumesh/v1/DeletePoolRequest.ts";
 import type { Pool } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan__Output } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
-import { catalogue } from "../../../scheduler/state/artifacts/catalogue.ts";
-import { lastCopies } from "../../../scheduler/state/artifacts/plan.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { catalogue } from "../../../state/artifacts/catalogue.ts";
+import { lastCopies } from "../../../state/artifacts/plan.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import type { Store } from "../../state-store/store.ts";
 import { storeOf, type ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, needSupport, resultOf } from "../api-context.ts";

@@ -7,8 +7,8 @@ import type { ListPoolsRequest__Output } from "../../../proto/gen/gpumesh/v1/Lis
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
 import { freshStore, type ApiContext } from "../api-context.ts";
 import { presentPlan } from "./plan-calls.ts";
-import { gpuIndexesOn } from "../../../scheduler/state/nodes/held-gpus.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { gpuIndexesOn } from "../../../state/nodes/held-gpus.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import { presentBusyGpus } from "./busy-gpus.ts";
 
 /** Lists the pools that have nodes, settings or a plan. */

@@ -27,8 +27,8 @@ import { allowsIdentity, identityFault } from "../../../model/pool/cloud-identit
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";
 import type { SettingChange } from "../../../model/text/setting-changes.ts";
 import { hasMeshRole, type Principal } from "../../../model/users/principal.ts";
-import { listPoolNames } from "../../../scheduler/state/nodes/pool-names.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { listPoolNames } from "../../../state/nodes/pool-names.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import {
   checkName,

@@ -8,7 +8,7 @@ import type { JobRecord } from "../../../model/job/job.ts";
 import type { PlanPoolReply } from "../../../proto/gen/gpumesh/v1/PlanPoolReply.ts";
 import type { PlanPoolRequest__Output } from "../../../proto/gen/gpumesh/v1/PlanPoolRequest.ts";
 import type { Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";
 import { validateJob } from "../jobs/submit-calls.ts";

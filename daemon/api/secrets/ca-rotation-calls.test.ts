@@ -2,7 +2,7 @@ import { beforeEach, expect, it, vi } from "vitest";
 import { FORMAT } from "../../../model/format.ts";
 import { jobId } from "../../../model/ids.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
-import { recordsOf } from "../../../scheduler/state/records.ts";
+import { recordsOf } from "../../../state/records.ts";
 import { makeMesh } from "../../mesh/tls/listener.fixture.ts";
 import { KEPT_OWNER, ownerOfJob, SUBSCRIPTION_OWNER, unseal, unsealInMesh } from "../../security/sealing.ts";
 import type { MemoryStore } from "../../state-store/testing/memory-store.ts";

@@ -9,7 +9,7 @@ import {
   pendingNodes,
   uncertifiedNodes,
   type Pending,
-} from "../../../scheduler/state/ca-rotation.ts";
+} from "../../../state/ca-rotation.ts";
 import { createSuccessor } from "../../security/ca.ts";
 import { answers } from "../../voters/members.ts";
 import { nameOf } from "../../voters/next-step.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { FORMAT } from "../../../model/format.ts";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { seal, unsealInMesh } from "../../security/sealing.ts";
 
 it("leaves an ended job as it is through rotations of the key, and still opens its secret", () => {

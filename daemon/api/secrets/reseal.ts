@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isLive } from "../../../model/job/job.ts";
 import { secretsIn } from "../../../model/secrets/secret.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import {
   KEPT_OWNER,
   ownerOfJob,

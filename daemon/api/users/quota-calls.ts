@@ -10,7 +10,7 @@ import type { ListSharesRequest__Output } from "../../../proto/gen/gpumesh/v1/Li
 import type { SetQuotaReply } from "../../../proto/gen/gpumesh/v1/SetQuotaReply.ts";
 import type { SetQuotaRequest__Output } from "../../../proto/gen/gpumesh/v1/SetQuotaRequest.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import type { ApiContext } from "../api-context.ts";
 import { checkName, checkRequestId, freshStore, resultOf, storeOf } from "../api-context.ts";
 import { CallError } from "../../mesh/call-error.ts";

@@ -7,7 +7,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import type { GpuTime } from "../../../model/job/gpu-time.ts";
 import { activeAttempt, type JobSummary } from "../../../model/job/job.ts";
 import { seenBy, type Principal } from "../../../model/users/principal.ts";
-import { isGone } from "../../../scheduler/state/finish.ts";
+import { isGone } from "../../../state/finish.ts";
 
 const LINES_MAX = 10_000;
 

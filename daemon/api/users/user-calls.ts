@@ -26,7 +26,7 @@ import { CallError } from "../../mesh/call-error.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
 import type { NodeAccount } from "../../../model/users/account.ts";
 import { accountOfUser, type Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 
 const DAY_MS = 86_400_000;
 export const VALID_MAX_MS = 7 * DAY_MS;

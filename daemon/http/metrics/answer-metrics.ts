@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { Principal } from "../../../model/users/principal.ts";
-import { Visibility } from "../../../scheduler/state/visibility.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import { freshStore, type ApiContext } from "../../api/api-context.ts";
 import type { AuditTrail } from "../../api/audit/audit-trail.ts";
 import { callErrorOf } from "../../mesh/call-error.ts";

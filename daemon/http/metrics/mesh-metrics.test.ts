@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { TestCluster } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { meshMetrics } from "./mesh-metrics.ts";
 import { exposition } from "./text-format.ts";
 

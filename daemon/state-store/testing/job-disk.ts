@@ -1,9 +1,9 @@
 import type { JobId } from "../../../model/ids.ts";
 import { isTerminal, isWholeJob, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
 import { inShort } from "../../../model/job/removal.ts";
-import { recordAt, restoreRecord } from "../../../scheduler/state/records.ts";
-import type { RecordKey } from "../../../scheduler/state/state-view.ts";
-import { createState } from "../../../scheduler/state/state.ts";
+import { recordAt, restoreRecord } from "../../../state/records.ts";
+import type { RecordKey } from "../../../state/state-view.ts";
+import { createState } from "../../../state/state.ts";
 
 /** A state for test stores that, like a voter's, has the details of ended jobs only on a disk. */
 export class JobDisk {

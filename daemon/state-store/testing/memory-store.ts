@@ -1,7 +1,7 @@
 import type { ApplyResult, Command } from "../../../model/command.ts";
 import type { JobRecord, JobSummary } from "../../../model/job/job.ts";
-import { apply } from "../../../scheduler/state/apply.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { apply } from "../../../state/apply.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { Listeners } from "../listeners.ts";
 import { decodeCommand, encodeCommand, StoreError } from "../store.ts";
 import type { Leadership, MemberChange, MemberProgress, Members, Store } from "../store.ts";

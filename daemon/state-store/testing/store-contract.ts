@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Command, InitialiseMesh } from "../../../model/command.ts";
 import { nodeId } from "../../../model/ids.ts";
-import { apply } from "../../../scheduler/state/apply.ts";
-import { canonicalState } from "../../../scheduler/state/digest.ts";
-import { createState } from "../../../scheduler/state/state.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { apply } from "../../../state/apply.ts";
+import { canonicalState } from "../../../state/digest.ts";
+import { createState } from "../../../state/state.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { COMMAND_BYTES_MAX } from "../store.ts";
 import type { Leadership, Store } from "../store.ts";
 

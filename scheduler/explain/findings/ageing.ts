@@ -1,8 +1,8 @@
 import { formatBytes } from "../../../runtime/byte-size.ts";
 import { jobId, type NodeId } from "../../../model/ids.ts";
 import { isTerminal } from "../../../model/job/job.ts";
-import { holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
-import type { StateView } from "../../state/state-view.ts";
+import { holdersOf, type Artifact } from "../../../state/artifacts/catalogue.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { findDiskCause, type DiskCause } from "../../../model/node/disk-fault.ts";
 import type { Finding } from "../../../model/node/finding.ts";
 import { formatInstant } from "../../../model/text/instant.ts";

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import type { NodeFacts } from "../../../model/node/node.ts";
 import { Draft } from "../../placement/draft.ts";
 import { findPlacement } from "../../placement/gang.ts";
-import { TestCluster, testExit } from "../../state/testing/cluster.fixture.ts";
-import { Visibility } from "../../state/visibility.ts";
+import { TestCluster, testExit } from "../../../state/testing/cluster.fixture.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import { outcomeFindings } from "./outcomes.ts";
 import { riskFindings } from "./risks.ts";
 

@@ -3,10 +3,10 @@ import type { NodeId } from "../../../model/ids.ts";
 import type { JobSummary } from "../../../model/job/job.ts";
 import type { Finding } from "../../../model/node/finding.ts";
 import { keepsFailing } from "../../../model/node/node.ts";
-import type { StateView } from "../../state/state-view.ts";
-import type { Visibility } from "../../state/visibility.ts";
+import type { StateView } from "../../../state/state-view.ts";
+import type { Visibility } from "../../../state/visibility.ts";
 import { count } from "../demand.ts";
-import { networkWarning } from "../../state/network-warning.ts";
+import { networkWarning } from "../../../state/network-warning.ts";
 import { blamesImage } from "../../../model/job/blame.ts";
 
 const RECENT_MS = 86_400_000;

@@ -1,7 +1,7 @@
 import { lastDeclaredAt } from "../../../model/job/declared-saves.ts";
 import type { JobRecord } from "../../../model/job/job.ts";
 import type { Finding } from "../../../model/node/finding.ts";
-import { catalogue, holdersOf, type Artifact } from "../../state/artifacts/catalogue.ts";
+import { catalogue, holdersOf, type Artifact } from "../../../state/artifacts/catalogue.ts";
 import { checkpointStatus } from "../checkpoint-status.ts";
 import { count } from "../demand.ts";
 import { nameLosses } from "../storage.ts";

@@ -3,11 +3,11 @@ import { thousandthsEach, WHOLE_GPU } from "../../../model/job/gpu-part.ts";
 import { isLive, type JobRecord, type JobSummary } from "../../../model/job/job.ts";
 import { ownerOf, ageingLimitMs, workOf } from "../../../model/queueing/need.ts";
 import { standsSince } from "../../../model/queueing/queue-position.ts";
-import { lagsAt } from "../../state/fair-share.ts";
-import { isPreemptibleBy } from "../../state/preemption.ts";
-import { backfillsFor } from "../../state/protection.ts";
-import { letsSmallerGo, needIn } from "../../state/queue-order.ts";
-import type { StateView } from "../../state/state-view.ts";
+import { lagsAt } from "../../../state/fair-share.ts";
+import { isPreemptibleBy } from "../../../state/preemption.ts";
+import { backfillsFor } from "../../../state/protection.ts";
+import { letsSmallerGo, needIn } from "../../../state/queue-order.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import type { Load } from "./forecast-sample.ts";
 
 /** A job whose run time is not certain. Times are in ms from now. */

@@ -1,8 +1,8 @@
 import type { JobRecord } from "../../../model/job/job.ts";
 import { stopGraceMs } from "../../../model/job/time-limits.ts";
-import { SAVE_GAP_MIN_MS } from "../../state/apply/reports.ts";
-import { checkpointCostMs } from "../../state/preemption.ts";
-import type { StateView } from "../../state/state-view.ts";
+import { SAVE_GAP_MIN_MS } from "../../../state/apply/reports.ts";
+import { checkpointCostMs } from "../../../state/preemption.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import {
   findComingPreemption,
   findPreemptionAlone,

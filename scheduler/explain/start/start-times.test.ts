@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { JobId } from "../../../model/ids.ts";
-import { TestCluster } from "../../state/testing/cluster.fixture.ts";
+import { TestCluster } from "../../../state/testing/cluster.fixture.ts";
 import { Heap } from "./heap.ts";
 import { startTimesOf, type StartTimes } from "./start-times.ts";
 

@@ -1,5 +1,5 @@
 import type { JobRecord } from "../../../model/job/job.ts";
-import type { StateView } from "../../state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { startIn, type Load } from "./forecast-sample.ts";
 import { forecastInputOf, type Expected, type ForecastInput } from "./forecast-input.ts";
 import { findPreemptionWindow } from "./preemption-window.ts";

@@ -1,5 +1,5 @@
 import { describeGpus } from "../../../model/job/gpu-kind.ts";
-import { allowsName, describeRequestedKind, hasKind, suits } from "../../state/nodes/node-kind.ts";
+import { allowsName, describeRequestedKind, hasKind, suits } from "../../../state/nodes/node-kind.ts";
 import type { Filter } from "../filter.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { Filter } from "../filter.ts";
-import { RENDEZVOUS_PORTS_MAX } from "../../state/planning/free-capacity.ts";
+import { RENDEZVOUS_PORTS_MAX } from "../../../state/planning/free-capacity.ts";
 
 /** The node has a free rendezvous port. Any node of a gang may become its head, so each needs one. */
 export const ports: Filter = {

@@ -1,6 +1,6 @@
 import { describeReservation } from "../../../model/node/reservation.ts";
-import { isFor } from "../../state/reservation.ts";
-import { Visibility } from "../../state/visibility.ts";
+import { isFor } from "../../../state/reservation.ts";
+import { Visibility } from "../../../state/visibility.ts";
 import type { Filter } from "../filter.ts";
 
 /** A reserved node takes only jobs of the users for whom it is reserved. */

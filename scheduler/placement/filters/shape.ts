@@ -3,11 +3,11 @@ import { describeGpuPart, gpuPartOf, type GpuPart } from "../../../model/job/gpu
 import { describeMemory, isOffered, type Gpu } from "../../../model/node/inventory.ts";
 import { memoryForJobs } from "../../../model/node/node.ts";
 import { formatInstant } from "../../../model/text/instant.ts";
-import { isEnoughFor, memoryRequestedBy, offeredGpus, type Allocation } from "../../state/capacity.ts";
-import type { ResourceRequest } from "../../state/indexes/job-index.ts";
+import { isEnoughFor, memoryRequestedBy, offeredGpus, type Allocation } from "../../../state/capacity.ts";
+import type { ResourceRequest } from "../../../state/indexes/job-index.ts";
 import { runsUntil } from "../../../model/job/time-limits.ts";
-import type { StateView } from "../../state/state-view.ts";
-import { freeFor, gpusFor, type FreeCapacity } from "../../state/planning/free-capacity.ts";
+import type { StateView } from "../../../state/state-view.ts";
+import { freeFor, gpusFor, type FreeCapacity } from "../../../state/planning/free-capacity.ts";
 import type { Filter } from "../filter.ts";
 
 /** An explanation names at most this many holders, and counts the rest. */

@@ -1,4 +1,4 @@
-import type { Traits } from "../../state/planning/free-capacity.ts";
+import type { Traits } from "../../../state/planning/free-capacity.ts";
 import type { Score } from "../score.ts";
 
 /** Prefers the GPUs with the least memory, so that larger ones stay free for jobs that ask for them. */

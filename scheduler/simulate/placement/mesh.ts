@@ -4,8 +4,8 @@ import { DEFAULT_POOL, nodeId } from "../../../model/ids.ts";
 import type { Gpu } from "../../../model/node/inventory.ts";
 import type { JobSpec, NodeShape } from "../../../model/job/job.ts";
 import type { NodeFacts } from "../../../model/node/node.ts";
-import { apply } from "../../state/apply.ts";
-import { createState } from "../../state/state.ts";
+import { apply } from "../../../state/apply.ts";
+import { createState } from "../../../state/state.ts";
 import { PLACEHOLDER_JOB } from "../plain-job.ts";
 import type { ListedNode, ListedPod } from "./read-lists.ts";
 

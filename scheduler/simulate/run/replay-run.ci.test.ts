@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Command } from "../../../model/command.ts";
 import { nodeId } from "../../../model/ids.ts";
-import { testFacts, testSpec } from "../../state/testing/cluster.fixture.ts";
+import { testFacts, testSpec } from "../../../state/testing/cluster.fixture.ts";
 import { simulate, type SimulatedJob } from "../simulate.ts";
 import { linesOfRun, readRun, type CommittedCommand } from "./recorded-run.ts";
 import { replayRun, type OtherDecision } from "./replay-run.ts";

@@ -1,10 +1,10 @@
 import { errorMessage } from "../../../runtime/errors.ts";
 import { cycle } from "../../cycle.ts";
 import type { Command } from "../../../model/command.ts";
-import { apply } from "../../state/apply.ts";
-import { canonicalJson } from "../../state/digest.ts";
-import { createState } from "../../state/state.ts";
-import type { StateView } from "../../state/state-view.ts";
+import { apply } from "../../../state/apply.ts";
+import { canonicalJson } from "../../../state/digest.ts";
+import { createState } from "../../../state/state.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { TraceFault } from "../traces/trace-fault.ts";
 import type { RecordedCommand } from "./recorded-run.ts";
 

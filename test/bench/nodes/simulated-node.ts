@@ -3,7 +3,7 @@ import { Link } from "../../../daemon/agent/link/link.ts";
 import type { Directory } from "../../../daemon/mesh/members/directory.ts";
 import { Holds } from "../../../daemon/mesh/witness/holds.ts";
 import { FORMAT } from "../../../model/format.ts";
-import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { testFacts } from "../../../state/testing/cluster.fixture.ts";
 import type { LightPeers } from "./light-peers.ts";
 
 /** A spot machine with 8 GPUs that runs nothing. It has the daemon's own link to the leader, pings and lease. */

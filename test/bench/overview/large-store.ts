@@ -5,7 +5,7 @@ import { cycle } from "../../../scheduler/cycle.ts";
 import type { Command } from "../../../model/command.ts";
 import { FORMAT } from "../../../model/format.ts";
 import { jobId, nodeId } from "../../../model/ids.ts";
-import { testFacts, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { testFacts, testSpec } from "../../../state/testing/cluster.fixture.ts";
 
 /** A mesh whose nodes have 8 GPUs each, and are full. Two fifths of the jobs have ended, and the others start or wait. */
 export async function largeStore(nodes: number, jobs: number): Promise<MemoryStore> {

@@ -7,7 +7,7 @@ import { AzureProvider } from "../../../daemon/cloud/providers/azure/azure-provi
 import { propose, register, storeOfMesh } from "../../../daemon/leader/leader.fixture.ts";
 import { startMachines, type MachineMaker } from "../../../daemon/leader/machines.ts";
 import { azureAccountOf } from "../../../model/pool/azure-account.ts";
-import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
+import { testPlan } from "../../../state/testing/machines.fixture.ts";
 import { AzureService, CLIENT_SECRET, RECORDED_DELAYS } from "../../harness/azure-service.ts";
 
 it("an allocation that fails with Azure's real delays keeps its reason, and its VM is deleted", async () => {

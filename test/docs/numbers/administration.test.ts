@@ -28,8 +28,8 @@ import { RETENTION_MS } from "../../../model/job/retention.ts";
 import { OVERDUE_EXIT_CODE, STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
 import { WITNESSES_MAX } from "../../../model/node/witnesses.ts";
 import { PERSONAL_TOKENS_MAX } from "../../../model/tokens/api-token.ts";
-import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "../../../scheduler/state/apply/voting.ts";
-import { NUMBERS_LEFT_OUT } from "../../../scheduler/state/numbering.ts";
+import { VOTER_REPLACE_AFTER_MS_DEFAULT } from "../../../state/apply/voting.ts";
+import { NUMBERS_LEFT_OUT } from "../../../state/numbering.ts";
 import { count, days, gibibytes, hours, itStates, mebibytes, minutes, seconds } from "./stated.ts";
 
 const nodeTimeouts = `at most ${minutes(NODE_TIMEOUT_MS_DEFAULT)}, or ${seconds(SPOT_NODE_TIMEOUT_MS_DEFAULT)}`;

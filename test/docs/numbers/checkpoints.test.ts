@@ -15,7 +15,7 @@ import { UNSAVED_MS_MAX } from "../../../model/job/declared-saves.ts";
 import { NOTICE_MS } from "../../../model/job/job.ts";
 import { RETENTION_MS } from "../../../model/job/retention.ts";
 import { STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
-import { LOAD_MS_MAX } from "../../../scheduler/state/checkpoints.ts";
+import { LOAD_MS_MAX } from "../../../state/checkpoints.ts";
 import { TREE_FILES_MAX } from "../../../transfer/manifest.ts";
 import { days, gibibytes, itStates, minutes, percent, seconds } from "./stated.ts";
 import { QUIET_BEFORE_SIGTERM_MS } from "../../../daemon/checkpoints/last-save.ts";

@@ -12,7 +12,7 @@ import {
   SETUP_TIMEOUT_DEFAULT,
 } from "../../../scheduler/jobfile/pool-file.ts";
 import { SUSPICIONS_MAX } from "../../../model/node/node.ts";
-import { SUSPECT_SHARE_MAX } from "../../../scheduler/state/nodes/suspicion.ts";
+import { SUSPECT_SHARE_MAX } from "../../../state/nodes/suspicion.ts";
 import { days, gibibytes, hours, itStates, minutes, percent, seconds } from "./stated.ts";
 
 const backgroundMemory = gibibytes(BACKGROUND_MIB_MAX * 2 ** 20);

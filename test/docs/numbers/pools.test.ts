@@ -11,8 +11,8 @@ import {
   IDLE_SECONDS_DEFAULT,
 } from "../../../model/pool/pool-plan.ts";
 import { vmOptions } from "../../../model/pool/vm-options.ts";
-import { ENGINE_START_MS } from "../../../scheduler/state/cloud/engine-outage.ts";
-import { GPU_START_MS } from "../../../scheduler/state/cloud/probation.ts";
+import { ENGINE_START_MS } from "../../../state/cloud/engine-outage.ts";
+import { GPU_START_MS } from "../../../state/cloud/probation.ts";
 import { hours, itStates, minutes, percent, seconds } from "./stated.ts";
 
 const { passing, capacity, quota, invalid } = BACKOFFS;

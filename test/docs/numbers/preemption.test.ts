@@ -17,14 +17,10 @@ import { FEW_GPUS } from "../../../scheduler/preempt/idle-gpus.ts";
 import { GAIN_MS_MIN, STARVATION_LIMIT_MS } from "../../../scheduler/preempt/job-reservations.ts";
 import { ATTEMPT_MS_MIN, FACTOR as LONG_JOB_FACTOR } from "../../../scheduler/preempt/long-runners.ts";
 import { WAIT_MS_MAX, WAIT_SHARE } from "../../../scheduler/preempt/wait-for-save.ts";
-import { HELD_ON_SECONDS } from "../../../scheduler/state/fair-share.ts";
-import { RETURN_OVERDUE_MS } from "../../../scheduler/state/held-nodes.ts";
-import { HORIZON_MS } from "../../../scheduler/state/nodes/planned-stops.ts";
-import {
-  ASSUMED_BYTES_PER_MS,
-  PREEMPTIONS_MAX,
-  PREPARATION_MS_MIN,
-} from "../../../scheduler/state/preemption.ts";
+import { HELD_ON_SECONDS } from "../../../state/fair-share.ts";
+import { RETURN_OVERDUE_MS } from "../../../state/held-nodes.ts";
+import { HORIZON_MS } from "../../../state/nodes/planned-stops.ts";
+import { ASSUMED_BYTES_PER_MS, PREEMPTIONS_MAX, PREPARATION_MS_MIN } from "../../../state/preemption.ts";
 import {
   GROWTH_MS,
   PREEMPTIONS_PER_DOUBLING,
@@ -32,7 +28,7 @@ import {
   RUN_PER_STOP,
   UNSAVED_IN_A_ROW_MAX,
   WAIT_MS,
-} from "../../../scheduler/state/protection.ts";
+} from "../../../state/protection.ts";
 import { count, days, hours, itStates, minutes, percent, seconds } from "./stated.ts";
 import { COUNTED_MS, FOR_SPACE_MAX, PREEMPTION_BACKOFF } from "../../../model/job/vain-preemptions.ts";
 

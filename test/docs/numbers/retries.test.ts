@@ -14,9 +14,9 @@ import {
   INFRASTRUCTURE_EXIT_CODE,
   INTERRUPTIONS_MAX,
   STEADY_RUN_MS,
-} from "../../../scheduler/state/interruption.ts";
-import { LAUNCHES_MAX, REFUSALS_MAX } from "../../../scheduler/state/outcome.ts";
-import { excusedMs } from "../../../scheduler/state/pause.ts";
+} from "../../../state/interruption.ts";
+import { LAUNCHES_MAX, REFUSALS_MAX } from "../../../state/outcome.ts";
+import { excusedMs } from "../../../state/pause.ts";
 import { hours, itStates, minutes, seconds } from "./stated.ts";
 
 itStates("docs/jobs/retries.md", [

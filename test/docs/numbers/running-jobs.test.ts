@@ -33,8 +33,8 @@ import { CACHE_MS, RETENTION_MS } from "../../../model/job/retention.ts";
 import { SHORT_MS_MAX } from "../../../model/job/short-job.ts";
 import { OVERDUE_EXIT_CODE, STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
 import { VARIABLES_LENGTH_MAX } from "../../../model/text/environment-limits.ts";
-import { HANGS_IN_A_ROW_MAX, HANGS_MAX } from "../../../scheduler/state/apply/hangs.ts";
-import { ANSWERS_MAX } from "../../../scheduler/state/state-view.ts";
+import { HANGS_IN_A_ROW_MAX, HANGS_MAX } from "../../../state/apply/hangs.ts";
+import { ANSWERS_MAX } from "../../../state/state-view.ts";
 import { count, days, gibibytes, hours, itStates, mebibytes, minutes, percent, seconds } from "./stated.ts";
 
 itStates("docs/jobs/submitting.md", [`SIGKILL ${seconds(NOTICE_MS)} later`]);

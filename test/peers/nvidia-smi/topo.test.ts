@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { type Link, parseTopologyMatrix } from "../../../daemon/hardware/nvidia-smi-parser/topology.ts";
 import { linkStrengths } from "../../../daemon/hardware/nvidia-smi-parser/link-strengths.ts";
 import { chooseGpus } from "../../../scheduler/placement/choose-gpus.ts";
-import { testFacts } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { testFacts } from "../../../state/testing/cluster.fixture.ts";
 import { readSample, samplesIn } from "./samples.ts";
 
 /** The number of GPUs and of adapters, and how often each link class appears outside the diagonal. */

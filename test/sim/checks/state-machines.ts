@@ -2,10 +2,10 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import type { JobId } from "../../../model/ids.ts";
 import { isTerminal, type JobSummary } from "../../../model/job/job.ts";
 import { inShort } from "../../../model/job/removal.ts";
-import { canonicalState } from "../../../scheduler/state/digest.ts";
-import { checkInvariants } from "../../../scheduler/state/testing/invariants.ts";
-import { recordsOf, restoreState, type StateRecord } from "../../../scheduler/state/records.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import { canonicalState } from "../../../state/digest.ts";
+import { checkInvariants } from "../../../state/testing/invariants.ts";
+import { recordsOf, restoreState, type StateRecord } from "../../../state/records.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { hashText } from "../random.ts";
 import type { Verdict } from "../verdict.ts";
 

@@ -13,8 +13,8 @@ import { FORMAT } from "../../../model/format.ts";
 import type { ProviderOptions } from "../../../model/pool/choice.ts";
 import { nodeId } from "../../../model/ids.ts";
 import { NOTICE_FAULTS } from "../../../model/node/notice.ts";
-import { formatOf } from "../../../scheduler/state/format.ts";
-import { testPlan } from "../../../scheduler/state/testing/machines.fixture.ts";
+import { formatOf } from "../../../state/format.ts";
+import { testPlan } from "../../../state/testing/machines.fixture.ts";
 import type { Process } from "../process.ts";
 import type { Random } from "../random.ts";
 import { nameOf, type EndedBy, type Rank } from "./ground-truth.ts";
@@ -24,7 +24,7 @@ import { Shortage, type ShortageRates } from "./shortage.ts";
 import type { Mesh } from "./simulation.ts";
 import type { Users } from "./users.ts";
 import { backOffUntil, type PoolPlan } from "../../../model/pool/pool-plan.ts";
-import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import type { TestMachine } from "../../../state/testing/cluster.fixture.ts";
 
 export const DEFECTS = ["fails its set-up task", "lacks GPUs", "never joins"] as const;
 

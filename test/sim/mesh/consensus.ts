@@ -1,8 +1,8 @@
 import type { ApplyResult, Command } from "../../../model/command.ts";
-import { apply } from "../../../scheduler/state/apply.ts";
-import { recordsOf, restoreState } from "../../../scheduler/state/records.ts";
+import { apply } from "../../../state/apply.ts";
+import { recordsOf, restoreState } from "../../../state/records.ts";
 import { JobDisk } from "../../../daemon/state-store/testing/job-disk.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import type { MemberChange, MemberProgress, Members } from "../../../daemon/state-store/store.ts";
 import type { Clock } from "../clock.ts";
 import type { Process } from "../process.ts";

@@ -7,7 +7,7 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { JobId } from "../../../model/ids.ts";
 import type { JobSummary } from "../../../model/job/job.ts";
 import { isTerminal } from "../../../model/job/job.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import type { Random } from "../random.ts";
 import type { Mesh } from "./simulation.ts";
 

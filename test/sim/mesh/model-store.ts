@@ -1,6 +1,6 @@
 import type { ApplyResult, Command } from "../../../model/command.ts";
 import type { JobRecord, JobSummary } from "../../../model/job/job.ts";
-import type { StateView } from "../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../state/state-view.ts";
 import { Listeners } from "../../../daemon/state-store/listeners.ts";
 import {
   decodeCommand,

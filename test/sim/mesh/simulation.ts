@@ -2,7 +2,7 @@ import "./simulated-node.ts";
 import type { Command } from "../../../model/command.ts";
 import { FORMAT } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
-import type { TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import type { TestMachine } from "../../../state/testing/cluster.fixture.ts";
 import type { Member } from "../../../daemon/mesh/members/directory.ts";
 import { Clock } from "../clock.ts";
 import { MachineClock } from "../machine-clock.ts";

@@ -4,14 +4,14 @@ const BUGS: readonly (readonly [bug: string, what: string, file: string, find: s
   [
     "held-gang-keeps-machines",
     "the checkpoint of a held gang stays on its rented machines",
-    "scheduler/state/artifacts/plan.ts",
+    "state/artifacts/plan.ts",
     "activeAttempt(job) !== null",
     "!isTerminal(job.state)",
   ],
   [
     "bad-choice-stops-pool",
     "failed machines count against all choices",
-    "scheduler/state/cloud/probation.ts",
+    "state/cloud/probation.ts",
     'supports(state, "choiceFaults")',
     "false",
   ],

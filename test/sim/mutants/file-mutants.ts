@@ -13,8 +13,8 @@ export const FILE_MUTANTS: readonly Mutant[] = [
   {
     bug: "succeeds-before-sync",
     what: "a job succeeds although its node was lost before it had synced the results",
-    edits: [{ file: "scheduler/state/pause.ts", find: 'supports(attempt, "syncedResults") || ', put: "" }],
-    unitTests: "scheduler/state/nodes/unsynced-results.test.ts",
+    edits: [{ file: "state/pause.ts", find: 'supports(attempt, "syncedResults") || ', put: "" }],
+    unitTests: "state/nodes/unsynced-results.test.ts",
   },
   {
     bug: "early-marker",
@@ -55,8 +55,8 @@ export const FILE_MUTANTS: readonly Mutant[] = [
   {
     bug: "release-before-reports",
     what: "after a restore, a job starts before the nodes have reported their checkpoints",
-    edits: [{ file: "scheduler/state/apply/backups.ts", find: "owesReport: true", put: "" }],
-    unitTests: "scheduler/state/artifacts/awaited-reports.test.ts",
+    edits: [{ file: "state/apply/backups.ts", find: "owesReport: true", put: "" }],
+    unitTests: "state/artifacts/awaited-reports.test.ts",
   },
   {
     bug: "writable-data-cache",
@@ -129,7 +129,7 @@ export const FILE_MUTANTS: readonly Mutant[] = [
     what: "a rotation of the CA key writes an ended job's summary over its record",
     edits: [
       {
-        file: "scheduler/state/apply/ca-rotation.ts",
+        file: "state/apply/ca-rotation.ts",
         find: ".filter(isLive)",
         put: "",
       },

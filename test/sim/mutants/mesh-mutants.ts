@@ -32,7 +32,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "a GPU that an attempt holds counts as free",
     edits: [
       {
-        file: "scheduler/state/capacity.ts",
+        file: "state/capacity.ts",
         find: "held.add(uuid)",
         put: "held.delete(uuid)",
       },
@@ -51,7 +51,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
         put: "",
       },
       {
-        file: "scheduler/state/apply/reports.ts",
+        file: "state/apply/reports.ts",
         find: "  if (command.attempt !== attempt.number || command.fence.epoch !== epoch || command.fence.index !== index) {",
         put: "  if (index < 0 || epoch < 0) {",
       },
@@ -143,10 +143,10 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     bug: "witnesses-at-once",
     what: "the set of witnesses is changed in one step",
     // The simulator can need more than 400 seeds for it. The fencing model has it too, as rule-15a.
-    unitTests: "scheduler/state/apply/witnesses.test.ts",
+    unitTests: "state/apply/witnesses.test.ts",
     edits: [
       {
-        file: "scheduler/state/apply/witnesses.ts",
+        file: "state/apply/witnesses.ts",
         find: "witnesses: { current, next: { generation, members } }",
         put: "witnesses: { current: { generation, members }, next: null }",
       },
@@ -157,7 +157,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "what the loss of a node means is looked up when it is lost, not fixed with the attempt",
     edits: [
       {
-        file: "scheduler/state/nodes/node-loss.ts",
+        file: "state/nodes/node-loss.ts",
         find: '  return current.attempt.onNodeLost === "wait" && hasStarted(current);',
         put: '  return current.attempt.onNodeLost === "wait" && current.attempt.parts.length > 99;',
       },
@@ -198,9 +198,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
   {
     bug: "no-order-to-resume",
     what: "a part that resumes stays in its old session, and so gets no order",
-    edits: [
-      { file: "scheduler/state/nodes/node-loss.ts", find: "{ ...part, session: node.session }", put: "part" },
-    ],
+    edits: [{ file: "state/nodes/node-loss.ts", find: "{ ...part, session: node.session }", put: "part" }],
   },
   {
     bug: "wait-by-wall-clock",
@@ -218,10 +216,10 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     bug: "short-wait",
     what: "the end of one job's wait gives up all parts on the node",
     // About one run in a thousand keeps a node with two different waits away for long enough.
-    unitTests: "scheduler/state/pause.test.ts",
+    unitTests: "state/pause.test.ts",
     edits: [
       {
-        file: "scheduler/state/nodes/node-loss.ts",
+        file: "state/nodes/node-loss.ts",
         find: "if (waitMs <= waitedMs)",
         put: "if (waitMs < Infinity)",
       },
@@ -239,7 +237,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       {
-        file: "scheduler/state/artifacts/clean-up.ts",
+        file: "state/artifacts/clean-up.ts",
         find: '{ kind: "removal" }).kind === "delete"',
         put: '{ kind: "removal" }) !== null',
       },
@@ -251,7 +249,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       {
-        file: "scheduler/state/artifacts/catalogue.ts",
+        file: "state/artifacts/catalogue.ts",
         find: "!lacking.includes(name)",
         put: "lacking !== null",
       },
@@ -261,15 +259,13 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     bug: "copies-only-on-spot",
     what: "two copies on spot nodes count as enough",
     unitTests: "scheduler/explain/copies.ci.test.ts",
-    edits: [
-      { file: "scheduler/state/artifacts/plan.ts", find: "(lacksCopy || isExposed)", put: "lacksCopy" },
-    ],
+    edits: [{ file: "state/artifacts/plan.ts", find: "(lacksCopy || isExposed)", put: "lacksCopy" }],
   },
   {
     bug: "wiped-copy-counts",
     what: "a node is not asked for the copies that the catalogue counts on",
     unitTests: "scheduler/explain/copies.ci.test.ts",
-    edits: [{ file: "scheduler/state/artifacts/audit.ts", find: "isCounted: true", put: "isCounted: false" }],
+    edits: [{ file: "state/artifacts/audit.ts", find: "isCounted: true", put: "isCounted: false" }],
   },
   {
     bug: "repaired-copy-collected",
@@ -277,7 +273,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     unitTests: "scheduler/explain/copies.ci.test.ts",
     edits: [
       {
-        file: "scheduler/state/artifacts/gate.ts",
+        file: "state/artifacts/gate.ts",
         find: "holdersOf(view, artifact).includes(node)",
         put: "artifact.named.includes(node)",
       },
@@ -287,17 +283,13 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     bug: "results-stay-on-spot",
     what: "the results of an ended job stay only on its spot node",
     unitTests: "scheduler/explain/copies.ci.test.ts",
-    edits: [
-      { file: "scheduler/state/artifacts/plan.ts", find: 'atRisk === "eager"', put: 'atRisk === "keep"' },
-    ],
+    edits: [{ file: "state/artifacts/plan.ts", find: 'atRisk === "eager"', put: 'atRisk === "keep"' }],
   },
   {
     bug: "copies-kept-for-ever",
     what: "the record of an artifact outlives all that needed it",
     unitTests: "scheduler/explain/copies.ci.test.ts",
-    edits: [
-      { file: "scheduler/state/artifacts/clean-up.ts", find: " && job.removed === undefined", put: "" },
-    ],
+    edits: [{ file: "state/artifacts/clean-up.ts", find: " && job.removed === undefined", put: "" }],
   },
   {
     bug: "lower-term",
@@ -318,7 +310,7 @@ export const MESH_MUTANTS: readonly Mutant[] = [
     what: "what an attempt held is released before all of it has stopped",
     edits: [
       {
-        file: "scheduler/state/finish.ts",
+        file: "state/finish.ts",
         find: 'part.progress.kind === "stopped"',
         put: '["exited", "stopped"].includes(part.progress.kind)',
       },

@@ -133,7 +133,7 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
     what: "a repeated request makes another job",
     edits: [
       {
-        file: "scheduler/state/apply/jobs.ts",
+        file: "state/apply/jobs.ts",
         find: "  if (known !== null) return",
         put: "  if (known !== null && known.id > 1_000_000) return",
       },
@@ -144,7 +144,7 @@ const DRIVER_MUTANTS: readonly Mutant[] = [
     what: "applying reads the clock",
     edits: [
       {
-        file: "scheduler/state/new-job.ts",
+        file: "state/new-job.ts",
         find: "submittedAt: at",
         put: "submittedAt: performance.now()",
       },

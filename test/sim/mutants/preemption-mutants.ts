@@ -1,6 +1,6 @@
 import type { Mutant } from "./mutant.ts";
 
-const PROTECTION = "scheduler/state/protection.ts";
+const PROTECTION = "state/protection.ts";
 const RESERVATIONS = "scheduler/preempt/job-reservations.ts";
 const ENDLESS_JOBS = "scheduler/preempt/endless-jobs.test.ts";
 

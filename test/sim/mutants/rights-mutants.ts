@@ -39,7 +39,7 @@ export const RIGHTS_MUTANTS: readonly Mutant[] = [
     what: "an export uses the cloud identity of any pool",
     edits: [
       {
-        file: "scheduler/state/files/exports.ts",
+        file: "state/files/exports.ts",
         find: "!identity || facts?.pool === pool",
         put: "!identity || facts?.pool !== undefined",
       },

@@ -75,6 +75,7 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
       "package",
       "daemon",
       "model",
+      "state",
       "scheduler",
       "proto",
       "runtime",

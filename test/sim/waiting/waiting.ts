@@ -1,5 +1,5 @@
 import { errorMessage } from "../../../runtime/errors.ts";
-import { checkInvariants } from "../../../scheduler/state/testing/invariants.ts";
+import { checkInvariants } from "../../../state/testing/invariants.ts";
 import { Clock } from "../clock.ts";
 import { Random } from "../random.ts";
 import { simulatorOf, type Outcome } from "../simulator.ts";

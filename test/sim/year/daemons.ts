@@ -7,12 +7,12 @@ import { activeAttempt, type JobRecord } from "../../../model/job/job.ts";
 import type { PartReport } from "../../../model/job/part-report.ts";
 import { resultsKey } from "../../../model/job/results.ts";
 import { storedContents } from "../../../model/job/retention.ts";
-import { auditMachine, indexExpected, noteExpiry } from "../../../scheduler/state/artifacts/audit.ts";
-import { nextCleanUp } from "../../../scheduler/state/artifacts/clean-up.ts";
-import { decideDeletion, mayHaveUnknownFiles } from "../../../scheduler/state/artifacts/gate.ts";
-import { CatalogueLookup } from "../../../scheduler/state/artifacts/lookup.ts";
-import { sourcesOf } from "../../../scheduler/state/artifacts/plan.ts";
-import { RepairQueue, type PlannedCopy } from "../../../scheduler/state/artifacts/repair-queue.ts";
+import { auditMachine, indexExpected, noteExpiry } from "../../../state/artifacts/audit.ts";
+import { nextCleanUp } from "../../../state/artifacts/clean-up.ts";
+import { decideDeletion, mayHaveUnknownFiles } from "../../../state/artifacts/gate.ts";
+import { CatalogueLookup } from "../../../state/artifacts/lookup.ts";
+import { sourcesOf } from "../../../state/artifacts/plan.ts";
+import { RepairQueue, type PlannedCopy } from "../../../state/artifacts/repair-queue.ts";
 import { DAY_MS, DIRECTORY_SUFFIX, PERMANENT, type World } from "./world.ts";
 import type { StoredFiles, Verdict } from "../../../model/verdict.ts";
 

@@ -1,7 +1,7 @@
 import { poolId, type JobId, type NodeId } from "../../../model/ids.ts";
 import { resultsKey } from "../../../model/job/results.ts";
-import { replicaCandidates } from "../../../scheduler/state/artifacts/placement.ts";
-import { testExit, testSpec } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { replicaCandidates } from "../../../state/artifacts/placement.ts";
+import { testExit, testSpec } from "../../../state/testing/cluster.fixture.ts";
 import type { Daemons } from "./daemons.ts";
 import { DAY_MS, type World } from "./world.ts";
 import { activeAttempt, type Code, type JobRecord } from "../../../model/job/job.ts";

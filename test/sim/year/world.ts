@@ -1,11 +1,11 @@
 import { MeshClock } from "../../../daemon/mesh/mesh-clock.ts";
 import { FORMAT } from "../../../model/format.ts";
 import { nodeId, type NodeId } from "../../../model/ids.ts";
-import { apply } from "../../../scheduler/state/apply.ts";
-import { testFacts, type TestMachine } from "../../../scheduler/state/testing/cluster.fixture.ts";
+import { apply } from "../../../state/apply.ts";
+import { testFacts, type TestMachine } from "../../../state/testing/cluster.fixture.ts";
 import { Random } from "../random.ts";
 import type { ApplyResult, Command } from "../../../model/command.ts";
-import { createState, type State } from "../../../scheduler/state/state.ts";
+import { createState, type State } from "../../../state/state.ts";
 
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;

@@ -4,8 +4,8 @@ import type { Command } from "../../../../model/command.ts";
 import { poolId, type JobId, type NodeId } from "../../../../model/ids.ts";
 import { activeAttempt, isWholeJob, type JobRecord, type JobSpec } from "../../../../model/job/job.ts";
 import type { PartReport } from "../../../../model/job/part-report.ts";
-import { apply } from "../../../state/apply.ts";
-import { createState } from "../../../state/state.ts";
+import { apply } from "../../../../state/apply.ts";
+import { createState } from "../../../../state/state.ts";
 import { Events } from "../../events.ts";
 import type { SpotTrace } from "./availability.ts";
 

@@ -7,7 +7,7 @@ import { nodeId, type NodeId } from "../../../../model/ids.ts";
 import { planFor } from "../../../../model/pool/choice.ts";
 import type { AskMachine } from "../../../../model/pool/cloud-command.ts";
 import { takesPlace } from "../../../../model/pool/machine.ts";
-import type { StateView } from "../../../../scheduler/state/state-view.ts";
+import type { StateView } from "../../../../state/state-view.ts";
 import { cloudPlan, PRICE, type CloudRates, type Vm } from "../cloud.ts";
 import { ZONES } from "../shortage.ts";
 import type { World } from "../simulation.ts";

@@ -1,10 +1,10 @@
 import { errorMessage } from "../../../../runtime/errors.ts";
 import type { ApplyResult, Command } from "../../../../model/command.ts";
 import { activeAttempt, type Attempt, type JobSummary } from "../../../../model/job/job.ts";
-import { isGone } from "../../../../scheduler/state/finish.ts";
-import { checkStep } from "../../../../scheduler/state/testing/check-step.ts";
-import { checkInvariants } from "../../../../scheduler/state/testing/invariants.ts";
-import type { StateView } from "../../../../scheduler/state/state-view.ts";
+import { isGone } from "../../../../state/finish.ts";
+import { checkStep } from "../../../../state/testing/check-step.ts";
+import { checkInvariants } from "../../../../state/testing/invariants.ts";
+import type { StateView } from "../../../../state/state-view.ts";
 import type { Verdict } from "../../verdict.ts";
 import { nameOf } from "../ground-truth.ts";
 import type { GroundTruth, Rank } from "../ground-truth.ts";

@@ -1,6 +1,6 @@
 import type { Command } from "../../../../model/command.ts";
 import { RULE_NAMES } from "../../../../model/job/preemption.ts";
-import { PreemptionAudit, type OwedStart } from "../../../../scheduler/state/testing/preemption-audit.ts";
+import { PreemptionAudit, type OwedStart } from "../../../../state/testing/preemption-audit.ts";
 import type { Mesh } from "../simulation.ts";
 
 const LOOK_EVERY_MS = 500;

@@ -5,9 +5,9 @@ import { fairPreemptionOf } from "../../../../model/pool/pool-rules.ts";
 import { Draft } from "../../../../scheduler/placement/draft.ts";
 import { keepFree } from "../../../../scheduler/placement/job-reservation.ts";
 import { findPlacement } from "../../../../scheduler/placement/gang.ts";
-import { lagsAt } from "../../../../scheduler/state/fair-share.ts";
-import { backoffUntil } from "../../../../scheduler/state/interruption.ts";
-import type { StateView } from "../../../../scheduler/state/state-view.ts";
+import { lagsAt } from "../../../../state/fair-share.ts";
+import { backoffUntil } from "../../../../state/interruption.ts";
+import type { StateView } from "../../../../state/state-view.ts";
 import type { Verdict } from "../../verdict.ts";
 
 /** What one leader proposed together, for one version of the state. */

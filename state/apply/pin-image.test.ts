@@ -1,0 +1,128 @@
+import { beforeEach, expect, it } from "vitest";
+import { FORMAT } from "../../model/format.ts";
+import { jobId, type JobId } from "../../model/ids.ts";
+import type { ResolvedImage } from "../../model/job/resolved-image.ts";
+import { TestCluster, testSpec } from "../testing/cluster.fixture.ts";
+
+const container = { image: "train" };
+const old = { name: "train", id: "id-1", digest: "sha256:1", createdAt: 1 };
+const fresh = { name: "train", id: "id-2", digest: "sha256:2", createdAt: 2 };
+
+let cluster: TestCluster;
+beforeEach(() => {
+  cluster = new TestCluster();
+  for (const node of ["n0", "n1"]) cluster.register(node, { format: FORMAT });
+});
+
+function prepare(job: JobId, ...images: ResolvedImage[]) {
+  cluster.place(job, ...images.map((_, index) => `n${index}`));
+  for (const [index, image] of images.entries())
+    cluster.must(cluster.report(job, `n${index}`, { kind: "prepared", image }));
+  return cluster.job(job);
+}
+
+it("a gang with two images asks the registry, then tries the newer one, at no cost", () => {
+  const job = cluster.submit({ container, nodeCount: 2 });
+  expect(prepare(job, old, fresh).state.kind).toBe("terminating");
+  cluster.stop(job);
+  expect(prepare(job, old, fresh).state).toMatchObject({
+    kind: "terminating",
+    attempt: { refreshImage: true },
+  });
+  cluster.stop(job);
+  expect(prepare(job, old, fresh)).toMatchObject({
+    state: { kind: "starting", attempt: { image: fresh } },
+    imageWarning: expect.stringContaining("on n0 differs"),
+    failures: 0,
+    interruptions: 0,
+  });
+});
+
+it("warns if the registry's image is used instead of a local build that had looked like a pulled one", () => {
+  const job = cluster.submit({ container, nodeCount: 2 });
+  prepare(job, old, fresh);
+  cluster.stop(job);
+  prepare(job, { name: "train", id: old.id, createdAt: 1 }, fresh);
+  cluster.stop(job);
+  expect(prepare(job, { ...fresh, overridesTag: true }, fresh).imageWarning).toContain("on n0 differs");
+});
+
+it.each([
+  ["another architecture", { ...old, id: "id-arm" }],
+  ["a loaded copy", { name: "train", id: old.id, createdAt: 1 }],
+])("%s is the same image", (_, image) => {
+  const job = prepare(cluster.submit({ container, nodeCount: 2 }), image, old);
+  expect([job.state.kind, job.image?.digest, job.imageWarning]).toEqual(["starting", old.digest, undefined]);
+});
+
+it("the tasks of an array get the image of the first", () => {
+  const array = cluster.submitArray(2, null, { container });
+  prepare(jobId(array + 1), old);
+  cluster.place(jobId(array + 2), "n1");
+  expect(cluster.attempt(jobId(array + 2)).image).toEqual(old);
+});
+
+it("a node is not suspected because it lacks a job's image", () => {
+  const job = cluster.submit({ container });
+  cluster.place(job, "n0");
+  cluster.refuse(job, "n0", "image train was not found in its registry");
+  cluster.run(job, "n1");
+  cluster.exit(job, "n1");
+  cluster.stop(job);
+  expect(cluster.node("n0").suspicions).toBeUndefined();
+});
+
+it("a node that alone lacks a login is suspected", () => {
+  const job = cluster.submit({ container });
+  cluster.place(job, "n1");
+  cluster.refuse(job, "n1", "image train cannot be pulled without credentials");
+  prepare(job, old);
+  cluster.start(job);
+  cluster.exit(job, "n0");
+  cluster.stop(job);
+  expect(cluster.node("n1").suspicions).toHaveLength(1);
+});
+
+it.each([
+  [fresh, "cannot be pulled"],
+  [{ ...old, overridesTag: true as const }, "may be stale"],
+])("an array has the warning of its task: %j", (image, warning) => {
+  const array = cluster.submitArray(2, null, { container });
+  prepare(jobId(array + 1), old);
+  cluster.place(jobId(array + 2), "n1");
+  cluster.must(cluster.report(jobId(array + 2), "n1", { kind: "prepared", image }));
+  expect(cluster.state.array(array)?.imageWarning).toContain(warning);
+});
+
+const request = () => ({ at: cluster.now, requestId: `request-${cluster.log.length}`, by: "alice" });
+
+function pinAndEnd(job: JobId) {
+  prepare(job, old);
+  cluster.cancel(job);
+  cluster.stop(job);
+  return cluster.job(job);
+}
+
+it("an ended task that is requeued resolves the tag again", () => {
+  const job = jobId(cluster.submitArray(2, null, { container }) + 1);
+  const { spec, history, attempts, state } = pinAndEnd(job);
+  const ended = { spec, history, attempts, endedAt: "endedAt" in state ? state.endedAt : 0 };
+  cluster.must({ kind: "changeJob", ...request(), job, change: { kind: "requeue", ended } });
+  expect(prepare(job, fresh).image).toEqual(fresh);
+});
+
+it("a resubmitted trial resolves the tag again", () => {
+  cluster.must({
+    kind: "submitSweep",
+    ...request(),
+    submittedBy: "alice",
+    sweep: { name: "s", file: "", trials: 1, atOnce: 1 },
+  });
+  const sweep = jobId(cluster.state.newestJob);
+  const spec = testSpec({ container, trial: { sweep, index: 0, parameters: {} } });
+  cluster.must({ kind: "submitTrial", at: cluster.now, spec });
+  pinAndEnd(jobId(sweep + 1));
+  cluster.must({ kind: "resubmitSweep", ...request(), sweep });
+  cluster.must({ kind: "submitTrial", at: cluster.now, spec });
+  expect(prepare(jobId(sweep + 2), fresh).image).toEqual(fresh);
+});

@@ -1,0 +1,275 @@
+import { mayBackfillBefore8 } from "../legacy/protection.ts";
+import { mayBackfill } from "../protection.ts";
+import { supports } from "../../model/format.ts";
+import { specBy } from "../../model/job/alternatives.ts";
+import type { ApplyResult, PlaceGang, PlannedPart, StartGang } from "../../model/command.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { gpuPartOf, thousandthsEach } from "../../model/job/gpu-part.ts";
+import { cudaIndexes } from "../../model/node/inventory.ts";
+import {
+  isLive,
+  type JobRecord,
+  type NodeLossRule,
+  type NodeShape,
+  type Part,
+  type PastAttempt,
+} from "../../model/job/job.ts";
+import { describeHolder, permits, quotaKey, quotasOf } from "../../model/queueing/quota.ts";
+import { describeReservation } from "../../model/node/reservation.ts";
+import { isHeldBack } from "../array-limit.ts";
+import { demandOn, memoryRequestedBy } from "../capacity.ts";
+import { endIdleTime } from "../cloud/idle-cost.ts";
+import { formatOf } from "../format.ts";
+import { areTogether } from "../nodes/domains.ts";
+import { nodeToLeave } from "../nodes/drain.ts";
+import { backoffUntil } from "../interruption.ts";
+import { allowsName, kindOf, suits } from "../nodes/node-kind.ts";
+import { nextAttempt } from "../numbering.ts";
+import { APPLIED, stale } from "../refusal.ts";
+import { reservedForOthers } from "../reservation.ts";
+import { chooseCheckpoint } from "../resume-choice.ts";
+import type { State } from "../state.ts";
+import { moveJob } from "../transition.ts";
+import { gpusWithCapacity, type FreeCapacity } from "../planning/free-capacity.ts";
+import { locateInputs } from "../files/results.ts";
+import { findPinnedImage } from "./pin-image.ts";
+import { noteOverlaps } from "../overlapping-directories.ts";
+import { withDiskShortages } from "../../model/job/disk-shortage.ts";
+import { noteMachineUsed } from "../cloud/probation.ts";
+
+/**
+ * Checks a plan against the present state. Commits the whole plan, or refuses all of it with the first fact that is
+ * no longer true. The raft index becomes the fence of the attempt.
+ */
+export function placeGang(state: State, command: PlaceGang, index: number): ApplyResult {
+  const asked = state.job(command.job);
+  if (asked === undefined) return stale(`there is no job ${command.job}`);
+  if (!isLive(asked)) return stale(`job ${asked.id} is ${asked.state.kind}, not queued`);
+  const job = { ...asked, spec: specBy(asked.spec, command.alternative) };
+  if (job.state.kind !== "queued") return stale(`job ${job.id} is ${job.state.kind}, not queued`);
+  if (job.held !== undefined) return stale(`job ${job.id} is held`);
+  if (job.spec.begin !== undefined) return stale(`job ${job.id} waits for its begin time`);
+  if (job.state.waitsFor !== undefined) return stale(`job ${job.id} waits for other jobs to end`);
+  if (isHeldBack(state, job)) return stale(`job ${job.id} waits for others of its array to end`);
+  const backoffEnds = backoffUntil(job, command.at);
+  if (backoffEnds !== null) return stale(`job ${job.id} is in back-off until ${formatInstant(backoffEnds)}`);
+  const mayUseReservation = supports(state, "declaredSaves") ? mayBackfill : mayBackfillBefore8;
+  if (command.backfills !== undefined && !mayUseReservation(state, job, command.at))
+    return stale(`job ${job.id} may not run on reserved GPUs`);
+  const next = nextAttempt(state, job);
+  if (command.attempt !== next) {
+    return stale(`the next attempt of job ${job.id} is ${next}, not ${command.attempt}`);
+  }
+  if (command.parts.length !== job.spec.nodeCount) {
+    return stale(`job ${job.id} needs ${job.spec.nodeCount} nodes, the plan names ${command.parts.length}`);
+  }
+
+  const parts: Part[] = [];
+  const seen = new Set<string>();
+  for (const planned of command.parts) {
+    if (seen.has(planned.node)) return stale(`node ${planned.node} stands twice in the plan`);
+    seen.add(planned.node);
+    const part = verifyPart(state, job, planned);
+    if (typeof part === "string") return stale(part);
+    parts.push(part);
+  }
+  const { sameLabel } = job.spec;
+  if (sameLabel !== undefined) {
+    const nodes = parts.flatMap(({ node }) => state.freeCapacityOf(node) ?? []);
+    if (!areTogether(nodes, sameLabel)) return stale(`the nodes of the plan do not share one ${sameLabel}`);
+  }
+
+  const gpus = parts.reduce((sum, part) => sum + part.gpus.length, 0);
+  const taken = gpus * thousandthsEach(job.spec.shape);
+  const full = quotasOf(state.quotas, job).find(
+    (quota) => !permits(quota, state.usageOf(quotaKey(quota)), taken),
+  );
+  if (full !== undefined)
+    return stale(`${describeHolder(full)} may have no ${gpus} GPUs more of pool ${full.pool}`);
+
+  const { volumes, jobSettings, version = 0 } = state.mesh?.pools?.[job.spec.pool] ?? {};
+  const image = findPinnedImage(state, job);
+  const from = chooseCheckpoint(state, job);
+  moveJob(state, {
+    ...job,
+    attempts: command.attempt,
+    state: {
+      kind: "starting",
+      attempt: {
+        number: command.attempt,
+        fence: { epoch: state.mesh?.recoveryEpoch ?? 0, index },
+        placedAt: command.at,
+        ...(supports(state, "attemptFormat") && { format: formatOf(state) }),
+        parts,
+        launch: command.launch,
+        ...(command.backfills && { backfills: command.backfills }),
+        ...(command.isOnReturn && supports(state, "vainPreemptions") && { isOnReturn: true }),
+        onNodeLost: job.spec.onNodeLost ?? lossRuleOfMesh(state),
+        ...(image ? { image } : job.refreshImage && { refreshImage: true }),
+        ...(volumes && { volumes }),
+        ...(jobSettings && { pool: { ...jobSettings, version } }),
+        ...locateInputs(state, job.spec),
+        previous: job.history.findLast(hadRanks)?.number ?? null,
+        ...(from === undefined ? {} : { from }),
+        ...(from?.verdict === "noSave" && { startsOver: true }),
+        ...(job.history.some((past) => past.refusedDirectory) && { omitsDirectory: true }),
+        ...(job.spec.sharedWorkingDirectory &&
+          supports(state, "sharedFolder") &&
+          warnOfOwnCopy(state, parts)),
+      },
+    },
+  });
+  endIdleTime(
+    state,
+    parts.map(({ node }) => node),
+    command.at,
+  );
+  return APPLIED;
+}
+
+function warnOfOwnCopy(state: State, [, ...others]: readonly Part[]): { readonly notShared: string } | null {
+  for (const { node } of others) {
+    const missing = state.freeCapacityOf(node)?.traits.kind?.missing.get("node");
+    if (missing !== undefined)
+      return {
+        notShared: `${node} cannot mount the shared working directory (${missing}). It works in its own copy, and sees no file that other nodes write`,
+      };
+  }
+  return null;
+}
+
+function hadRanks({ startedAt, noRankBegan }: PastAttempt): boolean {
+  return startedAt !== null && noRankBegan !== true;
+}
+
+/** Starts the ranks of all parts together, once all parts are prepared. */
+export function startGang(state: State, command: StartGang): ApplyResult {
+  const job = state.jobs.get(command.job);
+  if (job === undefined) return stale(`there is no job ${command.job}`);
+  if (!isLive(job) || job.state.kind !== "starting")
+    return stale(`job ${job.id} is ${job.state.kind}, not starting`);
+  const { attempt } = job.state;
+  if (attempt.number !== command.attempt) {
+    return stale(`job ${job.id} is starting attempt ${attempt.number}, not ${command.attempt}`);
+  }
+  const unprepared = attempt.parts.find((part) => part.progress.kind !== "prepared");
+  if (unprepared !== undefined) return stale(`job ${job.id} is not prepared on node ${unprepared.node}`);
+
+  const closed = nodeToLeave(state, job, command.at);
+  if (closed !== null) return stale(`job ${job.id} has to leave node ${closed.id}: it starts elsewhere`);
+
+  moveJob(state, {
+    ...withDiskShortages(job, []),
+    refusals: 0,
+    state: {
+      kind: "running",
+      startedAt: command.at,
+      attempt: {
+        ...attempt,
+        parts: attempt.parts.map((part) => ({ ...part, progress: { kind: "started" } })),
+      },
+    },
+  });
+  noteOverlaps(state, job.id);
+  for (const { node } of attempt.parts) noteMachineUsed(state, node);
+  return APPLIED;
+}
+
+/**
+ * If two nodes lose touch with each other, neither can tell which one is cut off. So in a mesh of two, neither stops the
+ * other's work. But beside a dedicated node, it is the spot node that goes away.
+ */
+function lossRuleOfMesh(state: State): NodeLossRule {
+  const members = [...state.nodes.values()].filter(
+    ({ facts, leftBehindAt, leaving }) => facts !== null && leftBehindAt === null && leaving === undefined,
+  );
+  const areAlike = !supports(state, "spotMinority") || members[0]?.facts?.spot === members[1]?.facts?.spot;
+  return members.length === 2 && areAlike ? "wait" : "restart";
+}
+
+/** The part to commit, or the first fact of the plan that is not true. */
+function verifyPart(state: State, job: JobRecord, planned: PlannedPart): Part | string {
+  const { spec } = job;
+  const node = state.nodes.get(planned.node);
+  if (node === undefined) return `no node is named ${planned.node}`;
+  if (node.state.kind !== "ready" || node.facts === null)
+    return `node ${node.id} is ${node.state.kind}, not ready`;
+  if (node.drain !== null) return `node ${node.id} is drained`;
+  const reservation = reservedForOthers(node, job);
+  if (reservation !== null) return `node ${node.id} is reserved ${describeReservation(reservation)}`;
+  if (node.session !== planned.session) {
+    return `node ${node.id} has session ${node.session}, the plan rests on ${planned.session}`;
+  }
+  if (node.placeable !== planned.placeable) return `node ${node.id} has changed since the plan was made`;
+  if (node.facts.pool !== spec.pool) return `node ${node.id} is in pool ${node.facts.pool}, not ${spec.pool}`;
+  if (!suits(kindOf(node.facts), spec) || !allowsName(spec, node.id))
+    return `node ${node.id} is not of the kind that the job asks for`;
+
+  const freeCapacity = state.freeCapacityOf(node.id);
+  if (freeCapacity === null) throw new Error(`node ${node.id} is not in the index`);
+  const fault =
+    capacityFault(freeCapacity, planned, spec.shape) ?? shapeFault(spec.shape, freeCapacity, planned);
+  if (fault !== null) return fault;
+
+  const { address, inventory, network } = node.facts;
+  return {
+    node: node.id,
+    session: node.session,
+    address,
+    hostname: inventory.hostname,
+    network,
+    gpus: planned.gpus,
+    ...(spec.gpuIds === "index" ? { gpuIndexes: cudaIndexes(inventory.gpus, planned.gpus) } : {}),
+    slots: planned.slots,
+    progress: { kind: "assigned" },
+  };
+}
+
+/** Finds GPUs, slots or memory of the plan that the node does not have free. */
+function capacityFault(freeCapacity: FreeCapacity, planned: PlannedPart, shape: NodeShape): string | null {
+  const { record: node, holders, traits } = freeCapacity;
+  const whole = holders.find((allocation) => allocation.wholeNode);
+  if (whole !== undefined) return `job ${whole.job} holds the whole of node ${node.id}`;
+
+  if (new Set(planned.gpus).size !== planned.gpus.length)
+    return `a GPU of node ${node.id} stands twice in the plan`;
+  const free = gpusWithCapacity(freeCapacity, gpuPartOf(shape));
+  const taken = planned.gpus.find((uuid) => !free.includes(uuid));
+  if (taken !== undefined) return `GPU ${taken} of node ${node.id} ${whyNotFree(freeCapacity, taken)}`;
+  if (planned.slots > traits.freeSlots) {
+    return `node ${node.id} has ${traits.freeSlots} free slots, the plan takes ${planned.slots}`;
+  }
+  const memoryMiB = memoryRequestedBy(shape);
+  if (memoryMiB > traits.freeMemoryMiB)
+    return `node ${node.id} has ${traits.freeMemoryMiB} MiB of free memory, the job needs ${memoryMiB}`;
+  return null;
+}
+
+/** Finds a plan that takes more or less than the job asks of one node. */
+function shapeFault(
+  shape: NodeShape,
+  { record: node, holders }: FreeCapacity,
+  planned: PlannedPart,
+): string | null {
+  const [holder] = holders;
+  if (shape.kind === "wholeNode" && holder !== undefined) {
+    return `job ${holder.job} holds a part of node ${node.id}, the job needs all of it`;
+  }
+  const { gpus, slots } = demandOn(shape, node);
+  if (planned.gpus.length !== gpus || planned.slots !== slots) {
+    const takes = `${planned.gpus.length} GPUs and ${planned.slots} slots`;
+    return `the plan takes ${takes} of node ${node.id}, the job's shape is ${gpus} GPUs and ${slots} slots`;
+  }
+  if (shape.kind === "wholeNode" && gpus < shape.gpusAtLeast) {
+    return `node ${node.id} has ${gpus} healthy GPUs, the job needs ${shape.gpusAtLeast}`;
+  }
+  return null;
+}
+
+function whyNotFree({ record: node, holders }: FreeCapacity, uuid: string): string {
+  const holder = holders.find((allocation) => allocation.gpus.includes(uuid));
+  if (holder !== undefined) return `is held by job ${holder.job}`;
+  const known = node.facts?.inventory.gpus.find((gpu) => gpu.uuid === uuid);
+  if (known === undefined) return "is not there";
+  return known.healthy && known.withheld !== null ? `is ${known.withheld.kind}` : "is not healthy";
+}

@@ -1,0 +1,83 @@
+import { instantAfter } from "../../model/clock-jump.ts";
+import { supports } from "../../model/format.ts";
+import type { CheckpointRecord } from "../../model/job/checkpoint.ts";
+import type { JobSummary } from "../../model/job/job.ts";
+import { resultsKey } from "../../model/job/results.ts";
+import { RETENTION_MS, storedContents } from "../../model/job/retention.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { holdsPassedWeights, isWhole } from "../checkpoints.ts";
+import type { StateView } from "../state-view.ts";
+import { canHold, isPermanent } from "./placement.ts";
+import { withoutNamedData } from "../../model/data/project-data.ts";
+
+type View = Pick<StateView, "mesh" | "files" | "nodes" | "cloud">;
+
+/** Until when (Unix ms) the mesh keeps all uploads and checkpoints of the job; Infinity until it has ended. */
+export function allRetainedUntil(view: View, { state, removed }: JobSummary): number {
+  // A removed job must not come back when the clock is set back.
+  if (removed !== undefined) return 0;
+  return "endedAt" in state ? instantAfter(view, state.endedAt, RETENTION_MS) : Infinity;
+}
+
+/** The same for its last checkpoints, code, items, uploaded data and environment. */
+export function retainedUntil(view: View, job: JobSummary): number {
+  const until = allRetainedUntil(view, job);
+  if (job.steps === undefined || job.removed !== undefined || until === Infinity) return until;
+  if (!supports(view, "deletionGate") || isCheckpointInResults(view, job)) return until;
+  const contents = [...storedContents(withoutNamedData(job.spec)), ...(job.steps.at(-1)?.parts ?? [])];
+  // Without a record it has expired before.
+  return contents.every(({ id }) => view.files.copies.has(id)) ? Infinity : until;
+}
+
+/** The newest, the one with which the job would go on, the last whole save, and those that are kept for the user. */
+export function lastCheckpoints({
+  steps = [],
+  resumeTest,
+}: JobSummary): ReadonlySet<CheckpointRecord | undefined> {
+  const usable = steps.filter(({ verdict }) => verdict !== "skipped");
+  const unused = steps.filter((step) => step.unusedBy !== undefined || holdsPassedWeights(step));
+  const tested = steps.filter(({ name }) => name === resumeTest?.kept);
+  return new Set([steps.at(-1), usable.at(-1), usable.findLast(isWhole), ...unused, ...tested]);
+}
+
+/** Names an upload of the job that the mesh no longer keeps; null for none. */
+export function describeExpiredUpload(view: View, job: JobSummary, now: number): string | null {
+  const until = allRetainedUntil(view, job);
+  if (now < until) return null;
+  const { code, items, data = [], uploadedEnvironment } = job.spec;
+  const current = new Set(view.mesh?.dataSets?.map(({ id }) => id));
+  const replaced = data.find(
+    ({ content, upload }) => !upload && content !== undefined && !current.has(content.id),
+  );
+  const folder = data.find(({ upload }) => upload);
+  const own =
+    (code && "its code") ??
+    (items && "its items") ??
+    (uploadedEnvironment && "its environment") ??
+    (folder && `its folder ${folder.path}`);
+  const lost =
+    (now < retainedUntil(view, job) ? undefined : own) ??
+    (replaced && `its version of data set ${replaced.name}`);
+  return lost === undefined ? null : `${lost} expired at ${formatInstant(until)}`;
+}
+
+/** Whether nobody will continue the job. Its last attempt has then left the last checkpoint among its results. */
+export function isFinished({ state, stoppedEarly, steps, history }: JobSummary): boolean {
+  return (
+    (state.kind === "succeeded" || stoppedEarly === true) && steps?.at(-1)?.attempt === history.at(-1)?.number
+  );
+}
+
+function isCheckpointInResults(view: View, job: JobSummary): boolean {
+  const last = job.history.at(-1);
+  if (last === undefined || !isFinished(job)) return false;
+  const parts = view.files.copied.get(job.id)?.parts.filter(({ attempt }) => attempt === last.number);
+  return last.nodes.every((node) => {
+    const { holders = [node], lost } = parts?.find((part) => part.node === node) ?? {};
+    const { lacking = [], isExpired = false } =
+      view.files.copies.get(resultsKey(job.id, last.number, node)) ?? {};
+    const left = lost ? [] : holders.filter((holder) => !lacking.includes(holder));
+    const isDeletedByOwner = isExpired && lacking.some((holder) => isPermanent(view, holder));
+    return isDeletedByOwner || left.some((holder) => isPermanent(view, holder) && canHold(view, holder));
+  });
+}

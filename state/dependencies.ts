@@ -1,0 +1,263 @@
+import { supports } from "../model/format.ts";
+import type { JobId } from "../model/ids.ts";
+import { contains, indexesOf, indexSet, without } from "../model/index-set.ts";
+import { memberId, memberOf, toTaskDependency, type JobArray } from "../model/job/job-array.ts";
+import {
+  isTerminal,
+  isYetToStart,
+  type Dependency,
+  type JobRecord,
+  type JobSpec,
+  type Submission,
+  type Wait,
+} from "../model/job/job.ts";
+import type { Sweep } from "../model/job/sweep.ts";
+import { findNamesake } from "./singleton.ts";
+import type { State } from "./state.ts";
+import type { StateView } from "./state-view.ts";
+import { isOver, isSkipped, pinBestTrials, whySweepFailed } from "./sweep-outcome.ts";
+
+/**
+ * How a job ended. `skipped`: it was cancelled because of the jobs that it waited for. `failed`: any other end
+ * without success.
+ */
+type End = "succeeded" | "failed" | "skipped";
+
+/** How a job, or an array or sweep as a whole, has ended. `open` if it has not; undefined if nothing has this number. */
+export function endOf(view: StateView, id: JobId): "open" | End | undefined {
+  const sweep = view.sweeps.get(id);
+  if (sweep !== undefined) {
+    if (!isOver(view, sweep)) return "open";
+    if (supports(view, "sweepDependencies") && isSkipped(view, sweep)) return "skipped";
+    return whySweepFailed(view, sweep) === null ? "succeeded" : "failed";
+  }
+  const array = view.array(id);
+  const job = view.job(id);
+  if (array === undefined && job === undefined) return undefined;
+  const cancelled = array?.cancelled ?? (job?.state.kind === "cancelled" ? job.state : null);
+  if (cancelled?.skipped === true) return "skipped";
+  const kinds = array === undefined ? [job?.state.kind ?? "queued"] : [...view.memberCounts(array).keys()];
+  if (!kinds.every((kind) => isTerminal({ kind }))) return "open";
+  return kinds.every((kind) => kind === "succeeded") ? "succeeded" : "failed";
+}
+
+/** `started`: the job has run and not ended. Of an array, each task has run or ended. */
+type Progress = "open" | "started" | End;
+
+function progressOf(view: StateView, id: JobId): Progress | undefined {
+  const end = endOf(view, id);
+  if (end !== "open") return end;
+  const [array, job] = [view.array(id), view.job(id)];
+  const isWaiting = array ? view.hasTasksToStart(array) : job === undefined || isYetToStart(job);
+  return isWaiting ? "open" : "started";
+}
+
+function isUndecided({ rule }: Dependency, progress: Progress | undefined): boolean {
+  return progress === "open" || (progress === "started" && rule !== "afterstart");
+}
+
+/** The dependencies that are not decided yet. */
+export function openDependencies(view: StateView, spec: JobSpec): readonly Dependency[] {
+  return listDependencies(view, spec).filter((one) => isUndecided(one, progressOf(view, one.job)));
+}
+
+/** The field `waitsFor` of a job that enters the queue, or of a new array, which then needs `followTasks`. */
+export function findWaits(
+  view: StateView,
+  one: Submission & Partial<Pick<JobArray, "indexes">>,
+): { readonly waitsFor?: readonly Wait[] } {
+  const { spec, indexes } = one;
+  const ofTasks = indexes ? (spec.after ?? []).filter(({ rule }) => rule === "aftercorr") : [];
+  return withWaits([
+    ...openDependencies(view, spec).filter((other) => !ofTasks.includes(other)),
+    ...ofTasks.flatMap(({ job }) => {
+      const ruleOf = (index: number) => chooseTaskRule(view, job, index);
+      const byRule = Map.groupBy(indexesOf(indexes ?? []), ruleOf);
+      return [...byRule].map(([rule, tasks]) => ({ rule, job, indexes: indexSet(tasks) }));
+    }),
+    ...findNamesake(view, one),
+  ]);
+}
+
+function withWaits(waitsFor: readonly Wait[]): { readonly waitsFor?: readonly Wait[] } {
+  return waitsFor.length === 0 ? {} : { waitsFor };
+}
+
+/** As in Slurm, a task without a counterpart waits for the whole. */
+function chooseTaskRule(view: StateView, source: JobId, index: number): Dependency["rule"] {
+  return contains(view.array(source)?.indexes ?? [], index) ? "aftercorr" : "afterok";
+}
+
+function listDependencies(view: StateView, { after = [], member }: JobSpec): readonly Dependency[] {
+  return after.map((one) =>
+    member !== undefined && one.rule === "aftercorr"
+      ? toTaskDependency({ ...one, rule: chooseTaskRule(view, one.job, member.index) }, member.index)
+      : one,
+  );
+}
+
+/** Why the job could never run; null if it could. */
+export function brokenDependency(view: StateView, spec: JobSpec): string | null {
+  for (const dependency of listDependencies(view, spec)) {
+    const { array, index } = dependency.member ?? {};
+    if (array !== undefined && view.job(dependency.job)?.spec.member?.array !== array)
+      return `array ${array} has no task ${index}`;
+    if (view.sweeps.has(dependency.job) && !supports(view, "pipelines"))
+      return `cannot wait for sweep ${dependency.job}: some nodes run an older gpumesh; upgrade them: gpumesh mesh upgrade`;
+    if (view.sweeps.has(dependency.job) && dependency.rule === "afterstart")
+      return `afterstart takes a job or an array, but ${dependency.job} is a sweep`;
+    const end = endOf(view, dependency.job);
+    if (end === undefined) return `there is no job ${dependency.job}`;
+    // It is decided for each task.
+    if (dependency.rule === "aftercorr") continue;
+    if (end !== "open" && !holds(dependency, end)) return neverHolds(view, dependency, end);
+  }
+  return null;
+}
+
+/**
+ * Releases the jobs that have waited for this job, or for the array or sweep that starts or ends with it. A job whose
+ * dependency can no longer hold is cancelled, and so are the jobs that wait for that one.
+ */
+export function letFollow(state: State, first: JobRecord | JobArray | Sweep, at: number): void {
+  const ended = [first.id];
+  /** Arrays that this call cancels. Their remaining members end with them. */
+  const isWhole = new Set<JobId>("together" in first ? [first.id] : []);
+  const follow = (source: JobId, only?: number): void => {
+    for (const dependent of sortDependents(state, source))
+      for (const task of followTasks(state, dependent, at, only)) ended.push(task);
+  };
+  // The loop adds to this list while it runs, because a chain of jobs may be long.
+  for (const id of ended) {
+    const progress = progressOf(state, id);
+    if (isWhole.has(id)) ended.push(...followedMembers(state, id));
+    if (isWhole.delete(id) || (progress !== "open" && progress !== "started")) follow(id);
+    if (progress === "open" || progress === undefined) continue;
+    const { member, trial } = state.job(id)?.spec ?? {};
+    if (member !== undefined && progress !== "started") follow(member.array, member.index);
+    if (member !== undefined) ended.push(member.array);
+    if (trial !== undefined) ended.push(trial.sweep);
+    for (const dependent of sortDependents(state, id)) {
+      if (!goOn(state, { dependent, target: id, progress, at })) continue;
+      ended.push(dependent);
+      if (state.array(dependent) !== undefined) isWhole.add(dependent);
+    }
+  }
+}
+
+/** All replicas use the same order, whatever the order of their records. */
+function sortDependents(view: StateView, id: JobId): readonly JobId[] {
+  return [...view.dependentsOf(id)].toSorted((a, b) => a - b);
+}
+
+/**
+ * Decides the dependencies that only some tasks of an array have, and returns the tasks that this has cancelled.
+ *
+ * @param only the index of the only task whose counterpart may have ended
+ */
+export function followTasks(state: State, id: JobId, at: number, only?: number): readonly JobId[] {
+  const array = state.array(id);
+  if (array?.cancelled !== null || !array.waitsFor?.some(({ indexes }) => indexes)) return [];
+  const { waitsFor: before, ...others } = array;
+  const broken = new Map<number, string>();
+  const waitsFor = before.flatMap((wait) => {
+    if (wait.indexes === undefined) return wait;
+    const isOpen = (index: number): boolean => {
+      const dependency = toTaskDependency(wait, index);
+      const end = endOf(state, dependency.job) ?? "open";
+      if (end !== "open" && !holds(dependency, end)) broken.set(index, neverHolds(state, dependency, end));
+      return end === "open";
+    };
+    let { indexes } = wait;
+    if (only === undefined) indexes = indexSet(indexesOf(indexes).filter(isOpen));
+    else if (contains(indexes, only) && !isOpen(only)) indexes = without(indexes, only);
+    return indexes.length === 0 ? [] : { ...wait, indexes };
+  });
+  state.putArray({ ...others, ...withWaits(waitsFor) });
+  return [...broken].flatMap(([index, reason]) => {
+    // A task with a record of its own has taken its dependencies along.
+    const task = memberOf(array, memberId(id, index));
+    if (task === null) return [];
+    state.putJob({ ...task, state: { kind: "cancelled", endedAt: at, reason, skipped: true } });
+    return task.id;
+  });
+}
+
+/** The members without a record of their own that other jobs wait for. They end with their array. */
+function followedMembers(state: State, id: JobId): readonly JobId[] {
+  const { together = [] } = state.array(id) ?? {};
+  return [...indexesOf(together)]
+    .map((index) => memberId(id, index))
+    .filter((member) => !Iterator.from(state.dependentsOf(member)).next().done);
+}
+
+interface TargetProgress {
+  readonly dependent: JobId;
+  readonly target: JobId;
+  readonly progress: Exclude<Progress, "open">;
+  readonly at: number;
+}
+
+/** True if this ended the dependent job. */
+function goOn(state: State, { dependent, target, progress, at }: TargetProgress): boolean {
+  const array = state.array(dependent);
+  const job = state.liveJob(dependent);
+  const queued = job?.state.kind === "queued" ? job.state : null;
+  if (array !== undefined && array.cancelled !== null) return false;
+  const waitsFor = array?.waitsFor ?? queued?.waitsFor ?? [];
+  const isDecided = (one: Wait): boolean => one.job === target && !isUndecided(one, progress);
+  const own = waitsFor.filter(isDecided);
+  const waiting = array ?? job;
+  if (waiting === undefined || own.length === 0) return false;
+  const asked = waiting.spec;
+  const [broken] =
+    progress === "started"
+      ? []
+      : own.filter((one) => !holds(one, progress)).map((one) => neverHolds(state, one, progress));
+  const left = waitsFor.filter((one) => !isDecided(one));
+  // A singleton looks for a namesake whenever it could begin.
+  const rest = withWaits(
+    left.every(({ indexes }) => indexes) ? [...left, ...findNamesake(state, waiting)] : left,
+  );
+  const outcome = broken ?? pinBestTrials(state, asked);
+  const isCancelled = typeof outcome === "string";
+  const [spec, reason] = isCancelled ? [asked, outcome] : [outcome, ""];
+  const why = { reason, ...(supports(state, "skippedJobs") ? { skipped: true as const } : {}) };
+  if (array !== undefined) {
+    const { waitsFor: _, ...others } = array;
+    state.putArray({
+      ...others,
+      ...rest,
+      spec,
+      cancelled: isCancelled ? { at, ...why } : null,
+    });
+  } else if (job !== undefined && queued !== null) {
+    const { waitsFor: _, ...others } = queued;
+    const moved = isCancelled
+      ? ({ kind: "cancelled", endedAt: at, ...why } as const)
+      : { ...others, ...rest };
+    state.putJob({ ...job, spec, state: moved });
+  }
+  return isCancelled;
+}
+
+function holds({ rule, singleton }: Wait, end: End): boolean {
+  if (rule === "afterstart" || singleton === true) return true;
+  if (end === "skipped") return false;
+  return rule === "after" || (rule === "afterok") === (end === "succeeded");
+}
+
+const WHAT_ENDED: Readonly<Record<End, string>> = {
+  succeeded: "has succeeded",
+  failed: "has not succeeded",
+  skipped: "never began, because of what it waited for",
+};
+
+/** The reason is stored, so voters of all versions must word it alike. */
+function neverHolds(view: StateView, { rule, job }: Dependency, end: End): string {
+  const sweep = view.sweeps.get(job);
+  const cause = sweep && end === "failed" && whySweepFailed(view, sweep);
+  const ended = `${sweep ? "sweep" : "job"} ${job} ${WHAT_ENDED[end]}`;
+  const never = supports(view, "poolRules") ? "can never be satisfied" : "can not hold";
+  return `${rule}:${job} ${never}: ${ended}${cause ? ` (${cause})` : ""}`;
+}

@@ -1,0 +1,170 @@
+import { describeIdleWarning, findIdleWarning } from "../../model/job/idle-limit.ts";
+import type { JobArray } from "../../model/job/job-array.ts";
+import {
+  activeAttempt,
+  isLive,
+  isWholeJob,
+  type Attempt,
+  type JobSummary,
+  type JobState,
+} from "../../model/job/job.ts";
+import { findDisplacement, findRequeuingPreemption } from "../../model/job/preemption.ts";
+import { EVENT_NODES_MAX, type EventKind, type MeshEvent } from "../../model/events/mesh-event.ts";
+import { formatIndexes } from "../../model/index-set.ts";
+import { formatInstant } from "../../model/text/instant.ts";
+import { supports } from "../../model/format.ts";
+import { listCheckpointWarnings } from "../checkpoint-warnings.ts";
+import { listWarnings } from "../job-warnings.ts";
+import { gpuIndexesOn } from "../nodes/held-gpus.ts";
+import type { StateView } from "../state-view.ts";
+import { pauseStatus } from "../pause-status.ts";
+import { describeExportFailure, type JobExport } from "../../model/job/export.ts";
+
+/** An event without what its command gives it. */
+export type Happening = Omit<MeshEvent, "id" | "at">;
+
+const NODES_NAMED_MAX = 3;
+
+/** The event for a change of a job's record; null for none. `before` is undefined for a new or reopened job. */
+export function eventOfJob(
+  view: Pick<StateView, "nodes">,
+  before: JobSummary | undefined,
+  job: JobSummary,
+): Happening | null {
+  const [kind, what] = describePause(view, before, job) ?? describeChange(before, job);
+  if (kind === null) return null;
+  const attempt = activeAttempt(job) ?? (before === undefined ? null : activeAttempt(before));
+  const nodes = attempt?.parts.slice(0, EVENT_NODES_MAX).map(({ node }) => node) ?? [];
+  const preemption = kind === "job.requeued" ? findRequeuingPreemption(job) : null;
+  const cause = preemption === null ? "" : `was ${preemption.displacement}, and `;
+  return {
+    kind,
+    ...identifyJob(job),
+    ...(preemption !== null && { preempted: true }),
+    ...(nodes.length === 0 ? {} : { nodes }),
+    ...(attempt !== null && activeAttempt(job) === null && releasedBy(view, job, attempt)),
+    text: `job ${numberOf(job)} (${job.spec.name}) ${cause}${what}`,
+  };
+}
+
+/** An event for each warning that the job did not have before. */
+export function eventsOfWarnings(
+  view: Pick<StateView, "nodes" | "mesh">,
+  before: JobSummary | undefined,
+  job: JobSummary,
+): readonly Happening[] {
+  if (!isLive(before) || !isWholeJob(job)) return [];
+  // Older voters must give each event the same id.
+  const list = supports(view, "jobWarnings") ? listWarnings : listCheckpointWarnings;
+  const added = list(view, job).filter((warning) => !list(view, before).includes(warning));
+  return added.map((warning) => ({
+    kind: "job.warning",
+    ...identifyJob(job),
+    text: `job ${numberOf(job)} (${job.spec.name}) has a warning: ${warning}`,
+  }));
+}
+
+export function eventOfFailedExport({ jobs }: Pick<StateView, "jobs">, record: JobExport): Happening | null {
+  const job = jobs.get(record.job);
+  const text = describeExportFailure(record);
+  return job && text ? { kind: "job.exportFailed", ...identifyJob(job), text } : null;
+}
+
+function identifyJob({ id, spec: { member, pool, workspace }, submittedBy }: JobSummary) {
+  return { job: id, ...(member && { array: member.array }), pool, workspace, user: submittedBy };
+}
+
+function releasedBy(
+  { nodes }: Pick<StateView, "nodes">,
+  { history }: JobSummary,
+  { placedAt, parts }: Attempt,
+): Pick<Happening, "released"> {
+  const gpus = parts.slice(0, EVENT_NODES_MAX).map((part) => gpuIndexesOn(nodes.get(part.node), part.gpus));
+  if (gpus.every(({ length }) => length === 0)) return {};
+  const past = history.at(-1);
+  const outcome = past && findDisplacement(past.outcome);
+  return { released: { placedAt, gpus, ...(outcome && { outcome }) } };
+}
+
+/** As users type it: `12`, or `12_7` for task 7 of array 12. */
+function numberOf({ id, spec: { member } }: JobSummary): string {
+  return member === undefined ? String(id) : `${member.array}_${member.index}`;
+}
+
+export function eventOfArray(before: JobArray | undefined, array: JobArray): Happening | null {
+  if (before !== undefined) return null;
+  const { id, spec, submittedBy, indexes } = array;
+  const text = `array ${id} (${spec.name}) was submitted by ${submittedBy}, with members ${formatIndexes(indexes)}`;
+  return {
+    kind: "job.submitted",
+    job: id,
+    pool: spec.pool,
+    workspace: spec.workspace,
+    user: submittedBy,
+    text,
+  };
+}
+
+/** Null unless the job was paused or has resumed. A leader learns of a pause without a quorum only when that is over. */
+function describePause(
+  view: Pick<StateView, "nodes">,
+  before: JobSummary | undefined,
+  job: JobSummary,
+): readonly [EventKind, string] | null {
+  const [old, now] = [before && activeAttempt(before)?.absences, activeAttempt(job)?.absences];
+  if (now === undefined) return null;
+  const pause = old?.pausedAt === undefined ? pauseStatus(view, job) : null;
+  if (pause !== null) return ["job.paused", `is ${pause.summary}`];
+  const seconds = Math.round((now.pausedMs - (old?.pausedMs ?? 0)) / 1_000);
+  const hasResumed = now.pausedAt === undefined && (seconds > 0 || old?.pausedAt !== undefined);
+  return hasResumed && job.state.kind === "running"
+    ? ["job.resumed", `resumes after a pause of ${seconds} s`]
+    : null;
+}
+
+function describeChange(
+  before: JobSummary | undefined,
+  job: JobSummary,
+): readonly [EventKind | null, string] {
+  const { state, hang } = job;
+  if (before === undefined) return meaningOf(state, job.reopened ? null : job.submittedBy);
+  if (job.stoppedEarly && state.kind === "cancelled" && before.state.kind !== "cancelled")
+    return ["job.cancelled", `was ${state.reason}`];
+  const idle = findIdleWarning(job);
+  if (idle !== undefined && findIdleWarning(before) === undefined)
+    return ["job.idle", `is idle: ${describeIdleWarning(idle, job.spec.pool)}`];
+  if (hang !== undefined && hang.total !== before.hang?.total) {
+    const next =
+      state.kind === "running" ? `see gpumesh job stacks ${numberOf(job)}` : "its attempt is ended";
+    return ["job.hung", `hangs: no progress since ${formatInstant(hang.since)}; ${next}`];
+  }
+  return before.state.kind === state.kind ? [null, ""] : meaningOf(state, null);
+}
+
+/** @param newFrom who has just submitted the job; null if it was there before */
+function meaningOf(state: JobState, newFrom: string | null): readonly [EventKind | null, string] {
+  switch (state.kind) {
+    case "queued":
+      if (newFrom !== null) return ["job.submitted", `was submitted by ${newFrom}`];
+      return ["job.requeued", `waits again: ${state.because ?? "it is tried once more"}`];
+    case "starting":
+      return ["job.starting", `starts on ${placesOf(state.attempt)}`];
+    case "running":
+      return ["job.running", `runs on ${placesOf(state.attempt)}`];
+    case "terminating":
+      return [null, ""];
+    case "succeeded":
+      return ["job.succeeded", "succeeded"];
+    case "failed":
+      return ["job.failed", `failed: ${state.reason}`];
+    case "cancelled":
+      return ["job.cancelled", `was cancelled: ${state.reason}`];
+  }
+}
+
+function placesOf({ parts, number }: Attempt): string {
+  const named = parts.slice(0, NODES_NAMED_MAX).map(({ node }) => node);
+  const more = parts.length - named.length;
+  const rest = more === 0 ? "" : ` and ${more} more`;
+  return `${named.join(", ")}${rest}${number === 1 ? "" : `, attempt ${number}`}`;
+}

@@ -1,0 +1,168 @@
+import type { ApplyResult } from "../../model/command.ts";
+import { supports } from "../../model/format.ts";
+import type { JobId, NodeId } from "../../model/ids.ts";
+import { indexesOf } from "../../model/index-set.ts";
+import { memberId } from "../../model/job/job-array.ts";
+import type { Attempt, JobRecord, JobSpec, Part, PastAttempt } from "../../model/job/job.ts";
+import { resultsKey, type NoteResultCopy, type ResultPart } from "../../model/job/results.ts";
+import { hasNotice } from "../../model/node/node.ts";
+import { isPermanent, survivesScaleDown } from "../artifacts/placement.ts";
+import { APPLIED, stale } from "../refusal.ts";
+import type { State } from "../state.ts";
+import type { PlanView } from "../planning/what-if.ts";
+import { hasTrialsLeft } from "../../model/job/sweep.ts";
+import type { StateView } from "../state-view.ts";
+
+type View = Pick<PlanView, "jobs" | "array" | "files">;
+
+/** Where the results of a job are. Empty unless it has succeeded and is not removed. */
+export function resultParts(view: View, id: JobId): readonly ResultPart[] {
+  const job = view.jobs.get(id);
+  const last = job?.history.at(-1);
+  if (job?.state.kind !== "succeeded" || job.removed !== undefined || last === undefined) return [];
+  const recorded = view.files.copied.get(id)?.parts.filter(({ attempt }) => attempt === last.number);
+  const byNode = new Map(recorded?.map((part) => [part.node, part]));
+  return last.nodes.map(
+    (node) => byNode.get(node) ?? { job: id, attempt: last.number, node, holders: [node] },
+  );
+}
+
+/** The inputs of an attempt that is placed now. An array that lacks the results of any task has no parts. */
+export function locateInputs(view: View, { inputsFrom }: JobSpec): Pick<Attempt, "inputs"> {
+  const inputs = inputsFrom?.map((job) => {
+    const tasks = jobOrTasks(view, job).map((task) => resultParts(view, task));
+    return { job, parts: tasks.some((parts) => parts.length === 0) ? [] : tasks.flat() };
+  });
+  return inputs === undefined ? {} : { inputs };
+}
+
+/**
+ * The jobs, arrays and array tasks whose results are inputs of jobs or sweeps that have not ended, each with the oldest one.
+ * Of a running sweep, the best trial so far is needed.
+ */
+export function neededInputs(view: StateView): ReadonlyMap<JobId, JobId> {
+  const arrays = Iterator.from(view.arrays()).filter(
+    ({ cancelled, together }) => cancelled === null && together.length > 0,
+  );
+  const needed = new Map<JobId, JobId>();
+  const note = (source: JobId, reader: JobId): void => {
+    if (reader < (needed.get(source) ?? Infinity)) needed.set(source, reader);
+  };
+  for (const { id, spec } of [...view.files.readers.values(), ...arrays])
+    for (const source of spec.inputsFrom ?? []) note(source, id);
+  for (const { id, inputsFrom = [] } of view.sweeps.values().filter(hasTrialsLeft))
+    for (const source of inputsFrom) note(source, id);
+  for (const [source, reader] of needed) {
+    const best = view.bestTrialOf(source);
+    for (const job of best ? [best] : jobOrTasks(view, source)) note(job, reader);
+  }
+  return needed;
+}
+
+/** Whether results on this node are no longer at risk. */
+function isSafeHolder(state: State, node: NodeId): boolean {
+  return supports(state, "deletionGate") ? isPermanent(state, node) : survivesScaleDown(state, node);
+}
+
+/** Records the files that an attempt, which ends now, leaves on spot or autoscaled nodes, or has copied by itself. */
+export function noteResultsAtRisk(
+  state: State,
+  { id: job, spec, history }: JobRecord,
+  past: PastAttempt,
+  { parts }: Attempt,
+): void {
+  const hasOnlyLogs = parts.every(({ progress }) => "noResults" in progress);
+  const hasGate = supports(state, "deletionGate");
+  const isEager =
+    supports(state, "artifacts") &&
+    past.outcome.kind !== "retry" &&
+    !hasOnlyLogs &&
+    (hasGate || state.nodes.size > 1);
+  const atRisk = (spec.outputs?.keep ?? 1) > 1 ? "keep" : isEager ? "eager" : "limited";
+  const hasUnknownCopy = atRisk === "keep" && supports(state, "artifacts");
+  const machines = parts.filter(
+    ({ node }) =>
+      hasUnknownCopy ||
+      state.cloud.machines.has(node) ||
+      ((isEager || (hasGate && !hasOnlyLogs)) && state.nodes.get(node)?.facts?.spot === true),
+  );
+  const hasOutput = past.startedAt !== null || past.outcome.kind === "fail";
+  if (!supports(state, "evacuation") || machines.length === 0 || !hasOutput) return;
+  const remembered = new Set(history.map(({ number }) => number));
+  const earlier =
+    state.files.copied.get(job)?.parts.filter(({ attempt }) => hasGate || remembered.has(attempt)) ?? [];
+  const added = machines.map((part): ResultPart => {
+    const own = { job, attempt: past.number, node: part.node };
+    if (!hasGate) return { ...own, holders: [part.node], atRisk };
+    // The node has reported the copies that `outputs.keep` has made.
+    const id = resultsKey(job, past.number, part.node);
+    const holders = [part.node, ...(state.files.copies.get(id)?.added ?? [])];
+    state.files.removeCopies(id);
+    const isSafe = holders.length > 1 && holders.some((holder) => isPermanent(state, holder));
+    return {
+      ...own,
+      holders,
+      ...(!isSafe && { atRisk }),
+      ...(isExpendable(state, past, part) && { isExpendable: true }),
+    };
+  });
+  state.files.put({ job, parts: [...earlier, ...added] });
+}
+
+/** As in `ResultPart`. */
+function isExpendable(
+  { nodes }: State,
+  { outcome, startedAt }: PastAttempt,
+  { node, progress }: Part,
+): boolean {
+  const hasLostNode = progress.kind === "lost" || hasNotice(nodes.get(node));
+  return "noResults" in progress || startedAt === null || (outcome.kind === "retry" && hasLostNode);
+}
+
+export function noteResultCopy(state: State, { part }: NoteResultCopy): ApplyResult {
+  const { job, attempt, node, lost, bytes, notCopied, noSpaceOn } = part;
+  const isSame = (other: ResultPart): boolean => other.attempt === attempt && other.node === node;
+  const { parts = [] } = state.files.copied.get(job) ?? {};
+  const isKnownJob =
+    supports(state, "artifacts") && state.jobs.has(job) && state.jobs.get(job)?.removed === undefined;
+  const own: ResultPart | undefined = isKnownJob ? { job, attempt, node, holders: [node] } : undefined;
+  const known = parts.find(isSame) ?? resultParts(state, job).find(isSame) ?? own;
+  if (known === undefined) return stale(`job ${job} has no results`);
+  const others = parts.filter((other) => !isSame(other));
+  if (noSpaceOn !== undefined) {
+    state.files.put({ job, parts: [...others, { ...known, noSpaceOn }] });
+    return APPLIED;
+  }
+  const isNamed = (name: NodeId): boolean =>
+    name === node || state.nodes.has(name) || !supports(state, "deletionGate");
+  const holders = [...new Set([...known.holders, ...part.holders])].filter(isNamed);
+  const hasUnreadable = known.hasUnreadable ?? part.hasUnreadable;
+  const safe = {
+    job,
+    attempt,
+    node,
+    holders,
+    ...(bytes && { bytes }),
+    ...(notCopied && { notCopied }),
+    ...(hasUnreadable && { hasUnreadable }),
+    ...(known.isExpendable && { isExpendable: known.isExpendable }),
+  };
+  const unsafe =
+    lost === undefined
+      ? { ...known, ...safe, ...(notCopied && { atRisk: "limited" as const }) }
+      : { ...safe, lost };
+  const noted = holders.some((holder) => isSafeHolder(state, holder)) ? safe : unsafe;
+  state.files.put({ job, parts: [...others, noted] });
+  const copies = state.files.copies.get(resultsKey(job, attempt, node));
+  if (copies !== undefined)
+    state.files.putCopies({
+      ...copies,
+      lacking: copies.lacking.filter((name) => name !== part.holders.at(-1)),
+    });
+  return APPLIED;
+}
+
+function jobOrTasks(view: View, id: JobId): readonly JobId[] {
+  const array = view.array(id);
+  return array === undefined ? [id] : Array.from(indexesOf(array.indexes), (index) => memberId(id, index));
+}

@@ -1,0 +1,16 @@
+import { activeAttempt, type JobRecord, type JobSummary } from "../model/job/job.ts";
+import { listCheckpointWarnings } from "./checkpoint-warnings.ts";
+import { networkWarning } from "./network-warning.ts";
+import type { StateView } from "./state-view.ts";
+
+/** The warnings that raise the event `job.warning`, each one line. */
+export function listWarnings(view: Pick<StateView, "nodes">, job: JobRecord): readonly string[] {
+  const attempt = activeAttempt(job);
+  const ofNetwork = attempt === null ? undefined : networkWarning(view, attempt);
+  const all = [...listCheckpointWarnings(view, job), ...listNodeWarnings(job), job.imageWarning, ofNetwork];
+  return all.filter((warning) => warning !== undefined);
+}
+
+export function listNodeWarnings({ warnings = [] }: JobSummary): readonly string[] {
+  return warnings.map(({ attempt, node, text }) => `attempt ${attempt} on ${node}: ${text}`);
+}
