@@ -2,18 +2,18 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { COUNTERPARTS, type Counterpart } from "../scheduler/jobfile/advice/counterparts.ts";
+import { COUNTERPARTS, type Counterpart } from "../jobfile/advice/counterparts.ts";
 import {
   findCounterparts,
   formatField,
   listEntries,
   splitField,
-} from "../scheduler/jobfile/advice/find-counterparts.ts";
-import { parseJobFile } from "../scheduler/jobfile/parse-job-file.ts";
-import { parsePoolFile } from "../scheduler/jobfile/pool-file.ts";
-import { nativeJobFile } from "../scheduler/jobfile/schema/job-file-schema.ts";
-import { mergeSettings } from "../scheduler/jobfile/settings.ts";
-import { readDocument } from "../scheduler/jobfile/text/read-document.ts";
+} from "../jobfile/advice/find-counterparts.ts";
+import { parseJobFile } from "../jobfile/parse-job-file.ts";
+import { parsePoolFile } from "../jobfile/pool-file.ts";
+import { nativeJobFile } from "../jobfile/schema/job-file-schema.ts";
+import { mergeSettings } from "../jobfile/settings.ts";
+import { readDocument } from "../jobfile/text/read-document.ts";
 import { TestBench } from "./cli.fixture.ts";
 import { node } from "./client/test-mesh.fixture.ts";
 import { RUN_OPTIONS } from "./commands/submit/run-options.ts";

@@ -1,6 +1,6 @@
 import type { Command, Option } from "commander";
-import { COUNTERPARTS, SOURCES, type Counterpart } from "../scheduler/jobfile/advice/counterparts.ts";
-import { findCounterparts, findSynonym, type Entry } from "../scheduler/jobfile/advice/find-counterparts.ts";
+import { COUNTERPARTS, SOURCES, type Counterpart } from "../jobfile/advice/counterparts.ts";
+import { findCounterparts, findSynonym, type Entry } from "../jobfile/advice/find-counterparts.ts";
 import { shellWord } from "../model/text/shell-word.ts";
 import { findMisspelt, plainSpelling } from "../model/text/spelling.ts";
 
@@ -102,7 +102,7 @@ async function adviseOnRunOption(command: Command, flag: string): Promise<string
     return `Leave out ${flag}: ${path} does not follow the job`;
   if (path !== "job rerun") return undefined;
   const { RUN_OPTIONS } = await import("./commands/submit/run-options.ts");
-  const { listFixed } = await import("../scheduler/jobfile/change-rules.ts");
+  const { listFixed } = await import("../jobfile/change-rules.ts");
   const own = RUN_OPTIONS.find(({ flags }) => flags.split(" ").includes(flag));
   if (own === undefined) return undefined;
   return own.sets.length === 0 || listFixed(own.sets).length > 0
@@ -112,7 +112,7 @@ async function adviseOnRunOption(command: Command, flag: string): Promise<string
 
 /** The way to an option of `run` or a property of job files at this command, which has `--set`. */
 async function findProperty(command: Command, flag: string): Promise<string | undefined> {
-  const { nativeJobFile } = await import("../scheduler/jobfile/schema/job-file-schema.ts");
+  const { nativeJobFile } = await import("../jobfile/schema/job-file-schema.ts");
   const { RUN_OPTIONS } = await import("./commands/submit/run-options.ts");
   const property = Object.keys(nativeJobFile.shape).find(
     (name) => plainSpelling(name) === plainSpelling(flag),

@@ -30,7 +30,8 @@ const SHARED_MESH = [
   "test/cluster/jobs/sweep.test.ts",
 ];
 
-const CODE_FOLDERS = "{model,state,scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
+const CODE_FOLDERS =
+  "{model,state,jobfile,scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
 const UNIT_FOLDERS = [
   `${CODE_FOLDERS}/**`,
   "test",

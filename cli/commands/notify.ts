@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { warnOfScript } from "../../scheduler/jobfile/script-warning.ts";
+import { warnOfScript } from "../../jobfile/script-warning.ts";
 import { FAILURE_EVENTS, OWN_JOB_EVENTS } from "../../model/events/subscription.ts";
 import { personalName } from "../../model/users/user.ts";
 import type { SubscriptionWish } from "../client/calls/subscription-calls.ts";

@@ -1,7 +1,7 @@
 import * as grpc from "@grpc/grpc-js";
 import { HANG_MS } from "../../runtime/testing/hang.ts";
-import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../scheduler/jobfile/to-job-spec.ts";
+import { parseJobFile } from "../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../jobfile/to-job-spec.ts";
 import type { Command } from "../../model/command.ts";
 import { jobId, nodeId, poolId } from "../../model/ids.ts";
 import type { NodeFacts } from "../../model/node/node.ts";

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { parsePoolFile } from "../../scheduler/jobfile/pool-file.ts";
-import { toBucket } from "../../scheduler/jobfile/volumes/volumes.ts";
+import { parsePoolFile } from "../../jobfile/pool-file.ts";
+import { toBucket } from "../../jobfile/volumes/volumes.ts";
 import { FORMAT } from "../../model/format.ts";
 import { nodeId, poolId } from "../../model/ids.ts";
 import { EXPORT_KIND } from "../../model/job/export.ts";

@@ -1,4 +1,4 @@
-import { parseSweepFile } from "../../scheduler/jobfile/sweep/sweep-file.ts";
+import { parseSweepFile } from "../../jobfile/sweep/sweep-file.ts";
 import type { JobId } from "../../model/ids.ts";
 import { hasTrialsLeft, type Sweep } from "../../model/job/sweep.ts";
 

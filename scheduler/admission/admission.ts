@@ -1,4 +1,4 @@
-import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../jobfile/sweep/sweep-file.ts";
+import { faultsOfTrial, rulesOfTrial, type ParsedSweep } from "../../jobfile/sweep/sweep-file.ts";
 import type { Admitted } from "../../model/admitted.ts";
 import { defined } from "../../model/defined.ts";
 import type { Fault } from "../../model/fault.ts";

@@ -1,7 +1,7 @@
-import { DEFAULT_WORKSPACE } from "../jobfile/normalise.ts";
-import type { NormalisedJob } from "../jobfile/normalised-job.ts";
-import { parseJobFileInSteps, type ParsedJob } from "../jobfile/parse-job-file.ts";
-import type { Pausable } from "../jobfile/text/pausable.ts";
+import { DEFAULT_WORKSPACE } from "../../jobfile/normalise.ts";
+import type { NormalisedJob } from "../../jobfile/normalised-job.ts";
+import { parseJobFileInSteps, type ParsedJob } from "../../jobfile/parse-job-file.ts";
+import type { Pausable } from "../../jobfile/text/pausable.ts";
 import { defined } from "../../model/defined.ts";
 import { lookUpDefaults } from "../../model/pool/pool-rules.ts";
 import type { Principal } from "../../model/users/principal.ts";

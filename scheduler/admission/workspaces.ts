@@ -1,4 +1,4 @@
-import { workspaceInSweep } from "../jobfile/sweep/sweep-file.ts";
+import { workspaceInSweep } from "../../jobfile/sweep/sweep-file.ts";
 import { poolId, type JobId } from "../../model/ids.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { secretsIn } from "../../model/secrets/secret.ts";

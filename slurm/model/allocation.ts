@@ -1,5 +1,5 @@
 import { defined } from "../../model/defined.ts";
-import { parseArray } from "../../scheduler/jobfile/array-syntax.ts";
+import { parseArray } from "../../jobfile/array-syntax.ts";
 import { indexesOf } from "../../model/index-set.ts";
 import type { Variables } from "./exports.ts";
 import type { Options } from "./options.ts";

@@ -1,5 +1,5 @@
 import { assert, describe, expect, it } from "vitest";
-import { parseJobDocument, parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobDocument, parseJobFile } from "../../jobfile/parse-job-file.ts";
 import { readBatchScript } from "./batch-script.ts";
 import { errorOfFaults, nativeJob, overrideDefaults } from "./native-job.ts";
 import { packSubmitted, unpackScript } from "./submitted.ts";

@@ -4,7 +4,7 @@ import { isUrl } from "../../model/job/locate-path.ts";
 import type { JobDefaults } from "../../model/pool/pool-rules.ts";
 import { formatInstant } from "../../model/text/instant.ts";
 import { shellWord } from "../../model/text/shell-word.ts";
-import { ALTERNATIVES_MAX } from "../../scheduler/jobfile/limits.ts";
+import { ALTERNATIVES_MAX } from "../../jobfile/limits.ts";
 import { NODE_OPTIONS } from "./allocation.ts";
 import type { PlannedScript } from "./container/job-container.ts";
 import { SlurmError } from "./getopt.ts";

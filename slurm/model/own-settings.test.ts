@@ -1,6 +1,6 @@
 import { assert, expect, it } from "vitest";
-import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../scheduler/jobfile/to-job-spec.ts";
+import { parseJobFile } from "../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../jobfile/to-job-spec.ts";
 import { forbidsRequeue } from "../../model/job/no-requeue.ts";
 import { declaresSaveOnNotice } from "../../model/job/saves-on-notice.ts";
 import { readBatchScript } from "./batch-script.ts";

@@ -1,4 +1,4 @@
-import type { Entries } from "../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../jobfile/merge-patch.ts";
 import { SBATCH_SIGNAL_START } from "../../model/job/saves-on-notice.ts";
 
 /**

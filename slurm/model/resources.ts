@@ -1,5 +1,5 @@
-import { ALTERNATIVES_MAX, GPUS_OF_ONE_NODE_MAX, NODE_COUNT_MAX } from "../../scheduler/jobfile/limits.ts";
-import { sizeBytes } from "../../scheduler/jobfile/memory-size.ts";
+import { ALTERNATIVES_MAX, GPUS_OF_ONE_NODE_MAX, NODE_COUNT_MAX } from "../../jobfile/limits.ts";
+import { sizeBytes } from "../../jobfile/memory-size.ts";
 import { parseCount, type Options } from "./options.ts";
 
 interface Gpus {

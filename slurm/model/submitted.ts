@@ -1,4 +1,4 @@
-import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../scheduler/jobfile/limits.ts";
+import { LIST_ENTRIES_MAX, TEXT_LENGTH_MAX } from "../../jobfile/limits.ts";
 import { secretOfVariable } from "../../model/job/batch-variables.ts";
 import { VARIABLES_LENGTH_MAX } from "../../model/text/environment-limits.ts";
 import type { Environment } from "./batch-script.ts";

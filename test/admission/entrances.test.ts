@@ -1,8 +1,8 @@
 import { afterAll, assert, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { RUN_OPTIONS } from "../../cli/commands/submit/run-options.ts";
-import { patched, type Entries } from "../../scheduler/jobfile/merge-patch.ts";
-import { START_NAMES } from "../../scheduler/jobfile/shorthands.ts";
-import { nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
+import { patched, type Entries } from "../../jobfile/merge-patch.ts";
+import { START_NAMES } from "../../jobfile/shorthands.ts";
+import { nativeJobFile } from "../../jobfile/schema/job-file-schema.ts";
 import { PROPERTY_ROWS } from "../../model/job/job-properties.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 import { Entrances, type Outcome } from "./entrances.ts";

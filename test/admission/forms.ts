@@ -1,4 +1,4 @@
-import type { Entries } from "../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../jobfile/merge-patch.ts";
 import type { PropertyWith } from "../../model/job/job-properties.ts";
 import type { JobSpec } from "../../model/job/job.ts";
 

@@ -1,6 +1,6 @@
 import { NOW } from "../../daemon/api/api.fixture.ts";
 import type { LeaderCallName } from "../../proto/api-calls.ts";
-import { listFixed } from "../../scheduler/jobfile/change-rules.ts";
+import { listFixed } from "../../jobfile/change-rules.ts";
 import type { JobId } from "../../model/ids.ts";
 import { indexSet } from "../../model/index-set.ts";
 import { readBatchScript } from "../../slurm/model/batch-script.ts";

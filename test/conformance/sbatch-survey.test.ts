@@ -1,7 +1,7 @@
 // Needs: shared data, prepared data
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { parseJobFile } from "../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../jobfile/parse-job-file.ts";
 import { readBatchScript } from "../../slurm/model/batch-script.ts";
 import { SlurmError } from "../../slurm/model/getopt.ts";
 import { nativeJob } from "../../slurm/model/native-job.ts";

@@ -1,8 +1,8 @@
 import { splitLocalFolder } from "../../cli/commands/submit/local-folder.ts";
 import { validate } from "../../cli/commands/submit/validate.ts";
-import { nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
-import { kindOfFile } from "../../scheduler/jobfile/text/file-kind.ts";
-import { readDocument } from "../../scheduler/jobfile/text/read-document.ts";
+import { nativeJobFile } from "../../jobfile/schema/job-file-schema.ts";
+import { kindOfFile } from "../../jobfile/text/file-kind.ts";
+import { readDocument } from "../../jobfile/text/read-document.ts";
 import { describeFault } from "../../model/fault.ts";
 
 /** What `job validate` finds in a file. An excerpt of a job gets a command first; Prometheus's file only has to be YAML. */

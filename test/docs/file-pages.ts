@@ -7,11 +7,11 @@ import {
   PATH_LENGTH_MAX,
   PROCESS_COUNT_MAX,
   TEXT_LENGTH_MAX,
-} from "../../scheduler/jobfile/limits.ts";
-import { poolFile } from "../../scheduler/jobfile/pool-file.ts";
-import { batchAiProperties, nativeJobFile } from "../../scheduler/jobfile/schema/job-file-schema.ts";
-import { toolkitShape } from "../../scheduler/jobfile/schema/toolkit-schema.ts";
-import { sweepFile } from "../../scheduler/jobfile/sweep/sweep-file.ts";
+} from "../../jobfile/limits.ts";
+import { poolFile } from "../../jobfile/pool-file.ts";
+import { batchAiProperties, nativeJobFile } from "../../jobfile/schema/job-file-schema.ts";
+import { toolkitShape } from "../../jobfile/schema/toolkit-schema.ts";
+import { sweepFile } from "../../jobfile/sweep/sweep-file.ts";
 import { code, codeBlock, headingLink, page, table } from "./markdown.ts";
 import { fileProperties, propertySection, type Property } from "./schema-text.ts";
 
@@ -30,7 +30,7 @@ export function renderJobFilePage(): string {
   const all = fileProperties(nativeJobFile);
   const general = all.filter((property) => !isToolkit(property));
   const batchAi = fileProperties(batchAiProperties).filter((property) => !isToolkit(property));
-  return page("Job file reference", "the schemas in scheduler/jobfile/", [
+  return page("Job file reference", "the schemas in jobfile/", [
     "A job file is YAML or JSON. It needs either `command`, `launch` or one of the [toolkit blocks](#toolkit-blocks). All other\nproperties are optional.",
     codeBlock(
       "yaml",
@@ -58,7 +58,7 @@ export function renderJobFilePage(): string {
 }
 
 export function renderPoolFilePage(): string {
-  return page("Pool file reference", "scheduler/jobfile/pool-file.ts", [
+  return page("Pool file reference", "jobfile/pool-file.ts", [
     "A pool file is YAML or JSON. `gpumesh pool set POOL -f FILE` replaces the pool's previous file. So a file that holds only `{}` removes\nevery setting except the queue order (`order`). [Changing settings](../operating/node-setup.md#changing-settings) shows how to print the file or change one setting.",
     "## Properties",
     ...fileProperties(poolFile).flatMap(propertySection),

@@ -26,6 +26,7 @@ export function installSources(folder: string, version: string): string {
     "runtime",
     "model",
     "state",
+    "jobfile",
     "scheduler",
     "slurm",
     "transfer",

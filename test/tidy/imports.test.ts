@@ -6,7 +6,7 @@ describe("importComplaints", () => {
   it.each([
     ["model/job/job.ts", "../../state/records.ts", "model may not import state/records.ts"],
     ["scheduler/queue/order.ts", "../preempt/victims.ts", "scheduler/queue may not import scheduler/preempt"],
-    ["scheduler/jobfile/native.ts", "../../state/records.ts", "scheduler/jobfile may not import state"],
+    ["jobfile/native.ts", "../state/records.ts", "jobfile may not import state"],
     ["state/apply.ts", "../proto/gen/api.ts", "state may not import proto/gen/api.ts"],
     [
       "daemon/raft/consensus/raft.ts",
@@ -58,7 +58,7 @@ describe("importComplaints", () => {
     ["daemon/agent/agent.ts", "../executor/executor.ts"],
     ["daemon/hardware/host.ts", "./nvidia-smi-parser/report.ts"],
     ["daemon/main.ts", "./leader/scheduling.ts"],
-    ["cli/commands/submit.ts", "../../scheduler/jobfile/parse.ts"],
+    ["cli/commands/submit.ts", "../../jobfile/parse.ts"],
     ["daemon/mesh/dial.ts", "node:tls"],
     ["daemon/mesh/dial.test.ts", "./listener.fixture.ts"],
     ["vitest.config.ts", "./test/suites.ts"],

@@ -47,13 +47,13 @@ const schedulerLayers: readonly Layer[] = [
     "scheduler/queue",
     "scheduler/preempt",
   ]),
-  pure("scheduler/jobfile", ["model", "scheduler/launch"]),
-  pure("scheduler/admission", ["model", "state", "scheduler/explain", "scheduler/jobfile"]),
+  pure("jobfile", ["model", "scheduler/launch"]),
+  pure("scheduler/admission", ["model", "state", "scheduler/explain", "jobfile"]),
   pure("scheduler/launch", ["model"]),
 ];
 const belowCycle = schedulerLayers.map((layer) => layer.name);
 const wholeScheduler = [...belowCycle, "scheduler/cycle", "scheduler/simulate"];
-const VIEW_OF_THE_SCHEDULER = ["model", "scheduler/jobfile", "scheduler/explain"];
+const VIEW_OF_THE_SCHEDULER = ["model", "jobfile", "scheduler/explain"];
 
 const BELOW_ARTIFACTS = [
   "daemon/executor",
@@ -229,7 +229,7 @@ const codeOfTheProject: readonly Layer[] = [
     "transfer",
     "slurm/model",
   ]),
-  layer("slurm/model", ["proto", "model", "scheduler/jobfile", "scheduler/launch"]),
+  layer("slurm/model", ["proto", "model", "jobfile", "scheduler/launch"]),
   layer("slurm/node", [
     "daemon/artifacts",
     "slurm/model",

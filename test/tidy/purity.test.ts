@@ -35,7 +35,7 @@ describe("purityComplaints", () => {
     ["a package known to be pure", `import { parse } from "yaml"; export const x = parse("a: 1");`],
     ["a word in a string or comment", `// Date\nexport const x = "Math.random()";`],
   ])("lets %s pass", (_, text) => {
-    expect(whatIsWrong("scheduler/jobfile/native.ts", text)).toEqual([]);
+    expect(whatIsWrong("jobfile/native.ts", text)).toEqual([]);
   });
 
   it.each([

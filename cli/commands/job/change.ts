@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { namedDependency } from "../../../scheduler/jobfile/dependency.ts";
+import { namedDependency } from "../../../jobfile/dependency.ts";
 import { defined } from "../../../model/defined.ts";
 import { note, type Bind } from "../../cli.ts";
 import type { JobUpdate, Mesh } from "../../client/client.ts";

@@ -18,9 +18,9 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
     );
   bind<FileOption & { readonly nodes?: string }>(addFile(layout, FILE_HELP), async (cli, options, words) => {
     const given = options.nodes?.split(",").map(nodeOf);
-    const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
-    const { runnablePartOf } = await import("../../../scheduler/jobfile/batch-ai/not-supported.ts");
-    const { toJobSpec } = await import("../../../scheduler/jobfile/to-job-spec.ts");
+    const { parseJobFile } = await import("../../../jobfile/parse-job-file.ts");
+    const { runnablePartOf } = await import("../../../jobfile/batch-ai/not-supported.ts");
+    const { toJobSpec } = await import("../../../jobfile/to-job-spec.ts");
     const { dryRun } = await import("../../../scheduler/launch/dry-run.ts");
     const parsed = parseJobFile(await readJobFile(cli, fileOf(options, words)));
     if (parsed.kind === "faults") return printFaults(cli, options, { faults: parsed.faults });

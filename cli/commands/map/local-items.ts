@@ -1,7 +1,7 @@
 import { createReadStream, opendirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
 import { ITEMS_MAX } from "../../../model/job/items.ts";
 import { callerPath, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { formatIndexes, indexSet } from "../../../model/index-set.ts";
 import { note, present, withMesh, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

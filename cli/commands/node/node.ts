@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import type { Node } from "../../client/client.ts";
 import { present, withMesh, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { PoolChoice } from "../../../proto/gen/gpumesh/v1/PoolChoice.ts";
 import { count } from "../../../scheduler/explain/demand.ts";
-import { memoryMiB } from "../../../scheduler/jobfile/memory-size.ts";
+import { memoryMiB } from "../../../jobfile/memory-size.ts";
 import type { Pool__Output } from "../../../proto/gen/gpumesh/v1/Pool.ts";
 import type { PoolPlan } from "../../../proto/gen/gpumesh/v1/PoolPlan.ts";
 import { defined, given } from "../../../model/defined.ts";

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
+import { parsePoolFile } from "../../../jobfile/pool-file.ts";
 import { TestBench } from "../../cli.fixture.ts";
 
 const bench = new TestBench();

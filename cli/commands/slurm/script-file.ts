@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
 import { readBatchScript, type BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
 import { SlurmError } from "../../../slurm/model/getopt.ts";

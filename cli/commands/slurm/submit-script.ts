@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
 import type { JobDefaults } from "../../../model/pool/pool-rules.ts";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { planContainer } from "../../../slurm/model/container/job-container.ts";
@@ -12,7 +12,7 @@ import { withOwnSettings } from "../../../slurm/model/own-settings.ts";
 import { defaultPartition } from "../../../slurm/model/partition.ts";
 import { nodeCounts, readResources } from "../../../slurm/model/resources.ts";
 import { listReplacedSecrets } from "../../../model/job/batch-variables.ts";
-import { listRemovedVariables } from "../../../scheduler/jobfile/settings.ts";
+import { listRemovedVariables } from "../../../jobfile/settings.ts";
 import { packSubmitted } from "../../../slurm/model/submitted.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { TestBench } from "../../cli.fixture.ts";
 import { job } from "../../client/test-mesh.fixture.ts";
 

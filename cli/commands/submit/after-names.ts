@@ -1,12 +1,12 @@
-import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
-import { findReferences, withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
+import type { NormalisedJob } from "../../../jobfile/normalised-job.ts";
+import { findReferences, withoutReferences } from "../../../jobfile/pipeline.ts";
 import { defined } from "../../../model/defined.ts";
 import type { Mesh } from "../../client/client.ts";
 import { findJobOrSweep } from "../job/choice/job-words.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
 import { withOptions, withPlace } from "./over-file.ts";
 import { mayHaveDependencies, type PipelineFile } from "./pipeline-files.ts";
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
 
 /**
  * The job file with numbers in place of the names in `after` and `inputsFrom`: see `findJobOrSweep`.
@@ -66,7 +66,7 @@ export async function withoutJobNames(jobFile: string): Promise<string> {
 /** Null for a file that has faults or surely no dependencies. */
 async function parseDependent(jobFile: string): Promise<NormalisedJob | null> {
   if (!mayHaveDependencies(jobFile)) return null;
-  const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
+  const { parseJobFile } = await import("../../../jobfile/parse-job-file.ts");
   const parsed = parseJobFile(jobFile);
   return parsed.kind === "job" ? parsed.job : null;
 }

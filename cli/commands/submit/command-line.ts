@@ -1,4 +1,4 @@
-import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
+import type { NormalisedJob } from "../../../jobfile/normalised-job.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 
 /** The words of a command as one shell command line. A single word is already such a line. */

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { fullDependency } from "../../../scheduler/jobfile/dependency.ts";
+import { fullDependency } from "../../../jobfile/dependency.ts";
 import { defined, given } from "../../../model/defined.ts";
 import type { NamedValue, Priority } from "../../../model/job/job.ts";
 import { isUrl } from "../../../model/job/locate-path.ts";

@@ -1,5 +1,5 @@
 import { isAbsolute, normalize } from "node:path";
-import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
+import { isObject } from "../../../jobfile/merge-patch.ts";
 import { dataVariable } from "../../../model/data/data-set.ts";
 import { isInProject, trimPath, type ProjectData } from "../../../model/data/project-data.ts";
 import type { JobData } from "../../../model/job/job.ts";

@@ -1,6 +1,6 @@
 import { join, posix } from "node:path";
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
+import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import { withLongNames } from "../../../jobfile/run-names.ts";
 import { CODE_FOLDER_NAME, isWithin } from "../../../scheduler/launch/layout.ts";
 import { given } from "../../../model/defined.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
@@ -69,8 +69,8 @@ export async function findDownloadFolders(
   jobFiles: readonly string[],
 ): Promise<readonly string[]> {
   if (download === undefined) return [];
-  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
-  const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
+  const { readDocument } = await import("../../../jobfile/text/read-document.ts");
+  const { batchAiDocument } = await import("../../../jobfile/batch-ai/batch-ai-document.ts");
   return jobFiles.map((text) => {
     const read = readDocument(text);
     const job = read.kind === "faults" ? null : (batchAiDocument(read.value)?.["properties"] ?? read.value);

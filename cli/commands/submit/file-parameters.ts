@@ -1,9 +1,9 @@
 import { glob, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { z } from "zod";
-import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
-import { literalParameter } from "../../../scheduler/jobfile/sweep/literal-values.ts";
-import { readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { JOB_FILE_BYTES_MAX } from "../../../jobfile/limits.ts";
+import { literalParameter } from "../../../jobfile/sweep/literal-values.ts";
+import { readSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 const sweepFile = z.looseObject({ parameters: z.record(z.string(), z.unknown()) });

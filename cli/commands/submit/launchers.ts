@@ -1,6 +1,6 @@
 import { facts } from "../../output/table.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
 
 const PROGRAM = { script: "train.py" };

@@ -1,4 +1,4 @@
-import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
+import { isObject } from "../../../jobfile/merge-patch.ts";
 import type { Cli } from "../../cli.ts";
 
 /** A job file or a sweep file, and the folder of this machine that it has named as its `workdir`. */
@@ -14,8 +14,8 @@ export async function splitLocalFolder(
   text: string,
 ): Promise<FileWithFolder> {
   if (!/\bworkdir["']?\s*:/.test(text)) return { text };
-  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
-  const { kindOfFile } = await import("../../../scheduler/jobfile/text/file-kind.ts");
+  const { readDocument } = await import("../../../jobfile/text/read-document.ts");
+  const { kindOfFile } = await import("../../../jobfile/text/file-kind.ts");
   const read = readDocument(text);
   if (read.kind === "faults" || !isObject(read.value)) return { text };
   const kind = kindOfFile(read.value);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import type { CommonFlags } from "./common-options.ts";
 import { withOptions } from "./over-file.ts";
 import { placeOfFault } from "./typed-options.ts";

@@ -1,6 +1,6 @@
-import { listAwaitedSources } from "../../../scheduler/jobfile/dependency.ts";
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
+import { listAwaitedSources } from "../../../jobfile/dependency.ts";
+import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import { withLongNames } from "../../../jobfile/run-names.ts";
 import { defined } from "../../../model/defined.ts";
 import type { NamedValue } from "../../../model/job/job.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";
@@ -34,8 +34,8 @@ export async function withOptions(
     !hasRequest(flags)
   )
     return jobFile;
-  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
-  const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
+  const { readDocument } = await import("../../../jobfile/text/read-document.ts");
+  const { batchAiDocument } = await import("../../../jobfile/batch-ai/batch-ai-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
   const request = batchAiDocument(read.value);
@@ -109,7 +109,7 @@ export async function withDefaultVariables(
   defaults: Readonly<Record<string, string>>,
 ): Promise<string> {
   if (Object.keys(defaults).length === 0) return jobFile;
-  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
+  const { readDocument } = await import("../../../jobfile/text/read-document.ts");
   const read = readDocument(jobFile);
   if (read.kind === "faults" || !isObject(read.value)) return jobFile;
   const taken = listOwnNames(read.value);

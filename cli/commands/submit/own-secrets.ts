@@ -1,7 +1,7 @@
 import type { Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
-import { withoutReferences } from "../../../scheduler/jobfile/pipeline.ts";
+import { withoutReferences } from "../../../jobfile/pipeline.ts";
 import { secretsIn } from "../../../model/secrets/secret.ts";
 
 /** Values from the caller's env files or environment for the secrets that have no value in the job file. */
@@ -11,9 +11,9 @@ export async function ownSecrets(
 ): Promise<Readonly<Record<string, string>>> {
   // Most files have no secrets, so they need not be parsed here.
   if (!/secrets|credentials|volumes|:\/\//i.test(jobFile)) return {};
-  const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
-  const { toJobSpec } = await import("../../../scheduler/jobfile/to-job-spec.ts");
-  const { runnablePartOf } = await import("../../../scheduler/jobfile/batch-ai/not-supported.ts");
+  const { parseJobFile } = await import("../../../jobfile/parse-job-file.ts");
+  const { toJobSpec } = await import("../../../jobfile/to-job-spec.ts");
+  const { runnablePartOf } = await import("../../../jobfile/batch-ai/not-supported.ts");
   const parsed = parseJobFile(jobFile);
   if (parsed.kind === "faults") return {};
   // The mesh resolves the names in a pipeline, and refuses what else is not runnable.

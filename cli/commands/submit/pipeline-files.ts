@@ -1,4 +1,4 @@
-import { findReferences, resolvePipeline } from "../../../scheduler/jobfile/pipeline.ts";
+import { findReferences, resolvePipeline } from "../../../jobfile/pipeline.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { Link } from "../../../model/job/link.ts";
 
@@ -19,7 +19,7 @@ export function mayHaveDependencies(jobFile: string): boolean {
 /** One entry for each file; none at all if no file has dependencies. */
 export async function readPipeline(jobFiles: readonly string[]): Promise<readonly PipelineFile[]> {
   if (!jobFiles.some(mayHaveDependencies)) return [];
-  const { parseJobFile } = await import("../../../scheduler/jobfile/parse-job-file.ts");
+  const { parseJobFile } = await import("../../../jobfile/parse-job-file.ts");
   const files = jobFiles.map(parseJobFile);
   const jobs = files.flatMap((file) => (file.kind === "job" ? file.job : []));
   const pipeline = resolvePipeline(jobs, (job) => ({ name: job.name, references: findReferences(job) }));

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
+import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import type { NormalisedJob } from "../../../jobfile/normalised-job.ts";
 import { given } from "../../../model/defined.ts";
 import type { Mesh, SubmitOptions } from "../../client/client.ts";
 import { note, type Cli } from "../../cli.ts";
@@ -87,9 +87,9 @@ export function filePreparer(
 }
 
 async function parseNative(text: string): Promise<NativeFile | null> {
-  const { readDocument } = await import("../../../scheduler/jobfile/text/read-document.ts");
-  const { batchAiDocument } = await import("../../../scheduler/jobfile/batch-ai/batch-ai-document.ts");
-  const { parseJobDocument } = await import("../../../scheduler/jobfile/parse-job-file.ts");
+  const { readDocument } = await import("../../../jobfile/text/read-document.ts");
+  const { batchAiDocument } = await import("../../../jobfile/batch-ai/batch-ai-document.ts");
+  const { parseJobDocument } = await import("../../../jobfile/parse-job-file.ts");
   const read = readDocument(text);
   if (read.kind === "faults" || !isObject(read.value) || batchAiDocument(read.value) !== null) return null;
   const parsed = parseJobDocument(read.value);

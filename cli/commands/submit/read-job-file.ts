@@ -4,10 +4,10 @@ import type { Command } from "commander";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { callerPath, note, requireOwnProcess, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
-import { JOB_FILE_BYTES_MAX } from "../../../scheduler/jobfile/limits.ts";
-import { ACCOUNT_PLACEHOLDER } from "../../../scheduler/jobfile/batch-ai/placeholders.ts";
-import { oddLetter } from "../../../scheduler/jobfile/text/odd-character.ts";
-import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
+import { JOB_FILE_BYTES_MAX } from "../../../jobfile/limits.ts";
+import { ACCOUNT_PLACEHOLDER } from "../../../jobfile/batch-ai/placeholders.ts";
+import { oddLetter } from "../../../jobfile/text/odd-character.ts";
+import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
 import { splitLocalFolder, type FileWithFolder } from "./local-folder.ts";
 
 export interface FileOption {

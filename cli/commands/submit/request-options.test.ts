@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { withOptions, withPlace } from "./over-file.ts";
 
 it.each([

@@ -1,6 +1,6 @@
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import { withLongNames } from "../../../scheduler/jobfile/run-names.ts";
-import { mergeSettings } from "../../../scheduler/jobfile/settings.ts";
+import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import { withLongNames } from "../../../jobfile/run-names.ts";
+import { mergeSettings } from "../../../jobfile/settings.ts";
 import { defined } from "../../../model/defined.ts";
 import type { JobFlags } from "./job-options.ts";
 
@@ -34,7 +34,7 @@ export function hasRequest(flags: RequestFlags): boolean {
 /** An unchecked job file with long names, with those options in place of what it says in any of its ways. */
 export async function withRequest(job: Entries, flags: RequestFlags): Promise<Entries> {
   if (!hasRequest(flags)) return job;
-  const { listReplaced } = await import("../../../scheduler/jobfile/replaced-properties.ts");
+  const { listReplaced } = await import("../../../jobfile/replaced-properties.ts");
   const typed = defined(Object.fromEntries(REQUEST_NAMES.map((name) => [name, flags[name]])));
   const counted = /:|^[\dc.]*\dg\./.test(flags.gpu ?? "") ? ["gpus"] : [];
   const names = [...Object.keys(typed), ...counted];

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { accelerateCall } from "../../../scheduler/launch/accelerate.ts";
 import { deepspeedCall } from "../../../scheduler/launch/deepspeed.ts";
 import { jobDocument, type RunFlags } from "./run.ts";

@@ -5,9 +5,9 @@ import {
   launchOf,
   launchWith,
   type LaunchOfLine,
-} from "../../../scheduler/jobfile/command/launch-of.ts";
-import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../scheduler/jobfile/command/node-range.ts";
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+} from "../../../jobfile/command/launch-of.ts";
+import { NODE_RANGE_ALLOWED, parseNodeRange } from "../../../jobfile/command/node-range.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
 import { defined } from "../../../model/defined.ts";
 import type { CommandLauncher } from "../../../model/job/toolkit.ts";
 import type { Mesh } from "../../client/client.ts";

@@ -1,4 +1,4 @@
-import { isObject } from "../../../scheduler/jobfile/merge-patch.ts";
+import { isObject } from "../../../jobfile/merge-patch.ts";
 import { locatePath } from "../../../model/job/locate-path.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { WorkingDirectory } from "./code/working-directory.ts";

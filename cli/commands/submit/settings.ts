@@ -1,5 +1,5 @@
-import { toLongSetting, withLongNames } from "../../../scheduler/jobfile/run-names.ts";
-import { mergeSettings, nameProperty, SettingError } from "../../../scheduler/jobfile/settings.ts";
+import { toLongSetting, withLongNames } from "../../../jobfile/run-names.ts";
+import { mergeSettings, nameProperty, SettingError } from "../../../jobfile/settings.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 
 /** The job with the properties of `--set` merged into it. Throws a usage error. */

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { note, type Cli } from "../../cli.ts";
 import type { SubmitOptions } from "../../client/calls/submit-calls.ts";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { preferCopy } from "../sweep/trial-place.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { TestBench } from "../../cli.fixture.ts";
 import { failure } from "../../client/test-mesh.fixture.ts";
 import { jobProperties } from "./job-options.ts";

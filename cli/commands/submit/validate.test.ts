@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { textOfBytes } from "../../../scheduler/jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../jobfile/text/text-of-bytes.ts";
 import { describeFault } from "../../../model/fault.ts";
 import { validate } from "./validate.ts";
 

@@ -1,12 +1,12 @@
 import { stringify } from "yaml";
-import { kindOfFile } from "../../../scheduler/jobfile/text/file-kind.ts";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
-import { fileToKeep, parseSweepFile, readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { kindOfFile } from "../../../jobfile/text/file-kind.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
+import { parsePoolFile } from "../../../jobfile/pool-file.ts";
+import { fileToKeep, parseSweepFile, readSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { expandFileParameters } from "./file-parameters.ts";
 import { readPipeline, type PipelineFile } from "./pipeline-files.ts";
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
 import { withoutJobNames, changeSweepSources } from "./after-names.ts";
 
 export type Validated =

@@ -1,5 +1,5 @@
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import { literalParameter } from "../../../scheduler/jobfile/sweep/literal-values.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
+import { literalParameter } from "../../../jobfile/sweep/literal-values.ts";
 import { defined } from "../../../model/defined.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { another, type CommonFlags } from "../submit/common-options.ts";

@@ -1,4 +1,4 @@
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { Mesh, SweepOptions } from "../../client/client.ts";
 import { note, type Cli, type GlobalOptions } from "../../cli.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
 import type { Sweep } from "../../../proto/gen/gpumesh/v1/Sweep.ts";
-import { fileToKeep, parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { fileToKeep, parseSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import { TestBench } from "../../cli.fixture.ts";
 
 const bench = new TestBench();

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { dirname, resolve } from "node:path";
-import { isObject, type Entries } from "../../../scheduler/jobfile/merge-patch.ts";
-import { fillIn, parseSweepFile, readSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
-import { kindOfFile } from "../../../scheduler/jobfile/text/file-kind.ts";
+import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
+import { fillIn, parseSweepFile, readSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
+import { kindOfFile } from "../../../jobfile/text/file-kind.ts";
 import type { Mesh, SweepOptions } from "../../client/client.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { instant } from "../../output/times.ts";

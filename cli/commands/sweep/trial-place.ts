@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { Entries } from "../../../scheduler/jobfile/merge-patch.ts";
+import type { Entries } from "../../../jobfile/merge-patch.ts";
 import { callerPath, type Cli } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import type { PlaceRequest, WorkingDirectory } from "../submit/code/working-directory.ts";

@@ -2,7 +2,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { note, present, print, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import { CliError, EXIT } from "../../exit-code.ts";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { supports } from "../../../model/format.ts";
 import { readersOfData } from "../../../state/apply/data-set.ts";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { jobSpec } from "../../../model/job/job-spec.ts";
 import type { ListDataSetsReply } from "../../../proto/gen/gpumesh/v1/ListDataSetsReply.ts";
 import type { ListDataSetsRequest__Output } from "../../../proto/gen/gpumesh/v1/ListDataSetsRequest.ts";

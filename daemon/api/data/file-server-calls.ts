@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { status } from "@grpc/grpc-js";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { ListFileServersReply } from "../../../proto/gen/gpumesh/v1/ListFileServersReply.ts";
 import type { ListFileServersRequest__Output } from "../../../proto/gen/gpumesh/v1/ListFileServersRequest.ts";

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import {
   SUBSCRIPTION_TOPICS,
   SUBSCRIPTION_WAYS,

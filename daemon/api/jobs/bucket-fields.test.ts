@@ -1,8 +1,8 @@
 import { assert, describe, expect, it } from "vitest";
 import { formatFaults } from "../../../scheduler/explain/format-faults.ts";
 import { listStorage } from "../../../model/secrets/secret.ts";
-import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { parseJobDocument } from "../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 
 const settings = { region: "fr-par", encryption: "aws:kms:alias/lab", addressing: "virtual" };
 const parse = (file: object, defaults = {}) =>

@@ -4,7 +4,7 @@ import { warnUpdatedJobOfStop } from "../../../scheduler/explain/planned-stops.t
 import { remarkOnRelease } from "../../../scheduler/explain/unreported-nodes.ts";
 import type { ChangeJobReply } from "../../../proto/gen/gpumesh/v1/ChangeJobReply.ts";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
-import { parseSweepFile } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { parseSweepFile } from "../../../jobfile/sweep/sweep-file.ts";
 import type { Admitted, AdmittedChange } from "../../../model/admitted.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { describeFault } from "../../../model/fault.ts";

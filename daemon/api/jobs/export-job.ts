@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import type { ExportJobReply } from "../../../proto/gen/gpumesh/v1/ExportJobReply.ts";
 import type { ExportJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ExportJobRequest.ts";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import { defined } from "../../../model/defined.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { jobId } from "../../../model/ids.ts";

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Pausable } from "../../../scheduler/jobfile/text/pausable.ts";
+import type { Pausable } from "../../../jobfile/text/pausable.ts";
 
 /** More than a usual job file takes, so those are queued in the order of their arrival. */
 const STEPS_WITHOUT_TURN = 8;

@@ -1,4 +1,4 @@
-import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
+import { text } from "../../../jobfile/schema/schema-parts.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { placeOfSecret, withValues } from "../../../model/secrets/secret.ts";

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { ChangeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ChangeJobRequest.ts";
-import { DEPENDENCY_PATTERN, dependencyOf, namedDependency } from "../../../scheduler/jobfile/dependency.ts";
-import { TIME_LIMIT_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
+import { DEPENDENCY_PATTERN, dependencyOf, namedDependency } from "../../../jobfile/dependency.ts";
+import { TIME_LIMIT_SECONDS_MAX } from "../../../jobfile/limits.ts";
 import { defined, given } from "../../../model/defined.ts";
 import { poolId } from "../../../model/ids.ts";
 import type { JobUpdate } from "../../../model/job/job-change.ts";

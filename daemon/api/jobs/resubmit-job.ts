@@ -5,11 +5,11 @@ import type { ResubmitJobRequest__Output } from "../../../proto/gen/gpumesh/v1/R
 import type { ResumeJobRequest__Output } from "../../../proto/gen/gpumesh/v1/ResumeJobRequest.ts";
 import type { SubmitJobReply } from "../../../proto/gen/gpumesh/v1/SubmitJobReply.ts";
 import { warnNewJobOfStop } from "../../../scheduler/explain/planned-stops.ts";
-import { warnOfKeptCounts } from "../../../scheduler/jobfile/change-rules.ts";
-import { changeSpec, type ChangedSpec, type SpecChange } from "../../../scheduler/jobfile/change-spec.ts";
-import { listChangedVariables, SettingError } from "../../../scheduler/jobfile/settings.ts";
+import { warnOfKeptCounts } from "../../../jobfile/change-rules.ts";
+import { changeSpec, type ChangedSpec, type SpecChange } from "../../../jobfile/change-spec.ts";
+import { listChangedVariables, SettingError } from "../../../jobfile/settings.ts";
 import { findDataSet } from "../../../model/data/data-set.ts";
-import { text } from "../../../scheduler/jobfile/schema/schema-parts.ts";
+import { text } from "../../../jobfile/schema/schema-parts.ts";
 import { specBy } from "../../../model/job/alternatives.ts";
 import { defined } from "../../../model/defined.ts";
 import { indexesOf, indexSet } from "../../../model/index-set.ts";

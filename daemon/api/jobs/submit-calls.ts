@@ -1,19 +1,15 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { jobFileJsonSchema } from "../../../scheduler/jobfile/schema/job-file-schema.ts";
-import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
-import {
-  faultOfUnsupported,
-  needsNumber,
-  notSupportedYet,
-} from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
+import { jobFileJsonSchema } from "../../../jobfile/schema/job-file-schema.ts";
+import { parseArray } from "../../../jobfile/array-syntax.ts";
+import { faultOfUnsupported, needsNumber, notSupportedYet } from "../../../jobfile/batch-ai/not-supported.ts";
 import {
   findReferences,
   resolvePipeline,
   withoutReferences,
   type Reference,
-} from "../../../scheduler/jobfile/pipeline.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+} from "../../../jobfile/pipeline.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { JobId } from "../../../model/ids.ts";
 import type { PutOfResource } from "../../../model/resource.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { CreateSweepRequest__Output } from "../../../proto/gen/gpumesh/v1/CreateSweepRequest.ts";
-import type { ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import type { ParsedSweep } from "../../../jobfile/sweep/sweep-file.ts";
 import { describeFault } from "../../../model/fault.ts";
 import { supports } from "../../../model/format.ts";
 import type { JobSummary } from "../../../model/job/job.ts";

@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { WALL_CLOCK_SECONDS_MAX } from "../../../scheduler/jobfile/limits.ts";
-import { fileToKeep, parseSweepFile, type ParsedSweep } from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { WALL_CLOCK_SECONDS_MAX } from "../../../jobfile/limits.ts";
+import { fileToKeep, parseSweepFile, type ParsedSweep } from "../../../jobfile/sweep/sweep-file.ts";
 import { isPattern } from "../../../model/metrics/output-reader.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { jobId } from "../../../model/ids.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import { placeOf } from "./tunnel.ts";
 

@@ -5,7 +5,7 @@ import type { Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
 import type { TunnelInput__Output } from "../../../proto/gen/gpumesh/v1/TunnelInput.ts";
 import type { TunnelOpen__Output } from "../../../proto/gen/gpumesh/v1/TunnelOpen.ts";
 import type { TunnelOutput } from "../../../proto/gen/gpumesh/v1/TunnelOutput.ts";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { rankCount, ranksOfPart } from "../../../model/job/ranks.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { parseJobSpec } from "../../../model/schemas.ts";

@@ -1,5 +1,5 @@
 import { status } from "@grpc/grpc-js";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import type { DrainNodes } from "../../../model/node/drain-command.ts";
 import { nodeId, poolId, type NodeId } from "../../../model/ids.ts";
 import type { ClearNodesRequest__Output } from "../../../proto/gen/gpumesh/v1/ClearNodesRequest.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { supports } from "../../../model/format.ts";
 import { nodeId } from "../../../model/ids.ts";
 import type { NodeRecord } from "../../../model/node/node.ts";

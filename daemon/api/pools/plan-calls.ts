@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { z } from "zod";
 import { nameLosses } from "../../../scheduler/explain/storage.ts";
-import { unknownName } from "../../../scheduler/jobfile/nearest-name.ts";
+import { unknownName } from "../../../jobfile/nearest-name.ts";
 import { describeTrouble } from "../../../scheduler/explain/supply.ts";
 import { supports } from "../../../model/format.ts";
 import { inOneLine, type Finding } from "../../../model/node/finding.ts";

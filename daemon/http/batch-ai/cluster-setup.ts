@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parsePoolFile } from "../../../scheduler/jobfile/pool-file.ts";
+import { parsePoolFile } from "../../../jobfile/pool-file.ts";
 import type { PoolId } from "../../../model/ids.ts";
 import type { Resource } from "../../../model/resource.ts";
 import { setPool } from "../../api/pools/pool-file-calls.ts";

@@ -1,4 +1,4 @@
-import { parseJobFileInSteps } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFileInSteps } from "../../../jobfile/parse-job-file.ts";
 import { defined } from "../../../model/defined.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { lookUpDefaults } from "../../../model/pool/pool-rules.ts";

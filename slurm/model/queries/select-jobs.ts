@@ -1,5 +1,5 @@
 import type { Job__Output as Job } from "../../../proto/gen/gpumesh/v1/Job.ts";
-import { parseArray } from "../../../scheduler/jobfile/array-syntax.ts";
+import { parseArray } from "../../../jobfile/array-syntax.ts";
 import { indexesOf } from "../../../model/index-set.ts";
 import { SlurmError } from "../getopt.ts";
 import { nativeName } from "../job-name.ts";

@@ -2,11 +2,7 @@ import { ITEM_BYTES_MAX } from "../../../cli/commands/map/local-items.ts";
 import { BATCH_DEFAULT, FAILURES_DEFAULT } from "../../../cli/commands/map/submit-map.ts";
 import { OUTPUT_LIMITS } from "../../../daemon/agent/metrics/metric-watch.ts";
 import { RANKED_MAX } from "../../../daemon/api/jobs/present-trials.ts";
-import {
-  AT_ONCE_DEFAULT,
-  DIVISOR_DEFAULT,
-  TRIALS_CHECKED_MAX,
-} from "../../../scheduler/jobfile/sweep/sweep-file.ts";
+import { AT_ONCE_DEFAULT, DIVISOR_DEFAULT, TRIALS_CHECKED_MAX } from "../../../jobfile/sweep/sweep-file.ts";
 import { ITEMS_MAX } from "../../../model/job/items.ts";
 import { ARRAY_INDEX_MAX } from "../../../model/job/job-array.ts";
 import { POINTS_MAX } from "../../../model/metrics/learning-curve.ts";

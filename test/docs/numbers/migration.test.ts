@@ -2,7 +2,7 @@ import { AFTER_SIGTERM_MS } from "../../../daemon/agent/part/on-preempt.ts";
 import { REMOTE_COMMANDS_MAX } from "../../../daemon/agent/part/part-runner.ts";
 import { LINK_MINUTES } from "../../../daemon/http/batch-ai/output-files.ts";
 import { BYTES_MAX } from "../../../daemon/volumes/keep-outputs.ts";
-import { TEXT_LENGTH_MAX } from "../../../scheduler/jobfile/limits.ts";
+import { TEXT_LENGTH_MAX } from "../../../jobfile/limits.ts";
 import { PRIORITY_POINTS_MAX } from "../../../model/job/job.ts";
 import { STOP_GRACE_SECONDS_MAX } from "../../../model/job/time-limits.ts";
 import { VARIABLES_LENGTH_MAX } from "../../../model/text/environment-limits.ts";

@@ -10,7 +10,7 @@ import {
   CHECK_TIMEOUT_DEFAULT,
   HOOK_TIMEOUT_DEFAULT,
   SETUP_TIMEOUT_DEFAULT,
-} from "../../../scheduler/jobfile/pool-file.ts";
+} from "../../../jobfile/pool-file.ts";
 import { SUSPICIONS_MAX } from "../../../model/node/node.ts";
 import { SUSPECT_SHARE_MAX } from "../../../state/nodes/suspicion.ts";
 import { days, gibibytes, hours, itStates, minutes, percent, seconds } from "./stated.ts";

@@ -17,8 +17,8 @@ import {
 } from "../../../daemon/hardware/nvidia-smi-parser/samples.ts";
 import { TRIES_MAX } from "../../../scheduler/explain/changes.ts";
 import { JOBS_MAX } from "../../../scheduler/explain/start/forecast-input.ts";
-import { GPUS_OF_ONE_NODE_MAX, JOB_FILE_VALUES_MAX } from "../../../scheduler/jobfile/limits.ts";
-import { ACT_ON_HANG_AFTER_SECONDS } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { GPUS_OF_ONE_NODE_MAX, JOB_FILE_VALUES_MAX } from "../../../jobfile/limits.ts";
+import { ACT_ON_HANG_AFTER_SECONDS } from "../../../jobfile/to-job-spec.ts";
 import { NAMES_MAX } from "../../../scheduler/launch/nccl-interface.ts";
 import { RAILS_MAX } from "../../../scheduler/launch/rails.ts";
 import { SLOWER_FACTOR_MAX } from "../../../scheduler/launch/rdma.ts";

@@ -2,9 +2,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { describeFault } from "../../../model/fault.ts";
-import { runnablePartOf } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
-import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { runnablePartOf } from "../../../jobfile/batch-ai/not-supported.ts";
+import { parseJobDocument } from "../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import { dryRun } from "../../../scheduler/launch/dry-run.ts";
 import { readSchema, resolve, type JsonSchema } from "./published-schema.ts";
 

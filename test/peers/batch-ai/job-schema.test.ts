@@ -1,8 +1,8 @@
 // Needs: shared data
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { batchAiJobFile } from "../../../scheduler/jobfile/schema/job-file-schema.ts";
-import { parseJobDocument } from "../../../scheduler/jobfile/parse-job-file.ts";
+import { batchAiJobFile } from "../../../jobfile/schema/job-file-schema.ts";
+import { parseJobDocument } from "../../../jobfile/parse-job-file.ts";
 import { propertyOf, readSchema, resolve, type JsonSchema } from "./published-schema.ts";
 
 /** Compares our job schema with Batch AI's API definition (2018-05-01) and its published job schema. */

@@ -1,9 +1,9 @@
 // Needs: shared data
 import { basename } from "node:path";
 import { expect, it } from "vitest";
-import { runnablePartOf } from "../../../scheduler/jobfile/batch-ai/not-supported.ts";
-import { parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import { runnablePartOf } from "../../../jobfile/batch-ai/not-supported.ts";
+import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
 import { layoutPath, readRecipe, readWritten, RECIPES, WRITTEN } from "./recipes.ts";
 import { logFileName } from "../../../model/job/log-name.ts";

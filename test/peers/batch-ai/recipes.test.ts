@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { describeFault } from "../../../model/fault.ts";
-import type { NormalisedJob } from "../../../scheduler/jobfile/normalised-job.ts";
-import { parseJobDocument, parseJobFile } from "../../../scheduler/jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../scheduler/jobfile/to-job-spec.ts";
+import type { NormalisedJob } from "../../../jobfile/normalised-job.ts";
+import { parseJobDocument, parseJobFile } from "../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import { whyNot } from "../../machine.ts";
 import { readRecipe, RECIPES } from "./recipes.ts";
 

@@ -76,6 +76,7 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
       "daemon",
       "model",
       "state",
+      "jobfile",
       "scheduler",
       "proto",
       "runtime",

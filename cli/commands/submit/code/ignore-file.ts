@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import ignore, { type Ignore } from "ignore";
-import { textOfBytes } from "../../../../scheduler/jobfile/text/text-of-bytes.ts";
+import { textOfBytes } from "../../../../jobfile/text/text-of-bytes.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 
 /** No file has this name, so only a pattern for all names matches it. */

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, statSync } from "node:fs";
 import { resolve, dirname } from "node:path";
-import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../scheduler/jobfile/dependency.ts";
-import type { Entries } from "../../../../scheduler/jobfile/merge-patch.ts";
+import { dependencyOf, JOB_PATTERN, namedDependency } from "../../../../jobfile/dependency.ts";
+import type { Entries } from "../../../../jobfile/merge-patch.ts";
 import { given } from "../../../../model/defined.ts";
 import { locatePath } from "../../../../model/job/locate-path.ts";
 import type { JobSpec } from "../../../../model/job/job.ts";

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { parseJobFile } from "../../../../scheduler/jobfile/parse-job-file.ts";
+import { parseJobFile } from "../../../../jobfile/parse-job-file.ts";
 import type { Cli } from "../../../cli.ts";
 import type { CommonFlags } from "../common-options.ts";
 import { withOptions } from "../over-file.ts";

@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from "node:fs";
-import type { Entries } from "../../../../scheduler/jobfile/merge-patch.ts";
-import { environmentName } from "../../../../scheduler/jobfile/schema/resource-schema.ts";
-import { listRemovedVariables } from "../../../../scheduler/jobfile/settings.ts";
+import type { Entries } from "../../../../jobfile/merge-patch.ts";
+import { environmentName } from "../../../../jobfile/schema/resource-schema.ts";
+import { listRemovedVariables } from "../../../../jobfile/settings.ts";
 import { callerPath, type Cli } from "../../../cli.ts";
 import { CliError, EXIT } from "../../../exit-code.ts";
 import { listVariableNames } from "../over-file.ts";

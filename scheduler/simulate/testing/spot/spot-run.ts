@@ -1,5 +1,5 @@
-import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
-import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
+import { parseJobFile } from "../../../../jobfile/parse-job-file.ts";
+import { toJobSpec } from "../../../../jobfile/to-job-spec.ts";
 import type { JobId } from "../../../../model/ids.ts";
 import { formatInstant } from "../../../../model/text/instant.ts";
 import { pool, SimulatedPool, type Market } from "./pool.ts";

@@ -1,0 +1,209 @@
+import { defined } from "../model/defined.ts";
+import type { Fault } from "../model/fault.ts";
+import { specBy, withAlternatives } from "../model/job/alternatives.ts";
+import { listReplacedSecrets } from "../model/job/batch-variables.ts";
+import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import { isForInputs, listOwnDependencies } from "../model/job/job-array.ts";
+import { PROPERTY_ROWS } from "../model/job/job-properties.ts";
+import type { JobSpec, NamedValue } from "../model/job/job.ts";
+import { toJobFile } from "../model/job/to-job-file.ts";
+import { faultOfUnsupported } from "./batch-ai/not-supported.ts";
+import { startInstead, warnOfStart } from "./change-command.ts";
+import { differs, isBatchScript, listConflicts, listFixed, needsSubmit } from "./change-rules.ts";
+import { gpuPattern, parseGpus } from "./gpu-syntax.ts";
+import { patched, type Entries } from "./merge-patch.ts";
+import { parseJobFileInSteps } from "./parse-job-file.ts";
+import { listReplaced, SIZE } from "./replaced-properties.ts";
+import { toLongSetting } from "./run-names.ts";
+import { listRemovedVariables, mergeSettings, nameProperty, SettingError } from "./settings.ts";
+import { commandLine, expandShorthands, START_NAMES } from "./shorthands.ts";
+import type { Pausable } from "./text/pausable.ts";
+import { toJobSpec } from "./to-job-spec.ts";
+
+export interface SpecChange {
+  /** `PROPERTY=VALUE`, as after `--set`. */
+  readonly set: readonly string[];
+  readonly env: readonly NamedValue[];
+  /** A shell command line. */
+  readonly command?: string | undefined;
+}
+
+export type ChangedSpec =
+  | { readonly kind: "job"; readonly spec: JobSpec; readonly warning?: string | undefined }
+  | { readonly kind: "faults"; readonly faults: readonly Fault[] };
+
+/**
+ * A stored job with a user's changes, which hold for each of its alternatives. The job is written as a job file, changed and
+ * parsed, so all rules of job files apply. It takes no further defaults from its pool. Throws a SettingError.
+ */
+export function* changeSpec(spec: JobSpec, typed: SpecChange): Pausable<ChangedSpec> {
+  const change = { ...typed, set: typed.set.map(toLongSetting) };
+  const names = change.set.map(nameProperty);
+  const fixed = listFixed(names);
+  if (fixed.length > 0) return refuse(...fixed);
+  // `sbatch --signal` has set this property with another meaning.
+  if (isBatchScript(spec) && spec.savesOnNotice && names.includes("savesOnNotice"))
+    return refuse(needsSubmit("savesOnNotice", "a batch script"));
+  if (spec.alternatives === undefined) return yield* changeAlternative(spec, change);
+
+  const distinct = new Map<string, JobSpec>();
+  let warning: string | undefined;
+  for (const number of spec.alternatives.keys()) {
+    const { alternatives: _, alternative: __, ...one } = specBy(spec, number);
+    const changed = yield* changeAlternative(one, change);
+    if (changed.kind === "faults") return changed;
+    if (changed.spec.alternatives) return refuse(needsSubmit("alternatives", "a job that has some already"));
+    const key = JSON.stringify(PROPERTY_ROWS.map(([name]) => name !== "fromPool" && changed.spec[name]));
+    distinct.set(key, changed.spec);
+    warning ??= changed.warning;
+  }
+  const [preferred = spec, ...others] = distinct.values();
+  return { kind: "job", spec: withAlternatives(preferred, others), warning };
+}
+
+function* changeAlternative(old: JobSpec, change: SpecChange): Pausable<ChangedSpec> {
+  const [entersFolder = ""] = OPTIONAL_DIRECTORY.exec(describeCommand(old.toolkit)) ?? [];
+  const bare = mapCommandLine(old, (line) => line.slice(entersFolder.length));
+  const before = yield* parse(writeLongForm(bare));
+  if (before.kind === "faults") return before;
+  const after = yield* parse(keepCounterparts(writeChanged(bare, change), bare));
+  if (after.kind === "faults") return after;
+  if (after.spec.container?.login) return refuse(needsSubmit("containerSettings", "new credentials"));
+
+  const merged = takeDifferences(bare, before.spec, after.spec);
+  const next = mapCommandLine(merged, (line) => entersFolder + line);
+  const conflicts = listConflicts(old, next);
+  if (conflicts.length > 0) return refuse(...conflicts);
+  const ofFile = after.warning === before.warning ? undefined : after.warning;
+  const line = findNewCommand(change);
+  const ofStart = line === undefined ? undefined : warnOfStart(bare.toolkit, next, line);
+  const warning = [ofFile, ofStart].filter(Boolean).join("; ") || undefined;
+  return { kind: "job", spec: withAttachments(next, old, change), warning };
+}
+
+/** Without shorthands, so that `--set` finds each property, and without the dependencies that `inputsFrom` implies. */
+function writeLongForm(spec: JobSpec): Entries {
+  const own = listOwnDependencies(spec);
+  const { after = null } = own.length === 0 ? {} : toJobFile({ ...spec, after: own });
+  const file = patched({}, { ...toJobFile(spec), spot: spec.spot, after });
+  return expandShorthands(JSON.parse(JSON.stringify(file))).document as Entries;
+}
+
+/** As in an update, an `aftercorr` stays while the job takes inputs from that array, because it chooses each task's files. */
+function keepCounterparts(file: Entries, old: JobSpec): Entries {
+  const listed = (name: string): readonly unknown[] => [file[name] ?? []].flat();
+  const sources = listed("inputsFrom").map(String);
+  const kept = (old.after ?? [])
+    .filter((one) => one.rule === "aftercorr" && isForInputs(old, one) && sources.includes(String(one.job)))
+    .map(({ job }) => `aftercorr:${job}`);
+  return kept.length === 0 ? file : { ...file, after: [...new Set([...listed("after"), ...kept])] };
+}
+
+function listSettings({ set, command }: SpecChange): readonly string[] {
+  return command === undefined ? set : [...set, `command=${JSON.stringify(command)}`];
+}
+
+/** The line to start in the stored job's way. The parser starts one by a new launcher, and reports one of a wrong type. */
+function findNewCommand(change: SpecChange): string | undefined {
+  if (findStartName(change) !== undefined) return undefined;
+  const { command } = mergeSettings<Entries>({}, listSettings(change));
+  return typeof command === "string" || Array.isArray(command) ? commandLine(command) : undefined;
+}
+
+function findStartName({ set }: SpecChange): string | undefined {
+  return START_NAMES.find((name) => set.map(nameProperty).includes(name));
+}
+
+/** `gpu` sets the size if it has a count, or if the job has asked for no GPUs. */
+function isSizedBy(gpu: unknown, { gpusPerNode }: Entries): boolean {
+  if (typeof gpu !== "string" || !gpuPattern.test(gpu)) return false;
+  return parseGpus(gpu).perNode !== undefined || !gpusPerNode;
+}
+
+function writeChanged(spec: JobSpec, change: SpecChange): Entries {
+  const { set, env } = change;
+  const settings = listSettings(change);
+  const names = settings.map(nameProperty);
+  const startName = findStartName(change);
+  if (startName !== undefined && !names.includes("command"))
+    throw new SettingError(`--set ${startName} needs the command too: type it again after --`);
+  const { gpu } = mergeSettings<Entries>({}, settings);
+  const variables = new Map([...spec.environment, ...env].map((variable) => [variable.name, variable]));
+  const file = writeLongForm({ ...spec, environment: [...variables.values()] });
+  const replaced = names.flatMap(listReplaced);
+  if (isSizedBy(gpu, file)) replaced.push(...SIZE);
+  if (set.includes("image=null")) replaced.push("containerSettings");
+  const cleared = mergeSettings(
+    file,
+    [...new Set(replaced)].map((path) => `${path}=null`),
+  );
+  const line = findNewCommand(change);
+  if (line === undefined) return mergeSettings(cleared, settings);
+
+  const start = startInstead(spec.toolkit, line);
+  if (start === null) {
+    const block = `${spec.toolkit.kind}Settings`;
+    throw new SettingError(`the job has ${block} in place of a command: give --set ${block}.PROPERTY=VALUE`);
+  }
+  const others = set.filter((pair) => nameProperty(pair) !== "command");
+  return mergeSettings({ ...cleared, ...start }, others);
+}
+
+function* parse(file: Entries): Pausable<ChangedSpec> {
+  const parsed = yield* parseJobFileInSteps(JSON.stringify(file));
+  if (parsed.kind === "faults") return parsed;
+  if (parsed.notSupportedYet.length > 0) return refuse(...parsed.notSupportedYet.map(faultOfUnsupported));
+  return { kind: "job", spec: toJobSpec(parsed.job), warning: parsed.warning };
+}
+
+/** The stored job with each property in which the two parsed files differ. */
+function takeDifferences(stored: JobSpec, before: JobSpec, after: JobSpec): JobSpec {
+  const rows = PROPERTY_ROWS.filter(([name]) => differs(before, after, name));
+  const overridden = new Set(rows.flatMap(([, { poolDefaults = [] }]) => poolDefaults));
+  const fromPool = Object.entries(stored.fromPool ?? {}).filter(([name]) => !overridden.has(name));
+  return defined({
+    ...stored,
+    ...Object.fromEntries(rows.map(([name]) => [name, after[name]])),
+    fromPool: fromPool.length === 0 ? undefined : Object.fromEntries(fromPool),
+  });
+}
+
+/** Fits the parts that no job file shows to the changed job. */
+function withAttachments(next: JobSpec, old: JobSpec, { set }: SpecChange): JobSpec {
+  const { container, setup, environment } = next;
+  const before = new Map(old.environment.map(({ name, value }) => [name, value]));
+  const changed = environment.filter(({ name, value }) => before.get(name) !== value);
+  const replaced = new Set([
+    ...changed.flatMap(({ name, value }) => listReplacedSecrets(name, value)),
+    ...listRemovedVariables(set).flatMap((name) => listReplacedSecrets(name)),
+  ]);
+  // A password must not go to another registry.
+  const hasSameSource = container?.image.split("/")[0] === old.container?.image.split("/")[0];
+  return defined({
+    ...next,
+    container:
+      container && defined({ ...container, login: hasSameSource ? old.container?.login : undefined }),
+    pythonEnvironment: container || setup !== undefined ? undefined : old.pythonEnvironment,
+    // The variables that sbatch has exported are secrets.
+    secrets: old.secrets?.filter(({ name }) => !replaced.has(name)),
+    data: next.data?.map((one) => {
+      const known = old.data?.find(({ name, upload }) => name === one.name && upload === one.upload);
+      return defined({ ...known, ...one, path: one.path });
+    }),
+    export: old.export && { ...old.export, merge: next.shared === true },
+  });
+}
+
+function mapCommandLine(spec: JobSpec, map: (line: string) => string): JobSpec {
+  const mapOne = <One extends Pick<JobSpec, "toolkit">>(one: One): One => {
+    const { toolkit } = one;
+    return "commandLine" in toolkit
+      ? { ...one, toolkit: { ...toolkit, commandLine: map(toolkit.commandLine) } }
+      : one;
+  };
+  return { ...mapOne(spec), ...defined({ alternatives: spec.alternatives?.map(mapOne) }) };
+}
+
+function refuse(...faults: readonly Fault[]): ChangedSpec {
+  return { kind: "faults", faults };
+}

@@ -1,0 +1,93 @@
+import { describeCommand, OPTIONAL_DIRECTORY } from "../model/job/describe-command.ts";
+import { isDetachedShell } from "../model/job/preemption.ts";
+import type { DefaultsLookup, JobDefaults } from "../model/pool/pool-rules.ts";
+import { durationSeconds } from "../model/text/duration.ts";
+import { patched } from "./merge-patch.ts";
+import type { NormalisedJob } from "./normalised-job.ts";
+import { warnOfScript } from "./script-warning.ts";
+import { toolkitOf } from "./to-toolkit.ts";
+import { warnOfVolumes } from "./volumes/volume-warnings.ts";
+
+/** A property that has no effect, and why. */
+type Unused = readonly [property: string, why: string];
+
+/** Warns of the parts of a valid job that do not do what they seem to. Releases have accepted them, so they are no faults. */
+export function warnOfJob(job: NormalisedJob, defaults: DefaultsLookup): readonly string[] {
+  const ways = [job, ...(job.alternatives ?? []).map((patch) => patched(job, patch) as NormalisedJob)];
+  const [ofFirst = [], ...ofOthers] = ways.map((way) => [
+    ...findLacking(way, defaults(way.pool)),
+    ...findOverruled(way),
+    ...findUnusedArguments(way),
+    ...findUnusedRegistry(way),
+  ]);
+  const unused = ofFirst
+    .filter(([property]) => job.fromPool?.[property] === undefined)
+    .filter(([property]) => ofOthers.every((list) => list.some(([other]) => other === property)));
+  return [
+    ...new Set(ways.flatMap(warnOfCommand)),
+    ...warnOfScript("jobPreparation", job.jobPreparation?.commandLine),
+    ...unused.map(([property, why]) => `${property} has no effect ${why}`),
+    ...warnOfVolumes(job.volumes),
+  ];
+}
+
+function warnOfCommand(job: NormalisedJob): readonly string[] {
+  const toolkit = toolkitOf(job);
+  if (isDetachedShell({ toolkit })) return [];
+  const script = describeCommand(toolkit).replace(OPTIONAL_DIRECTORY, "");
+  if (toolkit.kind === "customToolkit") return warnOfScript("the command", script);
+  // A launcher is recognised only at the start of a command.
+  const cure =
+    'end that line with "|| exit", or with \\ to continue it ("set -e" works too, but not before a launcher such as torchrun)';
+  return warnOfScript("the command", script, cure);
+}
+
+/** The properties that need another one. */
+function* findLacking(job: NormalisedJob, defaults: JobDefaults): Iterable<Unused> {
+  if (job.onTimeLimit === "requeue" && (job.constraints ?? defaults["time"]) === undefined)
+    yield ["onTimeLimit", "unless the job or its pool has a time limit: set time"];
+  if (job.moveUpAfter !== undefined && job.alternatives === undefined && job.spot !== "prefer")
+    yield ["moveUpAfter", "without alternatives: add some, or a range such as nodes: 2:4"];
+  if (job.spread && job.wholeNodes) yield ["spread", "on whole nodes: set gpus or slotsPerNode"];
+  const setsInterval = typeof job.export === "object" && job.export.every !== undefined;
+  if (setsInterval && job.checkpoint === undefined && job.fromPool?.["export"] === undefined)
+    yield ["export.every", "without a checkpoint directory: set checkpoint"];
+  if (job.setup === undefined && job.environmentVariables.some(({ name }) => name === "SETUP_REFRESH"))
+    yield ["--setup-refresh", "without a setup: add --setup COMMAND"];
+}
+
+/** The properties that another one switches off. */
+function* findOverruled(job: NormalisedJob): Iterable<Unused> {
+  const overruled = (rival: string, areSet: Readonly<Record<string, unknown>>): readonly Unused[] =>
+    Object.keys(areSet)
+      .filter((property) => areSet[property])
+      .map((property) => [property, `with ${rival}: remove one of the two`]);
+  const { maxRetries, moveUpAfter, nodeTimeout, onPreempt, savesOnNotice, stopGrace } = job;
+  if (job.requeue === false)
+    yield* overruled("requeue: false, once the job has started", {
+      maxRetries,
+      moveUpAfter,
+      onTimeLimit: job.onTimeLimit === "requeue",
+      onNodeLost: job.onNodeLost === "restart",
+      "onHang: restart": job.onHang === "restart" && job.fromPool?.["onHang"] === undefined,
+    });
+  if (job.deadline !== undefined) yield* overruled("a deadline", { moveUpAfter });
+  if (job.onNodeLost === "wait") yield* overruled("onNodeLost: wait", { nodeTimeout });
+  if (stopGrace !== undefined && durationSeconds(stopGrace) === 0)
+    yield* overruled(`stopGrace: ${stopGrace}`, { onPreempt, savesOnNotice });
+}
+
+function* findUnusedArguments({ tensorFlowSettings: block }: NormalisedJob): Iterable<Unused> {
+  if (block?.workerCommandLineArgs && block.workerCount === 1)
+    yield ["workerCommandLineArgs", "with one worker, which is the master: use masterCommandLineArgs"];
+  if (block?.parameterServerCommandLineArgs && block.parameterServerCount === 0)
+    yield ["parameterServerCommandLineArgs", "without a parameter server: set parameterServerCount"];
+}
+
+function* findUnusedRegistry({ containerSettings }: NormalisedJob): Iterable<Unused> {
+  const { image = "", serverUrl = "" } = containerSettings?.imageSourceRegistry ?? {};
+  const [host = ""] = serverUrl.replace(/^\w+:\/\//, "").split("/");
+  const isDockerHub = /(?:^|\.)docker\.(?:io|com)$/.test(host);
+  if (host !== "" && !isDockerHub && !image.startsWith(`${host}/`))
+    yield ["serverUrl", `on where the image comes from: begin the image's name with ${host}/`];
+}

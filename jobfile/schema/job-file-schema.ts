@@ -1,0 +1,581 @@
+import { z } from "zod";
+import { COMMAND_LAUNCHERS } from "../../model/job/toolkit.ts";
+import { NAME_ALLOWED } from "../../model/text/resource-name.ts";
+import { SLOT_STEP } from "../../model/schema-words.ts";
+import { durationAllowed, durationSeconds } from "../../model/text/duration.ts";
+import { instantAllowed, parseInstant } from "../../model/text/instant.ts";
+import { NODE_LOSS_RULES, PRIORITIES, PRIORITY_POINTS_MAX } from "../../model/job/job.ts";
+import { LABEL_ALLOWED, LABEL_PATTERN } from "../../model/node/node-label.ts";
+import { STOP_GRACE_SECONDS_MAX } from "../../model/job/time-limits.ts";
+import { RESULT_COPIES_MAX } from "../../model/schema-words.ts";
+import { ARRAY_TEXT_LENGTH_MAX } from "../array-syntax.ts";
+import { NODE_RANGE_ALLOWED, NODE_RANGE_PATTERN } from "../command/node-range.ts";
+import { DEPENDENCY_ALLOWED, DEPENDENCY_PATTERN } from "../dependency.ts";
+import { GPU_ALLOWED, gpuPattern } from "../gpu-syntax.ts";
+import {
+  ALTERNATIVES_MAX,
+  EXIT_CODE_MAX,
+  GPUS_PER_NODE_MAX,
+  NODE_COUNT_MAX,
+  PROCESSES_MAX,
+  RETRIES_MAX,
+  SLOTS_PER_NODE_MAX,
+} from "../limits.ts";
+import { memoryMiB } from "../memory-size.ts";
+import {
+  cluster,
+  containerSettings,
+  dataSets,
+  environmentList,
+  environmentMap,
+  inputDirectories,
+  mountVolumes,
+  nativeContainerSettings,
+  pullPolicy,
+  nativeEnvironmentList,
+  nativeVariable,
+  nativeSecrets,
+  outputDirectories,
+  secretList,
+  typedOutputDirectories,
+} from "./resource-schema.ts";
+import { OUTPUTS_ALLOWED } from "../advice/counterparts.ts";
+import {
+  absolutePath,
+  duration,
+  filledText,
+  list,
+  processCount,
+  readable,
+  record,
+  resourceName,
+  text,
+  timeLimit,
+  wholeNumber,
+} from "./schema-parts.ts";
+import { resumeShape } from "./resume-schema.ts";
+import { volumes } from "../volumes/volume-schema.ts";
+import { launch, TOOLKIT_NAMES, toolkitShape } from "./toolkit-schema.ts";
+import { NODE_TIMEOUT_SECONDS_MAX } from "../../model/job/pause.ts";
+
+/**
+ * The single definition of what a job file may contain: checks, types, faults and the JSON Schema for editors come
+ * from here. Rules that involve several properties are in `job-rules.ts`.
+ */
+
+const nodeCount = wholeNumber(1, NODE_COUNT_MAX).describe("Nodes that the job runs on, all at once.");
+const stdOutErrPathPrefix = absolutePath("the parent folder of the job's output folder").describe(
+  "An absolute path, PREFIX, below which the job's logs go: PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/stdouterr. Default: the attempt's own folder on each node.",
+);
+
+const exitCodes = list(wholeNumber(1, EXIT_CODE_MAX));
+const MEMORY = "a size with its unit, such as 512 MiB or 64 GiB";
+const SLOT_AMOUNT = `a number from 0 to ${SLOTS_PER_NODE_MAX} in steps of ${SLOT_STEP}, such as 4 or 0.5`;
+const CPU_COUNT = `a number of CPUs above 0, such as 0.5 or 8, at most ${SLOTS_PER_NODE_MAX}`;
+const resources = record({
+  memory: readable(memoryMiB, () => MEMORY)
+    .describe(
+      "Memory that is reserved for the job, such as 64GiB. The kernel kills processes that take more. Default: no reservation and no limit.",
+    )
+    .optional(),
+  cpus: z
+    .number(CPU_COUNT)
+    .positive(CPU_COUNT)
+    .max(SLOTS_PER_NODE_MAX, CPU_COUNT)
+    .describe("The CPU limit, such as 0.5 or 8. Processes that use more are throttled.")
+    .optional(),
+  processes: wholeNumber(1, PROCESSES_MAX)
+    .describe("The maximum number of processes and threads at one time.")
+    .optional(),
+  bestEffort: z
+    .boolean("true or false")
+    .describe(
+      "If true, a node that cannot enforce these limits runs the job without them. If false, that node refuses the job. Default: false.",
+    )
+    .optional(),
+});
+
+const labelWord = z.string(LABEL_ALLOWED).regex(LABEL_PATTERN, LABEL_ALLOWED);
+const LABEL_KEY = 'the key of a label, such as "rack"';
+
+const USER = 'a user name: 1 to 64 letters, digits, "-", "_", "." and "@", not starting with "-"';
+const userName = z.string(USER).regex(/^[\w.@][-\w.@]{0,63}$/, USER);
+
+/** Batch AI's job properties that both forms know. */
+const commonShape = {
+  schedulingPriority: z
+    .enum(PRIORITIES, PRIORITIES.join(", "))
+    .describe("Jobs of higher priority go first in the queue. Default: normal.")
+    .optional(),
+  cluster: cluster
+    .describe("Batch AI's name for `pool`. Its `id` is the pool's name, or a path that ends with it.")
+    .optional(),
+  mountVolumes: mountVolumes.optional(),
+  containerSettings: containerSettings.optional(),
+  ...toolkitShape,
+  jobPreparation: record({ commandLine: filledText("a command line to run on each node first") })
+    .describe(
+      "A command that runs on each node before any rank starts, in the job's container if it has one.",
+    )
+    .optional(),
+  inputDirectories: inputDirectories
+    .describe(
+      "Folders that the job reads. The variable $GPUMESH_INPUT_ID holds a folder's absolute path, where ID is the folder's `id`.",
+    )
+    .optional(),
+  outputDirectories: outputDirectories
+    .describe(
+      "Folders that are created for the job on each node. The variable $GPUMESH_OUTPUT_ID holds a folder's path, where ID is the folder's `id`. The path is PREFIX/WORKSPACE/EXPERIMENT/JOB/ATTEMPT/SUFFIX.",
+    )
+    .optional(),
+  secrets: secretList.optional(),
+  constraints: record({
+    maxWallClockTime: timeLimit
+      .describe(
+        "The time limit, such as 12h. A job that exceeds it is stopped and fails with exit code 124. The limit can be at most 3,650 days, or 7 days in a Batch AI file. Default: 7 days if `constraints` is present but empty.",
+      )
+      .optional(),
+  })
+    .describe("Limits of each attempt. Default: none.")
+    .optional(),
+};
+
+/**
+ * The properties that an alternative may change. Their values are not checked here, but in the whole job that results
+ * from the change.
+ */
+const CHANGEABLE = [
+  "command",
+  "nodes",
+  "gpus",
+  "slots",
+  "memory",
+  "pool",
+  "cluster",
+  "nodeCount",
+  "wholeNodes",
+  "gpusPerNode",
+  "slotsPerNode",
+  "gpu",
+  "gpuIds",
+  "nodeLabels",
+  "sameLabel",
+  "spread",
+  "resources",
+  "launch",
+  ...TOOLKIT_NAMES,
+];
+const alternative = record(Object.fromEntries(CHANGEABLE.map((name) => [name, z.unknown().optional()])));
+const ALTERNATIVES = `a list of at most ${ALTERNATIVES_MAX} alternatives`;
+
+const GPU_AMOUNT = `a whole number from 0 to ${GPUS_PER_NODE_MAX}, or a fraction of one GPU with up to 3 decimals, such as 0.5`;
+
+/** Properties of gpumesh's own, which only the native form has. */
+const nativeOnlyShape = {
+  name: resourceName("the job's name").describe(`The job's name: ${NAME_ALLOWED}. Default: job.`).optional(),
+  workspace: resourceName("a workspace")
+    .describe(
+      "The workspace that the job belongs to, for roles, quotas and fair share. Default: the workspace that your role is limited to, or else `default`.",
+    )
+    .optional(),
+  experiment: resourceName("an experiment")
+    .describe("A name that groups related jobs. Default: `default`.")
+    .optional(),
+  priority: wholeNumber(-PRIORITY_POINTS_MAX, PRIORITY_POINTS_MAX, "; for a name, use schedulingPriority")
+    .describe(
+      "The job's priority as a number, instead of a name in schedulingPriority. The name `low` equals -1000, `normal` 0 and `high` 1000.",
+    )
+    .optional(),
+  pool: resourceName("a pool").describe("The pool whose nodes run the job. Default: `default`.").optional(),
+  wholeNodes: z
+    .boolean("true or false")
+    .describe(
+      "No other job runs on the job's nodes. Default: true, unless the job asks for a number of GPUs or CPU slots.",
+    )
+    .optional(),
+  gpusPerNode: z
+    .number(GPU_AMOUNT)
+    .min(0, GPU_AMOUNT)
+    .max(GPUS_PER_NODE_MAX, GPU_AMOUNT)
+    .multipleOf(0.001, GPU_AMOUNT)
+    .refine((amount) => amount < 1 || Number.isInteger(amount), GPU_AMOUNT)
+    .describe(
+      "The number of GPUs on each node. A fraction such as 0.5 asks for part of one GPU. With wholeNodes, this is the minimum number of GPUs that each node must have. Default: 0.",
+    )
+    .optional(),
+  slotsPerNode: z
+    .number(SLOT_AMOUNT)
+    .min(0, SLOT_AMOUNT)
+    .max(SLOTS_PER_NODE_MAX, SLOT_AMOUNT)
+    .multipleOf(SLOT_STEP, SLOT_AMOUNT)
+    .describe(
+      `CPU slots on each node, in steps of ${SLOT_STEP}. Cannot be combined with wholeNodes. Default: 0, or 1 if gpusPerNode is 0.`,
+    )
+    .optional(),
+  gpu: z
+    .string(GPU_ALLOWED)
+    .regex(gpuPattern, GPU_ALLOWED)
+    .describe(
+      "The kind of GPU, by name or memory, and optionally how many on each node: `A100`, `A100|H100`, `24GB..80GB`, `A100:4`. Default: any. See docs/jobs/resources.md.",
+    )
+    .optional(),
+  gpuIds: z
+    .enum(["uuid", "index"], "uuid or index")
+    .describe(
+      "Whether CUDA_VISIBLE_DEVICES lists the GPUs by UUID or by index. Use `index` for programs that expect numbers. Default: `index` if the job's command, setup or image mentions DeepSpeed, vLLM or SGLang, or if vLLM or SGLang is installed in its environment. Other jobs use the pool's gpuIds.",
+    )
+    .optional(),
+  nodeLabels: z
+    .record(labelWord, labelWord, "a map of labels that each node must have, such as {zone: a}")
+    .describe("Labels that each of the job's nodes must have, such as `{zone: a, disk: nvme}`.")
+    .optional(),
+  nodeNames: record({
+    only: list(text("a node's name")).describe("The job runs on no other nodes.").optional(),
+    except: list(text("a node's name")).describe("The job never runs on these nodes.").optional(),
+  })
+    .describe("Chooses nodes by their names.")
+    .optional(),
+  hold: z
+    .boolean("true or false")
+    .describe("The job stays queued until you run `gpumesh job release`. Default: false.")
+    .optional(),
+  singleton: z
+    .boolean("true or false")
+    .describe("The job waits until your earlier jobs of the same name have ended. Default: false.")
+    .optional(),
+  sameLabel: z
+    .string(LABEL_KEY)
+    .regex(LABEL_PATTERN, LABEL_KEY)
+    .describe(
+      "The name of a node label, such as `rack`. All of the job's nodes must have the same value for this label. Default: the nodes are as close together as capacity allows.",
+    )
+    .optional(),
+  spot: z
+    .enum(["only", "prefer", "never"], "only, prefer or never")
+    .describe(
+      "Whether the job runs on spot machines. Default: it runs on any machine. See docs/operating/spot.md.",
+    )
+    .optional(),
+  spread: z
+    .boolean("true or false")
+    .describe("The job goes to the emptiest nodes. Default: false, which fills up one node after the other.")
+    .optional(),
+  alternatives: z
+    .array(alternative, ALTERNATIVES)
+    .max(ALTERNATIVES_MAX, ALTERNATIVES)
+    .describe(
+      `Up to ${ALTERNATIVES_MAX} fallbacks, in order of preference. Each is a set of changes to this file. If the job as written does not fit on the available nodes, gpumesh uses the first alternative that fits.`,
+    )
+    .optional(),
+  minNodeCount: wholeNumber(1, NODE_COUNT_MAX)
+    .describe(
+      `The smallest number of nodes on which the job may run when fewer than nodeCount nodes are free. It can be at most ${ALTERNATIVES_MAX} less than nodeCount. Cannot be combined with \`alternatives\`.`,
+    )
+    .optional(),
+  moveUpAfter: duration
+    .describe(
+      "A duration, such as 1h. Once a job has run this long on fewer nodes or second-choice hardware, it restarts on the hardware that you preferred as soon as that is free. Default: the job stays where it is.",
+    )
+    .optional(),
+  totalGpus: wholeNumber(1, NODE_COUNT_MAX)
+    .describe(
+      "The job's total number of GPUs, divided evenly among as few nodes as possible. Cannot be combined with nodeCount, minNodeCount, gpusPerNode or `alternatives`.",
+    )
+    .optional(),
+  resources: resources.describe("Limits on the job's memory, CPUs and processes on each node.").optional(),
+  runAs: userName
+    .describe(
+      "The Unix user that runs the job's commands. Default: each node chooses the account. See docs/reference/security.md.",
+    )
+    .optional(),
+  launch: launch.optional(),
+  volumes: volumes
+    .describe(
+      "Storage that each node mounts. Each key is a folder below $GPUMESH_JOB_MOUNT_ROOT, and each value a URL or an object. See docs/jobs/volumes.md.",
+    )
+    .optional(),
+  workingDirectory: absolutePath("the folder in which commands start")
+    .describe("The absolute path of the folder in which commands start. Default: the attempt's own folder.")
+    .optional(),
+  shared: z
+    .boolean("true or false")
+    .describe(
+      "With `shared: true`, all nodes of the job work in one folder, which the first node serves. Otherwise each node has its own folder. See docs/jobs/shared-folder.md.",
+    )
+    .optional(),
+  sharedWorkingDirectory: z
+    .boolean("true or false")
+    .describe(
+      "Like `shared`, but a node that cannot mount the folder gets a copy of its own. If you set both, `shared` takes precedence.",
+    )
+    .optional(),
+  data: dataSets
+    .describe(
+      "Data sets that the job reads, from `gpumesh data put` or from your project. See docs/jobs/data.md.",
+    )
+    .optional(),
+  setup: filledText("a command line that installs what the code needs")
+    .describe(
+      "A command that installs dependencies, such as `pip install -r requirements.txt`. Each node caches the result for later jobs. See docs/jobs/setup.md.",
+    )
+    .optional(),
+  outputs: record(
+    {
+      keep: wholeNumber(1, RESULT_COPIES_MAX).describe(
+        "The number of nodes that keep the files when the job has ended.",
+      ),
+    },
+    OUTPUTS_ALLOWED,
+  )
+    .describe(
+      "Replication of the files that the job writes. Default: the files stay on the node that wrote them. See docs/jobs/results.md.",
+    )
+    .optional(),
+  after: list(z.string(DEPENDENCY_ALLOWED).regex(DEPENDENCY_PATTERN, DEPENDENCY_ALLOWED))
+    .describe(
+      "Jobs that this job waits for. `afterok:12`, or just `12`, waits for job 12 to succeed. `afternotok:12` waits for it to end without success. `after:13_7` waits for task 7 of array 13 to end in any way. `afterstart:12` waits only for job 12 to start. With `aftercorr:13`, each task of this array waits for the task with the same index in array 13.",
+    )
+    .optional(),
+  array: text('indexes such as "0-999%50"', ARRAY_TEXT_LENGTH_MAX)
+    .describe(
+      "Makes the job an array, which runs one job for each index. With `0-999%50`, at most 50 of them run at the same time. See docs/jobs/arrays.md.",
+    )
+    .optional(),
+  begin: readable(parseInstant, (text) => `${instantAllowed(text)}; for a delay, submit with --begin 2h`)
+    .describe("The job does not start before this time, such as 2026-12-24T18:00:00Z.")
+    .optional(),
+  deadline: readable(parseInstant, instantAllowed)
+    .describe(
+      "The time by which the job must have ended, such as 2026-12-24T18:00:00Z. A running job is stopped early enough to end by then. A queued job does not start if it could not finish by then.",
+    )
+    .optional(),
+  maxRetries: wholeNumber(0, RETRIES_MAX)
+    .describe(
+      "How many times the job is retried after a failed attempt. A restart after the loss of a node does not count as a retry. Default: 0. See docs/jobs/retries.md.",
+    )
+    .optional(),
+  retryOnExitCodes: exitCodes
+    .describe(
+      "If the job has maxRetries, it is retried only after these exit codes. Cannot be combined with failOnExitCodes. Default: every failure is retried.",
+    )
+    .optional(),
+  failOnExitCodes: exitCodes
+    .describe(
+      "Exit codes after which the job is not retried, even if it has maxRetries. Cannot be combined with retryOnExitCodes.",
+    )
+    .optional(),
+  hangAfter: readable(
+    (text) => (text === "never" ? 0 : durationSeconds(text)),
+    (text) => `${durationAllowed(text)}, or never`,
+  )
+    .describe(
+      "After this time without output, checkpoint or computation, the job counts as hung. Give a duration, or `never`. Default: 10m, or 5m if `onHang` is `restart` or `fail`.",
+    )
+    .optional(),
+  onHang: z
+    .enum(["report", "restart", "fail"], "report, restart or fail")
+    .describe(
+      "The action to take when the job hangs. With `restart` or `fail`, gpumesh saves the stack traces with the job's logs, and then ends the attempt. Default: `report`. See docs/jobs/debugging.md.",
+    )
+    .optional(),
+  ...resumeShape,
+  savesOnNotice: z
+    .boolean("true or false")
+    .describe(
+      "Declares that the job saves a checkpoint when it gets SIGTERM, within its grace period. The scheduler then assumes that preempting the job loses at most one grace period of work. Default: false. See docs/jobs/preemption.md.",
+    )
+    .optional(),
+  onPreempt: filledText("a command line to run on each node before SIGTERM")
+    .describe(
+      "A command that runs on each node before SIGTERM, when the job is preempted or must leave its nodes. See docs/jobs/preemption.md.",
+    )
+    .optional(),
+  stopGrace: readable(
+    (text) => (Number(durationSeconds(text)) <= STOP_GRACE_SECONDS_MAX ? durationSeconds(text) : null),
+    (text) => (durationSeconds(text) === null ? durationAllowed(text) : "at most 10m"),
+  )
+    .describe("The grace period between SIGTERM and SIGKILL, at most 10m. Default: 30s.")
+    .optional(),
+  onNodeLost: z
+    .enum(NODE_LOSS_RULES, NODE_LOSS_RULES.join(", "))
+    .describe(
+      "Whether a running job restarts, waits or fails when it loses a node. Default: `restart`. In a mesh of two nodes the default is `wait`, unless exactly one of the two is a spot node. See docs/jobs/retries.md.",
+    )
+    .optional(),
+  requeue: z
+    .boolean("true or false")
+    .describe(
+      "With `requeue: false`, a job that has started fails instead of running again, for example after a preemption. Default: true. See docs/slurm/scripts.md.",
+    )
+    .optional(),
+  nodeTimeout: z
+    .preprocess(
+      (value) => (value === 0 || value === "0" ? "0s" : value),
+      readable(
+        (text) => (Number(durationSeconds(text)) <= NODE_TIMEOUT_SECONDS_MAX ? durationSeconds(text) : null),
+        (text) => (durationSeconds(text) === null ? durationAllowed(text) : "at most 1h"),
+      ),
+    )
+    .describe(
+      "The longest time that the job stays paused while it waits for a lost node. You can set up to 1h. Default: the mesh's setting. If the mesh has none, the default is 5m, or 30s for a spot node. See docs/jobs/retries.md.",
+    )
+    .optional(),
+};
+
+const COMMAND = "a command line, or a list of its words";
+
+const VARIABLE = "NAME=VALUE; for a value from your environment, use secrets or --env NAME";
+const WORKDIR =
+  "an absolute path, or one that starts with a $VARIABLE; only gpumesh job submit and gpumesh sweep create upload a relative folder";
+const { only, except } = nativeOnlyShape.nodeNames.unwrap().shape;
+
+/** Shorthands that daemons before format 9 cannot read. */
+export const runOptionShape = {
+  everyNode: z
+    .boolean("true or false")
+    .describe("Run `command` on each node, not only on the first. Default: false.")
+    .optional(),
+  mpi: z
+    .boolean("true or false")
+    .describe("Start `command` as the ranks of an MPI job. Default: false.")
+    .optional(),
+  processes: processCount
+    .describe(
+      "The total number of ranks of a job with `mpi: true` or `launcher: horovod`. Default: one rank per node with `mpi`, and one per GPU with Horovod.",
+    )
+    .optional(),
+  slots: nativeOnlyShape.slotsPerNode.describe("Short for slotsPerNode."),
+  memory: resources.shape.memory.describe("Short for resources.memory."),
+  nodelist: only.describe("The job runs on no other nodes. Short for nodeNames.only."),
+  excludeNodes: except.describe("The job never runs on these nodes. Short for nodeNames.except."),
+  retries: nativeOnlyShape.maxRetries.describe("Short for maxRetries."),
+  env: z
+    .union(
+      [
+        environmentMap,
+        list(
+          z.union(
+            [z.string(VARIABLE).regex(/^[^=]+=/, { error: VARIABLE, abort: true }), nativeVariable],
+            VARIABLE,
+          ),
+        ),
+      ],
+      "a map of names to values, or a list of NAME=VALUE",
+    )
+    .describe("Short for environmentVariables. It also takes a list of `NAME=VALUE`.")
+    .optional(),
+  workdir: z
+    .string(WORKDIR)
+    // The JSON Schema leaves a refinement out, so editors accept a relative folder.
+    .refine((path) => /^[/$]/.test(path), WORKDIR)
+    .describe(
+      "The job's working directory. With an absolute path, this is short for workingDirectory. A path such as `.` or `~/project` names a folder on your own machine, and `gpumesh job submit` uploads that folder, as it does with --workdir. A relative path starts from the directory in which you type the command.",
+    )
+    .optional(),
+};
+
+/** Short for longer properties, see `shorthands.ts`. */
+export const shorthandShape = {
+  command: z
+    .union([filledText("a command line"), list(text("a word")).min(1, COMMAND)], COMMAND)
+    .describe(
+      "The command to run, as you would type it after `gpumesh run --`. Give one string, or a list of words. A launcher such as torchrun starts on each node. Any other command starts only on the first node. See docs/jobs/launchers.md.",
+    )
+    .optional(),
+  launcher: z
+    .enum(COMMAND_LAUNCHERS, COMMAND_LAUNCHERS.join(", "))
+    .describe(
+      "Sets up a cluster of this framework on the job's nodes, and runs `command` in it. See docs/jobs/launchers.md.",
+    )
+    .optional(),
+  nodes: z
+    .union(
+      [nodeCount, z.string(NODE_RANGE_ALLOWED).regex(NODE_RANGE_PATTERN, NODE_RANGE_ALLOWED)],
+      NODE_RANGE_ALLOWED,
+    )
+    .describe("Short for nodeCount. A range such as `2:4` sets minNodeCount to 2 and nodeCount to 4.")
+    .optional(),
+  gpus: nativeOnlyShape.gpusPerNode.describe("Short for gpusPerNode."),
+  time: timeLimit
+    .describe(
+      "The time limit, such as 12h. `time: none` asks for the longest time that the pool allows. Short for constraints.maxWallClockTime. Default: the pool's default time limit, or no limit if the pool sets none.",
+    )
+    .optional(),
+  image: filledText("a container image")
+    .describe("Short for containerSettings.imageSourceRegistry.image.")
+    .optional(),
+  pull: pullPolicy.describe("Short for containerSettings.pull.").optional(),
+  entrypoint: z
+    .boolean("true or false; a command line belongs in command")
+    .describe("Short for containerSettings.entrypoint.")
+    .optional(),
+  ...runOptionShape,
+};
+
+const schemaReference = { $schema: text("a URL").optional() };
+
+/**
+ * Batch AI's `properties`, API 2018-05-01, with the older properties of 2018-03-01 and 2017-09-01-preview. `cluster`
+ * may be missing, because Batch AI's command line added it.
+ */
+export const batchAiProperties = record({
+  ...commonShape,
+  // gpumesh's own, which `gpumesh job submit` can add.
+  workspace: nativeOnlyShape.workspace,
+  after: nativeOnlyShape.after,
+  priority: nativeOnlyShape.priority.describe("Before 2018-05-01: -1000 to 1000."),
+  experimentName: filledText("an experiment").describe("Before 2018-05-01: the experiment.").optional(),
+  outputDirectories: typedOutputDirectories.optional(),
+  nodeCount,
+  stdOutErrPathPrefix,
+  environmentVariables: environmentList.optional(),
+});
+
+/** A whole Batch AI document. The properties that a request or a template has around `properties` are accepted. */
+export const batchAiJobFile = record({
+  ...schemaReference,
+  name: resourceName("the job's name").optional(),
+  type: text().optional(),
+  apiVersion: text().optional(),
+  location: text().optional(),
+  tags: z.record(z.string(), text(), "a map of tags").optional(),
+  properties: batchAiProperties,
+});
+
+/** gpumesh's own form: the same properties at top level, and more. */
+export const nativeJobFile = record({
+  ...schemaReference,
+  ...shorthandShape,
+  ...nativeOnlyShape,
+  ...commonShape,
+  nodeCount: nodeCount.describe("Nodes that the job runs on, all at once. Default: 1.").optional(),
+  stdOutErrPathPrefix: stdOutErrPathPrefix.optional(),
+  environmentVariables: z
+    .union([nativeEnvironmentList, environmentMap], "a list of {name, value} or a map of names to values")
+    .describe("Environment variables for the job's commands. See docs/jobs/environment.md.")
+    .optional(),
+  containerSettings: nativeContainerSettings.optional(),
+  secrets: nativeSecrets
+    .describe(
+      "Environment variables whose values are never shown. If you give only a name, the value comes from your environment, or else from the mesh's secret of that name. See docs/jobs/secrets.md.",
+    )
+    .optional(),
+});
+
+export type NativeProperties = Omit<z.infer<typeof nativeJobFile>, keyof typeof shorthandShape>;
+export type BatchAiJobFile = z.infer<typeof batchAiJobFile>;
+
+export const NATIVE_ONLY_NAMES: readonly string[] = Object.keys({ ...shorthandShape, ...nativeOnlyShape });
+
+/** JSON Schema (draft 2020-12) of both forms, for editors and other tools. */
+export function jobFileJsonSchema(): Readonly<Record<string, unknown>> {
+  const forms = [nativeJobFile, batchAiJobFile].map((form) => {
+    const { $schema: _, ...schema } = z.toJSONSchema(form, { io: "input" });
+    return schema;
+  });
+  return {
+    $schema: "https://json-schema.org/draft/2020-12/schema",
+    title: "gpumesh job file",
+    anyOf: forms,
+  };
+}
