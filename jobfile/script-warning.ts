@@ -1,4 +1,4 @@
-import { findUncheckedLine } from "../scheduler/launch/unchecked-line.ts";
+import { findUncheckedLine } from "../launch/unchecked-line.ts";
 
 /** Warns of a shell script that can succeed although one of its lines has failed. */
 export function warnOfScript(

@@ -3,8 +3,8 @@ import { chmodSync } from "node:fs";
 import { expect, it } from "vitest";
 import { makeFileTree } from "../runtime/file-tree.fixture.ts";
 import { readStacksScript } from "../runtime/stacks.ts";
-import { gpuEnvironment } from "../scheduler/launch/gpu.ts";
-import { launchInput } from "../scheduler/launch/testing/launch-scenario.ts";
+import { gpuEnvironment } from "../launch/gpu.ts";
+import { launchInput } from "../launch/testing/launch-scenario.ts";
 import type { Gpu } from "../model/node/inventory.ts";
 
 const four = ["GPU-a", "GPU-b", "GPU-c", "GPU-d"].map((uuid, index) => ({ uuid, index }) as Gpu);

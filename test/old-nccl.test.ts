@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { expect, it } from "vitest";
 import { makeFileTree } from "../runtime/file-tree.fixture.ts";
-import { oldNcclWords } from "../scheduler/launch/nccl.ts";
+import { oldNcclWords } from "../launch/nccl.ts";
 
 it.each([
   ["2.20.5-1", "", "3"],

@@ -3,7 +3,7 @@ import { note, present, withMesh, type Bind } from "../cli.ts";
 import { CliError, EXIT } from "../exit-code.ts";
 import { table } from "../output/table.ts";
 import { instant } from "../output/times.ts";
-import { quoteWord } from "../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../launch/shell.ts";
 import { replaceRecord } from "./replace-record.ts";
 
 /** `gpumesh fileserver create|list|remove` */

@@ -6,7 +6,7 @@ import type { HeldJobsRequest__Output } from "../../proto/gen/gpumesh/v1/HeldJob
 import type { Leftovers } from "../../proto/gen/gpumesh/v1/Leftovers.ts";
 import { listNames } from "../../runtime/list-names.ts";
 import type { Logger } from "../../runtime/logger.ts";
-import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, LOGS_FOLDER_NAME, REMOTE_FOLDER_NAME } from "../../launch/layout.ts";
 import { jobId, type JobId } from "../../model/ids.ts";
 import type { Agent } from "../agent/agent.ts";
 import { jobOfKey } from "../agent/ledger.ts";

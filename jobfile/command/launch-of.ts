@@ -1,5 +1,5 @@
-import { accelerateCall } from "../../scheduler/launch/accelerate.ts";
-import { deepspeedCall } from "../../scheduler/launch/deepspeed.ts";
+import { accelerateCall } from "../../launch/accelerate.ts";
+import { deepspeedCall } from "../../launch/deepspeed.ts";
 import { defined } from "../../model/defined.ts";
 import type { CommandLauncher } from "../../model/job/toolkit.ts";
 import { findLauncher } from "../../model/command-line/find-launcher.ts";

@@ -2,7 +2,7 @@ import type { JobSpec } from "./job.ts";
 import { partOfSetup } from "./setup-command.ts";
 
 /**
- * The file to which `scheduler/launch` sends a stream of a task or a set-up.
+ * The file to which `launch` sends a stream of a task or a set-up.
  *
  * @param gang the attempt's numbers of nodes and tasks
  */

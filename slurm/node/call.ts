@@ -1,6 +1,6 @@
 import type { PartRunner } from "../../daemon/agent/part/part-runner.ts";
-import { hostOf, onItsNetwork } from "../../scheduler/launch/gang.ts";
-import { hostNames } from "../../scheduler/launch/mpi.ts";
+import { hostOf, onItsNetwork } from "../../launch/gang.ts";
+import { hostNames } from "../../launch/mpi.ts";
 import type { Allocation } from "../model/allocation.ts";
 import type { Variables } from "../model/exports.ts";
 

@@ -1,4 +1,4 @@
-import { isLoopback } from "../../scheduler/launch/networks.ts";
+import { isLoopback } from "../../launch/networks.ts";
 import { quote } from "../../model/text/shell-word.ts";
 
 /** As in `srun -w "$head" hostname --ip-address`, and `MASTER_ADDR=$(hostname)`. */

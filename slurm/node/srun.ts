@@ -1,4 +1,4 @@
-import { isLoopback } from "../../scheduler/launch/networks.ts";
+import { isLoopback } from "../../launch/networks.ts";
 import { quote } from "../../model/text/shell-word.ts";
 import { asText } from "../model/allocation.ts";
 import { parseExport, pick, type Variables } from "../model/exports.ts";
@@ -18,7 +18,7 @@ import {
   SIGNALS,
   STREAMS,
 } from "./shell-code.ts";
-import { TORCHRUN_TIMEOUTS } from "../../scheduler/launch/node-launchers.ts";
+import { TORCHRUN_TIMEOUTS } from "../../launch/node-launchers.ts";
 
 const SRUN = readFunctions(new URL("./srun.sh", import.meta.url));
 const TASKS = readFunctions(new URL("./tasks.sh", import.meta.url));

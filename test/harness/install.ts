@@ -27,6 +27,7 @@ export function installSources(folder: string, version: string): string {
     "model",
     "state",
     "jobfile",
+    "launch",
     "scheduler",
     "slurm",
     "transfer",

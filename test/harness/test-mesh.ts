@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectMesh, type Job, type LogStreamName, type Mesh } from "../../cli/client/client.ts";
 import { mountsBelow, unmount } from "../../daemon/volumes/mount-point.ts";
-import { LOST_RACE } from "../../scheduler/launch/lost-race.fixture.ts";
+import { LOST_RACE } from "../../launch/lost-race.fixture.ts";
 import { WITNESSES_MAX } from "../../model/node/witnesses.ts";
 import { TestDaemon, untilOrThrow } from "./test-daemon.ts";
 

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { quoteWord } from "../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../launch/shell.ts";
 import { FILES } from "../chaos/image.ts";
 import { MAKE_IMAGE } from "../chaos/site.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { quoteWord } from "../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../launch/shell.ts";
 import { joinLineIn, makeArchive } from "../install/archive.ts";
 import { debianWith } from "../install/clean-debian.ts";
 import { CleanMachines, MAKE_FUSE, type CleanMachine } from "../install/clean-machines.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
-import { quoteWord } from "../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../launch/shell.ts";
 import { DATA_DISK } from "../chaos/host.ts";
 import { baseImage, FILES, writeSystemLayer } from "../chaos/image.ts";
 import { openMpiFiles } from "../hosts/open-mpi-files.ts";

@@ -1,4 +1,4 @@
-import { quoteWord } from "../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../launch/shell.ts";
 import { choicesOf, COMMAND, type Row, type Setting } from "./choices.ts";
 import { CONTROL, type Site, type User } from "./site.ts";
 

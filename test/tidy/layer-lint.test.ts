@@ -19,7 +19,7 @@ describe("importPatterns", () => {
   it.each([
     ["daemon/agent", "../executor/executor.ts"],
     ["daemon/agent", "./state-store/x.ts"],
-    ["daemon/agent", "../../scheduler/launch/mpi.ts"],
+    ["daemon/agent", "../../launch/mpi.ts"],
     ["scheduler/cycle", "./queue/order.ts"],
     ["daemon/main", "./leader/scheduling.ts"],
     ["daemon/raft", "./consensus/raft.ts"],

@@ -47,9 +47,9 @@ const schedulerLayers: readonly Layer[] = [
     "scheduler/queue",
     "scheduler/preempt",
   ]),
-  pure("jobfile", ["model", "scheduler/launch"]),
+  pure("jobfile", ["model", "launch"]),
   pure("scheduler/admission", ["model", "state", "scheduler/explain", "jobfile"]),
-  pure("scheduler/launch", ["model"]),
+  pure("launch", ["model"]),
 ];
 const belowCycle = schedulerLayers.map((layer) => layer.name);
 const wholeScheduler = [...belowCycle, "scheduler/cycle", "scheduler/simulate"];
@@ -100,7 +100,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/hardware",
     "proto",
     "model",
-    "scheduler/launch",
+    "launch",
   ]),
   layer("daemon/api", [
     "daemon/orders",
@@ -130,11 +130,11 @@ const daemonLayers: readonly Layer[] = [
     "daemon/buckets",
     "daemon/agent",
     "daemon/artifacts",
-    "scheduler/launch",
+    "launch",
     ...BELOW_ARTIFACTS,
   ]),
   layer("daemon/checkpoints/snapshots/lane-main", ["daemon/checkpoints", "package"]),
-  layer("daemon/volumes", ["daemon/buckets", "daemon/agent", "scheduler/launch", ...BELOW_ARTIFACTS]),
+  layer("daemon/volumes", ["daemon/buckets", "daemon/agent", "launch", ...BELOW_ARTIFACTS]),
   layer("daemon/buckets", ["daemon/artifacts", ...BELOW_ARTIFACTS]),
   layer("daemon/orders", ["daemon/mesh", "daemon/security", "proto", "model", "state"]),
   layer("daemon/security", ["model"]),
@@ -163,7 +163,7 @@ const daemonLayers: readonly Layer[] = [
     "daemon/mesh",
     "daemon/setup",
     "proto",
-    "scheduler/launch",
+    "launch",
     "model",
   ]),
   layer("daemon/node", [
@@ -223,13 +223,13 @@ const codeOfTheProject: readonly Layer[] = [
   layer("cli", [
     "package",
     ...VIEW_OF_THE_SCHEDULER,
-    "scheduler/launch",
+    "launch",
     "scheduler/simulate",
     "proto",
     "transfer",
     "slurm/model",
   ]),
-  layer("slurm/model", ["proto", "model", "jobfile", "scheduler/launch"]),
+  layer("slurm/model", ["proto", "model", "jobfile", "launch"]),
   layer("slurm/node", [
     "daemon/artifacts",
     "slurm/model",
@@ -238,7 +238,7 @@ const codeOfTheProject: readonly Layer[] = [
     "daemon/guarded-fs",
     "daemon/mesh",
     "proto",
-    "scheduler/launch",
+    "launch",
     "model",
   ]),
 ];

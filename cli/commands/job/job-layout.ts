@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { note, present, type Bind } from "../../cli.ts";
 import { CliError, EXIT } from "../../exit-code.ts";
 import { visible } from "../../output/visible.ts";
-import type { DryNode, DryProcess } from "../../../scheduler/launch/dry-run.ts";
+import type { DryNode, DryProcess } from "../../../launch/dry-run.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { addFile, FILE_HELP, fileOf, readJobFile, type FileOption } from "../submit/read-job-file.ts";
 import { printFaults } from "../submit/print-faults.ts";
@@ -21,7 +21,7 @@ export function addLayoutCommand(group: Command, bind: Bind): void {
     const { parseJobFile } = await import("../../../jobfile/parse-job-file.ts");
     const { runnablePartOf } = await import("../../../jobfile/batch-ai/not-supported.ts");
     const { toJobSpec } = await import("../../../jobfile/to-job-spec.ts");
-    const { dryRun } = await import("../../../scheduler/launch/dry-run.ts");
+    const { dryRun } = await import("../../../launch/dry-run.ts");
     const parsed = parseJobFile(await readJobFile(cli, fileOf(options, words)));
     if (parsed.kind === "faults") return printFaults(cli, options, { faults: parsed.faults });
     const { specBy } = await import("../../../model/job/alternatives.ts");

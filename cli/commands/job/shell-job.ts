@@ -1,5 +1,5 @@
 import { DETACHED_SHELL_START } from "../../../model/job/preemption.ts";
-import { interruptibleLine, quoteWord, userLine } from "../../../scheduler/launch/shell.ts";
+import { interruptibleLine, quoteWord, userLine } from "../../../launch/shell.ts";
 import type { Mesh } from "../../client/client.ts";
 import { note, withMesh, type Cli, type GlobalOptions } from "../../cli.ts";
 import { CliError, EXIT, exitCodeOfJob } from "../../exit-code.ts";

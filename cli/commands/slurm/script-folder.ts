@@ -1,7 +1,7 @@
 import { SlurmError } from "../../../slurm/model/getopt.ts";
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 import type { BatchScript } from "../../../slurm/model/batch-script.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";

@@ -1,6 +1,6 @@
 import { addAbortListener } from "node:events";
 import type { Writable } from "node:stream";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../../launch/shell.ts";
 import type { CommandOptions, UserCommand } from "../../client/user-command.ts";
 
 export type Exec = (options: CommandOptions) => UserCommand;

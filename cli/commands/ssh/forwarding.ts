@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { PassThrough, type Duplex } from "node:stream";
 import type { Connection, ServerChannel, SocketBindInfo, TcpipBindInfo } from "ssh2";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../../launch/shell.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { UserCommand } from "../../client/user-command.ts";
 import { inputOf } from "../job/exec-session.ts";

@@ -4,7 +4,7 @@ import { duplexPair } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import ssh2, { type ServerChannel, type Session } from "ssh2";
 import { errorMessage } from "../../../runtime/errors.ts";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../../launch/shell.ts";
 import { note, type Cli } from "../../cli.ts";
 import type { Mesh } from "../../client/client.ts";
 import type { CommandOptions, UserCommand } from "../../client/user-command.ts";

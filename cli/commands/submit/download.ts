@@ -1,7 +1,7 @@
 import { join, posix } from "node:path";
 import { isObject, type Entries } from "../../../jobfile/merge-patch.ts";
 import { withLongNames } from "../../../jobfile/run-names.ts";
-import { CODE_FOLDER_NAME, isWithin } from "../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, isWithin } from "../../../launch/layout.ts";
 import { given } from "../../../model/defined.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import { errorMessage } from "../../../runtime/errors.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../../launch/shell.ts";
 
 /**
  * The existing paths that a command line names: relative to the folder, as in `python3 train.py`, or absolute and in it.

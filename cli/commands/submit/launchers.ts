@@ -1,7 +1,7 @@
 import { facts } from "../../output/table.ts";
 import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
 import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
-import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
+import { dryRun, type DryProcess } from "../../../launch/dry-run.ts";
 
 const PROGRAM = { script: "train.py" };
 const SCRIPT = { pythonScriptFilePath: "train.py" };

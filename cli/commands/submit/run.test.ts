@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
-import { accelerateCall } from "../../../scheduler/launch/accelerate.ts";
-import { deepspeedCall } from "../../../scheduler/launch/deepspeed.ts";
+import { accelerateCall } from "../../../launch/accelerate.ts";
+import { deepspeedCall } from "../../../launch/deepspeed.ts";
 import { jobDocument, type RunFlags } from "./run.ts";
 
 const deepspeed = { script: "t.py", arguments: "" };

@@ -1,6 +1,6 @@
 import { constants, lchown, mkdir, open, rename, rm, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { USAGE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { USAGE_FOLDER_NAME } from "../../../launch/layout.ts";
 import type { MetricPoint } from "../../../model/metrics/metric.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { writtenFolders } from "../output/job-files.ts";

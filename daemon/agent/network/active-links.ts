@@ -1,4 +1,4 @@
-import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
+import type { RdmaLink } from "../../../launch/rdma.ts";
 import { portName, type RdmaReading } from "../../hardware/rdma.ts";
 
 /** The RDMA ports that NCCL would take by itself. */

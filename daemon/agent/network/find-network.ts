@@ -1,7 +1,7 @@
 import type { Logger } from "../../../runtime/logger.ts";
-import { surveyWithoutAnswer, whyNoNetwork } from "../../../scheduler/launch/choose-network.ts";
-import { hostOf } from "../../../scheduler/launch/gang.ts";
-import { mustTalk, networkNeed } from "../../../scheduler/launch/needs-network.ts";
+import { surveyWithoutAnswer, whyNoNetwork } from "../../../launch/choose-network.ts";
+import { hostOf } from "../../../launch/gang.ts";
+import { mustTalk, networkNeed } from "../../../launch/needs-network.ts";
 import { supports } from "../../../model/format.ts";
 import type { Attempt } from "../../../model/job/job.ts";
 import { isUnderMpirun } from "../../../model/job/ranks.ts";

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { connect, createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import type { NetworkInterface } from "../../../model/node/inventory.ts";
-import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
+import type { RdmaLink } from "../../../launch/rdma.ts";
 import { readInterfacesNow } from "../../hardware/interfaces-now.ts";
 import { readRdmaPorts } from "../../hardware/rdma.ts";
 import { describeSocketError } from "../../mesh/dial.ts";

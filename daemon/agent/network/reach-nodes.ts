@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as grpc from "@grpc/grpc-js";
-import { askingPlan, detours, type Pair } from "../../../scheduler/launch/probe-plan.ts";
+import { askingPlan, detours, type Pair } from "../../../launch/probe-plan.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import type { NodeProber } from "./prober.ts";
 import { openRemoteProbers } from "./remote-prober.ts";

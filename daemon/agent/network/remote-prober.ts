@@ -1,10 +1,10 @@
 import type * as grpc from "@grpc/grpc-js";
-import { OTHERS_MAX, PROBES_MAX } from "../../../scheduler/launch/probe-plan.ts";
+import { OTHERS_MAX, PROBES_MAX } from "../../../launch/probe-plan.ts";
 import { parseInterfaces } from "../../../model/schemas.ts";
 import type { ProbeReply, ProbeReply__Output } from "../../../proto/gen/gpumesh/v1/ProbeReply.ts";
 import type { ProbeRequest__Output } from "../../../proto/gen/gpumesh/v1/ProbeRequest.ts";
 import type { RdmaLink__Output as WireLink } from "../../../proto/gen/gpumesh/v1/RdmaLink.ts";
-import type { RdmaLink } from "../../../scheduler/launch/rdma.ts";
+import type { RdmaLink } from "../../../launch/rdma.ts";
 import { RDMA_KINDS } from "../../../model/node/rdma.ts";
 import type { Peers } from "../../mesh/peers.ts";
 import { Prober, type NodeProber } from "./prober.ts";

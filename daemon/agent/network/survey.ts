@@ -1,18 +1,9 @@
-import {
-  chooseNetwork,
-  warnOfNcclAddresses,
-  type TriedNetwork,
-} from "../../../scheduler/launch/choose-network.ts";
-import { divertedByNccl, linkLocalForNccl } from "../../../scheduler/launch/nccl-interface.ts";
-import {
-  networksOf,
-  type Network,
-  type Networks,
-  type NodeInterfaces,
-} from "../../../scheduler/launch/networks.ts";
-import { probePlan, type Pair } from "../../../scheduler/launch/probe-plan.ts";
-import { chooseTestedRdma, findRails } from "../../../scheduler/launch/rails.ts";
-import { gidIndexForAll } from "../../../scheduler/launch/rdma.ts";
+import { chooseNetwork, warnOfNcclAddresses, type TriedNetwork } from "../../../launch/choose-network.ts";
+import { divertedByNccl, linkLocalForNccl } from "../../../launch/nccl-interface.ts";
+import { networksOf, type Network, type Networks, type NodeInterfaces } from "../../../launch/networks.ts";
+import { probePlan, type Pair } from "../../../launch/probe-plan.ts";
+import { chooseTestedRdma, findRails } from "../../../launch/rails.ts";
+import { gidIndexForAll } from "../../../launch/rdma.ts";
 import { NAT_ADDRESSES, type GangInterface, type NetworkSurvey } from "../../../model/node/network-survey.ts";
 import type { NodeProber, ProbeCall } from "./prober.ts";
 

@@ -13,10 +13,10 @@ import {
   STOP_FILE_NAME,
   tmpFolderName,
   USAGE_FOLDER_NAME,
-} from "../../../scheduler/launch/layout.ts";
+} from "../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../model/job/code-folder.ts";
 import { supports } from "../../../model/format.ts";
-import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../scheduler/launch/shared-folder.ts";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME } from "../../../launch/shared-folder.ts";
 import type { FilePiece } from "../../../proto/gen/gpumesh/v1/FilePiece.ts";
 import type { JobFiles } from "../../../proto/gen/gpumesh/v1/JobFiles.ts";
 import { describeDenial, type WrittenFolder } from "../../artifacts/results/made-results.ts";

@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { listNames } from "../../../runtime/list-names.ts";
-import { LOGS_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { LOGS_FOLDER_NAME } from "../../../launch/layout.ts";
 import type { LogFolder } from "../../artifacts/logs/send-logs.ts";
 import { jobOfKey } from "../ledger.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { LOGS_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { LOGS_FOLDER_NAME } from "../../../launch/layout.ts";
 import type { LogShipper } from "../../artifacts/logs/log-shipper.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";
 import { runScript } from "../part/hooks/run-script.ts";

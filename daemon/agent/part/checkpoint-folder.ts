@@ -1,4 +1,4 @@
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 
 /**
  * The folder that one node of a gang looks after. There are three cases:

@@ -1,6 +1,6 @@
 import { watch } from "node:fs";
 import { join } from "node:path";
-import { CHECKPOINT_MARK_NAME, SAVE_BEGIN_NAME } from "../../../scheduler/launch/layout.ts";
+import { CHECKPOINT_MARK_NAME, SAVE_BEGIN_NAME } from "../../../launch/layout.ts";
 import { AT_MARK_MS } from "../../../model/job/declared-saves.ts";
 import type { PartReport } from "../../../model/job/part-report.ts";
 import { files } from "../../guarded-fs/files.ts";

@@ -1,4 +1,4 @@
-import type { PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
+import type { PartLaunch, TaskLaunch } from "../../../launch/launch.ts";
 import type { CommandSpec } from "../../executor/executor.ts";
 import { outputFilesOf, type PartPlan } from "./part-plan.ts";
 import type { PartSecrets } from "./part-secrets.ts";

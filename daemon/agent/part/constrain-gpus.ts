@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { LaunchInput } from "../../../scheduler/launch/launch-input.ts";
+import type { LaunchInput } from "../../../launch/launch-input.ts";
 import { supports } from "../../../model/format.ts";
 import type { Attempt } from "../../../model/job/job.ts";
 import { cudaIndexes, isOn, type Gpu } from "../../../model/node/inventory.ts";

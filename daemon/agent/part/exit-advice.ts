@@ -1,5 +1,5 @@
 import { isAbsolute, resolve } from "node:path";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 import { describeCommand, OPTIONAL_DIRECTORY } from "../../../model/job/describe-command.ts";
 import type { JobSpec, ReportedExit } from "../../../model/job/job.ts";
 import { findAccount } from "../../executor/run-as.ts";

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Saves flight recorder dumps and stacks in the job's log folder; scheduler/launch/hang.ts sets the variables.
+# Saves flight recorder dumps and stacks in the job's log folder; launch/hang.ts sets the variables.
 # $1: the node's name. $2: the script that prints stacks.
 
 WAIT_SECONDS_MAX=15

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { errorMessage } from "../../../runtime/errors.ts";
 import type { Logger } from "../../../runtime/logger.ts";
 import { readStacksScript } from "../../../runtime/stacks.ts";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../../launch/shell.ts";
 import type { ReportedExit } from "../../../model/job/job.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import { userCommandName } from "./part-plan.ts";

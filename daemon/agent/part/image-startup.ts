@@ -3,7 +3,7 @@
  * the job's user, and saves the resulting variables for all later commands.
  */
 import { join } from "node:path";
-import { REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { REMOTE_FOLDER_NAME } from "../../../launch/layout.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { quote } from "../../../model/text/shell-word.ts";
 import type { ImageConfig } from "../../executor/executor.ts";

@@ -1,5 +1,5 @@
 import type { JobSpec, ReportedExit } from "../../../model/job/job.ts";
-import type { LaunchResult, PartLaunch, TaskLaunch } from "../../../scheduler/launch/launch.ts";
+import type { LaunchResult, PartLaunch, TaskLaunch } from "../../../launch/launch.ts";
 import type { CommandExit, PartHandle } from "../../executor/executor.ts";
 import type { AssignedEntry } from "../ledger.ts";
 import type { CommandLog } from "../../artifacts/logs/output-file.ts";

@@ -1,5 +1,5 @@
 import type { Logger } from "../../../runtime/logger.ts";
-import type { NodePaths } from "../../../scheduler/launch/launch.ts";
+import type { NodePaths } from "../../../launch/launch.ts";
 import type { Executor } from "../../executor/executor.ts";
 import type { GpuWatch } from "../gpus/gpu-watch.ts";
 import type { AssignedEntry, Ledger } from "../ledger.ts";

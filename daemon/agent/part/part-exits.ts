@@ -1,4 +1,4 @@
-import type { TaskLaunch } from "../../../scheduler/launch/launch.ts";
+import type { TaskLaunch } from "../../../launch/launch.ts";
 import type { ReportedExit } from "../../../model/job/job.ts";
 import { hasFailedSince, type PartReport } from "../../../model/job/part-report.ts";
 import { isUnderMpirun, partHasTasks } from "../../../model/job/ranks.ts";

@@ -1,9 +1,9 @@
 import { networkInterfaces } from "node:os";
 import { dirname, join } from "node:path";
-import { COMPILE_CACHE_NAME } from "../../../scheduler/launch/environment.ts";
-import { gangHosts, mergeHosts } from "../../../scheduler/launch/gang-hosts.ts";
-import type { LaunchResult } from "../../../scheduler/launch/launch.ts";
-import { launchPart } from "../../../scheduler/launch/launch.ts";
+import { COMPILE_CACHE_NAME } from "../../../launch/environment.ts";
+import { gangHosts, mergeHosts } from "../../../launch/gang-hosts.ts";
+import type { LaunchResult } from "../../../launch/launch.ts";
+import { launchPart } from "../../../launch/launch.ts";
 import {
   CODE_FOLDER_NAME,
   hasEmptyFolder,
@@ -12,17 +12,13 @@ import {
   PRIVATE_FOLDER_NAME,
   REMOTE_FOLDER_NAME,
   tmpFolderName,
-} from "../../../scheduler/launch/layout.ts";
-import {
-  isFolderOfFirstNode,
-  SHARED_FOLDER_NAME,
-  sharesCode,
-} from "../../../scheduler/launch/shared-folder.ts";
-import { ncclFiles } from "../../../scheduler/launch/nccl.ts";
-import { isLabel } from "../../../scheduler/launch/nccl-interface.ts";
+} from "../../../launch/layout.ts";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME, sharesCode } from "../../../launch/shared-folder.ts";
+import { ncclFiles } from "../../../launch/nccl.ts";
+import { isLabel } from "../../../launch/nccl-interface.ts";
 import type { NetworkInterface } from "../../../model/node/inventory.ts";
 import { interfacesOf, reachable } from "../../hardware/host.ts";
-import { absolutePath, isGrafted, placeOfData } from "../../../scheduler/launch/data-places.ts";
+import { absolutePath, isGrafted, placeOfData } from "../../../launch/data-places.ts";
 import { supports } from "../../../model/format.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import {
@@ -44,8 +40,8 @@ import type { PartContext } from "./part-context.ts";
 import { planStablePaths, withSetupLayer, withWarning, type StablePaths } from "./stable-paths.ts";
 import { constrainGpus, type MigFiles } from "./constrain-gpus.ts";
 import { isSystemAccount } from "../../../runtime/passwd.ts";
-import type { LaunchInput, NodePaths } from "../../../scheduler/launch/launch-input.ts";
-import { expandVolumes } from "../../../scheduler/launch/volumes.ts";
+import type { LaunchInput, NodePaths } from "../../../launch/launch-input.ts";
+import { expandVolumes } from "../../../launch/volumes.ts";
 
 /** What a part is on this node, and what it starts. */
 export interface PartPlan extends Omit<StablePaths, "view"> {

@@ -1,6 +1,6 @@
 import { constants } from "node:fs";
 import { join } from "node:path";
-import { RANK_MARK_NAME } from "../../../scheduler/launch/layout.ts";
+import { RANK_MARK_NAME } from "../../../launch/layout.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { isUnderMpirun } from "../../../model/job/ranks.ts";
 import type { OpenFile } from "../../guarded-fs/files.ts";

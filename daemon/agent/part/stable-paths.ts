@@ -1,8 +1,8 @@
 import { basename, dirname, join } from "node:path";
 import { supports } from "../../../model/format.ts";
-import type { LaunchInput, LaunchResult } from "../../../scheduler/launch/launch.ts";
-import { launchPart } from "../../../scheduler/launch/launch.ts";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import type { LaunchInput, LaunchResult } from "../../../launch/launch.ts";
+import { launchPart } from "../../../launch/launch.ts";
+import { isWithin } from "../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../model/job/code-folder.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 import { POOL_FOLDER } from "../../../model/job/volume.ts";

@@ -1,7 +1,7 @@
 import { appendFile, lchown, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { SerialQueue } from "../../../runtime/serial-queue.ts";
-import { USAGE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { USAGE_FOLDER_NAME } from "../../../launch/layout.ts";
 import { networkTraffic, type Traffic } from "../../hardware/network-traffic.ts";
 import type { GpuUse } from "../gpus/gpu-watch.ts";
 

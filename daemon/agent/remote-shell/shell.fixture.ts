@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { REMOTE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { REMOTE_FOLDER_NAME } from "../../../launch/layout.ts";
 import type { Attempt } from "../../../model/job/job.ts";
 import { bootClockMs } from "../../executor/boot-clock.ts";
 import { ProcessHarness, until } from "../../executor/testing/process-executor-harness.ts";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { errorMessage } from "../../../runtime/errors.ts";
 import { ifExists } from "../../../runtime/if-exists.ts";
 import { unlessAborted } from "../../../runtime/unless-aborted.ts";
-import { PRIVATE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { PRIVATE_FOLDER_NAME } from "../../../launch/layout.ts";
 import { CACHE_MS } from "../../../model/job/retention.ts";
 import { PREFETCHED_MS, type Cache } from "../../artifacts/cache.ts";
 import { readLastUses } from "../../artifacts/last-uses.ts";

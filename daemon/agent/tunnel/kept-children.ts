@@ -2,7 +2,7 @@ import { lstatSync } from "node:fs";
 import { readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { quoteWord } from "../../../scheduler/launch/shell.ts";
+import { quoteWord } from "../../../launch/shell.ts";
 import type { ReportedExit } from "../../../model/job/job.ts";
 import { stopShell, type CommandSite } from "../remote-shell/run-shell.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { interruptibleLine, quoteWord } from "../../../scheduler/launch/shell.ts";
+import { interruptibleLine, quoteWord } from "../../../launch/shell.ts";
 import type { UserCommand__Output } from "../../../proto/gen/gpumesh/v1/UserCommand.ts";
 
 const COMMAND_LINE_CHARACTERS_MAX = 65_536;

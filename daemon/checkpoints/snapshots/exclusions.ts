@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { CODE_FOLDER_NAME, isWithin } from "../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, isWithin } from "../../../launch/layout.ts";
 import { isInProject } from "../../../model/data/project-data.ts";
 import type { JobSpec } from "../../../model/job/job.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { TMP_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { TMP_FOLDER_NAME } from "../../../launch/layout.ts";
 import { supports } from "../../../model/format.ts";
 import { LARGE_SAVE_BYTES, REPLICATING, savingNodes } from "../../../model/job/checkpoint.ts";
 import type { ReportedExit } from "../../../model/job/job.ts";

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { CODE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME } from "../../../launch/layout.ts";
 import { canRerun, formatRerun } from "../../../model/job/rerun-line.ts";
 import { shellWord } from "../../../model/text/shell-word.ts";
 import { WEIGHTS } from "../../../transfer/save-names.ts";

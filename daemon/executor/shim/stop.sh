@@ -138,7 +138,7 @@ suspend_waiting() {
 #
 # torchrun, also inside accelerate, and DeepSpeed give their ranks a variable that they lack themselves
 # (torch/distributed/elastic/agent/server/local_elastic_agent.py; deepspeed/launcher/launch.py). The services are those of
-# scheduler/launch/ray.ts, without the user's code below them: busy workers, and the drivers of `ray job submit`
+# launch/ray.ts, without the user's code below them: busy workers, and the drivers of `ray job submit`
 # (ray/dashboard/modules/job/job_supervisor.py).
 find_marked_processes() {
   services=$(find_by_variable GPUMESH_SERVICE)
@@ -165,7 +165,7 @@ read_role() {
   if read_process "$1"; then
     case $name in
       mpirun* | mpiexec* | orterun | orted | prterun | prted | hydra_*_pr* | gpumesh-rsh) role=mpi ;;
-      # These catch TERM to outlast a rank (scheduler/launch/mpi.ts, gpumesh-rsh.sh, slurm/node).
+      # These catch TERM to outlast a rank (launch/mpi.ts, gpumesh-rsh.sh, slurm/node).
       gpumesh-sh | srun-sh | batch-sh) [ "$((caught & TERM_BIT))" = 0 ] && role=other || role=ours ;;
       raylet | gcs_server | ray::IDLE* | ray::Dashboard* | ray::RuntimeEnv* | ray::JobSuper*) role=service ;;
       # PyTorch's DataLoader and Weights & Biases make their program fail if one of these ends

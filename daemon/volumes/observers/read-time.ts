@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 
 /** A node that waits for a file sends its next request within this time, beyond the link's round trip. */
 const PAUSE_MS_MAX = 5;

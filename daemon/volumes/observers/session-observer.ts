@@ -1,5 +1,5 @@
 import { normalize } from "node:path";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 import type { Access, FileEvent } from "./file-events.ts";
 import type { Findings } from "./findings.ts";
 import { ReadTime } from "./read-time.ts";

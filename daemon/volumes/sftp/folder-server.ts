@@ -12,7 +12,7 @@ import { errorMessage } from "../../../runtime/errors.ts";
 import { every } from "../../../runtime/periodic.ts";
 import { pump } from "../../../runtime/streams.ts";
 import { installAdvice } from "../../../runtime/system-packages.ts";
-import { CODE_FOLDER_NAME } from "../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME } from "../../../launch/layout.ts";
 import { FOLDER_DOMAIN } from "../../../transfer/stream.ts";
 import { unpackedMark } from "../../agent/output/job-files.ts";
 import type { ServedFolders } from "../../agent/part/job-storage.ts";

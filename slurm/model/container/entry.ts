@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 import type { Options } from "../options.ts";
 import type { JobContainer } from "./job-container.ts";
 import { parseImage, parseMounts, type Mount } from "./syntax.ts";

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { isWithin } from "../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../launch/layout.ts";
 import type { BatchScript, Environment } from "../batch-script.ts";
 import { parseExport, pick } from "../exports.ts";
 import { SlurmError } from "../getopt.ts";

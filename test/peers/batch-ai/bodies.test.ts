@@ -5,7 +5,7 @@ import { describeFault } from "../../../model/fault.ts";
 import { runnablePartOf } from "../../../jobfile/batch-ai/not-supported.ts";
 import { parseJobDocument } from "../../../jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
-import { dryRun } from "../../../scheduler/launch/dry-run.ts";
+import { dryRun } from "../../../launch/dry-run.ts";
 import { readSchema, resolve, type JsonSchema } from "./published-schema.ts";
 
 /**

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { runnablePartOf } from "../../../jobfile/batch-ai/not-supported.ts";
 import { parseJobFile } from "../../../jobfile/parse-job-file.ts";
 import { toJobSpec } from "../../../jobfile/to-job-spec.ts";
-import { dryRun, type DryProcess } from "../../../scheduler/launch/dry-run.ts";
+import { dryRun, type DryProcess } from "../../../launch/dry-run.ts";
 import { layoutPath, readRecipe, readWritten, RECIPES, WRITTEN } from "./recipes.ts";
 import { logFileName } from "../../../model/job/log-name.ts";
 import { tasksOfPart } from "../../../model/job/ranks.ts";

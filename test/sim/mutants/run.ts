@@ -77,6 +77,7 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
       "model",
       "state",
       "jobfile",
+      "launch",
       "scheduler",
       "proto",
       "runtime",

@@ -1,7 +1,7 @@
 import { existsSync, globSync, readdirSync, realpathSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { JobSpec } from "../../../../model/job/job.ts";
-import { isWithin } from "../../../../scheduler/launch/layout.ts";
+import { isWithin } from "../../../../launch/layout.ts";
 import { findBaseInterpreter } from "./base-interpreter.ts";
 import { findImportRoots } from "./editable-installs.ts";
 

@@ -14,7 +14,7 @@ import {
 import { once } from "node:events";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { failFast } from "../../../../scheduler/launch/fail-fast.ts";
+import { failFast } from "../../../../launch/fail-fast.ts";
 import { jobId } from "../../../../model/ids.ts";
 import type { JobData } from "../../../../model/job/job.ts";
 import { cleanUp, temporaryFolder } from "../../testing/agent.fixture.ts";

@@ -1,9 +1,5 @@
 import { join } from "node:path";
-import {
-  CHECKPOINT_MARK_NAME,
-  CODE_FOLDER_NAME,
-  TMP_FOLDER_NAME,
-} from "../../../../scheduler/launch/layout.ts";
+import { CHECKPOINT_MARK_NAME, CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { supports } from "../../../../model/format.ts";
 import { bucketUrl } from "../../../../model/job/export.ts";
 import { ProgressMeter } from "../../../artifacts/progress.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger } from "../../../../runtime/logger.ts";
-import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { unpackedMark } from "../../output/job-files.ts";
 import { runScript } from "./run-script.ts";
 

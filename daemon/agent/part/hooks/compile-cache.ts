@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { COMPILE_CACHE_NAME } from "../../../../scheduler/launch/environment.ts";
-import { TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { COMPILE_CACHE_NAME } from "../../../../launch/environment.ts";
+import { TMP_FOLDER_NAME } from "../../../../launch/layout.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";

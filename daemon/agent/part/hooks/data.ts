@@ -13,7 +13,7 @@ import { entryKey, type AssignedEntry } from "../../ledger.ts";
 import type { JobStorage, WantedData } from "../job-storage.ts";
 import type { PartContext } from "../part-context.ts";
 import { hasFilledDisk, READY, readyUnless, type Readiness, type PreparationHook } from "./hook.ts";
-import { absolutePath, isGrafted, privateMountPoint } from "../../../../scheduler/launch/data-places.ts";
+import { absolutePath, isGrafted, privateMountPoint } from "../../../../launch/data-places.ts";
 
 const LOOK_MS_MAX = 5_000;
 const MAKE = `${MAKE_MOUNT_POINT}PATH=${systemPath}; make_mount_point "$0"`;

@@ -1,12 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { listNames } from "../../../../runtime/list-names.ts";
-import {
-  CODE_FOLDER_NAME,
-  hasEmptyFolder,
-  isWithin,
-  TMP_FOLDER_NAME,
-} from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME, hasEmptyFolder, isWithin, TMP_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { writtenFolders, type JobPlaces } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";

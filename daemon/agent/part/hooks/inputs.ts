@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../../model/job/code-folder.ts";
 import { INPUTS_MARK, isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartContext } from "../part-context.ts";

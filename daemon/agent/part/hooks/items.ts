@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatBytes } from "../../../../runtime/byte-size.ts";
-import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
-import { MAP_FOLDER, MAP_SCRIPT_NAME } from "../../../../scheduler/launch/map.ts";
+import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
+import { MAP_FOLDER, MAP_SCRIPT_NAME } from "../../../../launch/map.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";

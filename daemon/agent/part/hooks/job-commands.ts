@@ -2,7 +2,7 @@ import { ImageError } from "../../../executor/containers/outage.ts";
 import type { ReportedExit } from "../../../../model/job/job.ts";
 import { REQUEST_LINK_NAME, serveSetup } from "../code-setup/setup-requests.ts";
 import { setupFailure, setupWords } from "../code-setup/setup-words.ts";
-import type { PartLaunch } from "../../../../scheduler/launch/launch.ts";
+import type { PartLaunch } from "../../../../launch/launch.ts";
 import { ExecutorError, noDeadlineAhead } from "../../../executor/executor.ts";
 import type { AssignedEntry } from "../../ledger.ts";
 import { reportedExit } from "../command-exit.ts";

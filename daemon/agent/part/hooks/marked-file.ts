@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { errorMessage } from "../../../../runtime/errors.ts";
-import { RESUMED_FILE_NAME } from "../../../../scheduler/launch/layout.ts";
+import { RESUMED_FILE_NAME } from "../../../../launch/layout.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";

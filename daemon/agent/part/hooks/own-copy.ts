@@ -1,7 +1,7 @@
 // Only a read-only mount keeps a job of the daemon's own user from changing the node's cache. Without one, it gets a copy.
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { dirname, join, parse } from "node:path";
-import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
+import { SETUP_LINK_NAME } from "../../../../launch/layout.ts";
 import { LAYERS_FOLDER_NAME, upperFolderOf } from "../code-setup/setup-layer.ts";
 import type { PartContext } from "../part-context.ts";
 import type { PartPlan } from "../part-plan.ts";

@@ -2,8 +2,8 @@
 // replace, and because no removal follows a link. In a shared folder all nodes read the same link, so it leads to a second
 // one, which each node has at the same path, and which leads to that node's own copy.
 import { basename, join } from "node:path";
-import { placeOfData } from "../../../../scheduler/launch/data-places.ts";
-import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { placeOfData } from "../../../../launch/data-places.ts";
+import { CODE_FOLDER_NAME, TMP_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { isInProject } from "../../../../model/data/project-data.ts";
 import { isCodeLinked, unpackedMark } from "../../output/job-files.ts";
 import type { PartPlan } from "../part-plan.ts";

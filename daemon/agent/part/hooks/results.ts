@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { errorMessage, hasErrorCode } from "../../../../runtime/errors.ts";
-import { CODE_FOLDER_NAME, isWithin, PREMADE_FOLDER_NAMES } from "../../../../scheduler/launch/layout.ts";
-import { SHARED_FOLDER_NAME } from "../../../../scheduler/launch/shared-folder.ts";
+import { CODE_FOLDER_NAME, isWithin, PREMADE_FOLDER_NAMES } from "../../../../launch/layout.ts";
+import { SHARED_FOLDER_NAME } from "../../../../launch/shared-folder.ts";
 import { supports } from "../../../../model/format.ts";
 import { findFiles } from "../../../artifacts/results/find-files.ts";
 import { isLog, type WrittenFolder } from "../../../artifacts/results/made-results.ts";

@@ -6,7 +6,7 @@ import type { PartContext } from "../part-context.ts";
 import { setupsFolder, type PartPlan } from "../part-plan.ts";
 import { READY, readyUnless, type PreparationHook } from "./hook.ts";
 import { runScript } from "./run-script.ts";
-import { SETUP_LINK_NAME } from "../../../../scheduler/launch/layout.ts";
+import { SETUP_LINK_NAME } from "../../../../launch/layout.ts";
 
 type Context = Pick<PartContext, "jobsDir" | "log">;
 

@@ -3,8 +3,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
-import { sharesCode } from "../../../../scheduler/launch/shared-folder.ts";
+import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
+import { sharesCode } from "../../../../launch/shared-folder.ts";
 import { stopGraceMs } from "../../../../model/job/time-limits.ts";
 import { FIRST_PART_FOLDER } from "../../../../model/job/volume.ts";
 import { files } from "../../../guarded-fs/files.ts";

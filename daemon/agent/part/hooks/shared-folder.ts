@@ -1,11 +1,7 @@
 import { existsSync } from "node:fs";
 import { symlink } from "node:fs/promises";
 import { join } from "node:path";
-import {
-  isFolderOfFirstNode,
-  SHARED_FOLDER_NAME,
-  sharesCode,
-} from "../../../../scheduler/launch/shared-folder.ts";
+import { isFolderOfFirstNode, SHARED_FOLDER_NAME, sharesCode } from "../../../../launch/shared-folder.ts";
 import { GANG_FOLDER } from "../../../../model/job/volume.ts";
 import { asUser, runAs } from "../../../executor/run-as.ts";
 import { files } from "../../../guarded-fs/files.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CODE_FOLDER_NAME } from "../../../../scheduler/launch/layout.ts";
+import { CODE_FOLDER_NAME } from "../../../../launch/layout.ts";
 import { hasCodeFolder } from "../../../../model/job/code-folder.ts";
 import { LIST_TREE, TREE_CHANGES_NAME } from "../../../artifacts/results/find-files.ts";
 import { hasRebootMark } from "../../../artifacts/results/reboot-mark.ts";

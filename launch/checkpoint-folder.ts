@@ -1,0 +1,31 @@
+import type { Expander } from "../model/text/expand.ts";
+import type { CheckpointFolder, LaunchInput, LaunchRefused } from "./launch-input.ts";
+import { isWithin } from "./layout.ts";
+
+/**
+ * The job's checkpoint directory on this node; null if it has none. Outside the attempt's folder it must be shared by
+ * the nodes: a volume is, and admission has proven it for an automatic checkpoint.
+ */
+export function checkpointFolder(
+  { spec: { checkpoint }, paths }: LaunchInput,
+  workingDirectory: string,
+  expander: Expander,
+): CheckpointFolder | LaunchRefused | null {
+  if (checkpoint === undefined) return null;
+  const found = expander.path(checkpoint.path, "checkpoint.path");
+  if (found.kind === "refused") return found;
+  const whole = found.text.startsWith("/") ? found.text : `${workingDirectory}/${found.text}`;
+  const segments = whole.split("/").filter((segment) => segment !== "" && segment !== ".");
+  const path = `/${segments.join("/")}`;
+  if (!segments.includes("..") && path !== paths.attemptDir) {
+    if (isWithin(path, paths.sharedDir ?? paths.attemptDir)) return { kind: "replicated", path };
+    const volumes = paths.mountRoot ?? paths.poolMountRoot;
+    if (checkpoint.automatic === true || (volumes !== undefined && isWithin(path, volumes)))
+      return { kind: "shared", path };
+  }
+  const reason = `checkpoint.path expands to ${path}, which is outside the attempt's own folder`;
+  return {
+    kind: "refused",
+    reason: `${reason}: set it to $GPUMESH_JOB_TEMP/checkpoints, and have the job save to $GPUMESH_CHECKPOINT_DIR`,
+  };
+}
