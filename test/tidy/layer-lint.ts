@@ -32,7 +32,9 @@ export function importPatterns(layer: Layer, table: readonly Layer[]): readonly 
 /** The files of `layer`, as globs for an override. */
 export function filesOf({ name }: Layer): string[] {
   // daemon/main.js is the program's entry, and no part of the folder of that name.
-  return [`${name}/**`, name === "daemon/main" ? `${name}.ts` : `${name}.{js,ts}`, `${name}.*.ts`];
+  const globs = [`${name}/**`, name === "daemon/main" ? `${name}.ts` : `${name}.{js,ts}`, `${name}.*.ts`];
+  // A glob without a slash would match in every folder.
+  return name.includes("/") || FILE_LAYERS.has(name) ? globs : [`${name}/**`];
 }
 
 /** A layer that is a single file belongs to its parent folder. */
