@@ -31,7 +31,7 @@ const SHARED_MESH = [
 ];
 
 const CODE_FOLDERS =
-  "{model,state,jobfile,launch,scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
+  "{model,state,jobfile,launch,migration,scheduler,daemon,dashboard,cli,package,proto,runtime,slurm,transfer}";
 const UNIT_FOLDERS = [
   `${CODE_FOLDERS}/**`,
   "test",

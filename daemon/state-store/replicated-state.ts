@@ -1,3 +1,4 @@
+import { upgradeRecord } from "../../migration/upgrade-record.ts";
 import type { ApplyResult } from "../../model/command.ts";
 import { FORMAT, WHY_OUTDATED } from "../../model/format.ts";
 import type { JobId } from "../../model/ids.ts";
@@ -111,7 +112,7 @@ export class ReplicatedState implements StateMachine {
           version = decode(value) as number;
           return;
         }
-        const record = decode(value) as StateRecord;
+        const record = decodeRecord(value);
         if (recordKey(record) !== key) throw outdated(`the record ${key} is unknown to this daemon`);
         events.restored(recordKey(record), record);
         const isEnded = record.kind === "job" && hasDetails(record.job);
@@ -138,7 +139,7 @@ function hasDetails({ state, removed, isShort }: JobSummary): boolean {
 
 /** The job of a stored record. */
 export function storedJob(value: Uint8Array): JobSummary {
-  const record = decode(value) as StateRecord;
+  const record = decodeRecord(value);
   if (record.kind !== "job") throw new Error(`a record of a job was stored as ${record.kind}`);
   return record.job;
 }
@@ -156,6 +157,10 @@ function outdated(what: string): LogError {
 
 function encode(value: StateRecord | number): Buffer {
   return Buffer.from(JSON.stringify(value), "utf8");
+}
+
+function decodeRecord(bytes: Uint8Array): StateRecord {
+  return upgradeRecord(decode(bytes) as StateRecord);
 }
 
 /** The bytes were encoded above, and the log has verified their checksum. */

@@ -28,6 +28,7 @@ export function installSources(folder: string, version: string): string {
     "state",
     "jobfile",
     "launch",
+    "migration",
     "scheduler",
     "slurm",
     "transfer",

@@ -98,7 +98,7 @@ describe("importComplaints", () => {
       text: `\n\nimport { x } from "../mesh/x.ts";`,
     });
     expect(complaint).toMatchObject({ line: 3 });
-    expect(complaint?.remedy).toContain("only daemon/raft, daemon/voters, model, state");
+    expect(complaint?.remedy).toContain("only migration, daemon/raft, daemon/voters, model, state");
   });
 
   it("complains about a file in no layer", () => {

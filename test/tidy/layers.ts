@@ -73,7 +73,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/raft", ["daemon/raft/consensus", "daemon/mesh", "proto"]),
   layer("daemon/mesh", ["daemon/security", "proto", "transfer", "model"]),
   pure("daemon/voters", ["model", "state"]),
-  layer("daemon/state-store", ["daemon/raft", "daemon/voters", "model", "state"]),
+  layer("daemon/state-store", ["migration", "daemon/raft", "daemon/voters", "model", "state"]),
   layer("daemon/backup", ["daemon/guarded-fs", "daemon/state-store", "model", "state"]),
   layer("daemon/cloud", ["daemon/hardware", "daemon/setup", "model"]),
   layer("daemon/notify", ["daemon/executor", "daemon/security", "daemon/state-store", "model", "state"]),
@@ -92,6 +92,7 @@ const daemonLayers: readonly Layer[] = [
   layer("daemon/executor", ["daemon/guarded-fs", "model"]),
   layer("daemon/hardware", ["daemon/guarded-fs", "model", "daemon/hardware/nvidia-smi-parser"]),
   layer("daemon/agent", [
+    "migration",
     "daemon/artifacts",
     "transfer",
     "daemon/mesh",
@@ -188,11 +189,19 @@ const daemonLayers: readonly Layer[] = [
     "proto",
     "model",
   ]),
-  layer("daemon/setup", ["daemon/installer", "daemon/mesh", "daemon/security", "proto", "model"]),
+  layer("daemon/setup", [
+    "migration",
+    "daemon/installer",
+    "daemon/mesh",
+    "daemon/security",
+    "proto",
+    "model",
+  ]),
 ];
 
 const codeOfTheProject: readonly Layer[] = [
   ...schedulerLayers,
+  pure("migration", ["model", "state"]),
   pure("scheduler/cycle", belowCycle),
   pure("scheduler/simulate", [...belowCycle, "scheduler/cycle"]),
   ...daemonLayers,
@@ -221,6 +230,7 @@ const codeOfTheProject: readonly Layer[] = [
   // Its code runs in browsers: of the wire it may take only types, and of the model only the reader of metrics.
   { name: "dashboard", mayImport: ["proto", "model"], pure: false },
   layer("cli", [
+    "migration",
     "package",
     ...VIEW_OF_THE_SCHEDULER,
     "launch",

@@ -78,6 +78,7 @@ async function hunt(simulator: string, mutant: Mutant): Promise<Result> {
       "state",
       "jobfile",
       "launch",
+      "migration",
       "scheduler",
       "proto",
       "runtime",
