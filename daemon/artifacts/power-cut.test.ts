@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ContentStore } from "./legacy/content-store.ts";
+import { ContentStore } from "./blobs/content-store.ts";
 import { LogCopies } from "./logs/log-copies.ts";
 import { noticeOf } from "./logs/log-gap.ts";
 import { restoreLog } from "./logs/restore-log.ts";

@@ -9,7 +9,7 @@ import { jobOfKey } from "../agent/ledger.ts";
 import { cleanSetups } from "../agent/part/code-setup/clean-setups.ts";
 import { Audit, type AuditOptions } from "../artifacts/audit.ts";
 import { CACHE_MS } from "../../model/job/retention.ts";
-import { DIGEST_BYTES } from "../artifacts/legacy/content-store.ts";
+import { DIGEST_BYTES } from "../artifacts/blobs/content-store.ts";
 import { collectReceipts } from "../artifacts/receipts.ts";
 import { Collector } from "../disk-space/collector.ts";
 import { GateClient } from "../disk-space/gate-client.ts";

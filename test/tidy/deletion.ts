@@ -11,8 +11,8 @@ const EXEMPT = new Set(
   [
     "agent/staging/bring-input",
     "agent/staging/data-sets",
-    "agent/staging/legacy/bring-tar-data",
-    "artifacts/legacy/content-store",
+    "agent/staging/blobs/bring-tar-data",
+    "artifacts/blobs/content-store",
     "artifacts/publish-folder",
     "artifacts/receipts",
     "artifacts/remove-folder",
@@ -35,7 +35,7 @@ const EXEMPT = new Set(
     // It repeats a running program's own deletions on the other nodes of its gang.
     "checkpoints/snapshots/checkpoint-directory",
     // Attempts from before format 3 replace their checkpoints themselves.
-    "artifacts/legacy/blob-store",
+    "artifacts/blobs/blob-store",
   ].map((name) => `daemon/${name}.ts`),
 );
 

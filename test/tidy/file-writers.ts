@@ -15,7 +15,7 @@ const EXCEPTIONS = {
   ],
   "the raft log, which has its own checksums": ["raft/log/synced-mark"],
   "users' bytes, in bulk": [
-    "artifacts/legacy/content-store",
+    "artifacts/blobs/content-store",
     "artifacts/logs/log-copies",
     "artifacts/streams/check-out-tree",
     "artifacts/trees/earlier-version",

@@ -12,7 +12,7 @@ import { PLACED } from "../../artifacts/trees/placed-blocks.ts";
 import { UNCREATABLE_FILE } from "../../artifacts/trees/read-only-file.ts";
 import type { WantedData } from "../part/job-storage.ts";
 import { READY, refuseForFullDisk, type Readiness } from "../part/hooks/hook.ts";
-import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
+import type { BlobStore } from "../../artifacts/blobs/blob-store.ts";
 import { fetchFromAnyNode, type OtherNodes } from "../../artifacts/cached-copies.ts";
 import { removeFolder } from "../../artifacts/remove-folder.ts";
 import { isDiskFull, type Transfers } from "../../artifacts/streams/transfers.ts";
@@ -20,7 +20,7 @@ import type { Logger } from "../../../runtime/logger.ts";
 import { VERIFY_EVERY_MS } from "../../artifacts/audit.ts";
 import { DamageMark, type Unpacked } from "../../artifacts/trees/verify-unpacked.ts";
 import { canMount } from "../../executor/processes/own-mounts.ts";
-import { bringTarData } from "./legacy/bring-tar-data.ts";
+import { bringTarData } from "./blobs/bring-tar-data.ts";
 
 interface Coming {
   readonly end: Promise<Readiness>;

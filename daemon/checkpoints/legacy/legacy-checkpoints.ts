@@ -5,14 +5,14 @@ import { savingNodes, type CheckpointRecord } from "../../../model/job/checkpoin
 import { stopGraceMs } from "../../../model/job/time-limits.ts";
 import type { Content__Output } from "../../../proto/gen/gpumesh/v1/Content.ts";
 import type { ShareStepRequest__Output } from "../../../proto/gen/gpumesh/v1/ShareStepRequest.ts";
-import { chunksOf } from "../../../proto/legacy/chunks.ts";
+import { chunksOf } from "../../../proto/content-chunks.ts";
 import type { LegacyCheckpointFolder, WantedCheckpoint } from "../../agent/part/job-storage.ts";
 import { READY, type Readiness } from "../../agent/part/hooks/hook.ts";
 import { attemptKey, type AssignedEntry } from "../../agent/ledger.ts";
 import { runAs } from "../../executor/run-as.ts";
 import { LeaderClient } from "../../mesh/leader-client.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import type { BlobStore } from "../../artifacts/legacy/blob-store.ts";
+import type { BlobStore } from "../../artifacts/blobs/blob-store.ts";
 import {
   NO_CHOICE,
   CheckpointBoard,

@@ -13,7 +13,7 @@ import {
 } from "../../agent/testing/agent.fixture.ts";
 import { Directory } from "../../mesh/members/directory.ts";
 import type { Peers } from "../../mesh/peers.ts";
-import { BlobStore } from "../../artifacts/legacy/blob-store.ts";
+import { BlobStore } from "../../artifacts/blobs/blob-store.ts";
 import { LegacyCheckpoints } from "./legacy-checkpoints.ts";
 
 afterEach(cleanUp);

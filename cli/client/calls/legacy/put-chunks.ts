@@ -4,7 +4,7 @@ import type { ClientDuplexStream } from "@grpc/grpc-js";
 import type { Content__Output } from "../../../../proto/gen/gpumesh/v1/Content.ts";
 import type { PutContentInput } from "../../../../proto/gen/gpumesh/v1/PutContentInput.ts";
 import type { PutContentOutput__Output } from "../../../../proto/gen/gpumesh/v1/PutContentOutput.ts";
-import { chunksOf } from "../../../../proto/legacy/chunks.ts";
+import { chunksOf } from "../../../../proto/content-chunks.ts";
 import { BrokenCall } from "../../broken-call.ts";
 import type { Connection } from "../../connection.ts";
 import type { PutProgress } from "../content-calls.ts";

@@ -1,6 +1,6 @@
 import { chown, mkdir } from "node:fs/promises";
 import { errorMessage } from "../../../../runtime/errors.ts";
-import type { BlobStore } from "../../../artifacts/legacy/blob-store.ts";
+import type { BlobStore } from "../../../artifacts/blobs/blob-store.ts";
 import { publishFolder } from "../../../artifacts/publish-folder.ts";
 import { removeFolder } from "../../../artifacts/remove-folder.ts";
 import { untar } from "../../../artifacts/untar.ts";

@@ -1,7 +1,7 @@
 import { createCipheriv, createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { chunksOf } from "./chunks.ts";
+import { chunksOf } from "./content-chunks.ts";
 
 const MIB = 1_048_576;
 

@@ -5,7 +5,7 @@ import { untar } from "../../../artifacts/untar.ts";
 import { errorMessage } from "../../../../runtime/errors.ts";
 import type { WantedCode } from "../../part/job-storage.ts";
 import { READY, type Readiness } from "../../part/hooks/hook.ts";
-import type { BlobStore } from "../../../artifacts/legacy/blob-store.ts";
+import type { BlobStore } from "../../../artifacts/blobs/blob-store.ts";
 
 /** Gets code that was uploaded as a tar file, and unpacks it for the job's user. */
 export async function bringTar(

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import type { BlobStore } from "../../../artifacts/legacy/blob-store.ts";
+import type { BlobStore } from "../../../artifacts/blobs/blob-store.ts";
 import type { WantedBatch } from "../../part/job-storage.ts";
 import type { Segment } from "../item-batches.ts";
 
