@@ -364,6 +364,14 @@ export const attempt = z.object({
   survey,
   /** The interfaces that its ranks use, one for each part; absent if they are the parts' own `network`. */
   interfaces: interfaces.exactOptional(),
+  /** If its job starts empty, it worked in the attempt's folder, among the files of the mesh, and not in `code`. */
+  startsInAttemptFolder: z.literal(true).exactOptional(),
+  /** There `tmp` was its TMPDIR, and neither `tmp` nor `shared` has results. */
+  omitsTmpAndShared: z.literal(true).exactOptional(),
+  /** A `$` in the address of one of its volumes is no variable. */
+  hasLiteralVolumes: z.literal(true).exactOptional(),
+  /** No node can run it any further. A node that finds its processes kills them, and takes no last checkpoint. */
+  cannotContinue: z.literal(true).exactOptional(),
 });
 
 /** The type of a document is that of its schema, so no field can be in one and not in the other. */
